@@ -49,8 +49,6 @@ add_subdirectory(src/server)
 add_subdirectory(src/ctl)
 add_subdirectory(src/manual)
 add_subdirectory(dashboard)
-# Rooms only: compiled by the file in the release build, in larger pieces under sanitizers.
-set(CMAKE_UNITY_BUILD OFF)
 add_subdirectory(sim)
 add_subdirectory(bench)
 add_subdirectory(tests)

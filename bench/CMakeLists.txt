@@ -1,7 +1,6 @@
 # Measuring: meshmq_microbench (one room at a time) and meshmq_bench (a whole broker, ours or another).
 
 find_package(CLI11 REQUIRED)
-meshmq_cold_sources(meshmq_bench/options.cpp)
 add_executable(
   meshmq_bench
   meshmq_bench/client.cpp
@@ -39,7 +38,7 @@ set_tests_properties(
   bench.exit_codes PROPERTIES LABELS e2e TIMEOUT 300 ENVIRONMENT "MESHMQ_BENCH=$<TARGET_FILE:meshmq_bench>")
 
 find_package(benchmark QUIET)
-if(benchmark_FOUND)
+if(benchmark_FOUND AND NOT MESHMQ_SANITIZE)
   add_executable(meshmq_microbench micro/topic_bench.cpp micro/codec_bench.cpp)
   target_link_libraries(meshmq_microbench PRIVATE meshmq_topic meshmq_mqtt benchmark::benchmark_main)
 endif()

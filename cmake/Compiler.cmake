@@ -5,7 +5,8 @@ set(MESHMQ_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them")
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
+  # Clones and worktrees share one cache: no path of theirs is part of its keys.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE_PROGRAM})
 endif()
 
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
@@ -18,13 +19,15 @@ add_compile_definitions(
 if(MESHMQ_SANITIZE)
   # Sanitized code is slow to optimise: what runs rarely (tests, command lines) is compiled as it stands.
   add_compile_options(-fsanitize=${MESHMQ_SANITIZE} -fno-omit-frame-pointer
-                      $<IF:$<BOOL:$<TARGET_PROPERTY:MESHMQ_COLD>>,-O0,-O1>)
+                      $<IF:$<BOOL:$<TARGET_PROPERTY:MESHMQ_COLD>>,-O0,-Og>)
   add_link_options(-fsanitize=${MESHMQ_SANITIZE})
   if(MESHMQ_SANITIZE MATCHES "undefined")
     add_compile_options(-fno-sanitize-recover=undefined)
     if(NOT MESHMQ_FUZZ)
       # A quarter of the compiler's time, for what ASan sees too or x86 does not mind. The fuzzers keep them.
       add_compile_options(-fno-sanitize=null,alignment,vptr)
+      # Checks as calls instead of inline code save another quarter.
+      add_compile_options(--param=asan-instrumentation-with-call-threshold=0)
     endif()
   endif()
   if(MESHMQ_SANITIZE MATCHES "thread")
@@ -36,13 +39,6 @@ if(MESHMQ_FUZZ)
   # The compiler of everyday is g++; clang's other opinions shall not stop the fuzzers.
   add_compile_options(-fsanitize=fuzzer-no-link -Wno-error)
 endif()
-
-# Files of heavy templates and little work: never optimised under sanitizers.
-function(meshmq_cold_sources)
-  if(MESHMQ_SANITIZE)
-    set_source_files_properties(${ARGN} PROPERTIES COMPILE_OPTIONS -O0)
-  endif()
-endfunction()
 
 find_program(LLD_PROGRAM ld.lld)
 if(LLD_PROGRAM)

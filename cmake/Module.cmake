@@ -1,15 +1,14 @@
-# meshmq_module(NAME n LAYER l [SEPARATE] [TESTS_TOGETHER] [UNTHREADED] SOURCES ... [TESTS ...] [DEPS modules...] [LIBS external targets...])
+# meshmq_module(NAME n LAYER l [UNTHREADED] SOURCES ... [TESTS ...] [DEPS modules...] [LIBS external targets...])
 #
 # Declares one room of the house as a static library `meshmq_<n>` with its unit tests in `<n>_test`.
 # A module may use modules of a lower layer only; an upward or sideways dependency stops the configuration.
 # LAYER <= 3 marks the module as pure: the purity test inspects its archive (tools/check_purity.py).
-# SEPARATE: its files use the same names for their own things, and are never compiled as one (CMAKE_UNITY_BUILD).
-# TESTS_TOGETHER: its tests are, as well.
+# Files of a room are compiled several as one (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
 # Unit tests of higher layers carry the label `threads`: they also run under the thread sanitizer;
 # UNTHREADED: not those of this one, which has no threads.
 
 function(meshmq_module)
-  cmake_parse_arguments(M "SEPARATE;TESTS_TOGETHER;UNTHREADED" "NAME;LAYER" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(M "UNTHREADED" "NAME;LAYER" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
   set(target meshmq_${M_NAME})
   if(M_SOURCES)
     add_library(${target} STATIC ${M_SOURCES})
@@ -17,9 +16,6 @@ function(meshmq_module)
   else()
     add_library(${target} INTERFACE)
     set(scope INTERFACE)
-  endif()
-  if(M_SEPARATE)
-    set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
   endif()
   target_include_directories(${target} ${scope} ${CMAKE_SOURCE_DIR}/src)
   target_link_libraries(${target} ${scope} ${M_LIBS})
@@ -41,9 +37,6 @@ function(meshmq_module)
     add_executable(${M_NAME}_test ${M_TESTS})
     target_link_libraries(${M_NAME}_test PRIVATE ${target} GTest::gtest_main)
     set_target_properties(${M_NAME}_test PROPERTIES MESHMQ_COLD ON)
-    if(NOT M_TESTS_TOGETHER)
-      set_target_properties(${M_NAME}_test PROPERTIES UNITY_BUILD OFF)
-    endif()
     add_test(NAME unit.${M_NAME} COMMAND ${M_NAME}_test)
     set_property(GLOBAL APPEND PROPERTY MESHMQ_UNIT_TESTS ${M_NAME}_test)
     set(labels unit)

@@ -16,6 +16,7 @@ function(meshmq_portable)
     set_target_properties(
       ${target}
       PROPERTIES OUTPUT_NAME ${program}
+                 UNITY_BUILD OFF
                  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/portable
                  CXX_LINKER_LAUNCHER "${Python3_EXECUTABLE};${CMAKE_SOURCE_DIR}/tools/link_archives.py")
     add_dependencies(portable ${target})

@@ -1,5 +1,4 @@
 # The simulator: the same node::Control and node::Worker that the server runs, on a virtual network.
-meshmq_cold_sources(main.cpp)
 add_executable(meshmq_sim main.cpp balance.cpp checker.cpp client.cpp disk.cpp exclusive.cpp group_checker.cpp hanging.cpp mourning.cpp network.cpp openings.cpp order.cpp process.cpp race.cpp deletions.cpp
                           restarts.cpp scenario.cpp simulation.cpp)
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})

@@ -13,7 +13,6 @@ constexpr Micros gathered = 20_s;
 constexpr Micros settled = 40_s;
 /// The slowest rate sends 90 clients away in 90 seconds; a node gives up a minute after it sent the last.
 constexpr Micros over_after = 180_s;
-constexpr std::uint32_t session_expiry_s = 3600;
 /// A client that hears nothing tries another node.
 constexpr Micros patience = 6_s;
 
@@ -95,7 +94,7 @@ void Balance::tend(std::size_t number) {
   const Micros now = scheduler.now_us();
   if (!client.idle() && guest.tried + patience > now) return;
   guest.tried = now;
-  if (const auto process = find(destination())) client.connect(process, false, session_expiry_s);
+  if (const auto process = find(destination())) client.connect(process, false, long_expiry_s);
 }
 
 void Balance::publish() {
@@ -244,7 +243,7 @@ Outcome Balance::run() {
   for (std::size_t i = 0; i < guests_.size(); ++i) {
     const std::string& home = names_[half ? random_.below((names_.size() + 1) / 2) : 0];
     guests_[i].tried = scheduler.now_us();
-    guests_[i].client->connect(find(home), false, session_expiry_s);
+    guests_[i].client->connect(find(home), false, long_expiry_s);
     tend(i);
   }
   publisher_->connect(find(names_[0]), true, 0);

@@ -10,10 +10,10 @@ namespace meshmq::sim {
 namespace {
 
 constexpr std::uint64_t keys = 12;
-constexpr Micros calm_after = 15_s;
-constexpr Micros storm = 400_s;
+constexpr Micros met_after = 15_s;
+constexpr Micros deleting_time = 400_s;
 /// An operator's write is everywhere by then, and on disk.
-constexpr Micros settled_after = 3_s;
+constexpr Micros written_after = 3_s;
 
 /// Half of the keys are users, the others are topics.
 bool is_user(std::uint64_t key) {
@@ -47,7 +47,7 @@ void Deletions::start_node(const std::string& node) {
 }
 
 bool Deletions::calm() const {
-  if (scheduler.now_us() < disturbed_at_ + calm_after) return false;
+  if (scheduler.now_us() < disturbed_at_ + met_after) return false;
   return std::all_of(processes_.begin(), processes_.end(), [this](const auto& item) {
     return item.second->control().status().running_nodes.size() == processes_.size();
   });
@@ -73,7 +73,7 @@ void Deletions::misfortune() {
 void Deletions::copy_disk(const std::string& node) {
   Copy copy{disk(node).rows(), images_[node]};
   const std::uint64_t life = incarnations_[node];
-  scheduler.after(settled_after, [this, node, life, copy = std::move(copy)] {
+  scheduler.after(written_after, [this, node, life, copy = std::move(copy)] {
     if (find(node) != nullptr && incarnations_[node] == life && calm()) copies_[node].push_back(copy);
   });
 }
@@ -164,7 +164,7 @@ void Deletions::write(std::uint64_t key, bool add, const std::string& node) {
   });
   if (!certain) return;
   const Micros began = scheduler.now_us();
-  scheduler.after(settled_after, [this, key, add, number, began] {
+  scheduler.after(written_after, [this, key, add, number, began] {
     Fact& known = facts_[key];
     if (known.writes != number || disturbed_at_ >= began) return;
     known.there = add;
@@ -194,7 +194,7 @@ Outcome Deletions::run() {
   disturbed_at_ = 0;
   act();
   misfortune();
-  scheduler.run_until(25_s + storm);
+  scheduler.run_until(25_s + deleting_time);
   over_ = true;
   while (busy_) scheduler.run_until(scheduler.now_us() + 1_s);
   scheduler.run_until(scheduler.now_us() + 90_s);

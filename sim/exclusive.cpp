@@ -10,15 +10,13 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros warm_up = 20_s;
-constexpr Micros storm = 150_s;
+constexpr Micros claiming_time = 150_s;
 /// What two parts of a cluster gave away twice has one owner so long after nothing keeps them from meeting.
 constexpr Micros settled_after = 20_s;
 /// What a client did is known to all nodes by then. Who asked and was gone before the answer holds others up
 /// for no longer.
-constexpr Micros known = 2_s;
+constexpr Micros claim_known_after = 2_s;
 constexpr Micros delivered = 5_s;
-constexpr std::uint32_t session_expiry_s = 3600;
 constexpr const char* publisher = "publisher";
 constexpr const char* filters[] = {"$exclusive/x/0", "$exclusive/x/1", "$exclusive/y"};
 
@@ -157,7 +155,7 @@ void Exclusive::connect(Rival& rival) {
   if (process == nullptr) return;
   note(fmt::format("{} connects to {}", rival.client->id(), process->name()));
   leave(rival);
-  rival.client->connect(process, !rival.persistent, rival.persistent ? session_expiry_s : 0);
+  rival.client->connect(process, !rival.persistent, rival.persistent ? long_expiry_s : 0);
 }
 
 void Exclusive::ask(Rival& rival, const std::string& filter) {
@@ -213,7 +211,7 @@ void Exclusive::refused(Rival& rival, const std::string& filter) {
     if (&other == &rival) return false;
     const auto touched = other.touched.find(filter);
     return having.contains(other.client->id()) || other.asked.contains(filter) ||
-           (touched != other.touched.end() && touched->second + known >= scheduler.now_us());
+           (touched != other.touched.end() && touched->second + claim_known_after >= scheduler.now_us());
   });
   if (!had) violated(fmt::format("{} is refused {}, which nobody has", rival.client->id(), filter));
 }
@@ -277,7 +275,7 @@ void Exclusive::check_next_one() {
     rival.granted.clear();
     rival.touched.clear();
   }
-  scheduler.run_until(scheduler.now_us() + known);
+  scheduler.run_until(scheduler.now_us() + claim_known_after);
   for (const std::string filter : filters) {
     for (Rival& rival : rivals_) {
       ask(rival, filter);
@@ -302,7 +300,7 @@ Outcome Exclusive::run() {
   publish();
   scheduler.run_until(warm_up + 10_s);
   misfortune();
-  scheduler.run_until(warm_up + storm);
+  scheduler.run_until(warm_up + claiming_time);
   calm_down();
   scheduler.run_until(scheduler.now_us() + settled_after);
   check_owners();

@@ -14,7 +14,7 @@ namespace {
 /// An acknowledgement that was sent is with the broker by then.
 constexpr Micros acknowledge_time = 1_s;
 /// After a disturbance, a whole cluster is in order again by then (see checker.cpp).
-constexpr Micros calm_before = 18_s;
+constexpr Micros groups_calm_before = 18_s;
 
 bool matches(const std::string& group, std::string_view topic) {
   return topic::matches(topic::parse_shared(group)->filter, topic);
@@ -34,7 +34,7 @@ void Simulation::received_by_member(SimClient& client, MessageId message, mqtt::
     const bool acknowledged = stayed ? first.at + acknowledge_time < now || p.qos == mqtt::QoS::at_most_once
                                      : first.client->epoch_ended(first.epoch) > first.at + acknowledge_time;
     // What was cut off or died, or is so unnoticed, may have taken an acknowledgement with it.
-    if (disturbed_since(p.at - calm_before) || (same && p.qos == mqtt::QoS::at_least_once)) continue;
+    if (disturbed_since(p.at - groups_calm_before) || (same && p.qos == mqtt::QoS::at_least_once)) continue;
     if (!acknowledged && p.qos != mqtt::QoS::at_most_once) continue;
     violated(client.id() + " got message " + std::to_string(message) + " of " + group + " after " +
              first.client->id() + " had it");
@@ -72,7 +72,7 @@ void Simulation::check_group(const GroupPromise& promise, bool at_end) {
   if (gentle && p.publisher->epoch() != p.publisher_epoch) return;
   // At the end cuts are no excuse, because what was acknowledged is sent again.
   if (at_end && (p.acknowledged < 0 || p.acknowledged - p.at >= prompt || last_crash_ >= p.at)) return;
-  if (!at_end && disturbed_since(p.at - calm_before)) return;
+  if (!at_end && disturbed_since(p.at - groups_calm_before)) return;
   const bool stayed = std::any_of(promise.members.begin(), promise.members.end(),
                                   [](const auto& member) { return member.first->epoch() == member.second; });
   if (!stayed) return;

@@ -9,9 +9,8 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros warm_up = 20_s;
 /// What happened is known everywhere by then.
-constexpr Micros known = 1_s;
+constexpr Micros known_after = 1_s;
 /// What a client has sent is there by then.
 constexpr Micros overtaken = 100_ms;
 /// A dead node is noticed, or started again and met, and its wills have come by then.
@@ -74,7 +73,7 @@ void Mourning::crash_node(const std::string& node) {
       end_life(mortal, stopping_.contains(node) ? End::stopped : End::crashed);
     } else if (life.end == End::goodbye || life.end == End::vanished || life.end == End::stopped) {
       // The others may not have heard of it.
-      life.in_doubt = life.in_doubt || life.ended + known > now || life.end == End::stopped;
+      life.in_doubt = life.in_doubt || life.ended + known_after > now || life.end == End::stopped;
     }
   }
   kill(node);

@@ -8,12 +8,11 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros warm_up = 20_s;
 constexpr std::uint64_t rounds = 6;
 constexpr Micros first_second = 1_s;
 /// Config::start_wait and a little.
 constexpr Micros open_within = 11_s;
-constexpr const char* topic = "first/second";
+constexpr const char* opening_topic = "first/second";
 constexpr const char* kept_topic = "kept/t";
 
 }  // namespace
@@ -66,7 +65,8 @@ void Openings::seat_readers() {
   }
   pass(3_s);
   for (const auto& [node, reader] : readers_) {
-    if (reader->ready() && reader->confirmed().empty()) reader->subscribe(topic, mqtt::QoS::at_least_once);
+    if (reader->ready() && reader->confirmed().empty())
+      reader->subscribe(opening_topic, mqtt::QoS::at_least_once);
   }
   pass(3_s);
 }
@@ -134,7 +134,7 @@ void Openings::publish(const std::string& node) {
   scheduler.after(static_cast<Micros>(random_.below(30'000)), [this, node] { publish(node); });
   if (!opened.publisher->ready()) return;
   ++outcome_.published;
-  opened.publisher->publish(++last_message_, topic, mqtt::QoS::at_least_once);
+  opened.publisher->publish(++last_message_, opening_topic, mqtt::QoS::at_least_once);
 }
 
 void Openings::check_tables(const std::string& node) {

@@ -8,13 +8,11 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros warm_up = 20_s;
 constexpr Micros journey = 10_s;
 /// Everything has come by then.
 constexpr Micros arrived = 10_s;
-constexpr const char* topic = "order/t";
+constexpr const char* order_topic = "order/t";
 constexpr MessageId window = 20;
-constexpr std::uint32_t session_expiry_s = 3600;
 
 }  // namespace
 
@@ -64,7 +62,7 @@ void Order::publish() {
   if (over_) return;
   if (last_message_ - acknowledged_ < window) {
     ++outcome_.published;
-    publisher_->publish(++last_message_, topic, qos_);
+    publisher_->publish(++last_message_, order_topic, qos_);
   }
   scheduler.after(static_cast<Micros>(random_.below(pace_us_)), [this] { publish(); });
 }
@@ -78,7 +76,7 @@ void Order::travel(Traveller& traveller) {
   const std::string& node = names_[random_.below(names_.size())];
   note(fmt::format("{} goes from {} to {}", traveller.client->id(), traveller.client->node(), node));
   if (traveller.client->ready() && random_.percent(50)) traveller.client->disconnect();
-  traveller.client->connect(find(node), false, session_expiry_s);
+  traveller.client->connect(find(node), false, long_expiry_s);
 }
 
 void Order::check_all_have_come() {
@@ -95,10 +93,10 @@ Outcome Order::run() {
   scheduler.run_until(warm_up);
   publisher_->connect(find(names_[random_.below(names_.size())]), true, 0);
   for (Traveller& traveller : travellers_) {
-    traveller.client->connect(find(names_[random_.below(names_.size())]), false, session_expiry_s);
+    traveller.client->connect(find(names_[random_.below(names_.size())]), false, long_expiry_s);
   }
   scheduler.run_until(scheduler.now_us() + 1_s);
-  for (Traveller& traveller : travellers_) traveller.client->subscribe(topic, mqtt::QoS::exactly_once);
+  for (Traveller& traveller : travellers_) traveller.client->subscribe(order_topic, mqtt::QoS::exactly_once);
   scheduler.run_until(scheduler.now_us() + 1_s);
   publish();
   for (Traveller& traveller : travellers_) travel(traveller);
@@ -106,7 +104,7 @@ Outcome Order::run() {
   over_ = true;
   for (Traveller& traveller : travellers_) {
     if (traveller.client->idle())
-      traveller.client->connect(find(names_[random_.below(names_.size())]), false, session_expiry_s);
+      traveller.client->connect(find(names_[random_.below(names_.size())]), false, long_expiry_s);
   }
   scheduler.run_until(scheduler.now_us() + arrived);
   check_all_have_come();

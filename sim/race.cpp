@@ -12,8 +12,7 @@ namespace meshmq::sim {
 namespace {
 
 constexpr const char* racer = "racer";
-constexpr const char* topic = "race/t";
-constexpr std::uint32_t session_expiry_s = 3600;
+constexpr const char* race_topic = "race/t";
 /// Whoever loses a race knows it by then.
 constexpr Micros settle_time = 4_s;
 
@@ -53,7 +52,7 @@ void Race::publish() {
   if (!racing_) return;
   if (publisher_->ready()) {
     ++outcome_.published;
-    publisher_->publish(++last_message_, topic, mqtt::QoS::at_least_once);
+    publisher_->publish(++last_message_, race_topic, mqtt::QoS::at_least_once);
     note(fmt::format("PUBLISH {} at {}", last_message_, publisher_->node()));
   }
   scheduler.after(static_cast<Micros>(1 + random_.below(60'000)), [this] { publish(); });
@@ -66,7 +65,7 @@ void Race::round() {
     scheduler.after(static_cast<Micros>(random_.below(static_cast<std::uint64_t>(window))), [this, rival] {
       const auto process = random_process();
       note("CONNECT at " + process->name());
-      rival->connect(process, false, session_expiry_s);
+      rival->connect(process, false, long_expiry_s);
     });
   }
 }
@@ -102,9 +101,9 @@ Outcome Race::run() {
   build();
   scheduler.run_until(20_s);
   publisher_->connect(random_process(), true, 0);
-  rivals_[0]->connect(random_process(), false, session_expiry_s);
+  rivals_[0]->connect(random_process(), false, long_expiry_s);
   scheduler.run_until(21_s);
-  rivals_[0]->subscribe(topic, mqtt::QoS::at_least_once);
+  rivals_[0]->subscribe(race_topic, mqtt::QoS::at_least_once);
   scheduler.run_until(22_s);
   racing_ = true;
   publish();

@@ -10,7 +10,6 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr std::uint32_t session_expiry_s = 3600;
 /// After a start all members have met by then.
 constexpr Micros calm_after = 18_s;
 constexpr Micros storm = 240_s;
@@ -226,7 +225,7 @@ void Restarts::read(Reader& reader) {
   if (nodes.empty() || random_.percent(70)) return;
   const auto& node = nodes[random_.below(nodes.size())];
   note(client.id() + " connects to " + node->name());
-  client.connect(node, false, session_expiry_s);
+  client.connect(node, false, long_expiry_s);
 }
 
 void Restarts::publish() {
@@ -341,7 +340,7 @@ Outcome Restarts::run() {
   scheduler.run_until(scheduler.now_us() + 40_s);
   // Whoever was away comes for what waits.
   for (Reader& reader : readers_) {
-    if (!reader.client->ready()) reader.client->connect(find(names_[0]), false, session_expiry_s);
+    if (!reader.client->ready()) reader.client->connect(find(names_[0]), false, long_expiry_s);
   }
   scheduler.run_until(scheduler.now_us() + 20_s);
   check_readers();

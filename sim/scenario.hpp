@@ -17,6 +17,11 @@
 
 namespace meshmq::sim {
 
+/// Nodes have joined each other by then.
+inline constexpr Micros warm_up = 20_s;
+/// Sessions outlast every scenario.
+inline constexpr std::uint32_t long_expiry_s = 3600;
+
 /// A line that a node logs as an error is a violation. Whoever derives from this ends the processes first
 /// when it is destroyed: they know its clients.
 class Scenario : public Universe {

@@ -6,7 +6,7 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros warm_up = 12_s;
+constexpr Micros joining_time = 12_s;
 constexpr Micros discovery_warm_up = 60_s;
 constexpr Micros quiet = 60_s;
 constexpr Duration autoclean = std::chrono::seconds(15);
@@ -396,7 +396,7 @@ Outcome Simulation::run() {
   build();
   // A few joins may be refused first, and each try takes its time.
   const Micros begin =
-      (options_.discovery ? discovery_warm_up : warm_up) + static_cast<Micros>(options_.nodes) * 1_s;
+      (options_.discovery ? discovery_warm_up : joining_time) + static_cast<Micros>(options_.nodes) * 1_s;
   scheduler.at(begin, [this] { act(); });
   scheduler.at(begin, [this] { misfortune(); });
   const Micros storm = begin + static_cast<Micros>(random_.below(60'000'000)) + 10_s;

@@ -3,8 +3,8 @@
 
 usage: lint.py --build DIR [--jobs N] [FILE...]
 
-Without FILEs the files of a room are looked at a few at a time, as one, which reads what they all include once; rooms
-marked SEPARATE (cmake/Module.cmake), and files with SKIP_UNITY_BUILD_INCLUSION, one by one. What was clean is tidied
+Without FILEs the files of a room are looked at a few at a time, as one, which reads what they all include once; files
+with SKIP_UNITY_BUILD_INCLUSION one by one. What was clean is tidied
 again only if it, a header of ours or .clang-tidy changed since (DIR/lint/).
 """
 
@@ -22,7 +22,7 @@ import time
 
 from sources import ROOT, files
 
-FILES_AT_ONCE = 6
+FILES_AT_ONCE = 36
 ALONE = re.compile(r"set_source_files_properties\(([^)]*) PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON\)")
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
@@ -57,15 +57,13 @@ def fingerprint(paths):
 def pieces(paths):
     """Lists of files that are compiled as one."""
     for room, members in itertools.groupby(paths, key=lambda path: pathlib.Path(*path.parts[:2])):
-        lists = ROOT / room / "CMakeLists.txt"
-        text = lists.read_text() if lists.is_file() else "SEPARATE"
-        size = 1 if "SEPARATE" in text else FILES_AT_ONCE
+        text = (ROOT / room / "CMakeLists.txt").read_text()
         alone = {ROOT / room / name for name in " ".join(ALONE.findall(text)).split()}
         members = list(members)
         yield from ([path] for path in members if ROOT / path in alone)
         members = [path for path in members if ROOT / path not in alone]
-        for first in range(0, len(members), size):
-            yield members[first:first + size]
+        for first in range(0, len(members), FILES_AT_ONCE):
+            yield members[first:first + FILES_AT_ONCE]
 
 
 def whole(piece, build, commands):

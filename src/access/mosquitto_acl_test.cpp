@@ -12,11 +12,11 @@ namespace {
 using broker::AclClient;
 using broker::ClientAclPtr;
 
-const AclClient nobody{.client_id = "m7", .username = "", .address = ""};
+const AclClient nameless{.client_id = "m7", .username = "", .address = ""};
 const AclClient ann{.client_id = "m7", .username = "ann", .address = ""};
 const AclClient bob{.client_id = "a/b", .username = "bob", .address = ""};
 
-ClientAclPtr acl_of(const std::string& text, const AclClient& client) {
+ClientAclPtr mosquitto_acl_of(const std::string& text, const AclClient& client) {
   const AclFile file = parse_mosquitto_acl(text, "acl");
   EXPECT_TRUE(file.errors.empty()) << file.errors.front();
   const broker::AclRulesPtr layers[] = {file.rules};
@@ -34,7 +34,7 @@ TEST(MosquittoAcl, HasTopicsOfThoseWithoutNameAndOfUsers) {
       "topic readwrite #\n"
       "user ann\n"
       "topic  read  with blanks/x  \n";
-  const auto a = acl_of(text, ann);
+  const auto a = mosquitto_acl_of(text, ann);
   EXPECT_TRUE(a->may_publish("home/k/state"));
   EXPECT_TRUE(a->may_subscribe("home/+/state"));
   EXPECT_TRUE(a->may_publish("home/cmd"));
@@ -42,19 +42,20 @@ TEST(MosquittoAcl, HasTopicsOfThoseWithoutNameAndOfUsers) {
   EXPECT_TRUE(a->may_subscribe("with blanks/x"));
   EXPECT_FALSE(a->may_subscribe("public/x")) << "that is for those without a name";
   EXPECT_FALSE(a->may_subscribe("#"));
-  const auto n = acl_of(text, nobody);
+  const auto n = mosquitto_acl_of(text, nameless);
   EXPECT_TRUE(n->may_subscribe("public/#"));
   EXPECT_FALSE(n->may_publish("public/x"));
   EXPECT_FALSE(n->may_publish("home/cmd"));
-  const auto b = acl_of(text, bob);
+  const auto b = mosquitto_acl_of(text, bob);
   EXPECT_TRUE(b->may_subscribe("#"));
   EXPECT_FALSE(b->may_subscribe("$SYS/#")) << "a wildcard at the front takes no $";
   EXPECT_FALSE(b->may_subscribe("$other/x"));
-  EXPECT_FALSE(acl_of("", ann)->may_publish("x")) << "nothing is allowed";
+  EXPECT_FALSE(mosquitto_acl_of("", ann)->may_publish("x")) << "nothing is allowed";
 }
 
 TEST(MosquittoAcl, WhatIsDeniedNoSubscriptionBrings) {
-  const auto a = acl_of("user ann\ntopic readwrite #\ntopic deny secret/+/key\ntopic read $SYS/#\n", ann);
+  const auto a =
+      mosquitto_acl_of("user ann\ntopic readwrite #\ntopic deny secret/+/key\ntopic read $SYS/#\n", ann);
   EXPECT_FALSE(a->may_publish("secret/1/key"));
   EXPECT_TRUE(a->may_publish("secret/1/door"));
   for (const char* filter : {"#", "+/#", "secret/#", "secret/1/#", "+/1/+", "secret/1/key", "secret/+/key/#"})
@@ -67,18 +68,20 @@ TEST(MosquittoAcl, PatternsHoldForEverybody) {
   const std::string text =
       "pattern write dev/%c/up\npattern read id-%c/#\npattern %u/x\npattern deny dev/locked/up\n"
       "user ann\ntopic own\n";
-  const auto a = acl_of(text, ann);
+  const auto a = mosquitto_acl_of(text, ann);
   EXPECT_TRUE(a->may_publish("own"));
   EXPECT_TRUE(a->may_publish("dev/m7/up"));
   EXPECT_FALSE(a->may_publish("dev/m8/up"));
   EXPECT_TRUE(a->may_subscribe("id-m7/#"));
   EXPECT_TRUE(a->may_publish("ann/x"));
-  EXPECT_FALSE(acl_of(text, nobody)->may_publish("/x")) << "no name, no %u";
-  EXPECT_TRUE(acl_of(text, bob)->may_publish("dev/a/b/up")) << "a name may hold a /";
+  EXPECT_FALSE(mosquitto_acl_of(text, nameless)->may_publish("/x")) << "no name, no %u";
+  EXPECT_TRUE(mosquitto_acl_of(text, bob)->may_publish("dev/a/b/up")) << "a name may hold a /";
+  EXPECT_FALSE(mosquitto_acl_of(text, {.client_id = "locked", .username = "x", .address = ""})
+                   ->may_publish("dev/locked/up"));
   EXPECT_FALSE(
-      acl_of(text, {.client_id = "locked", .username = "x", .address = ""})->may_publish("dev/locked/up"));
-  EXPECT_FALSE(acl_of(text, {.client_id = "+", .username = "ann", .address = ""})->may_publish("dev/m7/up"));
-  EXPECT_FALSE(acl_of(text, {.client_id = "c", .username = "#", .address = ""})->may_publish("dev/c/up"));
+      mosquitto_acl_of(text, {.client_id = "+", .username = "ann", .address = ""})->may_publish("dev/m7/up"));
+  EXPECT_FALSE(
+      mosquitto_acl_of(text, {.client_id = "c", .username = "#", .address = ""})->may_publish("dev/c/up"));
 }
 
 TEST(MosquittoAcl, SaysOfEveryMistakeWhereItIs) {

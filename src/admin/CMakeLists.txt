@@ -1,7 +1,6 @@
 meshmq_module(
   NAME admin
   LAYER 4
-  TESTS_TOGETHER
   UNTHREADED
   SOURCES
     commands/access_commands.cpp

@@ -1,7 +1,6 @@
 meshmq_module(
   NAME broker
   LAYER 2
-  TESTS_TOGETHER
   SOURCES
     channel/access.cpp
     channel/authenticating.cpp

@@ -1,7 +1,6 @@
 meshmq_module(
   NAME cluster
   LAYER 2
-  TESTS_TOGETHER
   SOURCES
     cluster.cpp
     contact.cpp

@@ -1,7 +1,6 @@
 meshmq_module(
   NAME config
   LAYER 5
-  TESTS_TOGETHER
   UNTHREADED
   SOURCES access_schema.cpp discovery_schema.cpp effect.cpp emqx_settings.cpp foreign_keys.cpp layers.cpp listener_schema.cpp load.cpp mosquitto_conf.cpp mosquitto_listener.cpp management_schema.cpp module_schema.cpp monitoring_schema.cpp nearest.cpp observation_schema.cpp run_file.cpp schema.cpp source.cpp translate_emqx.cpp translate_mosquitto.cpp value.cpp installed.cpp anonymous.cpp
     websocket_schema.cpp zone_schema.cpp

@@ -1,5 +1,4 @@
 # No module of its own: its library would be named like the program.
-meshmq_cold_sources(request.cpp)
 add_library(meshmq_ctl_request STATIC broker_url.cpp request.cpp retained_parts.cpp retained_reader.cpp)
 target_link_libraries(meshmq_ctl_request PUBLIC meshmq_config meshmq_mesh)
 

@@ -1,6 +1,5 @@
 find_library(CARES_LIBRARY cares REQUIRED)
 
-meshmq_cold_sources(k8s_objects.cpp)
 meshmq_module(
   NAME discovery
   LAYER 6

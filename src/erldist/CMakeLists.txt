@@ -1,7 +1,6 @@
 meshmq_module(
   NAME erldist
   LAYER 1
-  SEPARATE
   SOURCES epmd.cpp frame.cpp handshake.cpp peer.cpp services.cpp term.cpp term_print.cpp term_text.cpp
   TESTS erldist_test.cpp term_text_test.cpp
   DEPS base

@@ -7,8 +7,7 @@ namespace meshmq::erldist {
 namespace {
 
 constexpr std::uint8_t pass_through = 112;
-constexpr std::uint8_t version_byte = 131;
-constexpr std::uint8_t tag_binary = 109;
+constexpr std::uint8_t binary_tag = 109;
 
 }  // namespace
 
@@ -53,7 +52,7 @@ BinarySender::BinarySender(const Term& from_pid, std::string_view to_name) {
       {Term::of(static_cast<int>(Operation::reg_send)), from_pid, Term::atom(""), Term::atom(to_name)}));
   ByteWriter w(head_);
   w.u8(version_byte);
-  w.u8(tag_binary);
+  w.u8(binary_tag);
 }
 
 void BinarySender::append(std::string_view payload, std::string& out) const {
@@ -66,7 +65,7 @@ void BinarySender::append(std::string_view payload, std::string& out) const {
 
 std::optional<std::string_view> binary_of(const ControlMessage& message) {
   ByteReader r(message.message);
-  if (r.u8() != version_byte || r.u8() != tag_binary) return std::nullopt;
+  if (r.u8() != version_byte || r.u8() != binary_tag) return std::nullopt;
   const std::string_view payload = r.bytes32();
   if (!r.ok() || !r.at_end()) return std::nullopt;
   return payload;

@@ -8,8 +8,6 @@ namespace meshmq::erldist {
 
 namespace {
 
-constexpr std::uint8_t version_byte = 131;
-
 enum Tag : std::uint8_t {
   tag_new_float = 70,
   tag_bit_binary = 77,

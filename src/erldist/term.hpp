@@ -11,6 +11,9 @@
 
 namespace meshmq::erldist {
 
+/// The external format begins with this byte.
+inline constexpr std::uint8_t version_byte = 131;
+
 /// One Erlang term. Identifiers that we only hand back (pids, references, ports, funs, big integers) keep the
 /// bytes in which they came, so that a copy is exact.
 struct Term {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "erldist/atom_letters.hpp"
 #include "erldist/term.hpp"
 
 namespace meshmq::erldist {
@@ -14,12 +15,6 @@ constexpr std::string_view reserved[] = {"after", "and",    "andalso", "band", "
                                          "end",   "fun",    "if",      "let",  "maybe", "not",  "of",
                                          "or",    "orelse", "receive", "rem",  "try",   "when", "xor"};
 
-bool is_lower(char c) {
-  return c >= 'a' && c <= 'z';
-}
-bool is_name(char c) {
-  return is_lower(c) || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '@';
-}
 bool printable(std::string_view text) {
   return std::all_of(text.begin(), text.end(),
                      [](char c) { return (c >= ' ' && c != 0x7f) || c == '\n' || c == '\t' || c == '\r'; });

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <string>
 #include <utility>
+#include "erldist/atom_letters.hpp"
 
 namespace meshmq::erldist {
 
@@ -16,14 +17,8 @@ namespace {
 bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
-bool is_lower(char c) {
-  return c >= 'a' && c <= 'z';
-}
 bool is_upper(char c) {
   return c >= 'A' && c <= 'Z';
-}
-bool is_name(char c) {
-  return is_lower(c) || is_upper(c) || is_digit(c) || c == '_' || c == '@';
 }
 bool is_blank(char c) {
   return static_cast<unsigned char>(c) <= ' ';

@@ -26,7 +26,7 @@ std::string tlv(std::uint8_t type, const std::string& value) {
 const std::string tcp4 = "\x0a\x01\x02\x03\x7f\0\0\1\x30\x39\x07\x5b"s;
 
 /// Every prefix wants more, and bytes behind the header change nothing.
-ProxyHeader read(const std::string& bytes) {
+ProxyHeader header_in(const std::string& bytes) {
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     const auto part = read_proxy_header(bytes.substr(0, size));
     EXPECT_TRUE(part && part->size == 0) << size;
@@ -44,14 +44,14 @@ std::string error_of(const std::string& bytes) {
 }
 
 TEST(ProxyV1, NamesTheClient) {
-  EXPECT_EQ(read("PROXY TCP4 192.168.1.2 10.0.0.1 56324 1883\r\n").peername, "192.168.1.2:56324");
-  EXPECT_EQ(read("PROXY TCP6 2001:db8::1 ::1 65535 1883\r\n").peername, "[2001:db8::1]:65535");
-  EXPECT_EQ(read("PROXY TCP6 ::ffff:10.0.0.9 ::1 1 1883\r\n").peername, "10.0.0.9:1");
+  EXPECT_EQ(header_in("PROXY TCP4 192.168.1.2 10.0.0.1 56324 1883\r\n").peername, "192.168.1.2:56324");
+  EXPECT_EQ(header_in("PROXY TCP6 2001:db8::1 ::1 65535 1883\r\n").peername, "[2001:db8::1]:65535");
+  EXPECT_EQ(header_in("PROXY TCP6 ::ffff:10.0.0.9 ::1 1 1883\r\n").peername, "10.0.0.9:1");
 }
 
 TEST(ProxyV1, OfAnUnknownClientTheSocketSpeaks) {
-  EXPECT_EQ(read("PROXY UNKNOWN\r\n").peername, "");
-  EXPECT_EQ(read("PROXY UNKNOWN ffff::1 ffff::2 65535 65535\r\n").peername, "");
+  EXPECT_EQ(header_in("PROXY UNKNOWN\r\n").peername, "");
+  EXPECT_EQ(header_in("PROXY UNKNOWN ffff::1 ffff::2 65535 65535\r\n").peername, "");
 }
 
 TEST(ProxyV1, RefusesWhatIsNoHeader) {
@@ -67,23 +67,23 @@ TEST(ProxyV1, RefusesWhatIsNoHeader) {
 }
 
 TEST(ProxyV2, NamesTheClient) {
-  EXPECT_EQ(read(v2('\x21', '\x11', tcp4)).peername, "10.1.2.3:12345");
+  EXPECT_EQ(header_in(v2('\x21', '\x11', tcp4)).peername, "10.1.2.3:12345");
   const std::string ipv6 = "\x20\x01\x0d\xb8\0\0\0\0\0\0\0\0\0\0\0\x07"s;
-  EXPECT_EQ(read(v2('\x21', '\x21', ipv6 + ipv6 + "\0\x50\x07\x5b"s)).peername, "[2001:db8::7]:80");
+  EXPECT_EQ(header_in(v2('\x21', '\x21', ipv6 + ipv6 + "\0\x50\x07\x5b"s)).peername, "[2001:db8::7]:80");
   const std::string path = "/run/x"s + std::string(102, '\0');
-  EXPECT_EQ(read(v2('\x21', '\x31', path + path)).peername, "unix:/run/x");
+  EXPECT_EQ(header_in(v2('\x21', '\x31', path + path)).peername, "unix:/run/x");
 }
 
 TEST(ProxyV2, OfAHealthCheckTheSocketSpeaks) {
-  EXPECT_EQ(read(v2('\x20', '\x11', tcp4)).peername, "");
-  EXPECT_EQ(read(v2('\x20', '\0', "")).peername, "");
-  EXPECT_EQ(read(v2('\x21', '\0', "whatever")).peername, "");
+  EXPECT_EQ(header_in(v2('\x20', '\x11', tcp4)).peername, "");
+  EXPECT_EQ(header_in(v2('\x20', '\0', "")).peername, "");
+  EXPECT_EQ(header_in(v2('\x21', '\0', "whatever")).peername, "");
 }
 
 TEST(ProxyV2, TellsTheCommonNameOfTheClientsCertificate) {
   const std::string ssl = "\x07\0\0\0\0"s + tlv(0x21, "TLSv1.3") + tlv(0x22, "sensor-1");
   const ProxyHeader header =
-      read(v2('\x21', '\x11', tcp4 + tlv(0x02, "host") + tlv(0x20, ssl) + tlv(0xEA, "?")));
+      header_in(v2('\x21', '\x11', tcp4 + tlv(0x02, "host") + tlv(0x20, ssl) + tlv(0xEA, "?")));
   EXPECT_EQ(header.peername, "10.1.2.3:12345");
   EXPECT_EQ(header.cn, "sensor-1");
 }
@@ -91,7 +91,7 @@ TEST(ProxyV2, TellsTheCommonNameOfTheClientsCertificate) {
 TEST(ProxyV2, ACertificateThatWasNotVerifiedNamesNobody) {
   for (const std::string& verify : {"\0\0\0\1"s, "\0\0\0\x12"s, "\x80\0\0\0"s}) {
     const std::string ssl = "\x07" + verify + tlv(0x22, "admin");
-    const ProxyHeader header = read(v2('\x21', '\x11', tcp4 + tlv(0x20, ssl)));
+    const ProxyHeader header = header_in(v2('\x21', '\x11', tcp4 + tlv(0x20, ssl)));
     EXPECT_EQ(header.peername, "10.1.2.3:12345");
     EXPECT_EQ(header.cn, "");
   }
@@ -102,7 +102,7 @@ TEST(ProxyV2, ChecksTheChecksumIfThereIsOne) {
   std::string checksum;
   ByteWriter(checksum).u32(0x9D9B4A85);
   std::string bytes = v2('\x21', '\x11', tcp4 + tlv(0x03, checksum));
-  EXPECT_EQ(read(bytes).peername, "10.1.2.3:12345");
+  EXPECT_EQ(header_in(bytes).peername, "10.1.2.3:12345");
   bytes.back() = static_cast<char>(bytes.back() ^ 1);
   EXPECT_EQ(error_of(bytes), "PROXY: wrong checksum");
   EXPECT_EQ(error_of(v2('\x21', '\x11', tcp4 + tlv(0x03, "abc"))), "PROXY: wrong checksum");

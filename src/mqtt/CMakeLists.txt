@@ -1,7 +1,6 @@
 meshmq_module(
   NAME mqtt
   LAYER 1
-  TESTS_TOGETHER
   SOURCES
     message.cpp
     reason_code.cpp

@@ -1,7 +1,6 @@
 meshmq_module(
   NAME net
   LAYER 5
-  TESTS_TOGETHER
   SOURCES
     connection/connection_io.cpp
     connection/connection_stage.cpp

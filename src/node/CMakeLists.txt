@@ -1,7 +1,6 @@
 meshmq_module(
   NAME node
   LAYER 3
-  TESTS_TOGETHER
   SOURCES
     access/access_admin.cpp
     access/access_rows.cpp

@@ -1,10 +1,8 @@
 find_library(RE2_LIBRARY re2 REQUIRED)
 
-meshmq_cold_sources(body.cpp call_audit.cpp publish_routes.cpp office.cpp)
 meshmq_module(
   NAME rest
   LAYER 6
-  TESTS_TOGETHER
   SOURCES
     about_routes.cpp
     access_routes.cpp

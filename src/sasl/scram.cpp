@@ -41,11 +41,11 @@ ScramVerifier make_scram_verifier(Digest digest, std::string_view password, std:
 
 ScramVerifier make_mock_verifier(Digest digest, std::string_view username, std::string_view secret,
                                  std::uint32_t iterations) {
-  constexpr std::size_t salt_bytes = 16;
+  constexpr std::size_t salt_size = 16;
   const auto derive = [&](std::string_view what) {
     return hmac(digest, secret, fmt::format("{} {}", what, username));
   };
-  return {.salt = derive("salt").substr(0, salt_bytes),
+  return {.salt = derive("salt").substr(0, salt_size),
           .iterations = iterations,
           .stored_key = derive("stored key"),
           .server_key = derive("server key")};

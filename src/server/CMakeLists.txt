@@ -1,8 +1,6 @@
-meshmq_cold_sources(settings/options.cpp)
 meshmq_module(
   NAME server
   LAYER 7
-  TESTS_TOGETHER
   SOURCES
     disk/backup_directory.cpp
     disk/data_dir.cpp

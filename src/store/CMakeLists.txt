@@ -1,6 +1,5 @@
 find_package(RocksDB REQUIRED)
 
-meshmq_cold_sources(database.cpp repair.cpp rocks.cpp)
 meshmq_module(
   NAME store
   LAYER 4

@@ -14,7 +14,7 @@ std::string_view trimmed(std::string_view text) {
   return text.substr(begin, text.find_last_not_of(" \t\r") - begin + 1);
 }
 
-bool take_word(std::string_view& text, std::string_view word) {
+bool take_prefix(std::string_view& text, std::string_view word) {
   if (!text.starts_with(word)) return false;
   text = trimmed(text.substr(word.size()));
   return true;
@@ -31,11 +31,11 @@ Script parse_script(const std::filesystem::path& path, std::string_view text) {
     std::string_view line = trimmed(text.substr(0, text.find('\n')));
     text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
     if (line.empty() || line.starts_with('#')) continue;
-    if (take_word(line, "case ")) {
+    if (take_prefix(line, "case ")) {
       script.cases.push_back({.title = std::string(line), .line = number, .known_gap = {}, .steps = {}});
     } else if (script.cases.empty()) {
       throw ScriptError(fmt::format("{}:{}: before the first case", path.string(), number));
-    } else if (take_word(line, "known gap:")) {
+    } else if (take_prefix(line, "known gap:")) {
       script.cases.back().known_gap = line;
     } else {
       script.cases.back().steps.push_back({number, std::string(line)});

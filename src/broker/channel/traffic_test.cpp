@@ -15,7 +15,7 @@ using mqtt::Connect;
 using mqtt::PacketType;
 using mqtt::QoS;
 
-constexpr Connect lasting{.clean_start = false, .client_id = "a", .session_expiry_s = 100};
+constexpr Connect a_lasting{.clean_start = false, .client_id = "a", .session_expiry_s = 100};
 
 std::string text(const Traffic& t) {
   return "received " + std::to_string(t.packets_received) + "/" + std::to_string(t.publishes_received) +
@@ -61,7 +61,7 @@ TEST(Traffic, HasWhatIsRefusedAndWhatComesByAGroupOrWasRetained) {
 
 TEST(Traffic, BeginsAnewWithEachConnectionAndStaysWhenItIsOver) {
   Harness h;
-  auto& first = h.connect(lasting).subscribes("t", 2);
+  auto& first = h.connect(a_lasting).subscribes("t", 2);
   for (const char* payload : {"one", "two"}) {
     h.delivers({.topic = "t", .payload = payload, .qos = QoS::exactly_once});
   }
@@ -69,15 +69,15 @@ TEST(Traffic, BeginsAnewWithEachConnectionAndStaysWhenItIsOver) {
   EXPECT_EQ(traffic_of(h, "a"), "received 4/0, sent 5/2") << "DISCONNECT is a packet";
   h.delivers({.topic = "t", .payload = "three", .qos = QoS::exactly_once});
   EXPECT_EQ(traffic_of(h, "a"), "received 4/0, sent 5/2") << "what waits was not sent";
-  h.connecting(lasting);
+  h.connecting(a_lasting);
   EXPECT_EQ(traffic_of(h, "a"), "received 1/0, sent 4/2") << "CONNACK, PUBREL, a repetition and what waited";
-  h.connecting(lasting);
+  h.connecting(a_lasting);
   EXPECT_EQ(traffic_of(h, "a"), "received 1/0, sent 4/2") << "one connection replaces another";
 }
 
 TEST(Traffic, OfTheSocketIsKnownWhileThereIsOne) {
   Harness h;
-  auto& a = h.connect(lasting);
+  auto& a = h.connect(a_lasting);
   a.socket = {.bytes_received = 1, .reads = 2, .bytes_sent = 3, .writes = 4};
   const auto socket = h.broker.clients().list()[0].socket;
   ASSERT_TRUE(socket);

@@ -11,7 +11,7 @@ using mqtt::Connect;
 using mqtt::PacketType;
 using mqtt::Version;
 
-constexpr auto connack_v5 = "CONNACK receive_max=100 packet_max=1048576 alias_max=65535";
+constexpr auto plain_connack = "CONNACK receive_max=100 packet_max=1048576 alias_max=65535";
 constexpr auto connack_v5_present = "CONNACK session receive_max=100 packet_max=1048576 alias_max=65535";
 
 Connect persistent(std::string_view id, Version version = Version::v5) {
@@ -59,7 +59,7 @@ TEST(Session, IsDiscardedByACleanStart) {  // [MQTT-3.1.2-4]
   Harness h;
   h.connect(persistent("a")).subscribes("t", 1).says_goodbye();
   EXPECT_TRUE(h.router.has_route("t"));
-  EXPECT_EQ(h.connecting({.client_id = "a"}).receives(), lines(connack_v5));
+  EXPECT_EQ(h.connecting({.client_id = "a"}).receives(), lines(plain_connack));
   EXPECT_FALSE(h.router.has_route("t"));
   EXPECT_EQ(h.metrics().session_discarded, 1U);
   EXPECT_EQ(h.metrics().session_terminated, 0U);
@@ -106,7 +106,7 @@ TEST(Session, ThatHasExpiredIsNotResumedEvenBeforeTheTick) {
   Harness h;
   h.connect({.client_id = "a", .session_expiry_s = 60}).vanishes();
   h.now.mono += std::chrono::seconds(61);
-  EXPECT_EQ(h.connecting(persistent("a")).receives(), lines(connack_v5));
+  EXPECT_EQ(h.connecting(persistent("a")).receives(), lines(plain_connack));
   EXPECT_EQ(h.metrics().session_terminated, 1U);
 }
 
@@ -150,7 +150,7 @@ TEST(Takeover, OfA3xClientJustCloses) {
 TEST(Takeover, OfASessionWithoutExpiryStartsAnew) {
   Harness h;
   h.connect("a").subscribes("t");
-  EXPECT_EQ(h.connecting(persistent("a")).receives(), lines(connack_v5));
+  EXPECT_EQ(h.connecting(persistent("a")).receives(), lines(plain_connack));
   EXPECT_FALSE(h.router.has_route("t"));
 }
 
@@ -159,7 +159,7 @@ TEST(Takeover, ByACleanStartDiscards) {
   auto& old = h.connect(persistent("a")).subscribes("t", 1).ignores();
   auto& fresh = h.connecting({.client_id = "a"});
   EXPECT_EQ(old.receives(), lines("DISCONNECT reason=8e", "closed: discarded"));
-  EXPECT_EQ(fresh.receives(), lines(connack_v5));
+  EXPECT_EQ(fresh.receives(), lines(plain_connack));
   EXPECT_FALSE(h.router.has_route("t"));
 }
 

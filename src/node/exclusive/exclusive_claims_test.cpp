@@ -15,7 +15,7 @@ namespace {
 constexpr auto name = "$exclusive/t";
 
 /// Nodes whose rows are carried by hand. Node n is everybody else's slot n + 10.
-class Town {
+class ClaimingNodes {
  public:
   struct Node final : ExclusiveClaimsPorts {
     cluster::RowStamp next_stamp(Now) override { return {++clock, number}; }
@@ -40,7 +40,7 @@ class Town {
     std::set<std::string> leaving;
   };
 
-  explicit Town(std::size_t count) {
+  explicit ClaimingNodes(std::size_t count) {
     for (std::size_t i = 0; i < count; ++i) {
       nodes_.push_back(std::make_unique<Node>());
       nodes_[i]->number = i;
@@ -148,7 +148,7 @@ class Town {
 };
 
 TEST(ExclusiveClaims, OneClientOfTheNodeHasItUntilItIsReleased) {
-  Town town(1);
+  ClaimingNodes town(1);
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_FALSE(town.asks(0, "b"));
   EXPECT_TRUE(town.asks(0, "a")) << "it has it";
@@ -159,7 +159,7 @@ TEST(ExclusiveClaims, OneClientOfTheNodeHasItUntilItIsReleased) {
 }
 
 TEST(ExclusiveClaims, OneClientOfTheClusterHasIt) {
-  Town town(3);
+  ClaimingNodes town(3);
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_FALSE(town.asks(1, "b"));
   EXPECT_EQ(town.claims(), "a@0 ");
@@ -168,7 +168,7 @@ TEST(ExclusiveClaims, OneClientOfTheClusterHasIt) {
 }
 
 TEST(ExclusiveClaims, OfThoseWhoAskAtTheSameMomentTheEarliestHasIt) {
-  Town town(3);
+  ClaimingNodes town(3);
   town[0].clock = 7;
   town[2].clock = 5;
   SubscribeRequest a = town.ask(0, "a");
@@ -183,7 +183,7 @@ TEST(ExclusiveClaims, OfThoseWhoAskAtTheSameMomentTheEarliestHasIt) {
 }
 
 TEST(ExclusiveClaims, WhoHasItGoesBeforeWhoAsksWithAnEarlierStamp) {
-  Town town(2);
+  ClaimingNodes town(2);
   town.cut(0, 1);
   town[0].clock = 50;
   EXPECT_TRUE(town.asks(0, "a"));
@@ -195,7 +195,7 @@ TEST(ExclusiveClaims, WhoHasItGoesBeforeWhoAsksWithAnEarlierStamp) {
 }
 
 TEST(ExclusiveClaims, AskedTwiceAtOnceIsOneClaim) {
-  Town town(2);
+  ClaimingNodes town(2);
   SubscribeRequest first = town.ask(0, "a");
   SubscribeRequest second = town.ask(0, "a");
   town.carry();
@@ -213,7 +213,7 @@ TEST(ExclusiveClaims, AskedTwiceAtOnceIsOneClaim) {
 }
 
 TEST(ExclusiveClaims, AClaimThatWasReleasedIsNotWhatALaterOneWaitsFor) {
-  Town town(2);
+  ClaimingNodes town(2);
   SubscribeRequest first = town.ask(0, "a");
   town.carry();
   town.release(0, "a");
@@ -225,14 +225,14 @@ TEST(ExclusiveClaims, AClaimThatWasReleasedIsNotWhatALaterOneWaitsFor) {
 }
 
 TEST(ExclusiveClaims, ANodeOutOfReachHoldsNobodyUp) {
-  Town town(2);
+  ClaimingNodes town(2);
   EXPECT_TRUE(town.asks(0, "a"));
   town.cut(0, 1);
   EXPECT_TRUE(town.asks(1, "b"));
 }
 
 TEST(ExclusiveClaims, AfterASplitTheEarlierOneKeepsIt) {
-  Town town(3);
+  ClaimingNodes town(3);
   town.cut(0, 1);
   town.cut(0, 2);
   town[0].clock = 20;
@@ -250,7 +250,7 @@ TEST(ExclusiveClaims, AfterASplitTheEarlierOneKeepsIt) {
 }
 
 TEST(ExclusiveClaims, AContestThatIsOverInTimeCostsNothing) {
-  Town town(2);
+  ClaimingNodes town(2);
   town.cut(0, 1);
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_TRUE(town.asks(1, "b"));
@@ -263,7 +263,7 @@ TEST(ExclusiveClaims, AContestThatIsOverInTimeCostsNothing) {
 }
 
 TEST(ExclusiveClaims, GoesAlongWithItsSession) {
-  Town town(3);
+  ClaimingNodes town(3);
   EXPECT_TRUE(town.asks(0, "a"));
   town.leave(0, "a");
   EXPECT_FALSE(town.asks(2, "c")) << "it is on its way";
@@ -278,7 +278,7 @@ TEST(ExclusiveClaims, GoesAlongWithItsSession) {
 }
 
 TEST(ExclusiveClaims, KeepsItsAgeOnTheWay) {
-  Town town(3);
+  ClaimingNodes town(3);
   town.cut(0, 2);
   town.cut(1, 2);
   EXPECT_TRUE(town.asks(0, "a"));
@@ -295,7 +295,7 @@ TEST(ExclusiveClaims, KeepsItsAgeOnTheWay) {
 }
 
 TEST(ExclusiveClaims, ReturnsBeforeItsRowHereHasGone) {
-  Town town(2);
+  ClaimingNodes town(2);
   EXPECT_TRUE(town.asks(0, "a"));
   town.leave(0, "a");
   town.arrive(1, "a");
@@ -308,7 +308,7 @@ TEST(ExclusiveClaims, ReturnsBeforeItsRowHereHasGone) {
 }
 
 TEST(ExclusiveClaims, TheSameClientMayAskWhereItHasMovedTo) {
-  Town town(2);
+  ClaimingNodes town(2);
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_TRUE(town.asks(1, "a"));
   town.settle();
@@ -318,7 +318,7 @@ TEST(ExclusiveClaims, TheSameClientMayAskWhereItHasMovedTo) {
 
 TEST(ExclusiveClaims, OfTwoSessionsThatMeetOnANodeTheEarlierOneKeepsIt) {
   for (const bool older_arrives : {true, false}) {
-    Town town(2);
+    ClaimingNodes town(2);
     town.cut(0, 1);
     (older_arrives ? town[1] : town[0]).clock = 10;
     EXPECT_TRUE(town.asks(0, "a"));
@@ -334,7 +334,7 @@ TEST(ExclusiveClaims, OfTwoSessionsThatMeetOnANodeTheEarlierOneKeepsIt) {
 }
 
 TEST(ExclusiveClaims, WhoOnlyAsksGivesWayToASessionThatArrives) {
-  Town town(2);
+  ClaimingNodes town(2);
   SubscribeRequest b = town.ask(1, "b");
   town.arrive(1, "a");
   EXPECT_FALSE(town.check(1, b));
@@ -343,7 +343,7 @@ TEST(ExclusiveClaims, WhoOnlyAsksGivesWayToASessionThatArrives) {
 }
 
 TEST(ExclusiveClaims, WhatNobodyCameForIsFree) {
-  Town town(2);
+  ClaimingNodes town(2);
   EXPECT_TRUE(town.asks(0, "a"));
   town.leave(0, "a");
   town.settle();
@@ -355,7 +355,7 @@ TEST(ExclusiveClaims, WhatNobodyCameForIsFree) {
 }
 
 TEST(ExclusiveClaims, ARestoredSessionAsksAnew) {
-  Town town(2);
+  ClaimingNodes town(2);
   EXPECT_TRUE(town.asks(1, "b"));
   town.arrive(0, "a");
   town.carry();

@@ -14,7 +14,7 @@ mqtt::MessagePtr retained(std::string_view topic, std::string_view payload = "x"
 }
 
 /// All members know of all deletions, or of none.
-class TestDeletions final : public cluster::Deletions {
+class SwitchedDeletions final : public cluster::Deletions {
  public:
   bool known_to_all(cluster::RowStamp) const override { return known; }
   void forget_until(std::uint64_t) override {}
@@ -133,7 +133,7 @@ TEST(RetainedStore, ExpiredMessagesAreNotFoundAndGoAway) {
   std::string forgotten;
   const auto note = [&](std::string_view topic) { forgotten += topic; };
   store.store(retained("a", "x", 1000), at(1));
-  TestDeletions deletions;
+  SwitchedDeletions deletions;
   store.expire(1000, deletions, note);
   EXPECT_EQ(forgotten, "") << "it was written again, for longer";
   store.expire(1'000'000, deletions, note);
@@ -161,7 +161,7 @@ TEST(RetainedStore, LifetimesAreThoseOfTheClockHere) {
   store.clock_stepped(5000, [](std::string_view, cluster::RowStamp, std::string_view) {});
   EXPECT_EQ(topics(store.match("#", 14'999)), "a b ");
   EXPECT_EQ(topics(store.match("#", 15'000)), "b ");
-  TestDeletions deletions;
+  SwitchedDeletions deletions;
   store.expire(15'000, deletions, [](std::string_view topic) { EXPECT_EQ(topic, "a"); });
   EXPECT_EQ(store.size(), 1U);
 }
@@ -174,7 +174,7 @@ TEST(RetainedStore, AMessageWithoutExpiryMayHaveTheNodes) {
   EXPECT_EQ(topics(store.match("#", 999)), "a b c ");
   EXPECT_EQ(topics(store.match("#", 4999)), "a b ");
   EXPECT_EQ(topics(store.match("#", 5000)), "b ");
-  TestDeletions deletions;
+  SwitchedDeletions deletions;
   store.expire(9999, deletions, [](std::string_view) {});
   EXPECT_EQ(store.size(), 1U);
 }

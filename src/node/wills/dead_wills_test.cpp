@@ -16,7 +16,7 @@ namespace {
 using cluster::LinkError;
 
 /// What runs, who sees whom and who is connected where; the same for all survivors.
-struct Town {
+struct NodesWithWills {
   std::set<std::string> running{"a@h", "b@h", "c@h", "x@h"};
   std::set<std::string> seen;          ///< by somebody else
   std::set<std::string> syncing;       ///< not in sync with these
@@ -30,7 +30,7 @@ struct Town {
 /// One node that has lived on.
 class Survivor final : public DeadWillsPorts {
  public:
-  Survivor(Town& the_town, const std::string& its_name, std::uint64_t incarnation,
+  Survivor(NodesWithWills& the_town, const std::string& its_name, std::uint64_t incarnation,
            Duration silence = std::chrono::seconds(60))
       : town(the_town), name(its_name), wills(its_name, incarnation, silence, rows, *this, Logger()) {
     wills.peer_up(x, "x@h", 100, town.now);
@@ -76,7 +76,7 @@ class Survivor final : public DeadWillsPorts {
   }
 
   static constexpr Slot x{9};
-  Town& town;
+  NodesWithWills& town;
   std::string name;
   std::uint64_t position = 10;  ///< in x's log
   WillRows rows;
@@ -109,7 +109,7 @@ class DeadWillsTest : public ::testing::Test {
   std::vector<std::string> published() { return std::exchange(town.published, {}); }
   using Published = std::vector<std::string>;
 
-  Town town;
+  NodesWithWills town;
   Survivor a{town, "a@h", 1};
   Survivor b{town, "b@h", 2};
 };
