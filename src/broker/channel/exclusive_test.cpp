@@ -11,7 +11,7 @@ using mqtt::Version;
 using testing::Harness;
 using testing::lines;
 
-constexpr auto name = "$exclusive/t";
+constexpr auto exclusive_t = "$exclusive/t";
 
 mqtt::Connect lasting(std::string_view id) {
   return {.clean_start = false, .client_id = id, .session_expiry_s = 100};
@@ -23,50 +23,50 @@ class Exclusive : public ::testing::Test {
 };
 
 TEST_F(Exclusive, TheFirstOneHasItUntilItLetsGo) {
-  auto& a = h.connect("a").subscribes(name, 1);
+  auto& a = h.connect("a").subscribes(exclusive_t, 1);
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=1"));
   EXPECT_EQ(h.router.take(), lines("subscribe $exclusive/t +exclusive", "share $exclusive/t 1/1",
                                    "subscribe $exclusive/t +retained"));
-  auto& b = h.connect("b").subscribes(name, 1);
+  auto& b = h.connect("b").subscribes(exclusive_t, 1);
   EXPECT_EQ(b.receives(), lines("SUBACK id=1 code=151"));
   // Who has it may have it otherwise.
-  a.subscribes(name, 2);
+  a.subscribes(exclusive_t, 2);
   EXPECT_EQ(a.receives(), lines("SUBACK id=2 code=2"));
   h.router.take();
-  a.unsubscribes(name);
+  a.unsubscribes(exclusive_t);
   EXPECT_EQ(a.receives(), lines("UNSUBACK id=3 code=0"));
   EXPECT_EQ(h.router.take(), lines("share $exclusive/t 0/0", "a releases $exclusive/t", "subscribe"));
-  b.subscribes(name);
+  b.subscribes(exclusive_t);
   EXPECT_EQ(b.receives(), lines("SUBACK id=2 code=0"));
 }
 
 TEST_F(Exclusive, ASessionThatWaitsKeepsIt) {
   auto& a = h.connect(lasting("a"));
-  a.subscribes(name, 1).ignores();
+  a.subscribes(exclusive_t, 1).ignores();
   a.vanishes();
-  auto& b = h.connect("b", Version::v3_1_1).subscribes(name);
+  auto& b = h.connect("b", Version::v3_1_1).subscribes(exclusive_t);
   EXPECT_EQ(b.receives(), lines("SUBACK id=1 code=128"));
   h.connect("p").publishes("t", "1", 1);
   auto& again = h.connecting(lasting("a"));
   EXPECT_NE(again.receives().find("payload='1'"), std::string::npos);
   again.vanishes();
   h.advance(std::chrono::seconds(101));
-  b.subscribes(name);
+  b.subscribes(exclusive_t);
   EXPECT_EQ(b.receives(), lines("SUBACK id=2 code=0"));
 }
 
 TEST_F(Exclusive, OfAnotherWorkerOrNodeIsRefused) {
   h.router.exclusive_taken = true;
-  auto& a = h.connect("a").subscribes(name);
+  auto& a = h.connect("a").subscribes(exclusive_t);
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=151"));
   h.router.exclusive_taken = false;
-  auto& b = h.connect("b").subscribes(name);
+  auto& b = h.connect("b").subscribes(exclusive_t);
   EXPECT_EQ(b.receives(), lines("SUBACK id=1 code=0")) << "a has none of it";
 }
 
 TEST_F(Exclusive, IsNotHadBeforeItIsGranted) {
   h.router.hold_subscribes = true;
-  auto& a = h.connect(lasting("a")).subscribes(name);
+  auto& a = h.connect(lasting("a")).subscribes(exclusive_t);
   EXPECT_TRUE(h.broker.clients().subscriptions().empty());
   EXPECT_EQ(h.router.take(), lines("subscribe $exclusive/t +exclusive"));
   h.release_subscribes(1);
@@ -78,12 +78,12 @@ TEST_F(Exclusive, IsNotHadBeforeItIsGranted) {
 
 TEST_F(Exclusive, WhoAsksTwiceIsAnsweredTheSame) {
   h.router.hold_subscribes = h.router.exclusive_taken = true;
-  auto& a = h.connect("a").subscribes(name).subscribes(name, 1);
+  auto& a = h.connect("a").subscribes(exclusive_t).subscribes(exclusive_t, 1);
   h.release_subscribes();
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=151", "SUBACK id=2 code=151"));
   EXPECT_TRUE(h.broker.clients().subscriptions().empty());
   h.router.exclusive_taken = false;
-  a.subscribes(name).subscribes(name, 1);
+  a.subscribes(exclusive_t).subscribes(exclusive_t, 1);
   h.release_subscribes();
   EXPECT_EQ(a.receives(), lines("SUBACK id=3 code=0", "SUBACK id=4 code=1"));
   ASSERT_EQ(h.broker.clients().subscriptions().size(), 1U);
@@ -92,25 +92,25 @@ TEST_F(Exclusive, WhoAsksTwiceIsAnsweredTheSame) {
 
 TEST_F(Exclusive, UnsubscribeIsStrongerThanAVerdictThatComesLater) {
   h.router.hold_subscribes = true;
-  auto& a = h.connect("a").subscribes(name);
+  auto& a = h.connect("a").subscribes(exclusive_t);
   h.router.take();
-  EXPECT_EQ(a.unsubscribes(name).receives(), lines("UNSUBACK id=2 code=0"));
+  EXPECT_EQ(a.unsubscribes(exclusive_t).receives(), lines("UNSUBACK id=2 code=0"));
   EXPECT_EQ(h.router.take(), lines("a releases $exclusive/t"));
-  a.subscribes(name, 1);
+  a.subscribes(exclusive_t, 1);
   h.release_subscribes();
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=128", "SUBACK id=3 code=1"));
-  a.unsubscribes(name);
+  a.unsubscribes(exclusive_t);
   h.release_subscribes();
   EXPECT_EQ(a.receives(), lines("UNSUBACK id=4 code=0"));
-  EXPECT_EQ(a.unsubscribes(name).receives(), lines("UNSUBACK id=5 code=17"));
+  EXPECT_EQ(a.unsubscribes(exclusive_t).receives(), lines("UNSUBACK id=5 code=17"));
 }
 
 TEST_F(Exclusive, UnsubscribeBetweenGrantAndSuback) {
   h.router.hold_subscribes = true;
-  auto& a = h.connect("a").subscribes(name);
+  auto& a = h.connect("a").subscribes(exclusive_t);
   h.release_subscribes(1);
   h.router.take();
-  EXPECT_EQ(a.unsubscribes(name).receives(), "");
+  EXPECT_EQ(a.unsubscribes(exclusive_t).receives(), "");
   EXPECT_EQ(h.router.take(), lines("share $exclusive/t 0/0", "a releases $exclusive/t", "subscribe"));
   h.release_subscribes();
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=128", "UNSUBACK id=2 code=0"));
@@ -121,7 +121,7 @@ TEST_F(Exclusive, WhoIsGoneBeforeTheVerdictHoldsNobodyUp) {
     h.router.hold_subscribes = true;
     h.router.exclusive_taken = taken;
     auto& a = h.connect(lasting("a"));
-    a.subscribes(name);
+    a.subscribes(exclusive_t);
     a.vanishes();
     h.router.take();
     h.release_subscribes();
@@ -129,17 +129,17 @@ TEST_F(Exclusive, WhoIsGoneBeforeTheVerdictHoldsNobodyUp) {
     EXPECT_TRUE(h.broker.clients().subscriptions().empty());
   }
   h.router.hold_subscribes = false;
-  auto& b = h.connect("b").subscribes(name);
+  auto& b = h.connect("b").subscribes(exclusive_t);
   EXPECT_EQ(b.receives(), lines("SUBACK id=1 code=0"));
 }
 
 TEST_F(Exclusive, WhoComesBackBeforeTheVerdictAsksForItself) {
   h.router.hold_subscribes = true;
   auto& a = h.connect(lasting("a"));
-  a.subscribes(name);
+  a.subscribes(exclusive_t);
   a.vanishes();
   auto& again = h.connecting(lasting("a")).ignores();
-  again.subscribes(name);
+  again.subscribes(exclusive_t);
   h.router.take();
   h.release_subscribes(1);
   EXPECT_EQ(h.router.take(), "") << "the second one still waits";
@@ -152,7 +152,7 @@ TEST_F(Exclusive, CountsAmongTheSubscriptionsWhenItIsGranted) {
   config.subscriptions_max = 1;
   Harness limited{config};
   limited.router.hold_subscribes = true;
-  auto& a = limited.connect("a").subscribes(name).subscribes("$exclusive/u");
+  auto& a = limited.connect("a").subscribes(exclusive_t).subscribes("$exclusive/u");
   limited.router.take();
   limited.release_subscribes();
   EXPECT_EQ(a.receives(), lines("SUBACK id=2 code=151", "SUBACK id=1 code=0"));
@@ -160,14 +160,14 @@ TEST_F(Exclusive, CountsAmongTheSubscriptionsWhenItIsGranted) {
 }
 
 TEST_F(Exclusive, IsFreeWhenItsSessionEnds) {
-  auto& a = h.connect("a").subscribes(name).ignores();
+  auto& a = h.connect("a").subscribes(exclusive_t).ignores();
   h.router.take();
   a.vanishes();
   EXPECT_EQ(h.router.take(), lines("share $exclusive/t 0/0", "a releases $exclusive/t"));
 }
 
 TEST_F(Exclusive, GoesAlongWithItsSession) {
-  h.connect(lasting("a")).subscribes(name).vanishes();
+  h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
   h.router.take();
   const auto image = h.broker.transfer().export_image("a", h.now);
   ASSERT_TRUE(image);
@@ -182,9 +182,9 @@ TEST_F(Exclusive, GoesAlongWithItsSession) {
 
 TEST_F(Exclusive, WhatIsAskedForOnceMoreGoesAlongToo) {
   auto& a = h.connect(lasting("a"));
-  a.subscribes(name);
+  a.subscribes(exclusive_t);
   h.router.hold_subscribes = true;
-  a.subscribes(name, 1);
+  a.subscribes(exclusive_t, 1);
   ASSERT_TRUE(h.broker.transfer().export_image("a", h.now));
   h.router.take();
   h.release_subscribes();
@@ -192,12 +192,12 @@ TEST_F(Exclusive, WhatIsAskedForOnceMoreGoesAlongToo) {
 }
 
 TEST_F(Exclusive, IsReleasedWhereASessionComesBackWithoutIt) {
-  h.connect(lasting("a")).subscribes(name).vanishes();
+  h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
   const auto image = h.broker.transfer().export_image("a", h.now);
   ASSERT_TRUE(image);
   Harness there{Config{.exclusive_subscription = true}, 0, 2};
   ASSERT_TRUE(there.broker.transfer().import(*image, there.now));
-  there.broker.subscribing().lose_exclusive(name, "a", "b", there.now);
+  there.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", there.now);
   const auto back = there.broker.transfer().export_image("a", there.now);
   ASSERT_TRUE(back);
   h.router.take();
@@ -207,7 +207,7 @@ TEST_F(Exclusive, IsReleasedWhereASessionComesBackWithoutIt) {
 
 TEST_F(Exclusive, IsLikeAnOrdinaryOneOtherwise) {
   h.connect("p").sends(mqtt::Publish{.topic = "t", .payload = "kept", .retain = true});
-  auto& a = h.connect("a").subscribes({.filter = name, .no_local = true});
+  auto& a = h.connect("a").subscribes({.filter = exclusive_t, .no_local = true});
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=0", "PUBLISH topic='t' retain payload='kept'"));
   a.publishes("t", "own");
   EXPECT_EQ(a.receives(), "");
@@ -217,34 +217,34 @@ TEST_F(Exclusive, IsLikeAnOrdinaryOneOtherwise) {
 }
 
 TEST_F(Exclusive, IsLostToWhoHasHadItForLonger) {
-  auto& a = h.connect("a").subscribes(name).ignores();
+  auto& a = h.connect("a").subscribes(exclusive_t).ignores();
   h.router.take();
-  h.broker.subscribing().lose_exclusive(name, "a", "b", h.now);
+  h.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", h.now);
   EXPECT_EQ(a.receives(), lines("DISCONNECT reason=97", "closed: contested"));
   EXPECT_EQ(h.router.take(), lines("share $exclusive/t 0/0"));
   EXPECT_EQ(h.metrics().subscriptions_exclusive_lost, 1U);
-  h.broker.subscribing().lose_exclusive(name, "a", "b", h.now);
+  h.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", h.now);
   EXPECT_EQ(h.router.take(), "");
   EXPECT_EQ(h.metrics().subscriptions_exclusive_lost, 1U);
 }
 
 TEST_F(Exclusive, IsLostByWhoIsAwayAndFoundOutLater) {
-  h.connect(lasting("a")).subscribes(name).vanishes();
-  h.broker.subscribing().lose_exclusive(name, "a", "b", h.now);
+  h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
+  h.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", h.now);
   h.router.exclusive_taken = true;
   auto& again = h.connecting(lasting("a")).ignores();
-  EXPECT_EQ(again.subscribes(name).receives(), lines("SUBACK id=1 code=151"));
+  EXPECT_EQ(again.subscribes(exclusive_t).receives(), lines("SUBACK id=1 code=151"));
 }
 
 TEST_F(Exclusive, OfTwoSessionsThatMetOnOneWorkerOneStays) {
-  h.connect(lasting("a")).subscribes(name).vanishes();
+  h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
   const auto image = h.broker.transfer().export_image("a", h.now);
   ASSERT_TRUE(image);
   Harness there{Config{.exclusive_subscription = true}, 0, 2};
-  auto& b = there.connect("b").subscribes(name).ignores();
+  auto& b = there.connect("b").subscribes(exclusive_t).ignores();
   ASSERT_TRUE(there.broker.transfer().import(*image, there.now));
   there.router.take();
-  there.broker.subscribing().lose_exclusive(name, "a", "b", there.now);
+  there.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", there.now);
   EXPECT_EQ(there.router.take(), lines("share $exclusive/t 1/1"));
   there.connect("p").publishes("t", "hi");
   EXPECT_EQ(b.receives(), lines("PUBLISH topic='t' payload='hi'"));
@@ -252,7 +252,7 @@ TEST_F(Exclusive, OfTwoSessionsThatMetOnOneWorkerOneStays) {
 
 TEST(ExclusiveOff, IsNoFilterThen) {
   Harness h;
-  auto& a = h.connect("a").subscribes(name);
+  auto& a = h.connect("a").subscribes(exclusive_t);
   EXPECT_EQ(a.receives(), lines("SUBACK id=1 code=143"));
   EXPECT_EQ(h.router.take(), "");
 }

@@ -19,7 +19,7 @@ using mqtt::QoS;
 constexpr std::size_t enough = 4000;  ///< bytes: some twenty messages
 const std::string body(100, 'x');
 
-Connect persistent(std::string_view id) {
+Connect with_expiry(std::string_view id) {
   return {.clean_start = false, .client_id = id, .session_expiry_s = 1000};
 }
 
@@ -112,7 +112,7 @@ TEST_F(SlowClient, IsWaitedForByPublishersElsewhere) {
 }
 
 TEST_F(SlowClient, IsDisconnectedAfterAWhileAndKeepsWhatWaits) {
-  auto& a = h.connect(persistent("a")).subscribes("t", 1).ignores();
+  auto& a = h.connect(with_expiry("a")).subscribes("t", 1).ignores();
   auto& p = h.connect("p");
   int sent = 0;
   for (; sent < 500 && !a.closed(); ++sent) {
@@ -127,13 +127,13 @@ TEST_F(SlowClient, IsDisconnectedAfterAWhileAndKeepsWhatWaits) {
   EXPECT_EQ(h.metrics().delivery_dropped, 0U);
   h.advance(1s);
   EXPECT_FALSE(is_paused(p));
-  auto& again = h.connecting(persistent("a"));
+  auto& again = h.connecting(with_expiry("a"));
   std::vector<int> got = reads_all(again);
   EXPECT_EQ(got, numbers(sent));
 }
 
 TEST_F(SlowClient, IsWaitedForOnceUntilItHasCaughtUp) {
-  h.connect(persistent("a")).subscribes("t", 1).ignores();
+  h.connect(with_expiry("a")).subscribes("t", 1).ignores();
   auto& p = h.connect("p");
   for (int i = 0; i < 100 && h.metrics().client_too_slow == 0; ++i) {
     p.publishes("t", message(i), 1);
@@ -142,7 +142,7 @@ TEST_F(SlowClient, IsWaitedForOnceUntilItHasCaughtUp) {
   ASSERT_EQ(h.metrics().client_too_slow, 1U);
   h.advance(1s);
   p.ignores();
-  auto& back = h.connecting(persistent("a"));
+  auto& back = h.connecting(with_expiry("a"));
   for (int i = 0; i < 10; ++i) p.publishes("t", message(i), 1);
   EXPECT_EQ(p.receives().find("paused"), std::string::npos) << "it had its time";
   EXPECT_FALSE(back.closed());
@@ -177,7 +177,7 @@ TEST_F(SlowClient, ThatPublishesToItselfOrToAnotherOneDoesNotStandStill) {
 }
 
 TEST_F(SlowClient, IsDisconnectedAtOnceIfNobodyCanWait) {
-  auto& a = h.connect(persistent("a")).subscribes("t", 1).ignores();
+  auto& a = h.connect(with_expiry("a")).subscribes("t", 1).ignores();
   int sent = 0;
   for (; sent < 500 && !a.closed(); ++sent) {
     h.delivers({.topic = "t", .payload = message(sent), .qos = QoS::at_least_once});
@@ -188,11 +188,11 @@ TEST_F(SlowClient, IsDisconnectedAtOnceIfNobodyCanWait) {
 
 TEST(QueueBytes, AreBoundedWhileTheClientIsAway) {
   Harness h({.queue_bytes_max = 10'000});
-  h.connect(persistent("a")).subscribes("t", 1).vanishes();
+  h.connect(with_expiry("a")).subscribes("t", 1).vanishes();
   for (int i = 0; i < 300; ++i) {
     h.delivers({.topic = "t", .payload = std::to_string(i) + " " + body, .qos = QoS::at_least_once});
   }
-  auto& a = h.connecting(persistent("a"));
+  auto& a = h.connecting(with_expiry("a"));
   const std::vector<int> got = reads_all(a);
   EXPECT_GT(got.size(), 30U);
   EXPECT_LT(got.size(), 80U);
@@ -201,7 +201,7 @@ TEST(QueueBytes, AreBoundedWhileTheClientIsAway) {
   // One that is larger than all that may wait is there all the same.
   a.vanishes();
   h.delivers({.topic = "t", .payload = "7 " + std::string(20'000, 'x'), .qos = QoS::at_least_once});
-  EXPECT_EQ(reads_all(h.connecting(persistent("a"))), std::vector<int>{7});
+  EXPECT_EQ(reads_all(h.connecting(with_expiry("a"))), std::vector<int>{7});
 }
 
 // ---------------------------------------------------------------- memory
@@ -213,14 +213,14 @@ class Memory : public ::testing::Test {
 
 TEST_F(Memory, AtItsEndNobodyNewComesInAndOthersAreServed) {
   h.show_reason_strings = true;
-  auto& a = h.connect(persistent("a")).subscribes("t", 1).ignores();
+  auto& a = h.connect(with_expiry("a")).subscribes("t", 1).ignores();
   a.vanishes();
   h.broker.set_memory_use(MemoryUse::full);
   const std::string refused = h.connecting({.client_id = "new"}).receives();
   EXPECT_NE(refused.find("CONNACK reason=89"), std::string::npos) << refused;
   EXPECT_NE(refused.find("node.memory_mark"), std::string::npos) << refused;
   EXPECT_EQ(h.metrics().memory_refused, 1U);
-  auto& back = h.connecting(persistent("a"));
+  auto& back = h.connecting(with_expiry("a"));
   EXPECT_NE(back.receives().find("CONNACK"), std::string::npos);
   EXPECT_EQ(back.subscribes("u", 1).receives(), lines("SUBACK id=1 code=1"));
   h.broker.set_memory_use(MemoryUse::normal);
@@ -255,7 +255,7 @@ TEST_F(Memory, PublishersOfMuchAreSlowed) {
 
 TEST_F(Memory, TheLargestQueuesShrinkAndSmallOnesStay) {
   Harness unlimited({.queue_messages_max = 0});
-  for (const char* id : {"large", "small"}) unlimited.connect(persistent(id)).subscribes(id, 1).vanishes();
+  for (const char* id : {"large", "small"}) unlimited.connect(with_expiry(id)).subscribes(id, 1).vanishes();
   const auto send = [&](std::string_view topic, int i, std::size_t size) {
     const std::string payload = std::to_string(i) + " " + std::string(size, 'x');
     unlimited.delivers({.topic = topic, .payload = payload, .qos = QoS::at_least_once});
@@ -265,8 +265,8 @@ TEST_F(Memory, TheLargestQueuesShrinkAndSmallOnesStay) {
   unlimited.broker.set_memory_use(MemoryUse::high);
   for (int i = 300; i < 400; ++i) send("large", i, 10'000);
   for (int i = 50; i < 60; ++i) send("small", i, 10);
-  EXPECT_EQ(reads_all(unlimited.connecting(persistent("small"))), numbers(60));
-  const std::vector<int> rest = reads_all(unlimited.connecting(persistent("large")));
+  EXPECT_EQ(reads_all(unlimited.connecting(with_expiry("small"))), numbers(60));
+  const std::vector<int> rest = reads_all(unlimited.connecting(with_expiry("large")));
   EXPECT_LT(rest.size(), 210U);
   EXPECT_EQ(rest.back(), 399);
 }

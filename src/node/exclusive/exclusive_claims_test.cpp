@@ -12,7 +12,7 @@
 namespace meshmq::node {
 namespace {
 
-constexpr auto name = "$exclusive/t";
+constexpr auto exclusive_t = "$exclusive/t";
 
 /// Nodes whose rows are carried by hand. Node n is everybody else's slot n + 10.
 class ClaimingNodes {
@@ -86,7 +86,7 @@ class ClaimingNodes {
   }
   SubscribeRequest ask(std::size_t node, const std::string& client, WorkerIndex worker = WorkerIndex(0)) {
     nodes_[node]->here.insert(client);
-    SubscribeRequest request{worker, 1, {{name, false, false, client}}};
+    SubscribeRequest request{worker, 1, {{exclusive_t, false, false, client}}};
     nodes_[node]->claims.ask(request, now);
     return request;
   }
@@ -103,7 +103,7 @@ class ClaimingNodes {
     return granted;
   }
   void release(std::size_t node, const std::string& client) {
-    nodes_[node]->claims.released({name, client});
+    nodes_[node]->claims.released({exclusive_t, client});
     carry();
   }
   void leave(std::size_t node, const std::string& client) {
@@ -114,7 +114,7 @@ class ClaimingNodes {
   void arrive(std::size_t node, const std::string& client, WorkerIndex worker = WorkerIndex(0)) {
     nodes_[node]->here.insert(client);
     nodes_[node]->leaving.erase(client);
-    nodes_[node]->claims.arrived({worker, name, client}, now);
+    nodes_[node]->claims.arrived({worker, exclusive_t, client}, now);
   }
   void pass(Duration time) {
     now.mono += time;
