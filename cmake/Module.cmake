@@ -1,6 +1,7 @@
-# meshmq_module(NAME n LAYER l [UNTHREADED] SOURCES ... [TESTS ...] [DEPS modules...] [LIBS external targets...])
+# meshmq_module(NAME n LAYER l [UNTHREADED] [DEPS modules...] [LIBS external targets...] [TEST_HELPERS files...])
 #
 # Declares one room of the house as a static library `meshmq_<n>` with its unit tests in `<n>_test`.
+# Its sources are all .cpp files below it, but for tests (*_test.cpp), their helpers (testing/) and programs.
 # A module may use modules of a lower layer only; an upward or sideways dependency stops the configuration.
 # LAYER <= 3 marks the module as pure: the purity test inspects its archive (tools/check_purity.py).
 # Files of a room are compiled several as one (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
@@ -8,7 +9,11 @@
 # UNTHREADED: not those of this one, which has no threads.
 
 function(meshmq_module)
-  cmake_parse_arguments(M "UNTHREADED" "NAME;LAYER" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(M "UNTHREADED" "NAME;LAYER" "DEPS;LIBS;TEST_HELPERS" ${ARGN})
+  file(GLOB_RECURSE M_SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
+  set(M_TESTS ${M_SOURCES})
+  list(FILTER M_TESTS INCLUDE REGEX "_test.cpp$")
+  list(FILTER M_SOURCES EXCLUDE REGEX "(_test|_harness|_benchmark|^main).cpp$|^testing/")
   set(target meshmq_${M_NAME})
   if(M_SOURCES)
     add_library(${target} STATIC ${M_SOURCES})
@@ -34,7 +39,9 @@ function(meshmq_module)
     target_link_libraries(${target} ${scope} meshmq_${dep})
   endforeach()
   if(M_TESTS AND NOT MESHMQ_FUZZ)
-    add_executable(${M_NAME}_test ${M_TESTS})
+    add_executable(${M_NAME}_test ${M_TEST_HELPERS} ${M_TESTS})
+    # Fixtures have short names, which the next file of the same unit may use for variables.
+    target_compile_options(${M_NAME}_test PRIVATE -Wno-shadow)
     target_link_libraries(${M_NAME}_test PRIVATE ${target} GTest::gtest_main)
     set_target_properties(${M_NAME}_test PROPERTIES MESHMQ_COLD ON)
     add_test(NAME unit.${M_NAME} COMMAND ${M_NAME}_test)

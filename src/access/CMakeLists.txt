@@ -4,8 +4,6 @@ meshmq_module(
   NAME access
   LAYER 6
   UNTHREADED
-  SOURCES acl_file.cpp mosquitto_acl.cpp text_pattern.cpp
-  TESTS acl_file_test.cpp mosquitto_acl_test.cpp
   DEPS base topic erldist front broker
   LIBS fmt::fmt ${RE2_LIBRARY})
 if(TARGET access_test)

@@ -2,8 +2,6 @@ meshmq_module(
   NAME manual
   LAYER 8
   UNTHREADED
-  SOURCES completion.cpp man_page.cpp reference.cpp
-  TESTS completion_test.cpp man_page_test.cpp
   DEPS admin config server)
 
 # Writes what packages hold beside the programs, from the tables that the programs obey.
