@@ -1,5 +1,7 @@
 """Clients that do not keep up, and a node whose memory is short: nothing acknowledged is lost."""
 
+import pathlib
+import re
 import threading
 import time
 
@@ -21,7 +23,7 @@ class Overload(SceneTest):
         readers = [node1.client("near"), node2.client("far")]
         for reader in readers:
             reader.subscribe("burst", qos=1)
-        count = 20_000
+        count = 50_000
         payloads = [f"{number:0100}" for number in range(count)]
         publisher = node1.client("publisher")
         burst = threading.Thread(target=publisher.publish_all, args=("burst", payloads), kwargs={"window": 2000})
@@ -75,6 +77,23 @@ class Overload(SceneTest):
         shop.publish("orders", "two", qos=1)
         good = node.client("good", clean=False)
         self.assertEqual(good.receive().payload, b"two")
+
+    def test_memory_of_a_peak_comes_back(self):
+        node = self.scene.node(settings={"zone.external.max_mqueue_bytes": "200MB"}).start()
+        if re.search(r"lib[at]san", pathlib.Path(f"/proc/{node.process.pid}/maps").read_text()):
+            self.skipTest("a sanitizer has a heap of its own")
+        for name in ("peak", "stays"):
+            sleeper = node.client(name, clean=False)
+            sleeper.subscribe(name, qos=1)
+            sleeper.disconnect()
+        publisher, before = node.client("publisher"), private_bytes(node)
+        # Messages that stay lie between the others, so that the heap cannot simply shrink at its end.
+        for _ in range(50):
+            publisher.publish_all("peak", [b"x" * 100_000] * 16)
+            publisher.publish("stays", b"x" * 100_000, qos=1)
+        self.assertGreater(private_bytes(node), before + 70_000_000)
+        node.client("peak").disconnect()
+        eventually(lambda: private_bytes(node) < before + 30_000_000, "the memory is back", seconds=90)
 
 
 if __name__ == "__main__":

@@ -24,6 +24,7 @@
 #include "server/log/log_line.hpp"
 #include "server/log/log_output.hpp"
 #include "server/process/daemon.hpp"
+#include "server/process/heap_trimmer.hpp"
 #include "server/settings/configuration.hpp"
 #include "server/settings/translate_config.hpp"
 #include "server/wiring/node_process.hpp"
@@ -161,6 +162,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
       return fail_with(written.error().message);
     }
   }
+  const HeapTrimmer trimmer;
   ready();
   const std::string lost = process.run();
   if (!lost.empty()) data->leave_word(lost);

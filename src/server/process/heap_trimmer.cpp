@@ -1,0 +1,51 @@
+#include "server/process/heap_trimmer.hpp"
+
+#include <malloc.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "server/wiring/system_load.hpp"
+
+namespace meshmq::server {
+
+namespace {
+
+constexpr std::uint64_t trim_worth_bytes = std::uint64_t{16} << 20;
+constexpr Duration trim_pause_min = std::chrono::seconds(3);
+constexpr Duration trim_pause_max = std::chrono::minutes(1);
+/// Trims in vain take a thousandth of the time.
+constexpr int trim_pause_factor = 1000;
+
+/// Returns the pause before the next one. mallinfo2() is not asked whether it pays: that walks more of the
+/// heap, under the same locks.
+Duration trim_heap() {
+  const std::uint64_t before = read_memory_used();
+  if (before < trim_worth_bytes) return trim_pause_min;
+  const auto began = std::chrono::steady_clock::now();
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+  const auto took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
+  return pause_after_trim(took, before - std::min(before, read_memory_used()));
+}
+
+}  // namespace
+
+Duration pause_after_trim(Duration took, std::uint64_t returned_bytes) {
+  if (returned_bytes >= trim_worth_bytes) return trim_pause_min;
+  return std::clamp(took * trim_pause_factor, trim_pause_min, trim_pause_max);
+}
+
+HeapTrimmer::HeapTrimmer()
+    : thread_([stopped = stop_.get_future()] {
+        Duration wait = trim_pause_min;
+        while (stopped.wait_for(wait) == std::future_status::timeout) wait = trim_heap();
+      }) {}
+
+HeapTrimmer::~HeapTrimmer() {
+  stop_.set_value();
+  thread_.join();
+}
+
+}  // namespace meshmq::server
