@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sys/random.h>
 
+#include <algorithm>
 #include <boost/asio/post.hpp>
 #include <chrono>
 
@@ -69,20 +70,20 @@ void Dial::start() {
   if (!parts) return fail(LinkError::unknown_host, "'" + node_ + "' is no node name: name@host is");
   error_code error;
   const std::string& host = options_.dial_address.empty() ? parts->host : options_.dial_address;
-  address_ = asio::ip::make_address(host, error);
+  current_.address = asio::ip::make_address(host, error);
   if (error) return resolve(host);
   ask_epmd();
 }
 
 void Dial::arm(std::string what) {
-  timer_.expires_after(options_.setup_time);
-  timer_.async_wait([self = shared_from_this(), what = std::move(what)](error_code error) {
-    if (!error) self->fail(LinkError::timed_out, what);
+  timer_.expires_after(current_.brief ? std::min(brief_time, options_.setup_time) : options_.setup_time);
+  timer_.async_wait([self = shared_from_this(), turn = turn_, what = std::move(what)](error_code error) {
+    if (!error && !self->is_over(turn)) self->fail(LinkError::timed_out, what);
   });
 }
 
 std::string Dial::where(std::uint16_t port) const {
-  return fmt::format("{}:{}", address_.to_string(), port);
+  return fmt::format("{}:{}", current_.address.to_string(), port);
 }
 
 void Dial::resolve(const std::string& host) {
@@ -93,9 +94,20 @@ void Dial::resolve(const std::string& host) {
                             if (!self->done_) return;
                             if (error || found.empty())
                               return self->fail(LinkError::unknown_host, "cannot resolve '" + host + "'");
-                            self->address_ = found.begin()->endpoint().address();
-                            self->ask_epmd();
+                            for (const auto& entry : found)
+                              self->untried_.push_back({entry.endpoint().address(), found.size() > 1});
+                            self->try_next_address();
                           });
+}
+
+void Dial::try_next_address() {
+  ++turn_;
+  current_ = untried_.front();
+  untried_.pop_front();
+  input_.clear();
+  wire_->close();
+  wire_ = std::make_shared<Wire>(tcp::socket(io_));
+  ask_epmd();
 }
 
 void Dial::ask_epmd() {
@@ -103,8 +115,9 @@ void Dial::ask_epmd() {
   const std::string epmd = "EPMD at " + where(options_.epmd_port);
   arm(epmd + " does not answer");
   wire_->socket().async_connect(
-      {address_, options_.epmd_port}, [self = shared_from_this(), epmd](error_code error) {
-        if (!self->done_) return;
+      {current_.address, options_.epmd_port},
+      [self = shared_from_this(), turn = turn_, epmd](error_code error) {
+        if (self->is_over(turn)) return;
         if (error) return self->fail(LinkError::unreachable, epmd + ": " + error.message());
         self->output_ = erldist::epmd::encode_lookup(erldist::parse_node_name(self->node_)->alive);
         self->wire_->write(self->output_, [self](error_code) {});
@@ -113,8 +126,8 @@ void Dial::ask_epmd() {
 }
 
 void Dial::read_epmd() {
-  wire_->read([self = shared_from_this()](error_code error, std::string_view bytes) {
-    if (!self->done_) return;
+  wire_->read([self = shared_from_this(), turn = turn_](error_code error, std::string_view bytes) {
+    if (self->is_over(turn)) return;
     self->input_ += bytes;
     if (!error && self->input_.size() < 4096) return self->read_epmd();
     const auto found = erldist::epmd::decode_lookup(self->input_);
@@ -133,13 +146,18 @@ void Dial::connect(std::uint16_t port) {
   wire_->close();
   wire_ = std::make_shared<Wire>(tcp::socket(io_));
   arm("connecting to " + where(port) + " took too long");
-  wire_->socket().async_connect({address_, port}, [self = shared_from_this(), port](error_code error) {
-    if (!self->done_) return;
-    if (error) return self->fail(LinkError::unreachable, self->where(port) + ": " + error.message());
-    error_code ignored;
-    self->wire_->socket().set_option(tcp::no_delay(true), ignored);
-    self->secure();
-  });
+  wire_->socket().async_connect(
+      {current_.address, port}, [self = shared_from_this(), turn = turn_, port](error_code error) {
+        if (self->is_over(turn)) return;
+        if (error) return self->fail(LinkError::unreachable, self->where(port) + ": " + error.message());
+        error_code ignored;
+        self->wire_->socket().set_option(tcp::no_delay(true), ignored);
+        // The node is found: what it answers here, it would answer at its other addresses too.
+        self->untried_.clear();
+        self->failures_.clear();
+        self->current_.brief = false;
+        self->secure();
+      });
 }
 
 void Dial::secure() {
@@ -191,8 +209,14 @@ void Dial::read_handshake() {
   });
 }
 
-void Dial::fail(LinkError error, std::string detail) {
-  finish(tl::unexpected<DialError>(DialError{error, std::move(detail)}));
+void Dial::fail(LinkError error, const std::string& detail) {
+  if (current_.brief && error == LinkError::timed_out) {
+    untried_.push_back({current_.address, false});
+  } else {
+    failures_ += (failures_.empty() ? "" : "; ") + detail;
+  }
+  if (!untried_.empty()) return try_next_address();
+  finish(tl::unexpected<DialError>(DialError{error, failures_}));
 }
 
 void Dial::finish(tl::expected<Called, DialError> result) {

@@ -5,6 +5,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -29,7 +30,8 @@ struct Called {
 using CallDone = std::function<void(tl::expected<Called, DialError>)>;
 
 /// One attempt; keeps itself alive until `done` was called, exactly once, from the loop. Limit:
-/// MeshOptions::setup_time for each step.
+/// MeshOptions::setup_time for each step. The addresses of a name are tried in turn, until the node's port
+/// answers at one.
 class Dial : public std::enable_shared_from_this<Dial> {
  public:
   Dial(boost::asio::io_context& io, const MeshOptions& options, erldist::Identity self, std::string node,
@@ -42,8 +44,19 @@ class Dial : public std::enable_shared_from_this<Dial> {
  private:
   using Endpoints = boost::asio::ip::tcp::resolver::results_type;
 
+  struct Candidate {
+    boost::asio::ip::address address;
+    /// A first try among several is short, so that a silent address does not use up the time of a join. It
+    /// gets the whole time when the others have failed.
+    bool brief = false;
+  };
+  static constexpr Duration brief_time = std::chrono::seconds(1);
+
   void arm(std::string what);
   void resolve(const std::string& host);
+  void try_next_address();
+  /// Handlers of an address that was given up are still called.
+  bool is_over(unsigned turn) const { return !done_ || turn != turn_; }
   void ask_epmd();
   void read_epmd();
   void connect(std::uint16_t port);
@@ -51,7 +64,7 @@ class Dial : public std::enable_shared_from_this<Dial> {
   void shake_hands();
   void read_handshake();
   void step();
-  void fail(cluster::LinkError error, std::string detail);
+  void fail(cluster::LinkError error, const std::string& detail);
   void finish(tl::expected<Called, DialError> result);
   std::string where(std::uint16_t port) const;
 
@@ -63,7 +76,10 @@ class Dial : public std::enable_shared_from_this<Dial> {
   boost::asio::ip::tcp::resolver resolver_;
   std::shared_ptr<Wire> wire_;
   boost::asio::steady_timer timer_;
-  boost::asio::ip::address address_;
+  Candidate current_;
+  std::deque<Candidate> untried_;
+  unsigned turn_ = 0;     ///< counts the addresses tried
+  std::string failures_;  ///< of the addresses before this one
   std::uint16_t port_ = 0;
   std::optional<erldist::Handshake> handshake_;
   std::string output_;
