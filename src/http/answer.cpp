@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <utility>
@@ -32,6 +33,20 @@ Response text(unsigned status, std::string body) {
   return {.status = status, .content_type = "text/plain", .body = std::move(body)};
 }
 
+/// A target may be a whole URL, as proxies send it; its host then replaces `Host` (RFC 9112, 3.2.2).
+void reduce_to_path(Request& request) {
+  const std::size_t mark = request.target.find("://");
+  if (mark == std::string::npos) return;
+  const std::string scheme = small(request.target.substr(0, mark));
+  const std::size_t host = mark + 3;
+  const std::size_t path = std::min(request.target.find_first_of("/?@", host), request.target.size());
+  if ((scheme != "http" && scheme != "https") || path == host || request.target[path] == '@') return;
+  std::erase_if(request.headers, [](const auto& header) { return header.first == "host"; });
+  request.headers.emplace_back("host", request.target.substr(host, path - host));
+  request.target.erase(0, path);
+  if (!request.target.starts_with('/')) request.target.insert(request.target.begin(), '/');
+}
+
 }  // namespace
 
 Headers headers_of(const bhttp::fields& fields) {
@@ -42,11 +57,13 @@ Headers headers_of(const bhttp::fields& fields) {
 }
 
 Request take_request(BeastRequest& message, const std::string& peer) {
-  return {.method = std::string(message.method_string()),
-          .target = std::string(message.target()),
-          .headers = headers_of(message),
-          .body = std::move(message.body()),
-          .peer = peer};
+  Request request{.method = std::string(message.method_string()),
+                  .target = std::string(message.target()),
+                  .headers = headers_of(message),
+                  .body = std::move(message.body()),
+                  .peer = peer};
+  reduce_to_path(request);
+  return request;
 }
 
 BeastResponse make_answer(Response response, bool keep_alive, bool head) {
