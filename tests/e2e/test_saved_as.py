@@ -153,6 +153,20 @@ class SavedFiles(SceneTest):
 
         self.each(text, ask, "%")
 
+    def test_passwords_of_mosquitto(self):
+        node, path = self.node("passwd", "müller:Größe9\nanna:x\n", allow_anonymous="false")
+        node.start().host.run(["mosquitto_passwd", "-U", path])
+
+        def ask(data):
+            path.write_bytes(data)
+            done = node.ctl("data", "import", path, code=None)
+            if done.code == 0:
+                node.client("c", username="müller", password="Größe9").drop()
+                node.ctl("user", "del", "müller")
+            return done.code, done.out, done.out + done.err
+
+        self.each(path.read_text(), ask)
+
     def test_exports(self):
         node = self.scene.node().start()
         path = node.directory / "data/backup/import.json"

@@ -40,9 +40,13 @@ PasswordLine next_line(std::string_view& text, std::size_t& number) {
   return {};
 }
 
+/// The first hash tells. Quotes and odd blanks around it are for checked_text() to name or to take away.
 bool is_password_file(std::string_view text) {
   std::size_t number = 0;
-  return next_line(text, number).good();
+  PasswordLine first = next_line(text, number);
+  const auto is_foreign = [](unsigned char c) { return c <= ' ' || c == '"' || c > '~'; };
+  first.hash = {first.hash.begin(), std::find_if(first.hash.begin(), first.hash.end(), is_foreign)};
+  return first.good();
 }
 
 ImportReport import_users(Desk& desk, std::string_view text, Now now) {
