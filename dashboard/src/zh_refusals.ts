@@ -76,8 +76,8 @@ export const zhRefusals: Record<string, string> = {
   "Failed to join the cluster: {text}": "加入集群失败：{text}",
   "Failed to leave the cluster: {text}": "离开集群失败：{text}",
   "Failed to remove the node from cluster: {text}": "移出集群失败：{text}",
-  "Ignore. This is {node} itself, a node cannot join itself.":
-    "已忽略：{node} 就是本节点，节点不能加入自己。",
+  "Ignore. This is {node} itself. If another node has this name too, give each its own node.name.":
+    "已忽略：{node} 就是本节点。如果另一个节点也叫这个名字，请为每个节点设置各自的 node.name。",
   "Ignore. This is {node} itself: use `cluster leave`.": "已忽略：{node} 就是本节点，请使用“离开”。",
   "a node cannot join itself": "节点不能加入自己",
   "another join is under way: {node}": "正在加入另一个节点：{node}",

@@ -294,9 +294,9 @@ TEST_F(OfficeTest, AlarmsAndTheCluster) {
   EXPECT_EQ(get("/nodes/meshmq@127.0.0.1/alarms"), "{\"data\":[],\"code\":0}");
   EXPECT_EQ(get("/cluster"),
             "{\"data\":{\"running_nodes\":[\"meshmq@127.0.0.1\"],\"stopped_nodes\":[]},\"code\":0}");
-  EXPECT_EQ(
-      post("/cluster/join", R"({"node":"meshmq@127.0.0.1"})"),
-      "{\"code\":102,\"message\":\"Ignore. This is meshmq@127.0.0.1 itself, a node cannot join itself.\"}");
+  EXPECT_EQ(post("/cluster/join", R"({"node":"meshmq@127.0.0.1"})"),
+            "{\"code\":102,\"message\":\"Ignore. This is meshmq@127.0.0.1 itself. If another node has this "
+            "name too, give each its own node.name.\"}");
   EXPECT_EQ(post("/cluster/join", "{}"), "{\"code\":107,\"message\":\"node is missing\"}");
 }
 

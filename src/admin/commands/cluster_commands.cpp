@@ -72,8 +72,11 @@ std::string parting(const Desk& desk) {
 }
 
 void join(Desk& desk, const Call& call, const std::string& node) {
-  if (node == desk.name)
-    return call.refuse("Ignore. This is " + node + " itself, a node cannot join itself.");
+  // Two machines with the default name look like this, too.
+  if (node == desk.name) {
+    return call.refuse("Ignore. This is " + node +
+                       " itself. If another node has this name too, give each its own node.name.");
+  }
   const auto id = desk.await(then_status(desk, call, "Join the cluster successfully.\n" + parting(desk),
                                          "Failed to join the cluster: "));
   desk.control.join(id, node, call.now);
