@@ -1,10 +1,13 @@
 """A node serves clients when it has met its cluster; what is in its way is named; links work both ways."""
 
+import glob
 import json
+import shutil
 import signal
 import time
 
-from harness import PATIENCE, SceneTest, eventually, eventually_equal, main, wait_running
+from harness import BIN, PATIENCE, SceneTest, eventually, eventually_equal, main, wait_running
+from rest_api import Api
 
 REFUSED = 1
 EXPIRY = {"session_expiry": 300}
@@ -83,6 +86,8 @@ class ClusterStart(SceneTest):
         nameless = self.scene.node(name="meshmq@127.0.0.1").start()
         answer = nameless.ctl("cluster", "join", first.name, code=REFUSED)
         self.assertIn("set node.name there", answer.out + answer.err)
+        answer = nameless.ctl("cluster", "join", "meshmq@127.0.0.1", code=REFUSED)
+        self.assertIn("give each its own node.name", answer.out + answer.err)
 
     def test_a_member_out_of_reach_is_named_with_the_reason(self):
         first, second = self.scene.cluster(2)
@@ -95,15 +100,49 @@ class ClusterStart(SceneTest):
         second.wait_log(rf"{first.name} is out of reach: cookie refused")
         answer = second.ctl("cluster", "join", first.name, code=REFUSED)
         self.assertRegex(answer.out + answer.err, "already_in_cluster.*cookie refused")
-        self.assertIn("cluster_links", second.ctl("alarms", "list").out)
+        self.assertRegex(second.ctl("alarms", "list").out, rf"cluster_links.*{first.name}: cookie refused")
+
+    def test_a_cloned_machine_is_told_that_its_name_is_taken(self):
+        first, second = self.scene.cluster(2)
+        second.stop()
+        clone = self.scene.node(name=second.name)
+        shutil.copytree(second.directory / "data", clone.directory / "data")
+        wait_running([first, second.start()])
+        clone.start().wait_log(rf"{first.name} is out of reach: duplicate node name")
+        ask = [BIN / "meshmq_ctl", "--data-dir", clone.directory / "data", "cluster", "status"]
+        eventually(lambda: "duplicate node name" in clone.host.run(ask).stdout, "the reason in the status")
+        wait_running([first, second])
+
+    def test_clocks_that_differ_are_an_alarm_and_a_ban_holds_all_the_same(self):
+        behind = {
+            "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
+            "FAKETIME": "-2h",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+            "ASAN_OPTIONS": "verify_asan_link_order=0",
+        }
+        first, second = self.scene.node().start(), self.scene.node(environment=behind).start()
+        second.environment = {}
+        second.ctl("cluster", "join", first.name)
+        eventually(lambda: "clocks" in first.ctl("alarms", "list", "activated").out, "the alarm")
+        self.assertRegex(first.ctl("cluster", "status").out, rf"Clocks differ .*{second.name} is 7\d\d\d s behind")
+        second.ctl("banned", "add", "clientid", "bad", "3600")
+        first.open("bad").connect(expect=5)
 
     def test_readiness_and_whom_a_join_leaves(self):
-        first, second = self.scene.cluster(2)
+        first, second = self.scene.cluster(2, settings={"dashboard.listener.http": "0"})
+        api = Api(first)
+
+        def probes():
+            paths = ("/status", "/api/v4/readyz", "/api/v4/healthz")
+            return [api.raw("GET", path, credentials=False).status for path in paths]
+
         self.assertIn("is ready", first.ctl("status", "ready").out)
         first.ctl("cluster", "evacuate", "start")
+        self.assertEqual(probes(), [503, 503, 200])
         answer = first.ctl("status", "ready", code=REFUSED)
         self.assertIn("its clients are sent to other nodes", answer.out + answer.err)
         first.ctl("cluster", "evacuate", "stop")
+        self.assertEqual(probes(), [200, 200, 200])
         first.ctl("status", "ready")
         second.ctl("cluster", "force-leave", first.name)
         eventually_equal(first.status, ([first.name], []), "status")
