@@ -4,7 +4,7 @@ meshmq_module(
   NAME access
   LAYER 6
   UNTHREADED
-  DEPS base topic erldist front broker
+  DEPS node config base topic erldist front broker
   LIBS fmt::fmt ${RE2_LIBRARY})
 if(TARGET access_test)
   target_compile_definitions(access_test PRIVATE MESHMQ_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

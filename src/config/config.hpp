@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/discovery_sources.hpp"
+#include "config/access_options.hpp"
 #include "node/contract/config.hpp"
 #include "tls/options.hpp"
 
@@ -95,11 +96,6 @@ struct Mesh {
   bool ipv6() const { return proto_dist.starts_with("inet6"); }
   /// What TLS reads; empty: no TLS.
   std::string tls_file() const { return proto_dist.ends_with("_tls") ? ssl_dist_optfile : std::string(); }
-};
-
-/// Who may come in and do what, as far as it is not a zone's.
-struct Access {
-  std::string acl_file;  ///< empty: the default rules
 };
 
 /// module.*, as far as it is a list. Numbers are in order.

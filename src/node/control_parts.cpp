@@ -36,7 +36,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       settings(tables, writer, ports),
       operator_writes(config, ports, cluster, writer, store, disk),
       access(config, tables, writer, ports, log, hash_mix(seed, 3)),
-      admissions(config, access.tables(), ports, hash_mix(seed, 2)),
+      admissions(config, access, ports, hash_mix(seed, 2)),
       watches(config, tables, writer, ports),
       wills(config, incarnation, ports, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),

@@ -12,6 +12,10 @@ void AccessAdmin::set_file_rules(broker::AclRulesPtr rules) {
   policy_changed_ = true;
 }
 
+void AccessAdmin::add_backend(std::unique_ptr<AuthBackend> backend) {
+  chain_.add(*backends_.emplace_back(std::move(backend)));
+}
+
 std::string AccessAdmin::salt() {
   return sasl::hmac(sasl::Digest::sha256, std::to_string(seed_), std::to_string(++last_salt_))
       .substr(0, sasl::salt_bytes);
@@ -39,7 +43,7 @@ void AccessAdmin::write_rows(Now now) {
     }
     tell_workers(ports_, config_.workers, whom);
   }
-  const bool ask = tables_.anybody() || !config_.users.empty();
+  const bool ask = tables_.anybody() || !config_.users.empty() || !backends_.empty();
   policy_changed_ = policy_changed_ || ask != policy_.ask;
   if (!std::exchange(policy_changed_, false)) return;
   policy_.ask = ask;

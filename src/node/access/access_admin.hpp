@@ -1,14 +1,18 @@
 #pragma once
-// What operators decide about access: the rules of acl_file, and the tables that all nodes have.
+// What operators decide about access: the rules of acl_file, backends, and the tables that all nodes have.
 
 #include <cstdint>
+#include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "broker/rules/access_policy.hpp"
 #include "node/access/access_tables.hpp"
 #include "node/access/api_accounts.hpp"
+#include "node/access/auth_chain.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
@@ -26,10 +30,17 @@ class AccessAdmin final : public ControlPart {
         log_(log),
         tables_(shared, writer),
         accounts_(shared, writer),
+        chain_(config,
+               [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
+                 ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
+               }),
         seed_(seed) {}
 
-  /// Those of acl_file, of this node only.
+  /// Rules of acl_file, of this node only.
   void set_file_rules(broker::AclRulesPtr rules);
+  /// `backend` is asked behind the built-in users and the backends that were added before it.
+  void add_backend(std::unique_ptr<AuthBackend> backend);
+  AuthChain& chain() { return chain_; }
   AccessTables& tables() { return tables_; }
   const AccessTables& tables() const { return tables_; }
   /// Who may use the management API.
@@ -49,6 +60,8 @@ class AccessAdmin final : public ControlPart {
   const Logger log_;
   AccessTables tables_;
   ApiAccounts accounts_;
+  AuthChain chain_;
+  std::vector<std::unique_ptr<AuthBackend>> backends_;
   broker::AccessPolicy policy_;
   bool policy_changed_ = false;
   const std::uint64_t seed_;

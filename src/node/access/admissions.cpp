@@ -2,14 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
-#include "front/peer_address.hpp"
 #include "node/access/turning_out.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
-#include "sasl/same_secret.hpp"
 
 namespace meshmq::node {
 
@@ -26,43 +23,26 @@ Admission refusal(ReasonCode reason, std::string why) {
 }
 
 Admission busy() {
-  return refusal(ReasonCode::server_busy, "more clients wait than auth.max_pending");
-}
-
-std::string share_of_peer(std::string_view peername) {
-  const auto raw = front::parse_address(host_of(peername));
-  return raw ? std::string(share_of(*raw)) : std::string();
+  AuthAnswer answer = AuthAnswer::busy();
+  return refusal(answer.reason, std::move(answer.why));
 }
 
 }  // namespace
 
-void Admissions::handle(AdmitRequest& m, Now now) {
-  const Asker asker{m.worker, m.token};
-  if (auto admission = begin(asker, m.request, now)) answer(asker, *std::move(admission));
+Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, std::uint64_t seed)
+    : config_(config), tables_(access.tables()), chain_(access.chain()), ports_(ports), seed_(seed) {
+  chain_.add(configured_users_);
+  chain_.add(stored_users_);
+  chain_.add(scram_names_);
 }
 
-std::optional<Admission> Admissions::begin(const Asker& asker, AdmissionRequest& request, Now now) {
-  const broker::Config& zone = config_.broker.zone(request.zone);
-  if (zone.enable_ban && !request.again) {
-    if (auto ban = banned(request, now)) return ban;
+void Admissions::handle(AdmitRequest& m, Now now) {
+  const Asker asker{m.worker, m.token};
+  if (config_.broker.zone(m.request.zone).enable_ban && !m.request.again) {
+    if (auto ban = banned(m.request, now)) return answer(asker, *std::move(ban));
   }
-  if (!request.method.empty()) return begin_exchange(asker, request, now);
-  if (!zone.bypass_auth) {
-    const Answer configured = ask_configuration(request);
-    if (configured == Answer::right) return Admission{};
-    std::vector<std::string> hashes = hashes_for(request);
-    if (configured == Answer::wrong || !hashes.empty()) {
-      if (!request.password) return refusal(ReasonCode::bad_user_name_or_password, "it brought no password");
-      if (hashes.empty()) return refusal(ReasonCode::bad_user_name_or_password, "wrong password");
-      ask_checker(asker, request, std::move(hashes), now);
-      return std::nullopt;
-    }
-    // Rules go by user names: nobody takes one without its proof.
-    if (!request.username.empty() && tables_.is_scram_user(request.username))
-      return refusal(ReasonCode::bad_user_name_or_password, "its user name is one that is proven by SCRAM");
-  }
-  if (zone.allow_anonymous) return Admission{.anonymous = true};
-  return refusal(ReasonCode::not_authorized, "nobody knows it, and allow_anonymous is false");
+  if (!m.request.method.empty()) return answer(asker, begin_exchange(asker, m.request, now));
+  chain_.ask(asker, std::move(m.request), now);
 }
 
 // ---------------------------------------------------------------- bans
@@ -80,66 +60,6 @@ std::optional<Admission> Admissions::banned(const AdmissionRequest& request, Now
                                                    subject.name, ban->by, ban->reason));
   }
   return std::nullopt;
-}
-
-// ---------------------------------------------------------------- passwords
-
-Admissions::Answer Admissions::ask_configuration(const AdmissionRequest& request) const {
-  Answer answer = Answer::unknown;
-  for (const ConfiguredUser& user : config_.users) {
-    const std::string& name = user.by_client_id ? request.client_id : request.username;
-    if (name.empty() || user.name != name) continue;
-    if (request.password && sasl::same_secret(*request.password, user.password)) return Answer::right;
-    answer = Answer::wrong;
-  }
-  return answer;
-}
-
-std::vector<std::string> Admissions::hashes_for(const AdmissionRequest& request) const {
-  std::vector<std::string> hashes;
-  for (const Subject& subject : {Subject{SubjectKind::client_id, request.client_id},
-                                 Subject{SubjectKind::username, request.username}}) {
-    if (subject.name.empty()) continue;
-    if (auto user = tables_.user(subject)) hashes.push_back(std::move(user->hash));
-  }
-  return hashes;
-}
-
-void Admissions::ask_checker(const Asker& asker, const AdmissionRequest& request,
-                             std::vector<std::string> hashes, Now now) {
-  const PasswordCheckId id(++last_check_);
-  std::string from = share_of_peer(request.peername);
-  const std::string& name = request.username.empty() ? request.client_id : request.username;
-  checks_[id] = {asker, now.mono + config_.auth_timeout, from, name};
-  waiting_.add(
-      {.id = id, .from = from, .name = name, .password = *request.password, .hashes = std::move(hashes)});
-  check_next();
-  if (checks_.size() <= config_.auth_pending_max) return;
-  const auto dropped = waiting_.drop_one(from);
-  if (!dropped) return;  // all are being checked
-  answer(checks_.at(*dropped).asker, busy());
-  checks_.erase(*dropped);
-}
-
-void Admissions::check_next() {
-  const std::size_t at_once =
-      std::min<std::size_t>(std::size_t{2} * config_.workers, config_.auth_pending_max);
-  while (under_way_ < at_once) {
-    auto job = waiting_.next();
-    if (!job) return;
-    ++under_way_;
-    ports_.check_password(job->id, std::move(job->password), std::move(job->hashes));
-  }
-}
-
-void Admissions::password_checked(PasswordCheckId id, bool fits) {
-  --under_way_;
-  if (const auto check = checks_.extract(id)) {
-    waiting_.remember(check.mapped().from, check.mapped().name, fits);
-    answer(check.mapped().asker,
-           fits ? Admission{} : refusal(ReasonCode::bad_user_name_or_password, "wrong password"));
-  }
-  check_next();
 }
 
 // ---------------------------------------------------------------- enhanced authentication
@@ -219,21 +139,11 @@ void Admissions::handle(const AdmitNoMore& m, Now) {
   const Asker asker{m.worker, m.token};
   exchanges_.erase(asker);
   exchange_slots_.leave(asker);
-  std::erase_if(checks_, [&](const auto& item) {
-    if (item.second.asker != asker) return false;
-    waiting_.remove(item.first);
-    return true;
-  });
+  chain_.withdraw(asker);
 }
 
 void Admissions::tick(Now now) {
-  std::erase_if(checks_, [&](const auto& item) {
-    if (item.second.deadline > now.mono) return false;
-    answer(item.second.asker,
-           refusal(ReasonCode::server_unavailable, "its password was not checked within auth.timeout"));
-    waiting_.remove(item.first);
-    return true;
-  });
+  chain_.tick(now);
   std::erase_if(exchanges_, [&](const auto& item) {
     if (item.second.deadline > now.mono) return false;
     answer(item.first, refusal(ReasonCode::not_authorized, "it did not go on within auth.timeout"));

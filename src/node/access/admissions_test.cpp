@@ -146,6 +146,33 @@ TEST_F(AdmissionsTest, UsersOfTheConfigurationAreKnownAtOnce) {
   EXPECT_TRUE(ports.checks.empty());
 }
 
+TEST_F(AdmissionsTest, AUserOfConfigurationAndTablesMayBringEitherPassword) {
+  config.users = {{.by_client_id = false, .name = "ann", .password = "pass"}};
+  start();
+  tables().put_user({SubjectKind::username, "ann"}, {.hash = "U"}, now);
+  EXPECT_EQ(answer_to(ann()).reason, ReasonCode::success);
+  ask(ann("other"));
+  control->password_checked(ports.checks.at(0).first, true);
+  EXPECT_EQ(answer().reason, ReasonCode::success);
+}
+
+TEST_F(AdmissionsTest, ABackendMakesWorkersAskAndComesBehindTheBuiltInUsers) {
+  struct Down final : AuthBackend {
+    std::string_view name() const override { return "directory"; }
+    std::optional<AuthAnswer> ask(AuthQuestionId, const AdmissionRequest&) override {
+      return AuthAnswer::failed("no route");
+    }
+  };
+  control->access().add_backend(std::make_unique<Down>());
+  end_turn();
+  EXPECT_TRUE(ports.policy.ask);
+  EXPECT_EQ(answer_to(ann()).reason, ReasonCode::server_unavailable);
+  tables().put_user({SubjectKind::username, "ann"}, {.hash = "U"}, now);
+  ask(ann());
+  control->password_checked(ports.checks.at(0).first, true);
+  EXPECT_EQ(answer().reason, ReasonCode::success);
+}
+
 TEST_F(AdmissionsTest, AZoneMayBypassPasswords) {
   config.broker.bypass_auth = true;
   start();

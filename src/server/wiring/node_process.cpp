@@ -33,6 +33,7 @@
 #include "server/settings/component_settings.hpp"
 #include "server/settings/conf_keeper.hpp"
 #include "server/settings/listener_setup.hpp"
+#include "server/wiring/auth_backends.hpp"
 #include "server/wiring/call_audit.hpp"
 #include "server/wiring/control_shell.hpp"
 #include "server/wiring/former_member.hpp"
@@ -236,6 +237,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = mesh_.start(); !started) return started;
   if (auto started = start_discovery(); !started) return started;
   if (auto started = start_control(); !started) return started;
+  if (auto added = add_auth_backends(io_, config_.access, shell_, log_); !added) return added;
   for (const auto& worker : workers_) {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }

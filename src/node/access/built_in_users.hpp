@@ -1,0 +1,73 @@
+#pragma once
+// The first members of AuthChain: users whom the node knows by itself.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "node/access/access_tables.hpp"
+#include "node/access/auth_chain.hpp"
+#include "node/access/password_queue.hpp"
+#include "node/contract/config.hpp"
+#include "node/contract/ports.hpp"
+
+namespace meshmq::node {
+
+/// The share of auth.max_pending that a client counts for: share_of() its address.
+std::string share_of_peer(std::string_view peername);
+
+/// Users of auth.user.* and auth.client.*. One whom the tables know too may bring either password.
+class ConfiguredUsers final : public AuthBackend {
+ public:
+  ConfiguredUsers(const Config& config, const AccessTables& tables) : config_(config), tables_(tables) {}
+  std::string_view name() const override { return "configuration"; }
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+
+ private:
+  const Config& config_;
+  const AccessTables& tables_;
+};
+
+/// Users of the tables. Their hashes are slow, so other threads check them, in the order of PasswordQueue.
+class StoredUsers final : public AuthBackend {
+ public:
+  StoredUsers(const Config& config, const AccessTables& tables, ControlPorts& ports, AuthChain& chain)
+      : config_(config), tables_(tables), ports_(ports), chain_(chain) {}
+  std::string_view name() const override { return "mnesia"; }
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+  void cancel(AuthQuestionId id) override;
+  bool limits_itself() const override { return true; }
+  /// Answer to ControlPorts::check_password().
+  void password_checked(PasswordCheckId id, bool fits);
+
+ private:
+  struct Check {
+    std::string from;  ///< as PasswordQueue::Job has it
+    std::string name;
+  };
+  /// Threads get no more checks than keep them busy, so that the queue decides the order.
+  void check_next();
+
+  const Config& config_;
+  const AccessTables& tables_;
+  ControlPorts& ports_;
+  AuthChain& chain_;
+  std::map<PasswordCheckId, Check> checks_;  ///< a check has the number of its question
+  PasswordQueue waiting_;
+  std::size_t under_way_ = 0;  ///< checks that have not been answered, also of clients that are gone
+};
+
+/// Names that SCRAM proves. Rules go by user names, so nobody takes one without its proof.
+class ScramNames final : public AuthBackend {
+ public:
+  explicit ScramNames(const AccessTables& tables) : tables_(tables) {}
+  std::string_view name() const override { return "scram"; }
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+
+ private:
+  const AccessTables& tables_;
+};
+
+}  // namespace meshmq::node
