@@ -3,10 +3,20 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 #include "base/time.hpp"
 
+/// Strategies of discovery. `X(dns)` stands for the word `dns` of cluster.discovery and for
+/// discovery::make_dns_provider(). A macro, because this room may not name what a higher one defines.
+#define MESHMQ_DISCOVERY_STRATEGIES(X) X(static) X(mcast) X(dns) X(etcd) X(k8s)
+
 namespace meshmq::cluster {
+
+#define MESHMQ_WORD(name) " " #name
+/// The values of cluster.discovery.
+inline constexpr std::string_view discovery_words = "manual" MESHMQ_DISCOVERY_STRATEGIES(MESHMQ_WORD);
+#undef MESHMQ_WORD
 
 /// cluster.mcast.*
 struct MulticastOptions {

@@ -56,7 +56,7 @@ constexpr Key discovery_table[] = {
      "How nodes find each other: manual is `meshmq_ctl cluster join`",
      provider,
      {},
-     "manual static mcast dns etcd k8s"},
+     cluster::discovery_words},
     {"cluster.discovery_interval",
      Type::duration_ms,
      restart,
@@ -163,6 +163,23 @@ constexpr Key discovery_table[] = {
 
 std::span<const Key> discovery_keys() {
   return discovery_table;
+}
+
+std::vector<MissingKey> missing_discovery_keys(const Config& config) {
+  const std::string& chosen = config.node.discovery.provider;
+  std::vector<MissingKey> missing;
+  const auto need = [&](std::string_view strategy, const char* key, const std::string& value,
+                        const char* remark = "") {
+    if (strategy != chosen || !value.empty()) return;
+    missing.push_back({key, "needed for cluster.discovery = " + chosen + remark});
+  };
+  need("static", "cluster.static.seeds", config.discovery.seeds);
+  need("dns", "cluster.dns.name", config.discovery.dns.name);
+  need("etcd", "cluster.etcd.server", config.discovery.etcd.server);
+  need("k8s", "cluster.k8s.service_name", config.discovery.k8s.service_name);
+  need("k8s", "cluster.k8s.apiserver", config.discovery.k8s.apiserver,
+       " outside a pod: KUBERNETES_SERVICE_HOST is not in the environment");
+  return missing;
 }
 
 }  // namespace meshmq::config

@@ -378,26 +378,9 @@ class Loader {
         key, username ? "username" : "clientid", key));
   }
 
-  void check_discovery() {
-    const Config& config = result_.config;
-    const auto need = [&](std::string_view provider, const std::string& key, const std::string& value) {
-      if (config.node.discovery.provider != provider || !value.empty()) return;
-      error_at(key, fmt::format("needed for cluster.discovery = {}", provider));
-    };
-    need("dns", "cluster.dns.name", config.discovery.dns.name);
-    need("etcd", "cluster.etcd.server", config.discovery.etcd.server);
-    need("k8s", "cluster.k8s.service_name", config.discovery.k8s.service_name);
-    if (config.node.discovery.provider == "k8s" && config.discovery.k8s.apiserver.empty()) {
-      error_at("cluster.k8s.apiserver",
-               "needed for cluster.discovery = k8s outside a pod: KUBERNETES_SERVICE_HOST is not in the "
-               "environment");
-    }
-    need("static", "cluster.static.seeds", config.discovery.seeds);
-  }
-
   void check_together() {
     const Config& config = result_.config;
-    check_discovery();
+    for (const MissingKey& missing : missing_discovery_keys(config)) error_at(missing.key, missing.why);
     if (config.mesh.proto_dist.ends_with("_tls") && config.mesh.ssl_dist_optfile.empty()) {
       error_at("node.ssl_dist_optfile",
                fmt::format("needed for cluster.proto_dist = {}", config.mesh.proto_dist));

@@ -77,6 +77,13 @@ std::span<const Key> observation_keys();
 std::span<const Key> management_keys();
 std::span<const ForeignKey> foreign_keys();
 
+struct MissingKey {
+  std::string key;
+  std::string why;
+};
+/// Keys that the chosen strategy of discovery needs and that are not set.
+std::vector<MissingKey> missing_discovery_keys(const Config& config);
+
 /// The row of a key with names in it; nullptr: there is none.
 const Key* find_key(std::string_view key);
 

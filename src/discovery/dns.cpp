@@ -16,14 +16,13 @@ constexpr int class_in = 1;
 
 }  // namespace
 
-Result<std::unique_ptr<Provider>> Dns::make(boost::asio::io_context& io, const cluster::DnsOptions& options,
-                                            OnAnswer on_answer) {
-  if (options.name.empty()) return fail(Errc::invalid_argument, "cluster.dns.name is not set");
-  const DnsType type = options.type == "srv"    ? DnsType::srv
-                       : options.type == "aaaa" ? DnsType::aaaa
-                                                : DnsType::a;
+Result<std::unique_ptr<Provider>> make_dns_provider(boost::asio::io_context& io, const Options& options,
+                                                    OnAnswer on_answer, Logger) {
+  const cluster::DnsOptions& dns = options.sources.dns;
+  if (dns.name.empty()) return fail(Errc::invalid_argument, "cluster.dns.name is not set");
+  const DnsType type = dns.type == "srv" ? DnsType::srv : dns.type == "aaaa" ? DnsType::aaaa : DnsType::a;
   if (ares_library_init(ARES_LIB_INIT_ALL) != ARES_SUCCESS) return fail(Errc::io, "c-ares does not start");
-  return std::make_unique<Dns>(io, options, type, std::move(on_answer));
+  return std::make_unique<Dns>(io, dns, type, std::move(on_answer));
 }
 
 Dns::Dns(boost::asio::io_context& io, const cluster::DnsOptions& options, DnsType type, OnAnswer on_answer)

@@ -22,9 +22,6 @@ class Dns final : public Provider {
   static constexpr int try_ms = 2000;
   static constexpr int tries = 2;
 
-  static Result<std::unique_ptr<Provider>> make(boost::asio::io_context& io,
-                                                const cluster::DnsOptions& options, OnAnswer on_answer);
-
   Dns(boost::asio::io_context& io, const cluster::DnsOptions& options, DnsType type, OnAnswer on_answer);
   ~Dns() override;
   void ask() override;

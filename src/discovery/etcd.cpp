@@ -63,6 +63,11 @@ Result<std::unique_ptr<Provider>> Etcd::make(boost::asio::io_context& io, const 
   return std::make_unique<EtcdHandle>(std::move(etcd));
 }
 
+Result<std::unique_ptr<Provider>> make_etcd_provider(boost::asio::io_context& io, const Options& options,
+                                                     OnAnswer on_answer, Logger) {
+  return Etcd::make(io, options, std::move(on_answer));
+}
+
 Etcd::Etcd(boost::asio::io_context& io, const Options& options, std::vector<http::Url> servers,
            OnAnswer on_answer)
     : io_(io),

@@ -50,8 +50,8 @@ class K8sHandle final : public Provider {
 
 }  // namespace
 
-Result<std::unique_ptr<Provider>> K8s::make(asio::io_context& io, const Options& options, OnAnswer on_answer,
-                                            Logger log) {
+Result<std::unique_ptr<Provider>> make_k8s_provider(asio::io_context& io, const Options& options,
+                                                    OnAnswer on_answer, Logger log) {
   std::vector<http::Url> servers;
   for (const std::string& text : split_list(options.sources.k8s.apiserver)) {
     auto url = http::Url::parse(text);

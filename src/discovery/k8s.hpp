@@ -25,9 +25,6 @@ namespace meshmq::discovery {
 ///              +--401, 403, 404, 5xx, nobody--> answer is an error; the next question tries again
 class K8s : public std::enable_shared_from_this<K8s> {
  public:
-  static Result<std::unique_ptr<Provider>> make(boost::asio::io_context& io, const Options& options,
-                                                OnAnswer on_answer, Logger log);
-
   K8s(boost::asio::io_context& io, const Options& options, std::vector<http::Url> servers, OnAnswer on_answer,
       Logger log);
   void ask();

@@ -40,10 +40,10 @@ unsigned interface_index(const std::string& iface) {
 
 }  // namespace
 
-Result<std::unique_ptr<Provider>> Mcast::make(asio::io_context& io, const Options& options,
-                                              OnAnswer on_answer, Logger log) {
+Result<std::unique_ptr<Provider>> make_mcast_provider(asio::io_context& io, const Options& options,
+                                                      OnAnswer on_answer, Logger log) {
   const cluster::MulticastOptions& o = options.sources.mcast;
-  Group group;
+  Mcast::Group group;
   error_code error;
   group.address = asio::ip::make_address(o.addr, error);
   if (error || !group.address.is_multicast()) {

@@ -22,10 +22,6 @@ class Mcast final : public Provider, public std::enable_shared_from_this<Mcast> 
  public:
   static constexpr std::size_t nodes_max = 4096;
 
-  /// Fails if an address or a port cannot be understood.
-  static Result<std::unique_ptr<Provider>> make(boost::asio::io_context& io, const Options& options,
-                                                OnAnswer on_answer, Logger log);
-
   struct Group {
     boost::asio::ip::address address;
     std::vector<std::uint16_t> ports;

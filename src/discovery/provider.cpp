@@ -1,10 +1,7 @@
 #include "discovery/provider.hpp"
 
-#include "discovery/dns.hpp"
-#include "discovery/etcd.hpp"
-#include "discovery/k8s.hpp"
-#include "discovery/mcast.hpp"
-#include "discovery/static_seeds.hpp"
+#include <string_view>
+#include <utility>
 
 namespace meshmq::discovery {
 
@@ -22,11 +19,12 @@ Result<std::unique_ptr<Provider>> make_provider(boost::asio::io_context& io, Opt
   }
   const std::string& provider = options.provider;
   if (provider == "manual") return std::unique_ptr<Provider>();
-  if (provider == "static") return StaticSeeds::make(io, options.sources.seeds, std::move(on_answer));
-  if (provider == "mcast") return Mcast::make(io, options, std::move(on_answer), log);
-  if (provider == "dns") return Dns::make(io, options.sources.dns, std::move(on_answer));
-  if (provider == "etcd") return Etcd::make(io, options, std::move(on_answer));
-  if (provider == "k8s") return K8s::make(io, options, std::move(on_answer), log);
+#define MESHMQ_ROW(name) {#name, make_##name##_provider},
+  const std::pair<std::string_view, MakeProvider*> strategies[] = {MESHMQ_DISCOVERY_STRATEGIES(MESHMQ_ROW)};
+#undef MESHMQ_ROW
+  for (const auto& [name, make] : strategies) {
+    if (name == provider) return make(io, options, std::move(on_answer), log);
+  }
   return fail(Errc::unsupported, "cluster.discovery = " + provider + " is not known");
 }
 

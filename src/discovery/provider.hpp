@@ -42,6 +42,14 @@ struct Options {
   cluster::DiscoverySources sources;
 };
 
+/// The entry to a strategy, defined in its source file. The error says what is wrong with the options.
+using MakeProvider = Result<std::unique_ptr<Provider>>(boost::asio::io_context&, const Options&, OnAnswer,
+                                                       Logger);
+
+#define MESHMQ_DECLARE(name) MakeProvider make_##name##_provider;
+MESHMQ_DISCOVERY_STRATEGIES(MESHMQ_DECLARE)
+#undef MESHMQ_DECLARE
+
 /// nullptr for `manual`. Fails with what is wrong with the options.
 Result<std::unique_ptr<Provider>> make_provider(boost::asio::io_context& io, Options options,
                                                 OnAnswer on_answer, Logger log);

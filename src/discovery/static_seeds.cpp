@@ -19,6 +19,11 @@ Result<std::unique_ptr<Provider>> StaticSeeds::make(boost::asio::io_context& io,
   return std::make_unique<StaticSeeds>(io, std::move(names), std::move(on_answer));
 }
 
+Result<std::unique_ptr<Provider>> make_static_provider(boost::asio::io_context& io, const Options& options,
+                                                       OnAnswer on_answer, Logger) {
+  return StaticSeeds::make(io, options.sources.seeds, std::move(on_answer));
+}
+
 void StaticSeeds::ask() {
   boost::asio::post(io_, [weak = std::weak_ptr<OnAnswer>(on_answer_), seeds = seeds_] {
     if (const auto on_answer = weak.lock()) (*on_answer)(Discovered{.nodes = seeds});
