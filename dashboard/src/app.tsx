@@ -1,31 +1,17 @@
 // The frame of all pages, and which page is where. Addresses are behind a #, so that the dashboard works below
 // any path.
 
-import { lazy, Suspense } from "react";
+import { Suspense } from "react";
 import { Redirect, Route, Router, Switch } from "wouter";
 import { useHashLocation } from "wouter/use-hash-location";
 import { nameOf } from "./address";
 import { Frame } from "./frame";
 import { Login } from "./login";
-import { Alarms } from "./pages/alarms";
-import { Backups } from "./pages/backups";
-import { Banned } from "./pages/banned";
-import { ClientDetail } from "./pages/client_detail";
-import { Clients } from "./pages/clients";
-import { Listeners } from "./pages/listeners";
-import { Delayed, Retained } from "./pages/messages";
-import { NodeDetail } from "./pages/node_detail";
-import { Nodes } from "./pages/nodes";
-import { Overview } from "./pages/overview";
-import { Settings } from "./pages/settings";
-import { Subscriptions } from "./pages/subscriptions";
-import { Topics } from "./pages/topics";
-import { Trace } from "./pages/trace";
-import { Users } from "./pages/users";
+import { pageGroups } from "./page_table";
 import { Loading } from "./parts/basics";
 import { useSession } from "./session";
 
-const Tools = lazy(() => import("./pages/tools"));
+const pages = pageGroups.flatMap((group) => group.pages);
 
 export function App() {
   if (!useSession()) return <Login />;
@@ -34,23 +20,17 @@ export function App() {
       <Frame>
         <Suspense fallback={<Loading />}>
           <Switch>
-            <Route path="/" component={Overview} />
-            <Route path="/nodes" component={Nodes} />
-            <Route path="/nodes/:node">{({ node }) => <NodeDetail node={nameOf(node)} />}</Route>
-            <Route path="/clients" component={Clients} />
-            <Route path="/clients/:id">{({ id }) => <ClientDetail id={nameOf(id)} />}</Route>
-            <Route path="/subscriptions" component={Subscriptions} />
-            <Route path="/topics" component={Topics} />
-            <Route path="/retained" component={Retained} />
-            <Route path="/delayed" component={Delayed} />
-            <Route path="/listeners" component={Listeners} />
-            <Route path="/alarms" component={Alarms} />
-            <Route path="/banned" component={Banned} />
-            <Route path="/users" component={Users} />
-            <Route path="/settings" component={Settings} />
-            <Route path="/backups" component={Backups} />
-            <Route path="/trace" component={Trace} />
-            <Route path="/tools" component={Tools} />
+            {pages.map(({ to, view }) => (
+              <Route key={to} path={to} component={view} />
+            ))}
+            {pages.map(
+              ({ to, detail }) =>
+                detail && (
+                  <Route<{ name: string }> key={to} path={`${to}/:name`}>
+                    {({ name }) => detail(nameOf(name))}
+                  </Route>
+                ),
+            )}
             <Route>
               <Redirect to="/" />
             </Route>

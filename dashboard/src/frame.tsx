@@ -8,70 +8,16 @@ import {
   useComputedColorScheme,
   useMantineColorScheme,
 } from "@mantine/core";
-import {
-  Archive,
-  Ban,
-  Bell,
-  Cable,
-  CircleUser,
-  Clock,
-  Database,
-  Languages,
-  LayoutDashboard,
-  type LucideIcon,
-  Menu as MenuIcon,
-  Moon,
-  Network,
-  Route as RouteIcon,
-  Rss,
-  Search,
-  Settings,
-  Sun,
-  Users,
-  Wrench,
-} from "lucide-react";
+import { CircleUser, Languages, Menu as MenuIcon, Moon, Sun } from "lucide-react";
 import { type ReactNode, useEffect, useState } from "react";
 import { Link, useLocation } from "wouter";
 import { logOut } from "./api";
-import { setLanguage, type TextKey, useLanguage, useText } from "./i18n";
+import { setLanguage, useLanguage, useText } from "./i18n";
 import { activeAlarms, useHere, useLiveValue } from "./live";
+import { pageGroups } from "./page_table";
 import { Dialog, Tag } from "./parts/basics";
 import { ChangePassword } from "./parts/change_password";
 import { useSession } from "./session";
-
-type Entry = { to: string; text: TextKey; icon: LucideIcon };
-
-const groups: { title?: TextKey; entries: Entry[] }[] = [
-  {
-    entries: [
-      { to: "/", text: "nav.overview", icon: LayoutDashboard },
-      { to: "/nodes", text: "nav.nodes", icon: Network },
-      { to: "/alarms", text: "nav.alarms", icon: Bell },
-    ],
-  },
-  {
-    title: "nav.group.messages",
-    entries: [
-      { to: "/clients", text: "nav.clients", icon: Users },
-      { to: "/subscriptions", text: "nav.subscriptions", icon: Rss },
-      { to: "/topics", text: "nav.topics", icon: RouteIcon },
-      { to: "/retained", text: "nav.retained", icon: Database },
-      { to: "/delayed", text: "nav.delayed", icon: Clock },
-      { to: "/tools", text: "nav.tools", icon: Wrench },
-    ],
-  },
-  {
-    title: "nav.group.manage",
-    entries: [
-      { to: "/listeners", text: "nav.listeners", icon: Cable },
-      { to: "/banned", text: "nav.banned", icon: Ban },
-      { to: "/users", text: "nav.users", icon: CircleUser },
-      { to: "/settings", text: "nav.settings", icon: Settings },
-      { to: "/backups", text: "nav.backups", icon: Archive },
-      { to: "/trace", text: "nav.trace", icon: Search },
-    ],
-  },
-];
 
 export function Logo() {
   return <img src="./icon.svg" width={28} height={28} alt="" />;
@@ -84,10 +30,10 @@ function Navigation() {
   const current = (to: string) => location === to || (to !== "/" && location.startsWith(`${to}/`));
   return (
     <nav aria-label={t("nav.main")}>
-      {groups.map((group) => (
+      {pageGroups.map((group) => (
         <div key={group.title ?? "first"}>
           {group.title && <div className="nav-group">{t(group.title)}</div>}
-          {group.entries.map(({ to, text, icon: Icon }) => (
+          {group.pages.map(({ to, text, icon: Icon }) => (
             <Link key={to} to={to} className="nav-link" aria-current={current(to) ? "page" : undefined}>
               <Icon size={17} strokeWidth={1.8} aria-hidden />
               {t(text)}

@@ -1,0 +1,92 @@
+// All pages, in the order of the menu. A row makes both the address and the menu's entry.
+
+import {
+  Archive,
+  Ban,
+  Bell,
+  Cable,
+  CircleUser,
+  Clock,
+  Database,
+  LayoutDashboard,
+  type LucideIcon,
+  Network,
+  Route as RouteIcon,
+  Rss,
+  Search,
+  Settings as SettingsIcon,
+  Users as UsersIcon,
+  Wrench,
+} from "lucide-react";
+import { type ComponentType, lazy, type ReactNode } from "react";
+import type { TextKey } from "./i18n";
+import { Alarms } from "./pages/alarms";
+import { Backups } from "./pages/backups";
+import { Banned } from "./pages/banned";
+import { ClientDetail } from "./pages/client_detail";
+import { Clients } from "./pages/clients";
+import { Listeners } from "./pages/listeners";
+import { Delayed, Retained } from "./pages/messages";
+import { NodeDetail } from "./pages/node_detail";
+import { Nodes } from "./pages/nodes";
+import { Overview } from "./pages/overview";
+import { Settings } from "./pages/settings";
+import { Subscriptions } from "./pages/subscriptions";
+import { Topics } from "./pages/topics";
+import { Trace } from "./pages/trace";
+import { Users } from "./pages/users";
+
+const Tools = lazy(() => import("./pages/tools"));
+
+interface PageRow {
+  to: string;
+  text: TextKey;
+  icon: LucideIcon;
+  view: ComponentType<object>;
+  /** The page of one item, at `<to>/<name>`. */
+  detail?: (name: string) => ReactNode;
+}
+
+export const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
+  {
+    pages: [
+      { to: "/", text: "nav.overview", icon: LayoutDashboard, view: Overview },
+      {
+        to: "/nodes",
+        text: "nav.nodes",
+        icon: Network,
+        view: Nodes,
+        detail: (node) => <NodeDetail node={node} />,
+      },
+      { to: "/alarms", text: "nav.alarms", icon: Bell, view: Alarms },
+    ],
+  },
+  {
+    title: "nav.group.messages",
+    pages: [
+      {
+        to: "/clients",
+        text: "nav.clients",
+        icon: UsersIcon,
+        view: Clients,
+        detail: (id) => <ClientDetail id={id} />,
+      },
+      { to: "/subscriptions", text: "nav.subscriptions", icon: Rss, view: Subscriptions },
+      { to: "/topics", text: "nav.topics", icon: RouteIcon, view: Topics },
+      { to: "/retained", text: "nav.retained", icon: Database, view: Retained },
+      { to: "/delayed", text: "nav.delayed", icon: Clock, view: Delayed },
+      { to: "/tools", text: "nav.tools", icon: Wrench, view: Tools },
+    ],
+  },
+  {
+    title: "nav.group.manage",
+    pages: [
+      { to: "/listeners", text: "nav.listeners", icon: Cable, view: Listeners },
+      { to: "/banned", text: "nav.banned", icon: Ban, view: Banned },
+      { to: "/users", text: "nav.users", icon: CircleUser, view: Users },
+      { to: "/settings", text: "nav.settings", icon: SettingsIcon, view: Settings },
+      { to: "/backups", text: "nav.backups", icon: Archive, view: Backups },
+      { to: "/trace", text: "nav.trace", icon: Search, view: Trace },
+    ],
+  },
+];
