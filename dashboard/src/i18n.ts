@@ -30,6 +30,13 @@ function translator(table: Record<TextKey, string>): Translate {
   return (key, values = {}) => table[key].replace(/\{(\w+)\}/g, (_, name) => String(values[name] ?? ""));
 }
 
+/** Keys that begin with `prefix`, each as its rest and as a whole, in the order of en.ts. */
+export function textKeysBelow(prefix: string): [string, TextKey][] {
+  return (Object.keys(en) as TextKey[])
+    .filter((key) => key.startsWith(prefix))
+    .map((key) => [key.slice(prefix.length), key]);
+}
+
 function initial(): Language {
   const kept = localStorage.getItem(KEY);
   if (kept === "en" || kept === "zh") return kept;

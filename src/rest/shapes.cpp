@@ -1,5 +1,9 @@
 // The objects that go in and out.
 
+#include <algorithm>
+#include <array>
+
+#include "broker/contract/traffic.hpp"
 #include "rest/schema.hpp"
 
 namespace meshmq::rest {
@@ -169,7 +173,7 @@ constexpr Field broker[] = {
     {"uptime", "string", "4 hours, 21 minutes, 19 seconds"},
     {"datetime", "string", "Local time of the node"},
 };
-constexpr Field client[] = {
+constexpr Field client_state[] = {
     {"node", "string", "Where it is connected, or its session waits"},
     {"clientid", "string", ""},
     {"username", "string", "`undefined`: none"},
@@ -196,18 +200,23 @@ constexpr Field client[] = {
     {"mqueue_len", "integer", "Messages that wait"},
     {"max_mqueue", "integer", "0: no limit"},
     {"mqueue_dropped", "integer", "Messages lost because the queue was full"},
-    {"recv_pkt", "integer", "MQTT packets that it has sent, since it connected"},
-    {"recv_msg", "integer", "PUBLISH packets among them"},
-    {"send_pkt", "integer", "MQTT packets that it was sent, since it connected"},
-    {"send_msg", "integer", "PUBLISH packets among them"},
-    {"recv_oct", "integer", "Bytes from its socket, since it connected; missing while it is away", true},
-    {"recv_cnt", "integer", "Reads that they took", true},
-    {"send_oct", "integer", "Bytes to its socket", true},
-    {"send_cnt", "integer", "Writes that they took", true},
+};
+constexpr Field client_as_process[] = {
     {"heap_size", "integer", "0: a client is no process here"},
     {"reductions", "integer", "0"},
     {"mailbox_len", "integer", "0"},
 };
+constexpr auto client = [] {
+  using meshmq::broker::packet_counters;
+  using meshmq::broker::socket_counters;
+  constexpr std::size_t counter_count = std::size(packet_counters) + std::size(socket_counters);
+  std::array<Field, std::size(client_state) + counter_count + std::size(client_as_process)> fields{};
+  Field* next = std::copy(std::begin(client_state), std::end(client_state), fields.data());
+  for (const auto& counter : packet_counters) *next++ = {counter.name, "integer", counter.help};
+  for (const auto& counter : socket_counters) *next++ = {counter.name, "integer", counter.help, true};
+  std::copy(std::begin(client_as_process), std::end(client_as_process), next);
+  return fields;
+}();
 constexpr Field cluster[] = {
     {"running_nodes", "[string]", ""},
     {"stopped_nodes", "[string]", ""},
@@ -232,7 +241,7 @@ constexpr Field delayed_message[] = {
 };
 constexpr Field found_node[] = {{"node", "string", ""}, {"standing", "string", "What was done with it"}};
 constexpr Field discovery[] = {
-    {"provider", "string", "manual, static, mcast, dns, etcd or k8s"},
+    {"provider", "string", "The value of cluster.discovery"},
     {"asked_at", "integer", "Milliseconds since 1970; 0: never"},
     {"answered_at", "integer", ""},
     {"error", "string", ""},

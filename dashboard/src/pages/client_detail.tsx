@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { get, path, post, remove } from "../api";
 import { bytes, count, given } from "../format";
-import { useText } from "../i18n";
+import { textKeysBelow, useText } from "../i18n";
 import {
   Card,
   ConfirmButton,
@@ -103,16 +103,15 @@ function Subscriptions({ id }: { id: string }) {
 /** Its counters move while one looks. */
 const FRESH_MS = 2000;
 
+/** Counters that have a text, in the order of the texts. Those of the socket are missing while the client is away. */
 function Traffic({ client }: { client: Client }) {
   const t = useText();
-  const items: [string, string][] = [
-    [t("clients.messagesReceived"), count(client.recv_msg)],
-    [t("clients.messagesSent"), count(client.send_msg)],
-    [t("clients.packetsReceived"), count(client.recv_pkt)],
-    [t("clients.packetsSent"), count(client.send_pkt)],
-  ];
-  if (client.recv_oct !== undefined) items.push([t("clients.bytesReceived"), bytes(client.recv_oct)]);
-  if (client.send_oct !== undefined) items.push([t("clients.bytesSent"), bytes(client.send_oct)]);
+  const values = new Map<string, unknown>(Object.entries(client));
+  const items: [string, string][] = [];
+  for (const [name, text] of textKeysBelow("clients.counter.")) {
+    const value = values.get(name);
+    if (typeof value === "number") items.push([t(text), name.endsWith("_oct") ? bytes(value) : count(value)]);
+  }
   return (
     <Card title={t("clients.traffic")} hint={t("clients.trafficHelp")}>
       <Pairs items={items} />

@@ -31,15 +31,12 @@ std::string format_client(const broker::ClientInfo& c) {
 }
 
 std::vector<std::pair<std::string, Json>> traffic_members(const broker::ClientInfo& c) {
-  std::vector<std::pair<std::string, Json>> members = {{"recv_pkt", c.traffic.packets_received},
-                                                       {"recv_msg", c.traffic.publishes_received},
-                                                       {"send_pkt", c.traffic.packets_sent()},
-                                                       {"send_msg", c.traffic.publishes_sent}};
+  std::vector<std::pair<std::string, Json>> members;
+  for (const auto& counter : broker::packet_counters)
+    members.emplace_back(counter.name, counter.read(c.traffic));
   if (!c.socket) return members;
-  members.emplace_back("recv_oct", c.socket->bytes_received);
-  members.emplace_back("recv_cnt", c.socket->reads);
-  members.emplace_back("send_oct", c.socket->bytes_sent);
-  members.emplace_back("send_cnt", c.socket->writes);
+  for (const auto& counter : broker::socket_counters)
+    members.emplace_back(counter.name, counter.read(*c.socket));
   return members;
 }
 

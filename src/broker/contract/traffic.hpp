@@ -2,6 +2,7 @@
 // How much went over one connection, as the client's row in a list shows it.
 
 #include <cstdint>
+#include <string_view>
 
 namespace meshmq::broker {
 
@@ -15,12 +16,38 @@ struct Traffic {
   std::uint64_t packets_sent() const { return publishes_sent + others_sent; }
 };
 
-/// The same connection as its socket sees it: bytes, and the calls that carried some.
+/// A connection as its socket sees it: bytes, and the calls that carried some.
 struct SocketTraffic {
   std::uint64_t bytes_received = 0;
   std::uint64_t reads = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t writes = 0;
+};
+
+/// A counter as operators see it. Its row puts it into the JSON of meshmq_ctl, the API and its document;
+/// the dashboard shows it once it has a text `clients.counter.<name>`.
+template <class Counts>
+struct TrafficCounter {
+  std::string_view name;  ///< ends in `_oct` if it counts bytes
+  std::string_view help;
+  std::uint64_t (*read)(const Counts&);
+};
+
+inline constexpr TrafficCounter<Traffic> packet_counters[] = {
+    {"recv_pkt", "MQTT packets that it has sent, since it connected",
+     [](const Traffic& t) { return t.packets_received; }},
+    {"recv_msg", "PUBLISH packets among them", [](const Traffic& t) { return t.publishes_received; }},
+    {"send_pkt", "MQTT packets that it was sent, since it connected",
+     [](const Traffic& t) { return t.packets_sent(); }},
+    {"send_msg", "PUBLISH packets among them", [](const Traffic& t) { return t.publishes_sent; }},
+};
+
+inline constexpr TrafficCounter<SocketTraffic> socket_counters[] = {
+    {"recv_oct", "Bytes from its socket, since it connected; missing while it is away",
+     [](const SocketTraffic& t) { return t.bytes_received; }},
+    {"recv_cnt", "Reads that they took", [](const SocketTraffic& t) { return t.reads; }},
+    {"send_oct", "Bytes to its socket", [](const SocketTraffic& t) { return t.bytes_sent; }},
+    {"send_cnt", "Writes that they took", [](const SocketTraffic& t) { return t.writes; }},
 };
 
 }  // namespace meshmq::broker
