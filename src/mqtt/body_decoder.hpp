@@ -7,6 +7,7 @@
 
 #include "base/bytes.hpp"
 #include "mqtt/decoder.hpp"
+#include "mqtt/packet_properties.hpp"
 #include "mqtt/packet_rules.hpp"
 #include "mqtt/property_section.hpp"
 #include "mqtt/utf8.hpp"
@@ -35,8 +36,6 @@ class BodyDecoder {
   void credentials(std::uint8_t flags, Connect& out);
   // decode_connack.cpp
   void connack();
-  void connack_properties(Connack& out);
-  void connack_capability(const Property& property, Connack& out);
   // decode_publish.cpp
   void publish();
   void publish_properties(Publish& out);
@@ -68,9 +67,9 @@ class BodyDecoder {
   void check_response_topic(std::string_view topic);
   PacketId packet_id();
   ReasonCode reason_code(PacketType type);
-  /// Reason string and user properties, all that most acknowledgements have.
-  template <class AnyAck>
-  void ack_properties(AnyAck& out);
+  /// The property section of a packet that has a table in packet_properties.hpp.
+  template <class AnyPacket>
+  void properties(AnyPacket& out);
 
   Decoder& decoder_;
   ByteReader in_;
@@ -80,11 +79,13 @@ class BodyDecoder {
   Fault fault_;
 };
 
-template <class AnyAck>
-void BodyDecoder::ack_properties(AnyAck& out) {
-  PropertySection section(in_, properties_of::acknowledgement);
+template <class AnyPacket>
+void BodyDecoder::properties(AnyPacket& out) {
+  PropertySection section(in_, allowed_properties<AnyPacket>());
   while (const Property* property = section.next()) {
-    if (property->id == PropertyId::reason_string) out.reason_string = property->bytes;
+    for_each_property<AnyPacket>([&](const auto& field) {
+      if (field.id == property->id) field.set(out, *property);
+    });
   }
   if (section.fault()) fail(section.fault());
   out.user_properties = UserProperties(section.bytes());

@@ -75,43 +75,11 @@ void BodyDecoder::connect_flags(std::uint8_t flags, Connect& out) {
 }
 
 void BodyDecoder::connect_properties(Connect& out) {
-  PropertySection section(in_, properties_of::connect);
-  while (const Property* property = section.next()) {
-    switch (property->id) {
-      case PropertyId::session_expiry_interval:
-        out.session_expiry_s = property->number;
-        break;
-      case PropertyId::receive_maximum:
-        out.receive_maximum = static_cast<std::uint16_t>(property->number);
-        break;
-      case PropertyId::maximum_packet_size:
-        out.packet_bytes_max = property->number;
-        break;
-      case PropertyId::topic_alias_maximum:
-        out.topic_alias_max = static_cast<std::uint16_t>(property->number);
-        break;
-      case PropertyId::request_response_information:
-        out.request_response_information = property->number == 1;
-        break;
-      case PropertyId::request_problem_information:
-        out.request_problem_information = property->number == 1;
-        break;
-      case PropertyId::authentication_method:
-        out.authentication_method = property->bytes;
-        break;
-      case PropertyId::authentication_data:
-        out.authentication_data = property->bytes;
-        break;
-      default:
-        break;
-    }
-  }
-  if (section.fault()) fail(section.fault());
+  properties(out);
   // [MQTT5 3.1.2.11.10]
   if (out.authentication_data && !out.authentication_method) {
     fail(ReasonCode::protocol_error, "authentication data without a method");
   }
-  out.user_properties = UserProperties(section.bytes());
 }
 
 void BodyDecoder::will(Will& out) {

@@ -67,7 +67,7 @@ void BodyDecoder::ack(PacketType type) {
   if (!is_v5() || in_.at_end()) return;
   out.reason = reason_code(type);
   // [MQTT5 3.4.2.2.1] The property length may be left out as well.
-  if (!in_.at_end()) ack_properties(out);
+  if (!in_.at_end()) properties(out);
 }
 
 }  // namespace meshmq::mqtt

@@ -7,14 +7,7 @@ namespace meshmq::mqtt {
 void BodyDecoder::subscribe() {
   Subscribe& out = decoder_.packet_.emplace<Subscribe>();
   out.packet_id = packet_id();
-  if (is_v5()) {
-    PropertySection section(in_, properties_of::subscribe);
-    while (const Property* property = section.next()) {
-      if (property->id == PropertyId::subscription_identifier) out.subscription_id = property->number;
-    }
-    if (section.fault()) fail(section.fault());
-    out.user_properties = UserProperties(section.bytes());
-  }
+  if (is_v5()) properties(out);
   decoder_.subscriptions_.clear();
   while (!in_.at_end()) subscription();
   // [MQTT-3.8.3-2]
@@ -49,7 +42,7 @@ void BodyDecoder::subscription() {
 void BodyDecoder::suback() {
   Suback& out = decoder_.packet_.emplace<Suback>();
   out.packet_id = packet_id();
-  if (is_v5()) ack_properties(out);
+  if (is_v5()) properties(out);
   reason_codes(PacketType::suback);
   out.codes = decoder_.codes_;
 }
@@ -57,12 +50,7 @@ void BodyDecoder::suback() {
 void BodyDecoder::unsubscribe() {
   Unsubscribe& out = decoder_.packet_.emplace<Unsubscribe>();
   out.packet_id = packet_id();
-  if (is_v5()) {
-    PropertySection section(in_, properties_of::unsubscribe);
-    while (section.next() != nullptr) continue;
-    if (section.fault()) fail(section.fault());
-    out.user_properties = UserProperties(section.bytes());
-  }
+  if (is_v5()) properties(out);
   decoder_.filters_.clear();
   while (!in_.at_end()) decoder_.filters_.push_back(name("filter is not UTF-8"));
   // [MQTT-3.10.3-2]
@@ -74,7 +62,7 @@ void BodyDecoder::unsuback() {
   Unsuback& out = decoder_.packet_.emplace<Unsuback>();
   out.packet_id = packet_id();
   if (!is_v5()) return;
-  ack_properties(out);
+  properties(out);
   reason_codes(PacketType::unsuback);
   out.codes = decoder_.codes_;
 }

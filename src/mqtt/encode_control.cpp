@@ -3,6 +3,7 @@
 #include "base/assert.hpp"
 #include "base/bytes.hpp"
 #include "mqtt/encoder.hpp"
+#include "mqtt/packet_properties.hpp"
 #include "mqtt/property_writer.hpp"
 
 namespace meshmq::mqtt {
@@ -43,16 +44,12 @@ std::uint8_t connect_flags(const Connect& packet) {
   return flags;
 }
 
-void put_connect_properties(const Connect& packet, std::string& out) {
+template <class AnyPacket>
+void put_properties(const AnyPacket& packet, std::string& out) {
   PropertyWriter w(out);
-  w.u32(PropertyId::session_expiry_interval, packet.session_expiry_s, 0);
-  w.u16(PropertyId::receive_maximum, packet.receive_maximum, 65535);
-  w.u32(PropertyId::maximum_packet_size, packet.packet_bytes_max, 0);
-  w.u16(PropertyId::topic_alias_maximum, packet.topic_alias_max, 0);
-  w.flag(PropertyId::request_response_information, packet.request_response_information, false);
-  w.flag(PropertyId::request_problem_information, packet.request_problem_information, true);
-  w.text(PropertyId::authentication_method, packet.authentication_method);
-  w.text(PropertyId::authentication_data, packet.authentication_data);
+  for_each_property<AnyPacket>([&](const auto& field) {
+    if (field.is_in(packet)) w.put(field.get(packet));
+  });
   w.user(packet.user_properties);
   w.close();
 }
@@ -70,39 +67,6 @@ void put_will(const Will& will, Version version, std::string& out) {
   put_string(w, will.payload);
 }
 
-void put_connack_properties(const Connack& packet, std::string& out) {
-  PropertyWriter w(out);
-  w.u32(PropertyId::session_expiry_interval, packet.session_expiry_s);
-  w.u16(PropertyId::receive_maximum, packet.receive_maximum, 65535);
-  if (packet.qos_max != QoS::exactly_once) {
-    append_byte_property(out, PropertyId::maximum_qos, static_cast<std::uint8_t>(packet.qos_max));
-  }
-  w.flag(PropertyId::retain_available, packet.retain_available, true);
-  w.u32(PropertyId::maximum_packet_size, packet.packet_bytes_max, 0);
-  w.text(PropertyId::assigned_client_identifier, packet.assigned_client_id);
-  w.u16(PropertyId::topic_alias_maximum, packet.topic_alias_max, 0);
-  w.text(PropertyId::reason_string, packet.reason_string);
-  w.flag(PropertyId::wildcard_subscription_available, packet.wildcard_subscription_available, true);
-  w.flag(PropertyId::subscription_identifier_available, packet.subscription_identifiers_available, true);
-  w.flag(PropertyId::shared_subscription_available, packet.shared_subscription_available, true);
-  w.u16(PropertyId::server_keep_alive, packet.server_keep_alive_s);
-  w.text(PropertyId::response_information, packet.response_information);
-  w.text(PropertyId::server_reference, packet.server_reference);
-  w.text(PropertyId::authentication_method, packet.authentication_method);
-  w.text(PropertyId::authentication_data, packet.authentication_data);
-  w.user(packet.user_properties);
-  w.close();
-}
-
-/// Reason string and user properties.
-template <class AnyAck>
-void put_ack_properties(const AnyAck& packet, std::string& out) {
-  PropertyWriter w(out);
-  w.text(PropertyId::reason_string, packet.reason_string);
-  w.user(packet.user_properties);
-  w.close();
-}
-
 std::uint8_t subscription_options(const Subscription& entry, Version version) {
   std::uint8_t options = static_cast<std::uint8_t>(entry.qos);
   if (version != Version::v5) return options;
@@ -112,6 +76,26 @@ std::uint8_t subscription_options(const Subscription& entry, Version version) {
 }
 
 }  // namespace
+
+void PropertyWriter::put(const Property& p) {
+  switch (traits_of(p.id).type) {
+    case PropertyType::byte:
+      return append_byte_property(out_, p.id, static_cast<std::uint8_t>(p.number));
+    case PropertyType::u16:
+      return append_u16_property(out_, p.id, static_cast<std::uint16_t>(p.number));
+    case PropertyType::u32:
+      return append_u32_property(out_, p.id, p.number);
+    case PropertyType::varint:
+      return append_varint_property(out_, p.id, p.number);
+    case PropertyType::text:
+    case PropertyType::binary:
+      return append_string_property(out_, p.id, p.bytes);
+    case PropertyType::pair:
+      return append_user_property(out_, p.key, p.bytes);
+    case PropertyType::none:
+      MESHMQ_ASSERT(false, "a property needs its type in property_traits.hpp");
+  }
+}
 
 void LengthPrefix::close() {
   std::size_t length = out_.size() - at_ - 1;
@@ -132,7 +116,7 @@ void encode_packet(const Connect& packet, Version version, std::string& out) {
   w.u8(static_cast<std::uint8_t>(static_cast<std::uint8_t>(version) | (packet.bridge ? 0x80 : 0)));
   w.u8(connect_flags(packet));
   w.u16(packet.keep_alive_s);
-  if (version == Version::v5) put_connect_properties(packet, out);
+  if (version == Version::v5) put_properties(packet, out);
   put_string(w, packet.client_id);
   if (packet.will) put_will(*packet.will, version, out);
   if (packet.username) put_string(w, *packet.username);
@@ -145,7 +129,7 @@ void encode_packet(const Connack& packet, Version version, std::string& out) {
   w.u8(packet.session_present && version != Version::v3_1 ? 1 : 0);
   if (version == Version::v5) {
     w.u8(static_cast<std::uint8_t>(packet.reason));
-    put_connack_properties(packet, out);
+    put_properties(packet, out);
   } else {
     w.u8(to_connack_return_code(packet.reason));
   }
@@ -156,24 +140,17 @@ void encode_packet(const Ack& packet, Version version, std::string& out) {
   ByteWriter w(out);
   w.u16(packet.packet_id);
   if (version != Version::v5) return;
-  const bool has_properties = !packet.reason_string.empty() || !packet.user_properties.empty();
-  if (packet.reason == ReasonCode::success && !has_properties) return;
+  const bool with_properties = has_properties(packet);
+  if (packet.reason == ReasonCode::success && !with_properties) return;
   w.u8(static_cast<std::uint8_t>(packet.reason));
-  if (has_properties) put_ack_properties(packet, out);
+  if (with_properties) put_properties(packet, out);
 }
 
 void encode_packet(const Subscribe& packet, Version version, std::string& out) {
   const PacketFrame frame(PacketType::subscribe, 0x02, out);
   ByteWriter w(out);
   w.u16(packet.packet_id);
-  if (version == Version::v5) {
-    PropertyWriter properties(out);
-    if (packet.subscription_id != 0) {
-      append_varint_property(out, PropertyId::subscription_identifier, packet.subscription_id);
-    }
-    properties.user(packet.user_properties);
-    properties.close();
-  }
+  if (version == Version::v5) put_properties(packet, out);
   for (const Subscription& entry : packet.subscriptions) {
     put_string(w, entry.filter);
     w.u8(subscription_options(entry, version));
@@ -184,7 +161,7 @@ void encode_packet(const Suback& packet, Version version, std::string& out) {
   const PacketFrame frame(PacketType::suback, 0, out);
   ByteWriter w(out);
   w.u16(packet.packet_id);
-  if (version == Version::v5) put_ack_properties(packet, out);
+  if (version == Version::v5) put_properties(packet, out);
   for (const ReasonCode code : packet.codes) w.u8(to_suback_code(code, version));
 }
 
@@ -192,11 +169,7 @@ void encode_packet(const Unsubscribe& packet, Version version, std::string& out)
   const PacketFrame frame(PacketType::unsubscribe, 0x02, out);
   ByteWriter w(out);
   w.u16(packet.packet_id);
-  if (version == Version::v5) {
-    PropertyWriter properties(out);
-    properties.user(packet.user_properties);
-    properties.close();
-  }
+  if (version == Version::v5) put_properties(packet, out);
   for (const std::string_view filter : packet.filters) put_string(w, filter);
 }
 
@@ -205,7 +178,7 @@ void encode_packet(const Unsuback& packet, Version version, std::string& out) {
   ByteWriter w(out);
   w.u16(packet.packet_id);
   if (version != Version::v5) return;
-  put_ack_properties(packet, out);
+  put_properties(packet, out);
   for (const ReasonCode code : packet.codes) w.u8(static_cast<std::uint8_t>(code));
 }
 
@@ -220,16 +193,10 @@ void encode_packet(const Pingresp&, Version, std::string& out) {
 void encode_packet(const Disconnect& packet, Version version, std::string& out) {
   const PacketFrame frame(PacketType::disconnect, 0, out);
   if (version != Version::v5) return;
-  const std::size_t reason_at = out.size();
+  const bool with_properties = has_properties(packet);
+  if (packet.reason == ReasonCode::normal_disconnection && !with_properties) return;
   out.push_back(static_cast<char>(packet.reason));
-  PropertyWriter properties(out);
-  properties.u32(PropertyId::session_expiry_interval, packet.session_expiry_s);
-  properties.text(PropertyId::reason_string, packet.reason_string);
-  properties.text(PropertyId::server_reference, packet.server_reference);
-  properties.user(packet.user_properties);
-  if (!properties.is_empty()) return properties.close();
-  properties.drop();
-  if (packet.reason == ReasonCode::normal_disconnection) out.resize(reason_at);
+  if (with_properties) put_properties(packet, out);
 }
 
 void encode_packet(const Auth& packet, Version version, std::string& out) {
@@ -237,12 +204,7 @@ void encode_packet(const Auth& packet, Version version, std::string& out) {
   const PacketFrame frame(PacketType::auth, 0, out);
   if (packet.reason == ReasonCode::success && !packet.authentication_method) return;
   out.push_back(static_cast<char>(packet.reason));
-  PropertyWriter w(out);
-  w.text(PropertyId::authentication_method, packet.authentication_method);
-  w.text(PropertyId::authentication_data, packet.authentication_data);
-  w.text(PropertyId::reason_string, packet.reason_string);
-  w.user(packet.user_properties);
-  w.close();
+  put_properties(packet, out);
 }
 
 void encode_packet(const Packet& packet, Version version, std::string& out) {

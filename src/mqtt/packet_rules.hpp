@@ -34,6 +34,7 @@ inline constexpr PropertySet forwardable_properties =
     set_of({PropertyId::payload_format_indicator, PropertyId::content_type, PropertyId::response_topic,
             PropertyId::correlation_data, PropertyId::user_property});
 
+/// Properties of other packets stand in packet_properties.hpp.
 namespace properties_of {
 
 inline constexpr PropertySet publish =
@@ -41,30 +42,6 @@ inline constexpr PropertySet publish =
                                      PropertyId::subscription_identifier});
 inline constexpr PropertySet will =
     forwardable_properties | set_of({PropertyId::message_expiry_interval, PropertyId::will_delay_interval});
-inline constexpr PropertySet connect =
-    set_of({PropertyId::session_expiry_interval, PropertyId::receive_maximum, PropertyId::maximum_packet_size,
-            PropertyId::topic_alias_maximum, PropertyId::request_response_information,
-            PropertyId::request_problem_information, PropertyId::user_property,
-            PropertyId::authentication_method, PropertyId::authentication_data});
-inline constexpr PropertySet connack =
-    set_of({PropertyId::session_expiry_interval, PropertyId::receive_maximum, PropertyId::maximum_qos,
-            PropertyId::retain_available, PropertyId::maximum_packet_size,
-            PropertyId::assigned_client_identifier, PropertyId::topic_alias_maximum,
-            PropertyId::reason_string, PropertyId::user_property, PropertyId::wildcard_subscription_available,
-            PropertyId::subscription_identifier_available, PropertyId::shared_subscription_available,
-            PropertyId::server_keep_alive, PropertyId::response_information, PropertyId::server_reference,
-            PropertyId::authentication_method, PropertyId::authentication_data});
-/// PUBACK, PUBREC, PUBREL, PUBCOMP, SUBACK, UNSUBACK.
-inline constexpr PropertySet acknowledgement = set_of({PropertyId::reason_string, PropertyId::user_property});
-inline constexpr PropertySet subscribe =
-    set_of({PropertyId::subscription_identifier, PropertyId::user_property});
-inline constexpr PropertySet unsubscribe = set_of({PropertyId::user_property});
-inline constexpr PropertySet disconnect =
-    set_of({PropertyId::session_expiry_interval, PropertyId::reason_string, PropertyId::user_property,
-            PropertyId::server_reference});
-inline constexpr PropertySet auth =
-    set_of({PropertyId::authentication_method, PropertyId::authentication_data, PropertyId::reason_string,
-            PropertyId::user_property});
 
 }  // namespace properties_of
 

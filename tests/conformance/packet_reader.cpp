@@ -8,6 +8,7 @@
 
 #include "mqtt/encoder.hpp"
 #include "mqtt/packet.hpp"
+#include "mqtt/packet_properties.hpp"
 #include "mqtt/properties.hpp"
 #include "mqtt/testing/packet_text.hpp"
 
@@ -85,6 +86,23 @@ class Builder {
     return keep(std::move(encoded));
   }
 
+  /// Properties of the packet's table, as far as the line names them.
+  template <class AnyPacket>
+  void take_properties(AnyPacket& packet) {
+    mqtt::for_each_property<AnyPacket>([&](const auto& field) {
+      mqtt::Property property;
+      if (field.is_flag) {
+        property.number = fields_.take_flag(field.word, field.get(packet).number != 0) ? 1 : 0;
+      } else if (const auto value = optional_text(field.word)) {
+        property.bytes = *value;
+        if (!field.is_text) property.number = to_number(*value);
+      } else {
+        return;
+      }
+      field.set(packet, property);
+    });
+  }
+
   mqtt::UserProperties user_properties() {
     std::string encoded;
     while (const auto key = fields_.take("user")) {
@@ -105,14 +123,7 @@ class Builder {
     p.client_id = text("client");
     p.username = optional_text("username");
     p.password = optional_text("password");
-    p.session_expiry_s = fields_.take_number("session_expiry", 0);
-    p.receive_maximum = number16("receive_max", 65535);
-    p.packet_bytes_max = fields_.take_number("packet_max", 0);
-    p.topic_alias_max = number16("alias_max", 0);
-    p.request_response_information = fields_.take_flag("response_information", false);
-    p.request_problem_information = fields_.take_flag("problem_information", true);
-    p.authentication_method = optional_text("auth_method");
-    p.authentication_data = optional_text("auth_data");
+    take_properties(p);
     if (const auto topic = optional_text("will_topic")) p.will = will(*topic);
     if (!p.will) p.user_properties = user_properties();
     return p;
@@ -146,7 +157,7 @@ class Builder {
 
   mqtt::Ack ack(mqtt::PacketType type) {
     mqtt::Ack p{.type = type, .packet_id = number16("id", 0), .reason = reason()};
-    p.reason_string = text("reason_string");
+    take_properties(p);
     p.user_properties = user_properties();
     return p;
   }
@@ -154,7 +165,7 @@ class Builder {
   mqtt::Subscribe subscribe() {
     mqtt::Subscribe p;
     p.packet_id = number16("id", 0);
-    p.subscription_id = fields_.take_number("subscription", 0);
+    take_properties(p);
     p.user_properties = user_properties();
     while (const auto field = fields_.take_next()) {
       if (field->key == "filter") {
@@ -187,6 +198,7 @@ class Builder {
   mqtt::Unsubscribe unsubscribe() {
     mqtt::Unsubscribe p;
     p.packet_id = number16("id", 0);
+    take_properties(p);
     p.user_properties = user_properties();
     while (const auto filter = fields_.take("filter")) filters_.push_back(keep(*filter));
     p.filters = filters_;
@@ -195,17 +207,14 @@ class Builder {
 
   mqtt::Disconnect disconnect() {
     mqtt::Disconnect p{.reason = reason()};
-    p.session_expiry_s = fields_.take_number("session_expiry");
-    p.reason_string = text("reason_string");
+    take_properties(p);
     p.user_properties = user_properties();
     return p;
   }
 
   mqtt::Auth auth() {
     mqtt::Auth p{.reason = reason()};
-    p.authentication_method = optional_text("auth_method");
-    p.authentication_data = optional_text("auth_data");
-    p.reason_string = text("reason_string");
+    take_properties(p);
     p.user_properties = user_properties();
     return p;
   }

@@ -5,6 +5,7 @@
 
 #include "base/bytes.hpp"
 #include "mqtt/encoder.hpp"
+#include "mqtt/packet_properties.hpp"
 #include "mqtt/packet_rules.hpp"
 
 namespace meshmq::mqtt::testing {
@@ -22,6 +23,28 @@ std::vector<PacketType> types_read_by(Role reader, Version version) {
   return types;
 }
 
+Property PacketGenerator::any_value(PropertyId id) {
+  const PropertyTraits traits = traits_of(id);
+  Property p{.id = id, .number = number(), .bytes = {}, .key = {}};
+  if (traits.type == PropertyType::text) p.bytes = text();
+  if (traits.type == PropertyType::binary) p.bytes = binary();
+  if (traits.type == PropertyType::byte) p.number &= 0xFF;
+  if (traits.type == PropertyType::u16) p.number &= 0xFFFF;
+  if (traits.type == PropertyType::varint) p.number &= remaining_length_max;
+  if (traits.range == PropertyRange::zero_or_one) p.number &= 1;
+  if (traits.range == PropertyRange::not_zero && p.number == 0) p.number = 1;
+  return p;
+}
+
+template <class AnyPacket>
+AnyPacket PacketGenerator::with_properties(AnyPacket packet) {
+  for_each_property<AnyPacket>([&](const auto& field) {
+    if (v5_chance()) field.set(packet, any_value(field.id));
+  });
+  packet.user_properties = user_properties();
+  return packet;
+}
+
 Packet PacketGenerator::make(PacketType type, Version version, Role reader) {
   version_ = version;
   reader_ = reader;
@@ -36,12 +59,12 @@ Packet PacketGenerator::make(PacketType type, Version version, Role reader) {
     case PacketType::subscribe:
       return subscribe();
     case PacketType::suback:
-      return Suback{packet_id(), codes(type), version == Version::v5 ? text() : "", user_properties()};
+      return with_properties(Suback{packet_id(), codes(type)});
     case PacketType::unsubscribe:
       return unsubscribe();
     case PacketType::unsuback:
       if (version != Version::v5) return Unsuback{packet_id(), {}, {}, {}};
-      return Unsuback{packet_id(), codes(type), text(), user_properties()};
+      return with_properties(Unsuback{packet_id(), codes(type)});
     case PacketType::pingreq:
       return Pingreq{};
     case PacketType::pingresp:
@@ -56,7 +79,7 @@ Packet PacketGenerator::make(PacketType type, Version version, Role reader) {
 }
 
 Connect PacketGenerator::connect() {
-  Connect p;
+  auto p = with_properties(Connect{});
   p.version = version_;
   p.bridge = random_.percent(10);
   p.clean_start = chance();
@@ -65,15 +88,7 @@ Connect PacketGenerator::connect() {
   if (chance()) p.will = will();
   if (chance()) p.username = text();
   if (chance() && (p.username || version_ == Version::v5)) p.password = binary();
-  if (v5_chance()) p.session_expiry_s = number();
-  if (v5_chance()) p.receive_maximum = static_cast<std::uint16_t>(number16() | 1);
-  if (v5_chance()) p.packet_bytes_max = number();
-  if (v5_chance()) p.topic_alias_max = number16();
-  p.request_response_information = v5_chance();
-  p.request_problem_information = !v5_chance();
-  if (v5_chance()) p.authentication_method = text();
-  if (p.authentication_method && chance()) p.authentication_data = binary();
-  p.user_properties = user_properties();
+  if (!p.authentication_method) p.authentication_data.reset();
   return p;
 }
 
@@ -90,28 +105,10 @@ Will PacketGenerator::will() {
 }
 
 Connack PacketGenerator::connack() {
-  Connack p;
+  auto p = with_properties(Connack{});
   p.reason = version_ == Version::v5 ? reason(PacketType::connack)
                                      : from_connack_return_code(static_cast<std::uint8_t>(random_.below(6)));
   p.session_present = p.reason == ReasonCode::success && version_ != Version::v3_1 && chance();
-  if (version_ != Version::v5) return p;
-  if (chance()) p.session_expiry_s = number();
-  p.receive_maximum = static_cast<std::uint16_t>(number16() | 1);
-  p.qos_max = qos();
-  p.retain_available = chance();
-  p.packet_bytes_max = number();
-  p.assigned_client_id = text();
-  p.topic_alias_max = number16();
-  p.reason_string = text();
-  p.wildcard_subscription_available = chance();
-  p.subscription_identifiers_available = chance();
-  p.shared_subscription_available = chance();
-  if (chance()) p.server_keep_alive_s = number16();
-  p.response_information = text();
-  p.server_reference = text();
-  if (chance()) p.authentication_method = text();
-  if (chance()) p.authentication_data = binary();
-  p.user_properties = user_properties();
   return p;
 }
 
@@ -139,20 +136,16 @@ Publish PacketGenerator::publish() {
 }
 
 Ack PacketGenerator::ack(PacketType type) {
-  Ack p;
+  auto p = with_properties(Ack{});
   p.type = type;
   p.packet_id = packet_id();
   if (v5_chance()) p.reason = reason(type);
-  if (v5_chance()) p.reason_string = text();
-  p.user_properties = user_properties();
   return p;
 }
 
 Subscribe PacketGenerator::subscribe() {
-  Subscribe p;
+  auto p = with_properties(Subscribe{});
   p.packet_id = packet_id();
-  if (v5_chance()) p.subscription_id = 1 + number() % remaining_length_max;
-  p.user_properties = user_properties();
   subscriptions_.clear();
   do {
     Subscription entry;
@@ -168,9 +161,8 @@ Subscribe PacketGenerator::subscribe() {
 }
 
 Unsubscribe PacketGenerator::unsubscribe() {
-  Unsubscribe p;
+  auto p = with_properties(Unsubscribe{});
   p.packet_id = packet_id();
-  p.user_properties = user_properties();
   filters_.clear();
   do {
     filters_.push_back(text());
@@ -180,23 +172,17 @@ Unsubscribe PacketGenerator::unsubscribe() {
 }
 
 Disconnect PacketGenerator::disconnect() {
-  Disconnect p;
+  auto p = with_properties(Disconnect{});
   if (v5_chance()) p.reason = reason(PacketType::disconnect);
-  if (v5_chance() && reader_ == Role::server) p.session_expiry_s = number();
-  if (v5_chance()) p.reason_string = text();
-  if (v5_chance()) p.server_reference = text();
-  p.user_properties = user_properties();
+  if (reader_ != Role::server) p.session_expiry_s.reset();
   return p;
 }
 
 Auth PacketGenerator::auth() {
-  Auth p;
-  if (random_.percent(20)) return p;
+  if (random_.percent(20)) return {};
+  auto p = with_properties(Auth{});
   p.reason = reason(PacketType::auth);
   p.authentication_method = text();
-  if (chance()) p.authentication_data = binary();
-  p.reason_string = text();
-  p.user_properties = user_properties();
   return p;
 }
 

@@ -35,6 +35,9 @@ class PacketGenerator {
   Unsubscribe unsubscribe();
   Disconnect disconnect();
   Auth auth();
+  template <class AnyPacket>
+  AnyPacket with_properties(AnyPacket packet);
+  Property any_value(PropertyId id);
 
   bool chance() { return random_.percent(50); }
   bool v5_chance() { return version_ == Version::v5 && chance(); }

@@ -5,6 +5,8 @@
 #include <cctype>
 #include <optional>
 
+#include "mqtt/packet_properties.hpp"
+
 namespace meshmq::mqtt::testing {
 
 namespace {
@@ -20,10 +22,6 @@ class Line {
   void number(std::string_view name, std::uint64_t value, std::uint64_t if_absent) {
     if (value != if_absent) text_ += fmt::format(" {}={}", name, value);
   }
-  template <class T>
-  void number(std::string_view name, const std::optional<T>& value) {
-    if (value) text_ += fmt::format(" {}={}", name, *value);
-  }
   void bytes(std::string_view name, std::string_view value) {
     if (!value.empty()) quoted(name, value);
   }
@@ -33,8 +31,16 @@ class Line {
   void reason(ReasonCode code) {
     if (code != ReasonCode::success) text_ += fmt::format(" reason={:02x}", static_cast<unsigned>(code));
   }
-  void user(const UserProperties& properties) {
-    for (const Property& p : properties) {
+  template <class AnyPacket>
+  void properties(const AnyPacket& packet) {
+    for_each_property<AnyPacket>([&](const auto& field) {
+      if (!field.is_in(packet)) return;
+      const Property p = field.get(packet);
+      if (field.is_text) return quoted(field.word, p.bytes);
+      if (field.is_flag) return flag(field.word, p.number != 0, p.number == 0);
+      text_ += fmt::format(" {}={}", field.word, p.number);
+    });
+    for (const Property& p : packet.user_properties) {
       quoted("user", p.key);
       quoted("to", p.bytes);
     }
@@ -98,15 +104,7 @@ std::string text_of(const Connect& p) {
   if (p.will) put_will(*p.will, line);
   line.bytes("username", p.username);
   line.bytes("password", p.password);
-  line.number("session_expiry", p.session_expiry_s, 0);
-  line.number("receive_max", p.receive_maximum, 65535);
-  line.number("packet_max", p.packet_bytes_max, 0);
-  line.number("alias_max", p.topic_alias_max, 0);
-  line.flag("response_information", p.request_response_information);
-  line.flag("problem_information", p.request_problem_information, true);
-  line.bytes("auth_method", p.authentication_method);
-  line.bytes("auth_data", p.authentication_data);
-  line.user(p.user_properties);
+  line.properties(p);
   return line.take();
 }
 
@@ -114,23 +112,7 @@ std::string text_of(const Connack& p) {
   Line line("CONNACK");
   line.flag("session", p.session_present);
   line.reason(p.reason);
-  line.number("session_expiry", p.session_expiry_s);
-  line.number("receive_max", p.receive_maximum, 65535);
-  line.number("qos_max", static_cast<unsigned>(p.qos_max), 2);
-  line.flag("retain", p.retain_available, true);
-  line.number("packet_max", p.packet_bytes_max, 0);
-  line.bytes("client", p.assigned_client_id);
-  line.number("alias_max", p.topic_alias_max, 0);
-  line.bytes("reason_string", p.reason_string);
-  line.flag("wildcards", p.wildcard_subscription_available, true);
-  line.flag("subscription_ids", p.subscription_identifiers_available, true);
-  line.flag("shared", p.shared_subscription_available, true);
-  line.number("keep_alive", p.server_keep_alive_s);
-  line.bytes("response_information", p.response_information);
-  line.bytes("server", p.server_reference);
-  line.bytes("auth_method", p.authentication_method);
-  line.bytes("auth_data", p.authentication_data);
-  line.user(p.user_properties);
+  line.properties(p);
   return line.take();
 }
 
@@ -153,16 +135,14 @@ std::string text_of(const Ack& p) {
   Line line(to_string(p.type));
   line.number("id", p.packet_id, 0);
   line.reason(p.reason);
-  line.bytes("reason_string", p.reason_string);
-  line.user(p.user_properties);
+  line.properties(p);
   return line.take();
 }
 
 std::string text_of(const Subscribe& p) {
   Line line("SUBSCRIBE");
   line.number("id", p.packet_id, 0);
-  line.number("subscription", p.subscription_id, 0);
-  line.user(p.user_properties);
+  line.properties(p);
   for (const Subscription& s : p.subscriptions) {
     line.bytes("filter", std::optional(s.filter));
     line.number("qos", static_cast<unsigned>(s.qos), 0);
@@ -177,8 +157,7 @@ template <class CodesAck>
 std::string text_of_codes(std::string_view name, const CodesAck& p) {
   Line line(name);
   line.number("id", p.packet_id, 0);
-  line.bytes("reason_string", p.reason_string);
-  line.user(p.user_properties);
+  line.properties(p);
   for (const ReasonCode code : p.codes) line.number("code", static_cast<unsigned>(code), 256);
   return line.take();
 }
@@ -193,7 +172,7 @@ std::string text_of(const Unsuback& p) {
 std::string text_of(const Unsubscribe& p) {
   Line line("UNSUBSCRIBE");
   line.number("id", p.packet_id, 0);
-  line.user(p.user_properties);
+  line.properties(p);
   for (const std::string_view filter : p.filters) line.bytes("filter", std::optional(filter));
   return line.take();
 }
@@ -208,20 +187,14 @@ std::string text_of(const Pingresp&) {
 std::string text_of(const Disconnect& p) {
   Line line("DISCONNECT");
   line.reason(p.reason);
-  line.number("session_expiry", p.session_expiry_s);
-  line.bytes("reason_string", p.reason_string);
-  line.bytes("server", p.server_reference);
-  line.user(p.user_properties);
+  line.properties(p);
   return line.take();
 }
 
 std::string text_of(const Auth& p) {
   Line line("AUTH");
   line.reason(p.reason);
-  line.bytes("auth_method", p.authentication_method);
-  line.bytes("auth_data", p.authentication_data);
-  line.bytes("reason_string", p.reason_string);
-  line.user(p.user_properties);
+  line.properties(p);
   return line.take();
 }
 
