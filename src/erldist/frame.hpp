@@ -14,7 +14,7 @@
 
 namespace meshmq::erldist {
 
-/// First element of a control tuple (cluster-spec 11.4).
+/// First element of a control tuple of Erlang's distribution protocol.
 enum class Operation : std::uint8_t {
   send = 2,
   reg_send = 6,
@@ -109,7 +109,6 @@ class TickTimer {
   bool dead(Now now) const { return now.mono - received_ >= tick_time_; }
   /// Heard of so lately that it cannot have died without our noticing, but for an unlucky moment.
   bool lively(Now now) const { return now.mono - received_ < tick_time_ / 2; }
-  void set_tick_time(Duration tick_time) { tick_time_ = tick_time; }
 
  private:
   Duration tick_time_;

@@ -8,7 +8,7 @@
 
 namespace meshmq::erldist {
 
-/// Capabilities that a node announces in the handshake (cluster-spec 11.3).
+/// Capabilities that a node announces in the handshake: Erlang's distribution flags.
 namespace flag {
 inline constexpr std::uint64_t published = 0x1;
 inline constexpr std::uint64_t extended_references = 0x4;

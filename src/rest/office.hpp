@@ -116,7 +116,7 @@ class Office {
 
 /// The one node that the path names: its only value is `data`. `silence`: the code if it does not answer.
 void answer_of_node(Office& office, const Call& call, const Question& question, Code silence = Code::badrpc);
-/// The same, all its values.
+/// Values of the one node that the path names, as a list.
 void answer_rows_of_node(Office& office, const Call& call, const Question& question);
 /// Values of all nodes one behind the other.
 void answer_rows_of_all(Office& office, const Call& call, const Question& question);

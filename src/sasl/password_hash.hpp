@@ -20,8 +20,8 @@ inline constexpr std::size_t salt_bytes = 16;
 
 /// Text that names its scheme. `salt` is another one for each password. Slow by intention: milliseconds.
 std::string hash_password(const PasswordHashing& hashing, std::string_view password, std::string_view salt);
-/// As slow. Takes the same time wherever they differ. False for a hash that cannot be read. Those of
-/// mosquitto are read too.
+/// The check is as slow as hash_password(), and its time does not tell where the hashes differ. Hashes of
+/// mosquitto are read too; one that cannot be read fits no password.
 bool password_fits(const std::string& hash, std::string_view password);
 
 }  // namespace meshmq::sasl

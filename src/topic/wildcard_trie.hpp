@@ -47,7 +47,6 @@ class WildcardTrie {
     if (root != nullptr) walk_from(topic, Place{root, 0}, chain);
   }
 
-  std::size_t node_count() const { return nodes_.size(); }
   std::size_t memory_bytes() const { return nodes_.memory_bytes(); }
 
  private:

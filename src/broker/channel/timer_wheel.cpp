@@ -12,14 +12,6 @@ void TimerWheel::arm(ConnId conn, TimePoint at, TimePoint now) {
   link(conn.value, bucket);
 }
 
-void TimerWheel::arm_no_later(ConnId conn, TimePoint at, TimePoint now) {
-  if (conn.value < links_.size()) {
-    const std::uint16_t armed = links_[conn.value].bucket;
-    if (armed != unarmed && distance(armed) <= distance(bucket_of(at, now))) return;
-  }
-  arm(conn, at, now);
-}
-
 void TimerWheel::disarm(ConnId conn) {
   if (conn.value < links_.size()) unlink(conn.value);
 }
@@ -48,11 +40,6 @@ std::uint16_t TimerWheel::bucket_of(TimePoint at, TimePoint now) {
   const auto absolute = std::clamp<std::int64_t>(rounded_up, current_ + 1,
                                                  current_ + static_cast<std::int64_t>(bucket_count) - 1);
   return static_cast<std::uint16_t>(static_cast<std::size_t>(absolute) % bucket_count);
-}
-
-std::uint16_t TimerWheel::distance(std::uint16_t bucket) const {
-  const auto current = static_cast<std::uint16_t>(static_cast<std::size_t>(current_) % bucket_count);
-  return static_cast<std::uint16_t>((bucket + bucket_count - current) % bucket_count);
 }
 
 void TimerWheel::link(std::uint32_t index, std::uint16_t bucket) {

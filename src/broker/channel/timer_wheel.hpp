@@ -20,8 +20,6 @@ class TimerWheel {
  public:
   /// Arms or re-arms.
   void arm(ConnId conn, TimePoint at, TimePoint now);
-  /// Arms unless it is already armed for that moment or an earlier one.
-  void arm_no_later(ConnId conn, TimePoint at, TimePoint now);
   void disarm(ConnId conn);
   /// Appends the connections that are due, disarmed, to `due`.
   void expire(TimePoint now, std::vector<ConnId>& due);
@@ -43,8 +41,6 @@ class TimerWheel {
   };
 
   std::uint16_t bucket_of(TimePoint at, TimePoint now);
-  /// Buckets from now on; the nearest one that may be used is 1.
-  std::uint16_t distance(std::uint16_t bucket) const;
   void link(std::uint32_t index, std::uint16_t bucket);
   void unlink(std::uint32_t index);
 

@@ -1,5 +1,5 @@
 #pragma once
-// Counters of one worker; names as EMQ X 4.3 prints them (cluster-spec 8.2), with underscores for dots.
+// Counters of one worker; names as EMQ X 4.3 prints them, with underscores for dots.
 
 #include <cstdint>
 

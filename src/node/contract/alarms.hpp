@@ -17,7 +17,7 @@
 
 namespace meshmq::node {
 
-/// Lasts while no client may come in, because tables were lost: Quarantine.
+/// The alarm that lasts while no client may come in, because tables were lost: Quarantine.
 constexpr std::string_view store_damaged_alarm = "store_damaged";
 
 struct AlarmSettings {
@@ -55,7 +55,7 @@ class Alarms {
   bool activate(std::string_view name, Json details, std::string_view message, Now now);
   /// False: there is none.
   bool deactivate(std::string_view name, Now now);
-  /// Lasts while `text` is not empty.
+  /// The alarm `name` is active with `text` as its message; an empty text ends it.
   void set(std::string_view name, const std::string& text, Now now);
   /// Forgets those that are over; returns how many.
   std::size_t clear();

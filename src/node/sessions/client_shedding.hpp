@@ -21,7 +21,7 @@ class ClientShedding {
 
   /// Begins to count; nobody is sent away before allow().
   void begin(std::size_t rate, Now now);
-  /// Everybody may stay, and come.
+  /// Shedding ends: no client is sent away or refused any more.
   void end();
   bool on() const { return on_; }
   /// Up to so many clients may be sent away from now on; whether new ones are refused.

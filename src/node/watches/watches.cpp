@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t name_bytes_max = 64;
 
-/// It names a file.
+/// A trace's name becomes that of a file, so only harmless characters pass.
 bool is_name(std::string_view name) {
   return !name.empty() && name.size() <= name_bytes_max && std::all_of(name.begin(), name.end(), [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';
