@@ -80,8 +80,8 @@ void Discovery::look_for_self(const Discovered& found, Now now) {
 }
 
 void Discovery::met(const std::string& node, const Meeting& meeting, Now now) {
-  const auto it = candidates_.find(node);
-  if (it != candidates_.end()) it->second = {meeting, now.mono};
+  // A node may call before the provider's first answer names it, and says nothing again while it is linked.
+  if (answered_ == 0 || candidates_.contains(node)) candidates_[node] = {meeting, now.mono};
 }
 
 void Discovery::joined(const Result<void>& result, Now now) {
