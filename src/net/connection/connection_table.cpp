@@ -2,6 +2,7 @@
 
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -283,6 +284,13 @@ void ConnectionTable::release_output(broker::ConnId conn) {
 
 // ---------------------------------------------------------------- end of a turn
 
+void ConnectionTable::refill(Connection& c) {
+  c.pressed = false;
+  const std::size_t before = queued_bytes_;
+  host_.broker().drained(c.id, host_.turn());
+  turn_refilled_ += queued_bytes_ - before;
+}
+
 bool ConnectionTable::flush() {
   bool called = resume_paused();
   queued_bytes_ = 0;
@@ -295,11 +303,16 @@ bool ConnectionTable::flush() {
       finish(*c);
       called = true;
     } else if (c->pressed && c->state == State::open && c->output.bytes() < pressure_bytes_) {
-      c->pressed = false;
-      host_.broker().drained(c->id, host_.turn());
-      called = true;
+      const bool served = turn_refilled_ < turn_refill_max;
+      served ? refill(*c) : mark_dirty(*c);
+      called = called || served;
     }
   }
+  // Who has had to wait is served first in the next turn.
+  if (turn_refilled_ >= turn_refill_max)
+    std::stable_partition(dirty_.begin(), dirty_.end(), [this](const Connection* c) {
+      return c->pressed && c->output.bytes() < pressure_bytes_;
+    });
   flushing_.clear();
   reap();
   return called;

@@ -73,7 +73,12 @@ class ConnectionTable final : public broker::Output {
   bool dirty() const { return !dirty_.empty() || !resumed_.empty(); }
   /// Enough has been done in this turn: others wait.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
-  void begin_turn() { turn_read_ = 0; }
+  void begin_turn() {
+    turn_read_ = 0;
+    turn_refilled_ = 0;
+    // Output that the last flush has caused goes first: a turn that begins full would read nobody.
+    if (write_is_due()) write_all_dirty();
+  }
   void tick(Now now);
   /// Says goodbye to all clients of one listener.
   void end_all(const ListenerLedger& ledger);
@@ -97,6 +102,8 @@ class ConnectionTable final : public broker::Output {
   using State = Connection::State;
 
   static constexpr std::size_t turn_read_max = 256 * 1024;
+  /// Output that the broker makes in one turn for connections which have room again; the others wait.
+  static constexpr std::size_t turn_refill_max = 256 * 1024;
   static constexpr std::size_t input_bytes_max = 64 * 1024;
   /// Handed to the broker at a time, so that what it makes of them can be written before there is too much of
   /// it.
@@ -118,6 +125,7 @@ class ConnectionTable final : public broker::Output {
   void bury(Connection& c);
   void hand_over(Connection& c, std::string_view unread);
   void reap();
+  void refill(Connection& c);
   void check_deadline(Connection& c);
   Connection& at(broker::ConnId conn) const;
   void mark_dirty(Connection& c);
@@ -174,6 +182,7 @@ class ConnectionTable final : public broker::Output {
   std::string down_;       ///< StageIo
   std::size_t known_ = 0;  ///< connections that the broker knows
   std::size_t turn_read_ = 0;
+  std::size_t turn_refilled_ = 0;
   std::size_t queued_bytes_ = 0;
   bool pressed_ = false;  ///< something `pressed` has not been tried to write yet
   ConnectionCounters counters_;
