@@ -1,6 +1,6 @@
 # The simulator: the same node::Control and node::Worker that the server runs, on a virtual network.
-add_executable(meshmq_sim main.cpp balance.cpp checker.cpp client.cpp disk.cpp exclusive.cpp group_checker.cpp hanging.cpp mourning.cpp network.cpp openings.cpp order.cpp process.cpp race.cpp deletions.cpp
-                          restarts.cpp scenario.cpp simulation.cpp)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+add_executable(meshmq_sim ${sources})
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(meshmq_sim PRIVATE meshmq_node)
 
@@ -32,11 +32,15 @@ math(EXPR MESHMQ_SIM_RESTART_SEEDS "${MESHMQ_SIM_SEEDS} / 2")
 add_test(NAME sim.restarts COMMAND meshmq_sim --restarts --seeds ${MESHMQ_SIM_RESTART_SEEDS})
 set_tests_properties(sim.restarts PROPERTIES LABELS sim TIMEOUT 300)
 
+# Durable sessions on nodes that crash.
+add_test(NAME sim.crashes COMMAND meshmq_sim --crashes --seeds ${MESHMQ_SIM_RESTART_SEEDS})
+set_tests_properties(sim.crashes PROPERTIES LABELS sim TIMEOUT 300)
+
 # Nodes that die, and the wills of their clients.
 math(EXPR MESHMQ_SIM_MOURNING_SEEDS "${MESHMQ_SIM_SEEDS} / 2")
 add_test(NAME sim.mourning COMMAND meshmq_sim --mourning --seeds ${MESHMQ_SIM_MOURNING_SEEDS})
 set_tests_properties(sim.mourning PROPERTIES LABELS sim TIMEOUT 300)
-add_test(NAME sim.mourning_fixed_seeds COMMAND meshmq_sim --mourning --seed 283 794 3094 3189)
+add_test(NAME sim.mourning_fixed_seeds COMMAND meshmq_sim --mourning --seed 10 66 283 794 3094 3189)
 set_tests_properties(sim.mourning_fixed_seeds PROPERTIES LABELS sim TIMEOUT 60)
 
 # Clients that are evened out between the nodes.

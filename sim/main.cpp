@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/balance.hpp"
+#include "sim/crashes.hpp"
 #include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
 #include "sim/hanging.hpp"
@@ -31,6 +32,7 @@ struct Scenarios {
   bool openings = false;
   bool deletions = false;
   bool hanging = false;
+  bool crashes = false;
 };
 using Options = meshmq::sim::Simulation::Options;
 
@@ -43,6 +45,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.openings) return Openings(seed, options.verbose).run();
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
+  if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run();
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -72,6 +75,7 @@ int main(int argc, char** argv) {
   app.add_flag("--openings", scenarios.openings, "clients come to nodes as soon as they are open");
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
+  app.add_flag("--crashes", scenarios.crashes, "nodes crash under clients with durable sessions");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
   if (chosen.empty()) {

@@ -192,8 +192,10 @@ void Process::start() {
   for (std::uint16_t i = 0; i < config_.workers; ++i) shells_.push_back(std::make_unique<Shell>(*this, i));
   control_ = std::make_unique<node::Control>(config_, image_, incarnation_, routes_, *this, Logger(this),
                                              random_.next(), now());
-  for (const auto& [key, value] : universe_.disk(name()).rows()) {
-    control_->load(key.first, key.second, value);
+  for (const bool journal : {true, false}) {
+    for (const auto& [key, value] : universe_.disk(name()).rows()) {
+      if ((key.first == node::StoreArea::journal) == journal) control_->load(key.first, key.second, value);
+    }
   }
   control_->loaded(true, now());
   control_turn();
@@ -372,6 +374,17 @@ void Process::store(node::StoreBatch batch) {
         if (!keep) return;
         with_control([&](node::Control& control, Now at) { control.stored(std::move(outcome), at); });
       });
+}
+
+void Process::JournalDisk::store(node::StoreBatch batch) {
+  Disk& disk = process.universe_.disk(process.name());
+  disk.write(std::move(batch), [alive = process.weak_from_this()](node::StoreOutcome outcome) {
+    const auto keep = alive.lock();
+    if (!keep) return;
+    keep->enter([owner = keep.get(), stored = node::JournalStored{std::move(outcome)}] {
+      owner->with_control([&](node::Control& control, Now at) { control.handle(stored, at); });
+    });
+  });
 }
 
 void Process::operation_done(node::OperationId operation, Result<void> result) {

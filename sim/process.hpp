@@ -111,6 +111,7 @@ class Process final : public LinkEnd,
   void send(const std::string& node, std::string frame) override;
   void save(std::string image) override;
   void store(node::StoreBatch batch) override;
+  node::StorePort* journal_disk() override { return &journal_disk_; }
   void operation_done(node::OperationId operation, Result<void> result) override;
   void query_done(node::OperationId, std::vector<node::QueryReply>) override {}
   void ask_provider() override;
@@ -124,6 +125,11 @@ class Process final : public LinkEnd,
 
  private:
   class Shell;  // one worker's ports
+  struct JournalDisk final : node::StorePort {
+    explicit JournalDisk(Process& owner) : process(owner) {}
+    void store(node::StoreBatch batch) override;
+    Process& process;
+  };
   struct Forwarding {
     std::size_t worker = 0;
   };
@@ -159,6 +165,7 @@ class Process final : public LinkEnd,
   std::string image_;
   std::string alarm_;
   std::optional<cluster::VerifyReport> verified_;
+  JournalDisk journal_disk_{*this};
   cluster::RouteTable routes_;
   std::unique_ptr<node::Control> control_;
   std::vector<std::unique_ptr<Shell>> shells_;

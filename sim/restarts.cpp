@@ -60,6 +60,10 @@ std::shared_ptr<SimClient> Restarts::make_client(const std::string& id, mqtt::Ve
       [this](SimClient& c, Micros) {
         if (!crashes_) violated(c.id() + "@" + c.node() + " lost its session");
       }};
+  listener.answered = [this](SimClient& c, const std::string& filter, bool granted) {
+    // Disks are full only where nodes crash, too.
+    if (!granted && !crashes_) violated(c.id() + ": SUBACK refuses " + filter);
+  };
   return std::make_shared<SimClient>(scheduler, id, version, listener);
 }
 

@@ -87,6 +87,7 @@ meshmq_e2e_test(installing)
 set_tests_properties(e2e.mosquitto PROPERTIES TIMEOUT 600)
 meshmq_e2e_test(extensions)
 meshmq_e2e_test(storage threads)
+meshmq_e2e_test(durable threads)
 meshmq_e2e_test(wills threads)
 meshmq_e2e_test(evacuation threads)
 

@@ -283,6 +283,8 @@ export const zhSettings: Record<string, string> = {
   "Where all other topics stand if there are such": "设置了优先级时其他主题的位置",
   "What stands before all topics and filters of a client, unseen by it; %c: its id, %u: its user name":
     "挂载点：加在客户端所有主题和主题过滤器之前的前缀，客户端不可见；%c：客户端 ID，%u：用户名",
+  "Where sessions with an expiry are kept: disk: they outlive a crash; memory: only a clean stop":
+    "有过期时间的会话保存在哪里：disk：崩溃后仍在；memory：仅在正常停止后仍在",
   "Whether QoS 0 messages wait too": "QoS 0 消息是否也进入消息队列",
   "Whether clients come in that no other way of authentication knows":
     "是否允许匿名登录：其他认证方式都不认识的客户端能否接入",

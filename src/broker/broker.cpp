@@ -98,6 +98,12 @@ Connecting& Broker::connecting() {
 SessionTransfer& Broker::transfer() {
   return parts_->transfer;
 }
+SessionJournal& Broker::journal() {
+  return parts_->world.journal;
+}
+SessionLife& Broker::life() {
+  return parts_->life;
+}
 Access& Broker::access() {
   return parts_->world.access;
 }
@@ -129,13 +135,15 @@ void Broker::publish_refused(PublishToken token, PublishRefusal why, Now now) {
 // ---------------------------------------------------------------- time and settings
 
 void Broker::work(Now now) {
+  parts_->world.journal.run_waiters(now);
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);
   parts_->life.work();
 }
 
 bool Broker::has_work() const {
-  return parts_->life.has_work() || parts_->world.delivery.overload().any();
+  return parts_->life.has_work() || parts_->world.delivery.overload().any() ||
+         parts_->world.journal.has_due_waiters();
 }
 
 void Broker::tick(Now now) {
@@ -144,6 +152,7 @@ void Broker::tick(Now now) {
   parts_->pacing.tick(now);
   parts_->life.tick(now);
   parts_->transfer.tick(now);
+  parts_->world.journal.tick(now);
   parts_->world.observation.tick(now);
 }
 

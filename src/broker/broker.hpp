@@ -32,6 +32,8 @@ class Explaining;
 class Observation;
 class Pacing;
 class Publishing;
+class SessionJournal;
+class SessionLife;
 class SessionTransfer;
 class SharedDispatch;
 class Subscribing;
@@ -70,6 +72,8 @@ class Broker {
   Subscribing& subscribing();   ///< subscriptions of clients that are connected
   Connecting& connecting();     ///< answers about clients and sessions that want to come in
   SessionTransfer& transfer();  ///< sessions on their way to other nodes and to the disk
+  SessionJournal& journal();    ///< changes of durable sessions
+  SessionLife& life();          ///< what follows when the disk has them
   Access& access();             ///< rules of who may do what
   Clients& clients();           ///< lists, and what operators do with clients
   Observation& observation();   ///< what operators look at

@@ -40,6 +40,7 @@ ClientInfo describe(const World& world, const Session& session) {
                   .queue_max = zone.queue_messages_max,
                   .traffic = session.traffic};
   if (session.online) info.socket = world.output.traffic(session.conn);
+  info.durable = session.journal != nullptr;
   return info;
 }
 

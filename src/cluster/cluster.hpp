@@ -132,6 +132,11 @@ class Cluster {
     const Peer* peer = world_.find(node);
     return peer != nullptr && peer->said_goodbye;
   }
+  /// One of wire::features.
+  bool has_feature(const std::string& node, std::uint64_t feature) const {
+    const Peer* peer = world_.find(node);
+    return peer != nullptr && (peer->features & feature) != 0;
+  }
   /// Running members that will stay, as far as is known; not this node.
   std::vector<std::string> lasting() const;
   const Contact& contact() const { return contact_; }

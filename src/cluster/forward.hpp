@@ -2,6 +2,7 @@
 // The hop between nodes: messages from one worker to one node, numbered, acknowledged and resent after a
 // reconnect. Messages are opaque bytes here. Wire format: docs/wire/forward-v1.md.
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -106,6 +107,18 @@ class ForwardSender {
   /// Messages waiting in the batch or for an acknowledgement, in bytes.
   std::size_t queued_bytes() const { return batch_.size() + unacknowledged_bytes_; }
   std::size_t unacknowledged() const { return unacknowledged_.size(); }
+  std::uint64_t last_number() const { return next_seq_ - 1; }
+  /// Messages before this one are acknowledged, or dropped.
+  std::uint64_t first_unacknowledged() const { return next_seq_ - unacknowledged_.size(); }
+  /// Calls visit(number, bytes, shared) for those behind `after`.
+  template <class Visit>
+  void for_each_unacknowledged(std::uint64_t after, Visit&& visit) const {
+    const std::uint64_t first = first_unacknowledged();
+    for (std::uint64_t number = std::max(after + 1, first); number < next_seq_; ++number) {
+      const std::string& bytes = unacknowledged_[number - first].bytes;
+      visit(number, content(bytes), is_shared(bytes));
+    }
+  }
 
  private:
   struct Numbered {
@@ -144,12 +157,6 @@ class ForwardSender {
   std::uint64_t sent_until_ = 0;       ///< number of the last numbered message that was in a frame
   std::deque<Numbered> unacknowledged_;
   std::size_t unacknowledged_bytes_ = 0;
-};
-
-/// What the receiving side remembers of one sender (node, worker) across links.
-struct ForwardOrigin {
-  std::uint64_t incarnation = 0;
-  std::uint64_t last_seq = 0;
 };
 
 /// One frame of a forwarding link, taken apart. Views point into the frame.

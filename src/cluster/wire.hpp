@@ -27,7 +27,9 @@ inline constexpr std::uint16_t version_max = 1;
 /// What this node can do beyond the version, a bit each; peers use what both have.
 /// It sums up rows without marks of deletion, and says with the sums what it has heard of.
 inline constexpr std::uint64_t feature_heard = 1;
-inline constexpr std::uint64_t features = feature_heard;
+/// A session's new home says when its disk has the session.
+inline constexpr std::uint64_t feature_kept = 2;
+inline constexpr std::uint64_t features = feature_heard | feature_kept;
 
 /// First frame of both sides.
 struct Hello {

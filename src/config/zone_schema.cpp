@@ -36,6 +36,9 @@ void queue_default_priority(Target& t, const Value& v) {
   t.zone->queue_priorities.set_default(v.text == "highest" ? QueuePriorities::highest
                                                            : QueuePriorities::lowest);
 }
+void session_store(Target& t, const Value& v) {
+  t.zone->durable_sessions = v.text == "disk";
+}
 void keepalive_backoff(Target& t, const Value& v) {
   t.zone->keepalive_percent = static_cast<std::uint32_t>(std::lround(v.real * 200));
 }
@@ -222,6 +225,14 @@ constexpr Key zone_table[] = {
     {"zone.*.mountpoint", Type::mountpoint, new_clients, "",
      "What stands before all topics and filters of a client, unseen by it; %c: its id, %u: its user name",
      zone<&B::mountpoint>},
+    {"zone.*.session_store",
+     Type::word,
+     new_clients,
+     "disk",
+     "Where sessions with an expiry are kept: disk: they outlive a crash; memory: only a clean stop",
+     session_store,
+     {},
+     "disk memory"},
     {"zone.*.mqueue_store_qos0", Type::boolean, new_clients, "true", "Whether QoS 0 messages wait too",
      zone<&B::queue_store_qos0>},
 };

@@ -4,27 +4,10 @@
 #include <variant>
 
 #include "node/cluster_settings.hpp"
+#include "node/contract/hand_out.hpp"
 #include "node/control_parts.hpp"
 
 namespace meshmq::node {
-
-namespace {
-
-template <class Part, class Message>
-concept Handles = requires(Part& part, Message& message, Now now) {
-  part.handle(message, now);
-};
-
-template <class Message, class... Parts>
-void hand_over(Message& message, Now now, const std::tuple<Parts&...>& parts) {
-  static_assert((static_cast<int>(Handles<Parts, Message>) + ...) == 1, "one part handles each message");
-  const auto offer = [&](auto& part) {
-    if constexpr (Handles<decltype(part), Message>) part.handle(message, now);
-  };
-  std::apply([&](auto&... part) { (offer(part), ...); }, parts);
-}
-
-}  // namespace
 
 Control::Control(const Config& config, std::string_view image, std::uint64_t incarnation,
                  cluster::RouteWriter& routes, ControlPorts& ports, Logger log, std::uint64_t seed, Now now)
@@ -45,7 +28,7 @@ void Control::loaded(bool complete, Now now) {
   (void)parts_->access.tables().take_unwelcome(now);  // nobody is here yet
 }
 void Control::handle(ToControl message, Now now) {
-  std::visit([&](auto& m) { hand_over(m, now, parts_->all()); }, message);
+  std::visit([&](auto& m) { hand_out(m, now, parts_->all()); }, message);
   pass_on(now);
 }
 void Control::stored(StoreOutcome outcome, Now now) {
@@ -54,14 +37,21 @@ void Control::stored(StoreOutcome outcome, Now now) {
   parts_->messages.stored(now);
 }
 void Control::link_up(const std::string& node, Now now) {
+  if (!parts_->restoring.over()) return parts_->restoring.defer([=, this](Now at) { link_up(node, at); });
   parts_->cluster.link_up(node, now);
   pass_on(now);
 }
 void Control::link_frame(const std::string& node, std::string_view frame, Now now) {
+  if (!parts_->restoring.over())
+    return parts_->restoring.defer(
+        [=, this, bytes = std::string(frame)](Now at) { link_frame(node, bytes, at); });
   parts_->cluster.link_frame(node, frame, now);
   pass_on(now);
 }
 void Control::link_down(const std::string& node, LinkError error, std::string_view detail, Now now) {
+  if (!parts_->restoring.over())
+    return parts_->restoring.defer(
+        [=, this, why = std::string(detail)](Now at) { link_down(node, error, why, at); });
   parts_->cluster.link_down(node, error, detail, now);
   parts_->events.missed(node, error);
   pass_on(now);

@@ -10,10 +10,11 @@
 namespace meshmq::node {
 
 ControlParts::ControlParts(const Config& node_config, std::string_view image, std::uint64_t incarnation,
-                           cluster::RouteWriter& routes, ControlPorts& node_ports, Logger log,
+                           cluster::RouteWriter& routes, ControlPorts& node_ports, Logger logger,
                            std::uint64_t seed, Now now)
     : config(node_config),
       ports(node_ports),
+      log(logger),
       store(ports, log),
       fences(config, ports, cluster),
       sessions(config, ports, cluster, fences, store, log),
@@ -24,7 +25,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
              [this](const mqtt::MessagePtr& message, Now at) { messages.publish_system(message, at); }),
       durable(tables, store, config.retained_durable),
       writer(cluster, durable),
-      disk(store, alarms),
+      disk(store, alarms, "store_failing"),
       quarantine(cluster, store, alarms, log),
       memory(config, alarms),
       messages(config, ports, cluster, tables, writer, store, memory, log, now),
@@ -41,9 +42,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       wills(config, incarnation, ports, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
-      restoring(config, ports, cluster, durable, sessions.keeper(), quarantine, log),
+      restoring(config, ports, cluster, durable, sessions.keeper(), journal, quarantine, log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, log, now),
-      farewell(config, ports, cluster, sessions, store, disk, alarms, log),
+      farewell(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), alarms, log, now),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
@@ -51,6 +52,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     durable.save(key, stamp, value);
   };
   store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
+  opening.on_ready = [this] { journal.resume_intakes(); };
   events.write_rows(now);
 }
 
@@ -60,9 +62,10 @@ ControlStats ControlParts::stats() const {
           .topics = counts.topics,
           .retained = messages.retained_store().size(),
           .delayed = messages.delayed().size(),
-          .store_waiting = store.waiting(),
-          .store_failing = !disk.complaint().empty(),
-          .store_refusing = !disk.trouble().empty(),
+          .durable_sessions = journal.size(),
+          .store_waiting = store.waiting() + journal.writer().waiting(),
+          .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),
+          .store_refusing = !disk.trouble().empty() || !journal.disk().trouble().empty(),
           .replicated_bytes_sent = cluster.replicator().bytes_sent(),
           .replicated_bytes_received = cluster.bytes_received()};
 }

@@ -18,6 +18,7 @@
 #include "node/contract/ports.hpp"
 #include "node/control_stats.hpp"
 #include "node/discovery_driver.hpp"
+#include "node/forwarding/first_meetings.hpp"
 #include "node/kept_messages.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
@@ -29,6 +30,7 @@
 #include "node/sessions/evacuation.hpp"
 #include "node/sessions/farewell.hpp"
 #include "node/sessions/fences.hpp"
+#include "node/sessions/journal_store.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/subscribes.hpp"
 #include "node/tables/disk_watch.hpp"
@@ -48,14 +50,14 @@ namespace meshmq::node {
 /// A new feature is a member here and a word in all(). Thread rule: one owner.
 struct ControlParts {
   ControlParts(const Config& node_config, std::string_view image, std::uint64_t incarnation,
-               cluster::RouteWriter& routes, ControlPorts& node_ports, Logger log, std::uint64_t seed,
+               cluster::RouteWriter& routes, ControlPorts& node_ports, Logger logger, std::uint64_t seed,
                Now now);
 
   /// In the order of the calls. Messages of workers find the part that handles them here, too.
   auto all() {
-    return std::tie(farewell, events, restoring, opening, access, admissions, settings, watches, sessions,
-                    subscribes, fences, calls, queries, wills, evacuation, discovery, disk, quarantine,
-                    messages, operator_writes, upkeep);
+    return std::tie(farewell, events, restoring, meetings, journal, opening, access, admissions, settings,
+                    watches, sessions, subscribes, fences, calls, queries, wills, evacuation, discovery, disk,
+                    quarantine, messages, operator_writes, upkeep);
   }
 
   ManagedParts managed() {
@@ -65,6 +67,7 @@ struct ControlParts {
 
   Config config;
   ControlPorts& ports;
+  const Logger log;
 
   // --- what parts have in common
   SharedTables tables;
@@ -94,6 +97,8 @@ struct ControlParts {
   Wills wills;
   Evacuation evacuation;
   DiscoveryDriver discovery;
+  JournalStore journal{config, ports, cluster, sessions, alarms, log};
+  FirstMeetings meetings{config, ports, cluster};
 
   // --- the beginning and the end
   Restoring restoring;

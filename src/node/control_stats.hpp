@@ -7,12 +7,13 @@
 namespace meshmq::node {
 
 struct ControlStats {
-  std::size_t routes = 0;         ///< (filter, node) pairs of live nodes
-  std::size_t topics = 0;         ///< distinct filters
-  std::size_t retained = 0;       ///< messages
-  std::size_t delayed = 0;        ///< messages
+  std::size_t routes = 0;    ///< (filter, node) pairs of live nodes
+  std::size_t topics = 0;    ///< distinct filters
+  std::size_t retained = 0;  ///< messages
+  std::size_t delayed = 0;   ///< messages
+  std::size_t durable_sessions = 0;
   std::size_t store_waiting = 0;  ///< changed rows that are not handed to the disk yet
-  bool store_failing = false;     ///< alarm of that name
+  bool store_failing = false;     ///< alarm of that name, or session_store_full
   bool store_refusing = false;    ///< the disk does not take them
   std::uint64_t replicated_bytes_sent = 0;
   std::uint64_t replicated_bytes_received = 0;

@@ -16,6 +16,7 @@ std::string Opening::awaits(Now now) const {
 
 bool Opening::answer_waiting(Now now) {
   if (!over_ && restoring_.over()) advance(now);
+  if (on_ready && ready()) std::exchange(on_ready, nullptr)();
   return false;
 }
 

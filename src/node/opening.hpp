@@ -1,6 +1,7 @@
 #pragma once
 // When clients may come to a node.
 
+#include <functional>
 #include <string>
 
 #include "base/log.hpp"
@@ -33,6 +34,9 @@ class Opening final : public ControlPart {
         log_(log) {
     if (awaits(now).empty()) open();
   }
+
+  /// Called once, when clients may come.
+  std::function<void()> on_ready;
 
   bool ready() const { return restoring_.over() && quarantine_.reason().empty() && over_; }
   /// Why no clients are to be sent here although the node runs; empty: they are.

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <string>
+#include <utility>
 
 #include "node/tables/quarantine_notes.hpp"
 
@@ -16,6 +17,10 @@ constexpr Duration meeting_time = std::chrono::seconds(10);
 
 void Restoring::load(StoreArea area, std::string_view key, std::string_view value) {
   if (area == about_store) return quarantine_.load(key, value);
+  if (area == StoreArea::journal) {
+    if (!journal_.load(key, value)) quarantine_.unreadable_session(key, value);
+    return;
+  }
   const auto loaded = area == StoreArea::rows ? load_row(key, value) : load_session(key, value);
   if (loaded) return;
   if (unreadable_++ == 0) log_.error("{}", loaded.error().message);
@@ -30,7 +35,12 @@ Result<void> Restoring::load_row(std::string_view key, std::string_view value) {
 }
 
 Result<void> Restoring::load_session(std::string_view client_id, std::string_view record) {
-  return keeper_.load(client_id, record, cluster_.membership().alone() ? Duration(0) : meeting_time);
+  return keeper_.load(client_id, record, grace(),
+                      [&](RowStamp stamp) { return journal_.supersedes(client_id, stamp); });
+}
+
+Duration Restoring::grace() const {
+  return cluster_.membership().alone() ? Duration(0) : meeting_time;
 }
 
 void Restoring::loaded(bool complete, Now now) {
@@ -40,8 +50,9 @@ void Restoring::loaded(bool complete, Now now) {
   quarantine_.loaded(now);
   if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
   tables_.expire(now.wall, cluster_.deletions(now));
-  if (keeper_.size() == 0) return;
-  log_.info("{} sessions come back from disk", keeper_.size());
+  const std::size_t sessions = keeper_.size() + journal_.loaded(grace(), now);
+  if (sessions == 0) return;
+  log_.info("{} sessions come back from disk", sessions);
   for (std::uint16_t i = 0; i < config_.workers; ++i) {
     workers_.insert(i);
     ports_.to_worker(WorkerIndex(i), RestoreEnd{});
@@ -51,6 +62,13 @@ void Restoring::loaded(bool complete, Now now) {
 void Restoring::handle(const SessionsRestored& m, Now) {
   workers_.erase(m.worker.value);
   routes_due_ = true;
+}
+
+bool Restoring::answer_waiting(Now now) {
+  if (!std::exchange(routes_due_, false) || !over()) return false;
+  journal_.routes_restored();
+  for (const auto& event : std::exchange(deferred_, {})) event(now);
+  return true;
 }
 
 }  // namespace meshmq::node

@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string_view>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/result.hpp"
@@ -14,6 +16,7 @@
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
+#include "node/sessions/journal_store.hpp"
 #include "node/sessions/session_keeper.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/quarantine.hpp"
@@ -25,26 +28,28 @@ namespace meshmq::node {
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
-            SessionKeeper& keeper, Quarantine& quarantine, Logger log)
+            SessionKeeper& keeper, JournalStore& journal, Quarantine& quarantine, Logger log)
       : config_(config),
         ports_(ports),
         cluster_(cluster),
         tables_(tables),
         keeper_(keeper),
+        journal_(journal),
         quarantine_(quarantine),
         log_(log) {}
 
+  /// The journal comes before the other areas.
   void load(StoreArea area, std::string_view key, std::string_view value);
   /// `complete`: the store has all rows that were ever written to it.
   void loaded(bool complete, Now now);
   void handle(const SessionsRestored& m, Now now);
-  bool answer_waiting(Now) override {
-    routes_due_ = false;
-    return false;
-  }
+  bool answer_waiting(Now now) override;
+  /// Events of links wait until over(): a peer that met this node sooner would drop the routes of its sessions.
+  void defer(std::function<void(Now)> event) { deferred_.push_back(std::move(event)); }
   bool over() const { return workers_.empty() && !routes_due_; }
 
  private:
+  Duration grace() const;
   Result<void> load_row(std::string_view key, std::string_view value);
   Result<void> load_session(std::string_view client_id, std::string_view record);
 
@@ -53,11 +58,13 @@ class Restoring final : public ControlPart {
   cluster::Cluster& cluster_;
   DurableTables& tables_;
   SessionKeeper& keeper_;
+  JournalStore& journal_;
   Quarantine& quarantine_;
   Logger log_;
   std::size_t unreadable_ = 0;
   std::set<std::uint16_t> workers_;  ///< those that do not have all sessions yet
   bool routes_due_ = false;          ///< theirs are to be committed
+  std::vector<std::function<void(Now)>> deferred_;
 };
 
 }  // namespace meshmq::node

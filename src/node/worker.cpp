@@ -7,6 +7,7 @@
 #include "base/hash.hpp"
 #include "broker/observe/observation.hpp"
 #include "node/access/worker_access.hpp"
+#include "node/contract/hand_out.hpp"
 #include "node/exclusive/worker_exclusive.hpp"
 #include "node/retained/worker_retained.hpp"
 #include "node/sessions/worker_sessions.hpp"
@@ -23,21 +24,6 @@ broker::Config broker_config(const Config& config) {
   result.node_name = config.name;
   result.server_reference = config.server_reference;
   return result;
-}
-
-template <class Part, class Message>
-concept Takes = requires(Part& part, Message& message, Now now) {
-  part.handle(message, now);
-};
-
-/// To every part that takes it.
-template <class Message, class... Parts>
-void hand_out(Message& message, Now now, Parts&... parts) {
-  static_assert((Takes<Parts, Message> || ...), "no part takes this message");
-  const auto give = [&](auto& part) {
-    if constexpr (Takes<decltype(part), Message>) part.handle(message, now);
-  };
-  (give(parts), ...);
 }
 
 }  // namespace
@@ -90,7 +76,7 @@ void Worker::handle(ToWorker message, Now now) {
   p.routing.set_now(now);
   std::visit(
       [&](auto& m) {
-        hand_out(m, now, p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.reports);
+        hand_out(m, now, std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.reports));
       },
       message);
 }
@@ -116,6 +102,7 @@ void Worker::dial_failed(Slot slot, Now now) {
 }
 
 void Worker::link_accepted(LinkId link, const std::string& origin, std::uint16_t origin_worker, Now) {
+  if (parts_->sessions.restoring()) return parts_->context.ports.link_close(link);
   parts_->routing.links().link_accepted(link, origin, origin_worker);
 }
 
@@ -148,12 +135,13 @@ bool Worker::has_work() const {
 void Worker::end_of_turn(Now now) {
   parts_->routing.set_now(now);
   parts_->routing.end_of_turn();
+  parts_->sessions.end_of_turn(now);
   if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled()) parts_->sessions.say_goodbye();
 }
 
 void Worker::tick(Now now) {
   parts_->routing.set_now(now);
-  if (parts_->sessions.at_rest()) return;
+  if (parts_->sessions.at_rest() || parts_->sessions.restoring()) return;
   parts_->routing.tick();
   parts_->broker.tick(now);
 }

@@ -15,12 +15,13 @@
 
 namespace meshmq::node {
 
+using SenderKind = Receipts::Sender::Kind;
+
 WorkerRouting::WorkerRouting(const WorkerContext& worker, std::uint64_t incarnation,
                              const cluster::RouteReader& routes, std::uint64_t seed)
     : worker_(worker),
       routes_(routes),
       links_(worker.config, worker.self, incarnation, worker.ports, worker.log),
-      settling_(worker.config.forward_ack_wait),
       shared_(worker.config, Slot(worker.self.value), routes, *this, seed) {}
 
 // ---------------------------------------------------------------- from this worker's clients
@@ -29,8 +30,8 @@ WorkerRouting::WorkerRouting(const WorkerContext& worker, std::uint64_t incarnat
 broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker::PublishToken token,
                                          bool stored) {
   broker::RouteResult result;
-  std::uint32_t confirmations = stored ? 1 : 0;
-  if (stored) unkept_.insert(token.value);
+  std::uint32_t confirmations = 0;
+  if (token.value != 0) receipts_.begin({SenderKind::publisher, token.value});
   const bool lasts = message->qos() != mqtt::QoS::at_most_once;
   const Token waits = worker_.config.forward_ack && lasts ? token.value : 0;
   match_.clear();
@@ -45,17 +46,29 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       ++confirmations;
     }
   });
-  if (lasts) {
-    match_.away.for_each([&](Slot slot) {
-      if (links_.keep(slot, {message}, now_)) result.matched = true;
-    });
-  }
+  const bool in_outbox = lasts && keep(message, result) && waits != 0;
+  if (in_outbox) waits_.wait_for_outbox(waits, now_);
   // Last, because it is borrowed until the next one.
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
-  if (confirmations > 0) settling_.wait_for(token.value, confirmations, now_);
-  result.settled = confirmations == 0;
+  result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_outbox;
   if (mailbox_congested_ || links_.congested()) congested_ = result.congested = true;
   return result;
+}
+
+bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {
+  bool saved = outbox_.has_unmet() && outbox_.keep_for_unmet(message, match_, now_);
+  match_.away.for_each([&](Slot slot) {
+    if (!links_.keep(slot, {message}, now_)) return;
+    result.matched = true;
+    if (outbox_.save(slot)) saved = true;
+  });
+  return saved;
+}
+
+bool WorkerRouting::awaits_journal(broker::PublishToken token) {
+  const bool waits = receipts_.end();
+  if (waits) waits_.wait_for_sessions(token.value, now_);
+  return waits;
 }
 
 void WorkerRouting::subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) {
@@ -91,6 +104,7 @@ void WorkerRouting::slow_down(std::string_view client_id, std::uint16_t origin) 
 // ---------------------------------------------------------------- to their destinations
 
 bool WorkerRouting::send(Slot slot, Parcel parcel, Token token) {
+  if (slot.value < worker_.config.workers) parcel.receipt = receipts_.ask();
   if (slot.value == worker_.self.value) {
     own_parcels_.push_back(std::move(parcel));
   } else if (slot.value < worker_.config.workers) {
@@ -129,6 +143,7 @@ void WorkerRouting::deliver_own(const Parcel& parcel) {
     return;
   }
   if (is_slow_down(parcel)) return broker.pacing().slow_down(parcel.message->publisher(), now_);
+  if (Receipts::are_in(parcel)) return receipts_.take(parcel);
   if (parcel.ordinary()) broker.dispatcher().deliver(parcel.message, now_);
   if (parcel.picks) broker.shared().deliver(parcel.message, parcel.picks->picks(), now_);
 }
@@ -136,14 +151,25 @@ void WorkerRouting::deliver_own(const Parcel& parcel) {
 // ---------------------------------------------------------------- from other workers and nodes
 
 void WorkerRouting::deliver(std::span<const Parcel> parcels) {
-  for (const Parcel& parcel : parcels) deliver_own(parcel);
+  for (const Parcel& parcel : parcels) {
+    const Receipt receipt = parcel.receipt;
+    if (receipt.id != 0)
+      receipts_.begin({SenderKind::worker, receipt.id, static_cast<std::uint16_t>(receipt.worker)});
+    deliver_own(parcel);
+    if (receipt.id != 0) receipts_.end();
+  }
 }
 
 void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
   received_.clear();
   confirmed_.clear();
   links_.link_frame(link, frame, received_, confirmed_, now_);
-  for (const Parcel& parcel : received_) distribute(parcel);
+  for (const Parcel& parcel : received_) {
+    const bool lasts = parcel.message->qos() != mqtt::QoS::at_most_once;
+    if (lasts) receipts_.begin({SenderKind::link, links_.last_frame()});
+    distribute(parcel);
+    if (lasts && receipts_.end()) links_.await_disk();
+  }
   received_.clear();
   settle_confirmed();
   resume_if_uncongested();
@@ -188,6 +214,7 @@ void WorkerRouting::to_workers(const Parcel& fence) {
 void WorkerRouting::end_of_turn() {
   // What was passed on to this worker itself. Each round has fewer attempts left.
   while (!own_parcels_.empty()) deliver(std::exchange(own_parcels_, {}));
+  receipts_.flush([this](std::uint16_t worker, Parcel parcel) { send(Slot(worker), std::move(parcel), 0); });
   links_.end_of_turn(now_);
 }
 
@@ -198,25 +225,19 @@ void WorkerRouting::tick() {
   take_back();
   settle_confirmed();
   shared_.tick(complete_, now_);
-  for (const Token token : settling_.expire(now_)) give_up(token);
+  outbox_.tick(now_);
+  waits_.tick(now_);
   resume_if_uncongested();
 }
 
 // ---------------------------------------------------------------- what is confirmed, and what is not
 
-/// Other nodes may take longer than the wait: what is for them is kept here until then. The disk may not.
-void WorkerRouting::give_up(Token waits) {
-  const broker::PublishToken token(waits);
-  if (unkept_.erase(waits) == 0) return worker_.broker.publishing().settled(token);
-  worker_.broker.publish_refused(token, broker::PublishRefusal::disk, now_);
-}
-
-void WorkerRouting::settle(Token token) {
-  if (settling_.confirm(token)) worker_.broker.publishing().settled(broker::PublishToken(token));
+void WorkerRouting::kept(Receipts::Sender sender) {
+  sender.kind == SenderKind::link ? links_.kept(sender.id) : waits_.kept(sender.id);
 }
 
 void WorkerRouting::settle_confirmed() {
-  for (const Token token : confirmed_) settle(token);
+  for (const Token token : confirmed_) waits_.confirm(token);
 }
 
 /// Other members get what a node did not acknowledge.
@@ -227,7 +248,7 @@ void WorkerRouting::take_back() {
       if (shared_.redispatch(back.parcel.message, pick.group, back.token, now_)) ++confirmations;
     }
     if (back.token == 0) continue;
-    if (confirmations > 0) settling_.add(back.token, confirmations);
+    if (confirmations > 0) waits_.add_nodes(back.token, confirmations);
     confirmed_.push_back(back.token);
   }
   handed_back_.clear();
@@ -260,10 +281,14 @@ void WorkerRouting::handle(const PublishRequest& m, Now now) {
   m.system ? publishing.publish_system(m.message, now) : publishing.submit(m.message->parts(), now);
 }
 
-void WorkerRouting::handle(const Retained& m, Now now) {
-  unkept_.erase(m.token);
-  if (m.refusal == broker::PublishRefusal::none) return settle(m.token);
-  worker_.broker.publish_refused(broker::PublishToken(m.token), m.refusal, now);
+void WorkerRouting::handle(const AskForReceipts& m, Now) {
+  receipts_.set_asking(m.on);
+  if (m.on) worker_.ports.to_control(AsksForReceipts{});
+}
+
+void WorkerRouting::handle(const PeerUp& m, Now now) {
+  links_.peer_up(m, now);
+  outbox_.peer_up(m, now);
 }
 
 void WorkerRouting::handle(const PeerDown& m, Now) {
@@ -274,6 +299,7 @@ void WorkerRouting::handle(const PeerDown& m, Now) {
 }
 
 void WorkerRouting::handle(const PeerGone& m, Now) {
+  outbox_.peer_gone(m.slot);
   confirmed_ = links_.peer_gone(m.slot, handed_back_);
   take_back();
   settle_confirmed();

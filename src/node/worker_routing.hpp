@@ -4,16 +4,17 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "broker/contract/ports.hpp"
 #include "cluster/routes.hpp"
 #include "node/contract/fence.hpp"
 #include "node/contract/parcel.hpp"
-#include "node/contract/settle.hpp"
 #include "node/contract/worker_context.hpp"
-#include "node/forward_links.hpp"
+#include "node/forwarding/forward_links.hpp"
+#include "node/forwarding/outbox.hpp"
+#include "node/forwarding/publish_waits.hpp"
+#include "node/forwarding/receipts.hpp"
 #include "node/shared/shared_routing.hpp"
 
 namespace meshmq::node {
@@ -28,6 +29,7 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   // --- broker::Router
   broker::RouteResult route(const mqtt::MessagePtr& message, broker::PublishToken token,
                             bool stored) override;
+  bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
   void unroute(std::string_view filter) override;
   void share(std::string_view group, broker::GroupWeight weight) override;
@@ -38,12 +40,15 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   // --- from Control
   void handle(SubscribeDone& m, Now now);
   void handle(const PublishRequest& m, Now now);
-  void handle(const Retained& m, Now now);
+  void handle(const Retained& m, Now now) { waits_.retained(m, now); }
   void handle(const MembersChanged& m, Now) { complete_ = m.complete; }
-  void handle(const PeerUp& m, Now now) { links_.peer_up(m, now); }
+  void handle(const PeerUp& m, Now now);
   void handle(const PeerDown& m, Now now);
   void handle(const PeerGone& m, Now now);
   void handle(const SendFence& m, Now now);
+  void handle(JournalOpened& m, Now now) { outbox_.restore(std::move(m.outbox), now); }
+  void handle(UnmetMembers& m, Now) { outbox_.set_unmet(std::move(m.nodes)); }
+  void handle(const AskForReceipts& m, Now now);
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
   void set_now(Now now) { now_ = now; }
@@ -55,9 +60,9 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void tick();
 
   ForwardLinks& links() { return links_; }
-  void reconfigured() { settling_.set_wait(worker_.config.forward_ack_wait); }
+  void reconfigured() { waits_.reconfigured(); }
   /// Messages that came for somebody who was not here any more.
-  std::uint64_t dropped() const { return shared_.dropped() + unclaimed_; }
+  std::uint64_t dropped() const { return shared_.dropped() + outbox_.dropped() + unclaimed_; }
 
  private:
   /// One of those who get a message.
@@ -79,16 +84,18 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void pass_on_slow_down(const Parcel& parcel);
   void to_workers(const Parcel& fence);
   void take_back();
-  /// Its wait is over.
-  void give_up(Token token);
-  void settle(Token token);
+  /// For members that are away. True: the outbox has written it.
+  bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
+  void kept(Receipts::Sender sender);
   void settle_confirmed();
   void resume_if_uncongested();
 
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
   ForwardLinks links_;
-  Settling settling_;
+  Outbox outbox_{worker_, links_};
+  PublishWaits waits_{worker_, outbox_};
+  Receipts receipts_{worker_, [this](Receipts::Sender sender) { kept(sender); }};
   SharedRouting shared_;
   Now now_;
   cluster::RouteMatch match_;      ///< scratch
@@ -97,7 +104,6 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   std::vector<Parcel> received_;
   std::vector<HandedBack> handed_back_;
   std::vector<Token> confirmed_;
-  std::unordered_set<Token> unkept_;  ///< of retained messages that are not on disk
   FenceCount fences_;
   std::uint64_t unclaimed_ = 0;     ///< messages of other nodes for which nobody is here
   bool complete_ = true;            ///< all other nodes are reachable

@@ -48,6 +48,7 @@ Json row_of(const Office& office, const std::string& node, const broker::ClientI
                        {"mqueue_len", c.queued},
                        {"max_mqueue", c.queue_max},
                        {"mqueue_dropped", c.dropped_msgs},
+                       {"kept", c.durable ? "disk" : "memory"},
                        {"heap_size", 0},
                        {"reductions", 0},
                        {"mailbox_len", 0}};

@@ -108,6 +108,7 @@ void add_cluster(Exposition& page, const Exposed& exposed) {
   page.counter("meshmq_replicated_received_bytes_total", "Bytes of replicated tables received",
                exposed.control.replicated_bytes_received);
   page.gauge("meshmq_alarms_active", "Alarms that last", exposed.alarms);
+  page.gauge("meshmq_sessions_durable", "Sessions that outlive a crash", exposed.control.durable_sessions);
   page.gauge("meshmq_store_waiting_rows", "Changed rows that wait for the disk",
              exposed.control.store_waiting);
   page.gauge("meshmq_store_failing", "1 while the disk refuses writes, or is full but for the reserve",

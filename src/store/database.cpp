@@ -146,7 +146,8 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
       } else {
         pending.Delete(family, slice(change.key));
       }
-      if (pending.GetDataSize() < write_bytes_max) continue;
+      // Rows of the journal count together: a message, and the id by which it is known when it comes again.
+      if (pending.GetDataSize() < write_bytes_max || change.area == node::StoreArea::journal) continue;
       if (const auto status = flush(false); !status.ok()) return failure(status, rocks_->path);
     }
   }

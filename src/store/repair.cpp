@@ -135,7 +135,7 @@ class Reader {
 /// Takes what is newer than what it has.
 class Collection {
  public:
-  explicit Collection(Rocks& to) : to_(to) {}
+  Collection(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
 
   void add(const Rocks& from) {
     for (const StoreArea area : {node::about_store, StoreArea::rows, StoreArea::sessions}) {
@@ -152,12 +152,13 @@ class Collection {
     std::string known;
     const bool is_new = !to_.db->Get({}, to_.of(area), slice(key), &known).ok();
     const bool newer =
-        area != node::about_store &&
+        stamped_ == Stamped::yes && area != node::about_store &&
         value.substr(0, stamp_bytes).compare(std::string_view(known).substr(0, stamp_bytes)) > 0;
     if (is_new || newer) status_ = to_.db->Put({}, to_.of(area), slice(key), slice(value));
   }
 
   Rocks& to_;
+  Stamped stamped_;
   rocksdb::Status status_;
 };
 
@@ -242,7 +243,8 @@ void forget_kept_files(const std::string& path) {
   fs::remove_all(path + ".linking", error);
 }
 
-Result<Repaired> repair(const std::string& path, const std::string& node, const std::string& damage) {
+Result<Repaired> repair(const std::string& path, const std::string& node, const std::string& damage,
+                        Stamped stamped) {
   std::error_code error;
   const std::string before = path + ".before";
   const std::string fresh = path + ".new";
@@ -255,7 +257,7 @@ Result<Repaired> repair(const std::string& path, const std::string& node, const 
   {
     auto rocks = Rocks::open(fresh, database_options());
     if (!rocks) return tl::unexpected<Error>(rocks.error());
-    Collection collection(**rocks);
+    Collection collection(**rocks, stamped);
     auto collected = collect(before, work, collection);
     fs::remove_all(work, error);
     if (!collected) return tl::unexpected<Error>(collected.error());

@@ -20,9 +20,13 @@ struct Repaired {
   std::size_t sessions = 0;
 };
 
+/// Whether values begin with a stamp that tells the newer of two. Without, the database is believed first.
+enum class Stamped : bool { no, yes };
+
 /// Puts a new database in the place of a damaged one, which must be closed. It has every row that any file or
 /// log still holds whole, the newest of each key, and `damage` as node::damage_note. Until it is complete the
 /// old one stays where it is: an end in between costs nothing, and a failure neither.
-Result<Repaired> repair(const std::string& path, const std::string& node, const std::string& damage);
+Result<Repaired> repair(const std::string& path, const std::string& node, const std::string& damage,
+                        Stamped stamped = Stamped::yes);
 
 }  // namespace meshmq::store

@@ -88,6 +88,7 @@ rocksdb::ColumnFamilyHandle* Rocks::of(node::StoreArea area) const {
     case node::StoreArea::rows:
       return families[1];
     case node::StoreArea::sessions:
+    case node::StoreArea::journal:
       return families[2];
   }
   return families[0];  // node::about_store

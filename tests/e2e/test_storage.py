@@ -58,8 +58,14 @@ class OneNode(SceneTest):
         node.start()
         self.assertEqual(self.retained(node), {})
 
-    def test_a_clean_restart_keeps_sessions(self):
-        node = self.scene.node().start()
+    def test_a_clean_restart_keeps_durable_sessions(self):
+        self.restart_cleanly("disk")
+
+    def test_a_clean_restart_keeps_sessions_in_memory(self):
+        self.restart_cleanly("memory")
+
+    def restart_cleanly(self, store):
+        node = self.scene.node(settings={"zone.external.session_store": store}).start()
         reader = node.client("reader", version=5, clean=False, properties={"session_expiry": 600})
         reader.subscribe("t/#", qos=2)
         reader.auto_ack = False
@@ -100,10 +106,10 @@ class OneNode(SceneTest):
         self.assertEqual(reader.drain(0.2), [])
         clients = {line.split(",")[0] for line in node.ctl("clients", "list").lines}
         self.assertNotIn("Client(short", clients)
-        # What was written down is gone once the client was back: a crash does not bring the old one again.
+        # An image is gone once the client was back: a crash does not bring the old one again.
         node.kill()
         node.start()
-        self.assertFalse(resume(node, "reader", version=5).session_present)
+        self.assertEqual(resume(node, "reader", version=5).session_present, store == "disk")
 
     def test_a_store_that_cannot_be_used_is_refused(self):
         node = self.scene.node(host=self.scene.host(alone=True), name="one@127.0.0.1").start()
@@ -191,11 +197,11 @@ class OneNode(SceneTest):
 
 
 class FullDisk(SceneTest):
-    def node_on_a_small_disk(self):
-        self.node = self.scene.node()
+    def node_on_a_small_disk(self, settings=None):
+        self.node = self.scene.node(settings=settings)
         self.data = self.node.directory / "data"
         self.data.mkdir()
-        mount = ["mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", self.data]
+        mount = ["mount", "-t", "tmpfs", "-o", "size=50m", "tmpfs", self.data]
         if subprocess.run(mount, check=False).returncode != 0:
             self.skipTest("no right to mount")
         return self.node.start()
@@ -216,7 +222,7 @@ class FullDisk(SceneTest):
                     pass
 
     def test_a_stop_says_how_many_sessions_it_loses_and_ends_with_status_1(self):
-        node = self.node_on_a_small_disk()
+        node = self.node_on_a_small_disk({"zone.external.session_store": "memory"})
         for number in range(3):
             node.client(f"sleeper{number}", clean=False).subscribe("q", qos=1)
         self.fill_up()
@@ -230,6 +236,29 @@ class FullDisk(SceneTest):
         self.assertEqual(node.process.wait(60), 1, node.log())
         node.wait_log("3 sessions are not written down: .*No space")
         (self.data / "filler").unlink()
+
+    def test_messages_for_sessions_are_refused_and_what_was_acknowledged_is_kept(self):
+        node = self.node_on_a_small_disk({"zone.external.max_mqueue_len": 0})
+        sleeper = resume(node, "sleeper")
+        sleeper.subscribe("q", qos=1)
+        sleeper.disconnect()
+        self.fill_up()
+        publisher = node.client("publisher", version=5)
+        acknowledged = 0
+        while (code := publisher.puback_code("q", b"%d " % acknowledged + os.urandom(500_000))) == 0:
+            acknowledged += 1
+            self.assertLess(acknowledged, 100)
+        self.assertEqual(code, 0x97)
+        self.assertIn("session_store_full", node.ctl("alarms", "list", "activated").out)
+        node.client("clean").subscribe("other", qos=1)
+        self.assertEqual(publisher.puback_code("other", "goes on"), 0)
+        node.kill()
+        (self.data / "filler").unlink()
+        sleeper = resume(node.start(), "sleeper")
+        self.assertGreater(acknowledged, 0)
+        for number in range(acknowledged):
+            self.assertEqual(int(sleeper.receive().payload.split()[0]), number)
+        node.stop()
 
     def test_a_full_disk_stops_nobody_and_costs_nothing_once_there_is_room(self):
         node = self.node_on_a_small_disk()

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <unordered_map>
 
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
@@ -35,11 +36,14 @@ class AckQueue {
     return first_ + static_cast<std::uint32_t>(ring_.size()) - 1;
   }
   /// Nothing if there is none of this number any more. Borrowed until the next call.
-  PendingAck* settle(std::uint32_t number) {
+  PendingAck* find(std::uint32_t number) {
     const std::uint32_t index = number - first_;
-    if (index >= ring_.size()) return nullptr;
-    ring_[index].settled = true;
-    return &ring_[index];
+    return index < ring_.size() ? &ring_[index] : nullptr;
+  }
+  PendingAck* settle(std::uint32_t number) {
+    PendingAck* ack = find(number);
+    if (ack != nullptr) ack->settled = true;
+    return ack;
   }
   /// Gives all memory back if nothing waits.
   void trim() {
@@ -76,15 +80,25 @@ class AckTokens {
     target.open = true;
     window_.push_back(target);
   }
-  /// Closes the token; nothing if it was never given or has been taken.
-  std::optional<Target> take(PublishToken token) {
+  /// Nothing if it was never given or has been taken. Borrowed until the next call.
+  Target* find(PublishToken token) {
     // Below the first one this is a very large number.
     const Token index = token.value - first_;
-    if (index >= window_.size()) return std::nullopt;
-    Target& target = window_[static_cast<std::size_t>(index)];
-    if (!target.open) return std::nullopt;
-    target.open = false;
-    const Target result = target;
+    if (index < window_.size() && window_[index].open) return &window_[index];
+    const auto late = overdue_.find(token.value);
+    return late == overdue_.end() ? nullptr : &late->second;
+  }
+  /// The token stays open for any time, and the window moves on without it.
+  void set_aside(PublishToken token) {
+    if (const auto target = take(token)) overdue_[token.value] = *target;
+  }
+  /// Closes the token.
+  std::optional<Target> take(PublishToken token) {
+    Target* target = find(token);
+    if (target == nullptr) return std::nullopt;
+    target->open = false;
+    const Target result = *target;
+    if (!overdue_.empty()) overdue_.erase(token.value);
     while (!window_.empty() && !window_.front().open) {
       window_.pop_front();
       ++first_;
@@ -94,6 +108,7 @@ class AckTokens {
 
  private:
   Ring<Target> window_;
+  std::unordered_map<Token, Target> overdue_;
   Token first_ = 1;  ///< of the window
 };
 

@@ -42,7 +42,7 @@ inline bool is_open(ChannelState state) {
 /// Why a client is not being read. It is read again when no reason is left.
 enum class PauseReason : std::uint8_t {
   route = 1,       ///< Router::route() said congested
-  acks = 2,        ///< as many publishes as its Receive Maximum wait to be settled
+  acks = 2,        ///< its Receive Maximum of publishes wait to be settled, or it waits for the disk
   output = 4,      ///< it does not read what it asks for
   subscribes = 8,  ///< `pending_subscribes_max` SUBSCRIBEs wait for the cluster
   connect = 16,    ///< CONNECT waits for an answer

@@ -42,7 +42,10 @@ Verdict Acknowledging::handle_pubrec(Channel& channel, const mqtt::Ack& packet, 
   }
   if (entry->state == InflightState::awaiting_pubrec) {
     note_acknowledged(*channel.session, *entry, now);
+    world_.journal.acknowledge(*channel.session, entry->outgoing);
     channel.session->inflight.received(*entry, now.mono);
+    // PUBREL lets the client forget the id: the message must not come again after a crash.
+    world_.journal.change_window(*channel.session, Urgency::awaited);
   }
   world_.sender.ack(channel, PacketType::pubrel, packet.packet_id, ReasonCode::success);
   // A parked place has become a used one; nothing else moves.
@@ -70,6 +73,7 @@ void Acknowledging::note_acknowledged(const Session& session, const InflightEntr
 }
 
 void Acknowledging::done(Session& session, InflightEntry& entry, Now now) {
+  world_.journal.acknowledge(session, entry.outgoing);
   session.inflight.remove(entry);
   ++world_.metrics.messages_acked;
   world_.delivery.pump(session, now);

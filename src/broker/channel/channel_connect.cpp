@@ -87,11 +87,13 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
 void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                        mqtt::Connack connack, Now now) {
   ++world_.metrics.packets_connect_received;
+  const std::size_t durable_before = world_.journal.size();
   const auto [session, present] = find_session(client_id, packet.clean_start, now);
+  const bool erases = world_.journal.size() < durable_before && !world_.journal.stuck();
   configure(session, channel, packet, now);
   if (channel.left_behind) remember_messages(session);
   life_.attach(session, channel, now);
-  announce_session(channel, packet.clean_start);
+  announce_session(channel, packet.clean_start, erases);
   world_.log.about(about(session), LogLevel::debug, "client '{}' ({}) connected, session {}",
                    session.client_id, session.peername, present ? "resumed" : "new");
   if (world_.observation.tracing.on()) trace_connected(session, packet, present);
@@ -287,20 +289,26 @@ Channel* Connecting::take_waiting(SessionToken token) {
   return channel;
 }
 
-void Connecting::announce_session(Channel& channel, bool clean_start) {
+/// `erases`: an older session goes from the disk, and must not come back after a crash.
+void Connecting::announce_session(Channel& channel, bool clean_start, bool erases) {
   SessionToken token = std::exchange(channel.claim, {});
   if (token.value == 0) token = SessionToken(++last_token_.value);
-  if (world_.node.sessions.add(token, channel.session->client_id, clean_start)) return;
+  const bool known = world_.node.sessions.add(token, channel.session->client_id, clean_start);
+  if (known && !erases) return;
+  if (erases) world_.journal.wait([this, token](Now) { session_known(token); });
   // CONNACK is a promise: who has it finds the session at every node.
-  waiting_[token] = {channel.conn, channel.generation};
+  waiting_[token] = {channel.conn, channel.generation, !known && erases ? 2 : 1};
   world_.output.hold_output(channel.conn);
   // Also a DISCONNECT that is already here: the end of its connection must not come before.
   world_.sender.pause(channel, PauseReason::known);
 }
 
 void Connecting::session_known(SessionToken token) {
+  if (const auto it = waiting_.find(token); it != waiting_.end() && --it->second.answers > 0) return;
   Channel* channel = take_waiting(token);
   if (channel == nullptr || !is_open(channel->state)) return;
+  // The session may have got a newer stamp meanwhile.
+  if (channel->session != nullptr) world_.journal.change_head(*channel->session);
   world_.output.release_output(channel->conn);
   world_.sender.resume(*channel, PauseReason::known);
 }

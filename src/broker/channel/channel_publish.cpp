@@ -40,6 +40,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const PublishTarget target = rules_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                                              {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
+  const bool intake = packet.qos == QoS::exactly_once && session.journal;
   if (packet.qos == QoS::exactly_once) session.awaiting_rel.insert(packet.packet_id, now.mono);
   const mqtt::MessagePtr message = mqtt::Message::make({.topic = target.topic,
                                                         .payload = packet.payload,
@@ -52,19 +53,26 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
                                                         .id = world_.next_message_id()});
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   if (world_.observation.watching()) note_received(session, *message, packet);
-  const RouteResult result = target.due ? delay(message, *target.due, token) : publish(message, token, now);
   if (world_.allowance.published_bytes != SIZE_MAX) [[unlikely]]
     pacing_.count(channel, message->footprint(), now);
-  if (result.congested && (channel.paused & static_cast<std::uint8_t>(PauseReason::route)) == 0) {
-    world_.sender.pause(channel, PauseReason::route);
-    paused_.push_back({channel.conn, channel.generation});
+  if (intake) {
+    begin_intake(channel, packet.packet_id, {0, message, target.due});
+    return std::nullopt;
   }
+  const RouteResult result = target.due ? delay(message, *target.due, token) : publish(message, token, now);
+  pause_if_congested(channel, result);
   if (acknowledged) {
     // [MQTT5 3.4.2.1]
     const auto reason = result.matched ? ReasonCode::success : ReasonCode::no_matching_subscribers;
     acknowledge(channel, {packet.packet_id, ack_type(packet.qos), reason, result.settled});
   }
   return std::nullopt;
+}
+
+void Publishing::pause_if_congested(Channel& channel, const RouteResult& result) {
+  if (!result.congested || (channel.paused & static_cast<std::uint8_t>(PauseReason::route)) != 0) return;
+  world_.sender.pause(channel, PauseReason::route);
+  paused_.push_back({channel.conn, channel.generation});
 }
 
 RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) {
@@ -76,6 +84,8 @@ RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, P
 void Publishing::handle_pubrel(Channel& channel, const mqtt::Ack& packet) {
   const bool known = channel.session->awaiting_rel.erase(packet.packet_id);
   if (!known) ++world_.metrics.packets_pubrel_missed;
+  // PUBCOMP frees the id: after a crash a new message under it must not count as a repetition.
+  if (known) world_.journal.change_window(*channel.session, Urgency::awaited);
   world_.sender.ack(channel, PacketType::pubcomp, packet.packet_id,
                     known ? ReasonCode::success : ReasonCode::packet_identifier_not_found);
 }
@@ -144,6 +154,7 @@ RouteResult Publishing::distribute(const mqtt::MessagePtr& message, PublishToken
     result.matched = result.matched || taken;
   }
   if (!result.groups.empty()) world_.shared.deliver(message, result.groups, now);
+  if (token != PublishToken() && world_.node.router.awaits_journal(token)) result.settled = false;
   return result;
 }
 
@@ -151,6 +162,7 @@ Publishing::Owed Publishing::take(PublishToken token) {
   const auto target = tokens_.take(token);
   if (!target) return {};
   Channel* channel = world_.channels.find(target->conn, target->generation);
+  if (!unsettled_.empty()) end_intake(token, channel == nullptr ? nullptr : channel->session);
   if (channel == nullptr || channel->state != ChannelState::connected) return {};
   return {channel, channel->acks.settle(target->number)};
 }
@@ -173,10 +185,23 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   ack->reason = ReasonCode::quota_exceeded;
   ack->refusal = why;
   // [MQTT5 4.13.2] A refused exchange is over.
-  if (ack->type == PacketType::pubrec) channel->session->awaiting_rel.erase(ack->packet_id);
+  if (ack->type == PacketType::pubrec) {
+    channel->session->awaiting_rel.erase(ack->packet_id);
+    world_.journal.change_window(*channel->session, Urgency::urgent);
+  }
   if (channel->version != mqtt::Version::v5) return channel;
   flush(*channel);
   return nullptr;
+}
+
+void Publishing::overdue(PublishToken token) {
+  const AckTokens::Target* target = tokens_.find(token);
+  if (target == nullptr) return;
+  const Channel* channel = world_.channels.find(target->conn, target->generation);
+  const bool can_hear =
+      channel != nullptr && channel->session != nullptr && channel->version == mqtt::Version::v5;
+  if (!can_hear) return tokens_.set_aside(token);
+  (void)refused(token, PublishRefusal::session_store);
 }
 
 void Publishing::resume_publishers() {
@@ -279,6 +304,10 @@ void Publishing::flush(Channel& channel) {
   while (const auto ack = channel.acks.pop_settled()) {
     world_.sender.ack(channel, ack->type, ack->packet_id, ack->reason, to_string(ack->refusal));
   }
+  resume_reading(channel);
+}
+
+void Publishing::resume_reading(Channel& channel) {
   if (channel.acks.size() < receive_maximum(*channel.zone)) world_.sender.resume(channel, PauseReason::acks);
 }
 

@@ -222,8 +222,15 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
   if (at_limit(session) && !world_.subscriptions.contains(session, filter))
     return refuse_more(session, pending);
 
-  const auto [list, is_new, add_route] =
-      world_.subscriptions.subscribe(session, filter, options(session, wanted, subscription_id), token);
+  const SubscriptionOptions chosen = options(session, wanted, subscription_id);
+  if (session.journal) {
+    // Devices repeat their subscriptions with every connection: that costs no write.
+    const SubscriptionOptions* known = options_of(session, std::string(filter));
+    if (known == nullptr || known->packed() != chosen.packed())
+      world_.journal.subscribe(session, filter, chosen.packed());
+  }
+  const auto [list, is_new, add_route] = world_.subscriptions.subscribe(session, filter, chosen, token);
+  if (is_new) session.subscribed_at = world_.dispatcher.recent().end();
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
   const bool retained = wanted.retain_handling == mqtt::RetainHandling::send ||
                         (wanted.retain_handling == mqtt::RetainHandling::send_if_new && is_new);
@@ -252,7 +259,9 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
   if (exclusive) {
     return join_exclusively(session, std::move(name), wanted, subscription_id, pending, filters);
   }
-  const auto [group, is_new] = world_.groups.join(session, name, options(session, wanted, subscription_id));
+  const SubscriptionOptions chosen = options(session, wanted, subscription_id);
+  world_.journal.subscribe(session, name, chosen.packed());
+  const auto [group, is_new] = world_.groups.join(session, name, chosen);
   if (is_new) world_.node.router.share(name, group.weight());
   // [MQTT5 4.8.2] Retained messages are not sent. SUBACK waits for the cluster like any other.
   pending.accepted.push_back({name, false, pending.codes.size()});
@@ -277,11 +286,13 @@ SubscriptionOptions Subscribing::options(const Session& session, const mqtt::Sub
 bool Subscribing::at_limit(const Session& session) const {
   const std::size_t limit = session.zone->subscriptions_max;
   const std::size_t count = session.subscription_count();
+  if (session.journal && world_.journal.stuck()) return true;
   return (limit != 0 && count >= limit) || count >= world_.allowance.subscriptions;
 }
 
 ReasonCode Subscribing::refuse_more(const Session& session, Pending& pending) {
   pending.text = "more subscriptions than zone.*.max_subscriptions";
+  if (session.journal && world_.journal.stuck()) pending.text = to_string(PublishRefusal::session_store);
   if (session.subscription_count() < world_.allowance.subscriptions) return ReasonCode::quota_exceeded;
   pending.text = "memory is short (node.memory_mark): no more subscriptions";
   ++world_.metrics.memory_refused;
@@ -392,6 +403,7 @@ ReasonCode Subscribing::unsubscribe(Session& session, std::string_view filter) {
   }
   // [MQTT-3.11.3-1]
   const bool existed = result != SubscriptionTable::Unsubscribed::not_found;
+  if (existed) world_.journal.unsubscribe(session, filter);
   return existed ? ReasonCode::success : ReasonCode::no_subscription_existed;
 }
 
@@ -403,6 +415,7 @@ ReasonCode Subscribing::leave(Session& session, std::string_view filter) {
   const bool asked = exclusive && give_up_claims(session.client_id, name);
   const auto weight = world_.groups.leave(session, name);
   if (weight) {
+    world_.journal.unsubscribe(session, name);
     world_.node.router.share(name, *weight);
     routes_changed_ = true;
   }

@@ -81,7 +81,7 @@ class Connecting {
     bool present;  ///< [MQTT-3.2.2-2], [MQTT-3.2.2-3]
   };
   /// Until other nodes know that the session is here, the client hears nothing.
-  void announce_session(Channel& channel, bool clean_start);
+  void announce_session(Channel& channel, bool clean_start, bool erases);
   /// False: the channel waits for an answer.
   bool claim(Channel& channel, const mqtt::Connect& packet);
   Found find_session(std::string_view client_id, bool clean_start, Now now);
@@ -110,6 +110,7 @@ class Connecting {
   struct Waiting {
     ConnId conn;
     std::uint32_t generation = 0;
+    int answers = 1;  ///< that are still to come
   };
   std::unordered_map<SessionToken, Waiting> waiting_;  ///< for answers of the node
   SessionToken last_token_;

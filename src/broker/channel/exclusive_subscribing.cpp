@@ -125,6 +125,7 @@ void Subscribing::release_if_unused(std::string_view client_id, std::string_view
 void Subscribing::join_granted(Session& session, Accepted& accepted) {
   const Wish& wish = *accepted.wish;
   const auto [group, is_new] = world_.groups.join(session, accepted.filter, wish.options);
+  world_.journal.subscribe(session, accepted.filter, wish.options.packed());
   if (is_new) world_.node.router.share(accepted.filter, group.weight());
   for_each_claim(session.client_id, accepted.filter, [](Wish& other) { other.had = true; });
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
@@ -163,6 +164,7 @@ void Subscribing::lose_exclusive(std::string_view name, std::string_view client_
   if (session == nullptr) return;
   const auto weight = world_.groups.leave(*session, name);
   if (!weight) return;
+  world_.journal.unsubscribe(*session, name);
   ++world_.metrics.subscriptions_exclusive_lost;
   world_.log.about(about(*session, name), LogLevel::warning,
                    "client '{}' ({}) loses '{}': client '{}' has had it for longer", session->client_id,

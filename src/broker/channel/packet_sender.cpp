@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/journal/session_journal.hpp"
 #include "mqtt/encoder.hpp"
 
 namespace meshmq::broker {
@@ -128,15 +129,26 @@ void PacketSender::resume(Channel& channel, PauseReason reason) {
   if (channel.paused == 0 && is_open(channel.state)) output_.resume_reading(channel.conn);
 }
 
+/// CONNACK and DISCONNECT frame a connection: neither waits for what its session writes.
+bool PacketSender::defer(Channel& channel, std::string_view packet) {
+  if (channel.session == nullptr || !channel.session->defers_packets()) [[likely]]
+    return false;
+  const auto type = static_cast<PacketType>(static_cast<std::uint8_t>(packet.front()) >> 4);
+  if (type == PacketType::connack || type == PacketType::disconnect) return false;
+  SessionJournal::defer(*channel.session, frame_of(packet), 0);
+  sent(channel, packet.size(), 0);
+  return true;
+}
+
 void PacketSender::small(Channel& channel, std::string_view packet) {
+  if (defer(channel, packet)) return;
   sent(channel, packet.size(), output_.send_small(channel.conn, packet));
 }
 
 void PacketSender::large(Channel& channel, std::string_view packet) {
   if (packet.size() <= small_packet_bytes_max) return small(channel, packet);
-  const FramePtr frame = Frame::make(packet.size());
-  std::copy(packet.begin(), packet.end(), frame->data());
-  sent(channel, packet.size(), output_.send(channel.conn, frame, 0));
+  if (defer(channel, packet)) return;
+  sent(channel, packet.size(), output_.send(channel.conn, frame_of(packet), 0));
 }
 
 void PacketSender::sent(Channel& channel, std::size_t bytes, std::size_t bytes_waiting) {

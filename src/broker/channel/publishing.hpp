@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
 #include "broker/channel/ack_queue.hpp"
@@ -37,6 +38,14 @@ class Publishing {
   /// [MQTT-4.8.0-2] Nobody could keep the message now. The channel that has no other way to hear of it than
   /// its end, or null: MQTT 5 is told why.
   Channel* refused(PublishToken token, PublishRefusal why);
+  /// The disk has not taken the message in time. MQTT 5 is told so; MQTT 3 has no word for it, and waits on.
+  void overdue(PublishToken token);
+  /// A message that the node was routing when it crashed is routed anew, under its id.
+  void resume_intake(const JournalIntake& intake, Now now);
+  /// The connection ends: its client has no PUBREC for what is not routed yet, and sends that again.
+  void cancel_intakes(Session& session);
+  /// Reads the client again, unless too many of its acknowledgements wait.
+  void resume_reading(Channel& channel);
   /// What congested route() has room again.
   void resume_publishers();
   /// [MQTT-3.3.4-7] Publishes that a client may leave without PUBACK or PUBCOMP.
@@ -70,6 +79,20 @@ class Publishing {
   void count_received(Session& session, mqtt::QoS qos);
   RouteResult distribute(const mqtt::MessagePtr& message, PublishToken token, bool stored, Now now);
 
+  void pause_if_congested(Channel& channel, const RouteResult& result);
+
+  // --- QoS 2 from durable sessions: channel_intake.cpp
+  struct UnroutedIntake {
+    JournalIntake intake;
+    PublishToken token;
+    ConnId conn;
+    mqtt::PacketId packet_id = 0;
+  };
+  void begin_intake(Channel& channel, mqtt::PacketId packet_id, JournalIntake intake);
+  void intake_written(RowNumber row, Now now);
+  RouteResult route_intake(const JournalIntake& intake, PublishToken token, Now now);
+  void end_intake(PublishToken token, Session* publisher);
+
   struct PausedPublisher {
     ConnId conn;
     std::uint32_t generation;
@@ -80,6 +103,8 @@ class Publishing {
   PublishRules rules_;
   AckTokens tokens_;
   std::vector<PausedPublisher> paused_;
+  std::unordered_map<RowNumber, UnroutedIntake> unrouted_;
+  std::unordered_map<PublishToken, JournalIntake> unsettled_;
 };
 
 }  // namespace meshmq::broker

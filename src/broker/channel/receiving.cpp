@@ -25,6 +25,10 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
       world_.sender.pause(*channel, PauseReason::group);
       break;
     }
+    if (channel->session != nullptr && channel->session->journal && awaits_disk(*channel, result.type)) {
+      world_.sender.pause(*channel, PauseReason::acks);
+      break;
+    }
     if (channel->state == ChannelState::connecting) {
       to_.connecting.handle(*channel, *std::get_if<mqtt::Connect>(&decoder_.packet()),
                             bytes.substr(taken, result.size), now);
@@ -42,6 +46,16 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
   if (taken > 0) channel->last_received = now.mono;
   world_.metrics.bytes_received += taken;
   return taken;
+}
+
+/// Messages of QoS 2 are routed when the disk has them. Nothing that their client says later overtakes them,
+/// but for acknowledgements.
+bool Receiving::awaits_disk(const Channel& channel, PacketType type) {
+  const JournalState& state = *channel.session->journal;
+  if (state.deferred_bytes > world_.config.output_bytes_max) return true;
+  if (state.intakes.empty()) return false;
+  if (type == PacketType::publish) return decoder_.publish().qos != mqtt::QoS::exactly_once;
+  return type < PacketType::puback || type > PacketType::pubcomp;
 }
 
 void Receiving::handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now) {

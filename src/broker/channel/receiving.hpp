@@ -34,6 +34,7 @@ class Receiving {
   std::size_t handle(ConnId conn, std::string_view bytes, Now now);
 
  private:
+  bool awaits_disk(const Channel& channel, mqtt::PacketType type);
   void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
   Verdict handle_packet(Channel& channel, mqtt::PacketType type, Now now);
   Verdict handle_ack(Channel& channel, const mqtt::Ack& packet, Now now);

@@ -31,6 +31,16 @@ std::vector<Outgoing> take_unacknowledged(Session& session) {
   return left;
 }
 
+/// Calls visit(filter, options), for groups too.
+template <class Visit>
+void for_each_subscription(const Session& session, Visit&& visit) {
+  for (const SubscriptionRef& ref : session.subscriptions)
+    visit(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options);
+  if (!session.shared) return;
+  for (const SharedRef& ref : *session.shared)
+    visit(ref.group->name->text(), ref.group->members[ref.index].options);
+}
+
 }  // namespace
 
 void SessionLife::attach(Session& session, Channel& channel, Now now) {
@@ -56,6 +66,35 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
   ++world_.metrics.client_connected;
   leave_will(session);
   update_groups(session);
+  update_journal(session);
+}
+
+void SessionLife::update_journal(Session& session) {
+  SessionJournal& journal = world_.journal;
+  if (session.expiry_s == 0 || !session.zone->durable_sessions || !journal.begun())
+    return close_journal(session);
+  if (session.journal) return journal.change_head(session);
+  journal.open(session);
+  for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions options) {
+    journal.subscribe(session, filter, options.packed());
+  });
+}
+
+void SessionLife::close_journal(Session& session) {
+  if (!session.journal) return;
+  for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions) {
+    world_.journal.unsubscribe(session, filter);
+  });
+  world_.journal.close(session);
+}
+
+void SessionLife::journal_written(BatchNumber batch, Now now) {
+  world_.journal.confirm(batch);
+  world_.journal.for_each_deferring([&](Session& session) {
+    if (!session.online) return;
+    world_.delivery.send_deferred(session, now);
+    publishing_.resume_reading(*world_.channels.find(session.conn));
+  });
 }
 
 void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, Now now) {
@@ -66,6 +105,12 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
   session.detached_at = now.mono;
   --world_.connected_count;
   ++world_.metrics.client_disconnected;
+  if (session.journal) {
+    publishing_.cancel_intakes(session);
+    session.journal->deferred.reset();
+    session.journal->deferred_bytes = 0;
+    world_.journal.change_head(session);
+  }
   if (fate == WillFate::discard) drop_will(session);
   if (world_.config.presence) presence_.disconnected(session, channel, now);
   if (session.expiry_s == 0) {
@@ -74,7 +119,11 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
   }
   update_groups(session);
   // Who is there shall have what was never sent to him who has gone; what was sent waits for his return.
-  if (session.queue) give_back(session.queue->take_if(is_shared));
+  if (session.queue) {
+    const std::vector<Outgoing> unsent = session.queue->take_if(is_shared);
+    for (const Outgoing& outgoing : unsent) world_.journal.drop(session, outgoing);
+    give_back(unsent);
+  }
   if (session.will && session.will->delay_s == 0) publish_will(session, now);
   leave_will(session);
   world_.sessions.schedule(session);
@@ -83,6 +132,7 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
 void SessionLife::end(Session& session, SessionEnd how, Now now) {
   world_.node.sessions.remove(session.client_id);
   MESHMQ_ASSERT(!session.online, "a session in use does not end");
+  close_journal(session);
   const bool done = unsubscribe_some(session);
   // From now on it gets nothing, whatever is left.
   if (!done) session.moving = Moving::ending;
@@ -159,6 +209,7 @@ void SessionLife::leave_will(const Session& session) {
 void SessionLife::drop_will(Session& session) {
   if (!session.will) return;
   session.will.reset();
+  world_.journal.change_head(session);
   world_.node.wills.drop(session.client_id);
 }
 
@@ -169,6 +220,7 @@ void SessionLife::publish_will(Session& session, Now now) {
   mqtt::MessageParts parts = made->parts();
   parts.created_at = now.wall;
   publishing_.submit(parts, now);
+  world_.journal.change_head(session);
   world_.node.wills.drop(session.client_id);
 }
 

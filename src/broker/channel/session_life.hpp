@@ -51,6 +51,12 @@ class SessionLife {
   void leave_will(const Session& session);
   /// [MQTT-3.1.2-10], [MQTT-3.1.3-9]
   void drop_will(Session& session);
+  /// Makes the session durable, or not, as its expiry and its zone say now.
+  void update_journal(Session& session);
+  /// Erases the session from the disk.
+  void close_journal(Session& session);
+  /// The disk has all batches up to this one: packets that have waited for them leave.
+  void journal_written(BatchNumber batch, Now now);
 
  private:
   /// So many subscriptions end in one turn, and so many messages: less than a millisecond's work.

@@ -63,7 +63,8 @@ void Timekeeping::visit_connected(Channel& channel, Now now) {
   }
   if (retries(channel)) world_.delivery.retry(session, now.mono - channel.zone->retry_interval, now);
   if (channel.zone->await_rel_timeout.count() > 0 && session.awaiting_rel.size() != 0) {
-    session.awaiting_rel.erase_older(now.mono - channel.zone->await_rel_timeout);
+    if (session.awaiting_rel.erase_older(now.mono - channel.zone->await_rel_timeout) != 0)
+      world_.journal.change_window(session, Urgency::lazy);
   }
   session.trim();
   channel.acks.trim();

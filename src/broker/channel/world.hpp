@@ -46,7 +46,7 @@ struct World {
         subscriptions(random.next()),
         access(metrics),
         sender(config, output, metrics),
-        delivery(config, output, metrics, observation),
+        delivery(config, output, metrics, observation, journal),
         dispatcher(subscriptions, delivery, metrics, observation),
         groups(random.next()),
         shared(config, groups, delivery, metrics, observation, node.router, random.next()),
@@ -69,6 +69,7 @@ struct World {
   ChannelTable channels;
   TimerWheel timers;
   SessionRegistry sessions;
+  SessionJournal journal;
   SubscriptionTable subscriptions;
   Access access;
   PacketSender sender;

@@ -42,6 +42,7 @@ struct ClientInfo {
   // --- since the connection began
   Traffic traffic{};                      ///< of the last one on this node, if it is over
   std::optional<SocketTraffic> socket{};  ///< while it is connected
+  bool durable = false;                   ///< the session outlives a crash
 };
 
 struct SubscriptionInfo {

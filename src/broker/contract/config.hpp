@@ -58,6 +58,7 @@ struct Config {
   std::size_t queue_bytes_max = 32 * 1024 * 1024;            ///< zone.*.max_mqueue_bytes
   Duration slow_client_wait = std::chrono::seconds(15);      ///< zone.*.slow_client_wait
   bool queue_store_qos0 = true;                              ///< zone.*.mqueue_store_qos0
+  bool durable_sessions = true;                              ///< zone.*.session_store is disk
   bool allow_anonymous = true;                               ///< zone.*.allow_anonymous
   bool enable_ban = true;                                    ///< zone.*.enable_ban
   bool enable_flapping_detect = false;                       ///< zone.*.enable_flapping_detect

@@ -40,4 +40,10 @@ class Frame {
   std::uint32_t packet_id_offset_ = 0;
 };
 
+inline FramePtr frame_of(std::string_view packet) {
+  FramePtr frame = Frame::make(packet.size());
+  packet.copy(frame->data(), packet.size());
+  return frame;
+}
+
 }  // namespace meshmq::broker

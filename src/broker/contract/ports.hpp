@@ -102,6 +102,9 @@ class Router {
   /// Sends the message to every other worker and node that needs it. `token` is what Publishing::settled()
   /// will name; `stored`: it waits for the disk as well, as RetainPort::retain() has said.
   virtual RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) = 0;
+  /// Follows route() with a token, when this worker's own sessions have the message. True: a disk does not
+  /// have it yet, and it is not settled, whatever route() has said.
+  virtual bool awaits_journal(PublishToken /*token*/) { return false; }
   /// Makes filters known to the cluster and fetches retained messages. Answered by
   /// Broker::subscribe_done(token), when all live peers know these filters, and what unroute() and share()
   /// have said before. There may be no filters.

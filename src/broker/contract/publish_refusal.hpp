@@ -6,7 +6,7 @@
 
 namespace meshmq::broker {
 
-enum class PublishRefusal : std::uint8_t { none, delayed_full, memory, disk };
+enum class PublishRefusal : std::uint8_t { none, delayed_full, memory, disk, session_store };
 
 /// For people; names the key.
 constexpr std::string_view to_string(PublishRefusal why) {
@@ -19,6 +19,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "memory is short (node.memory_mark): the message is not retained";
     case PublishRefusal::disk:
       return "the disk does not take it (alarm store_failing)";
+    case PublishRefusal::session_store:
+      return "the disk does not take it (alarm session_store_full, zone.*.session_store)";
   }
   return {};
 }

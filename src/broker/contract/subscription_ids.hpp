@@ -42,8 +42,8 @@ class SubscriptionIds {
   }
 
  private:
-  std::uint32_t one_ = 0;
   std::unique_ptr<std::vector<std::uint32_t>> many_;
+  std::uint32_t one_ = 0;  ///< last: Outgoing uses the padding behind it
 };
 
 }  // namespace meshmq::broker

@@ -29,9 +29,8 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
     drop(session, *message, Drop::too_large);
     return false;
   }
-  const InflightEntry& entry =
-      session.inflight.add({message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}, now.mono);
-  send(session, slot.frame, entry.packet_id);
+  send(session, slot.frame,
+       put_in_flight(session, {message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}, now));
   ++slot.sent;
   if (frames.observed()) [[unlikely]]
     observation_.sent(session, *message, grant.qos, frames.now());
@@ -180,7 +179,26 @@ void Delivery::unsee(TopicView& view, TopicForm topic) {
 
 void Delivery::send(Session& session, const FramePtr& frame, mqtt::PacketId packet_id) {
   ++session.traffic.publishes_sent;
+  if (session.defers_packets()) [[unlikely]]
+    return defer(session, frame, packet_id);
   if (output_.send(session.conn, frame, packet_id) > config_.output_bytes_max) session.congested = true;
+}
+
+void Delivery::defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id) {
+  SessionJournal::defer(session, frame, packet_id);
+  if (session.journal->deferred_bytes > config_.output_bytes_max) session.congested = true;
+}
+
+void Delivery::send_deferred(Session& session, Now now) {
+  JournalState& state = *session.journal;
+  while (!state.deferred.empty() && state.deferred.front().batch <= journal_.written()) {
+    const DeferredPacket packet = state.deferred.pop_front();
+    state.deferred_bytes -= packet.frame->size();
+    const std::size_t waiting = output_.send(session.conn, packet.frame, packet.packet_id);
+    session.congested = std::max(waiting, state.deferred_bytes) > config_.output_bytes_max;
+  }
+  if (state.deferred.empty()) state.deferred.reset();
+  pump(session, now);
 }
 
 void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
@@ -191,8 +209,9 @@ void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
   if (observation_.watching()) observation_.queued(session, *outgoing.message);
   const mqtt::Message& message = *outgoing.message;
   const std::size_t limit = session.online ? 0 : zone.queue_messages_max;
-  if (const auto dropped = session.queue->push(std::move(outgoing), limit, priority))
-    drop(session, *dropped, Drop::queue_full);
+  journal_.queue(session, outgoing);
+  const Outgoing dropped = session.queue->push(std::move(outgoing), limit, priority);
+  if (dropped.message) drop(session, dropped, Drop::queue_full);
   if (session.queue->bytes() <= queue_bytes_max(session)) [[likely]]
     return;
   session.online ? hold_up(session, message, now) : relieve(session, message);
@@ -205,7 +224,7 @@ void Delivery::relieve(Session& session, const mqtt::Message& newest) {
   const std::size_t twice = std::min(queue.bytes(), 2 * MessageQueue::bytes_of(newest));
   const std::size_t enough = std::max(queue_bytes_max(session), queue.bytes() - twice);
   while (queue.bytes() > enough && queue.size() > 1) {
-    drop(session, *queue.pop_oldest().message, Drop::queue_bytes);
+    drop(session, queue.pop_oldest(), Drop::queue_bytes);
   }
 }
 
@@ -222,7 +241,7 @@ void Delivery::hold_up(Session& session, const mqtt::Message& newest, Now now) {
 
 void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   if (outgoing.message->expired(now.wall)) {
-    drop(session, *outgoing.message, Drop::expired);
+    drop(session, outgoing, Drop::expired);
     return;
   }
   const QoS qos = outgoing.qos;
@@ -231,11 +250,15 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
   if (!frame || frame->size() > session.packet_bytes_max) {
     if (session.view) unsee(*session.view, topic);
-    return drop(session, *outgoing.message, Drop::too_large);
+    return drop(session, outgoing, Drop::too_large);
   }
   note_sent(session, *outgoing.message, qos, now);
   mqtt::PacketId packet_id = 0;
-  if (qos != QoS::at_most_once) packet_id = session.inflight.add(std::move(outgoing), now.mono).packet_id;
+  if (qos == QoS::at_most_once) {
+    journal_.acknowledge(session, outgoing);
+  } else {
+    packet_id = put_in_flight(session, std::move(outgoing), now);
+  }
   send(session, frame, packet_id);
   count_publish_sent(metrics_, qos, frame->size(), 1);
   ++metrics_.messages_delivered;
@@ -257,7 +280,11 @@ bool Delivery::send_again(Session& session, const InflightEntry& entry, Now now)
 void Delivery::send_pubrel(Session& session, mqtt::PacketId packet_id) {
   const auto packet =
       mqtt::make_ack(mqtt::PacketType::pubrel, packet_id, mqtt::ReasonCode::success, session.version);
-  if (output_.send_small(session.conn, packet.bytes()) > config_.output_bytes_max) session.congested = true;
+  if (session.defers_packets()) {
+    defer(session, frame_of(packet.bytes()), 0);
+  } else if (output_.send_small(session.conn, packet.bytes()) > config_.output_bytes_max) {
+    session.congested = true;
+  }
   ++session.traffic.others_sent;
   metrics_.bytes_sent += packet.bytes().size();
   ++metrics_.packets_sent;
@@ -271,7 +298,7 @@ void Delivery::pump_parked(Session& session, Now now) {
     if (!can_send(session, QoS::at_least_once)) return;
     session.inflight.unpark(*entry, now.mono);
     if (send_again(session, *entry, now)) continue;
-    drop(session, *entry->outgoing.message, Drop::too_large);
+    drop(session, entry->outgoing, Drop::too_large);
     session.inflight.remove(*entry);
   }
 }

@@ -13,6 +13,7 @@
 #include "broker/contract/ports.hpp"
 #include "broker/delivery/overload.hpp"
 #include "broker/delivery/publish_frames.hpp"
+#include "broker/journal/session_journal.hpp"
 #include "broker/observe/observation.hpp"
 #include "broker/session/session.hpp"
 #include "mqtt/message.hpp"
@@ -36,11 +37,13 @@ namespace meshmq::broker {
 /// delivered is counted with its reason. Thread rule: one owner.
 class Delivery {
  public:
-  Delivery(const Config& config, Output& output, Metrics& metrics, Observation& observation)
+  Delivery(const Config& config, Output& output, Metrics& metrics, Observation& observation,
+           SessionJournal& journal)
       : config_(config),
         output_(output),
         metrics_(metrics),
         observation_(observation),
+        journal_(journal),
         upgrades_qos_(in_some_zone(config)) {}
 
   /// The config is another. Sessions that began before it keep their zone's.
@@ -80,6 +83,8 @@ class Delivery {
   /// [MQTT-4.4.0-1] After CONNACK with session present: unacknowledged packets again, in order, then what
   /// waits.
   void resume(Session& session, Now now);
+  /// Sends the packets that have waited for what the disk has by now, and what has waited for them.
+  void send_deferred(Session& session, Now now);
   /// Sends again what a 3.x client has not acknowledged since `sent_before`.
   void retry(Session& session, TimePoint sent_before, Now now);
 
@@ -147,6 +152,17 @@ class Delivery {
   /// Why a session does not get a message.
   enum class Drop : std::uint8_t { too_large, qos0, queue_full, queue_bytes, expired };
   void drop(Session& session, const mqtt::Message& message, Drop why);
+  void drop(Session& session, const Outgoing& outgoing, Drop why) {
+    journal_.drop(session, outgoing);
+    drop(session, *outgoing.message, why);
+  }
+  /// Gives it a place in the window; returns its packet id.
+  mqtt::PacketId put_in_flight(Session& session, Outgoing&& outgoing, Now now) {
+    InflightEntry& entry = session.inflight.add(std::move(outgoing), now.mono);
+    journal_.send(session, entry);
+    return entry.packet_id;
+  }
+  void defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
   void note_sent(const Session& session, const mqtt::Message& message, mqtt::QoS qos, Now now) {
     if (observation_.looks_at(message, now)) [[unlikely]]
       observation_.sent(session, message, qos, now);
@@ -156,6 +172,7 @@ class Delivery {
   Output& output_;
   Metrics& metrics_;
   Observation& observation_;
+  SessionJournal& journal_;
   bool upgrades_qos_;  ///< in some zone
   Diversion* diversion_ = nullptr;
   Overload overload_;

@@ -17,7 +17,7 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
     return 0;
   }
   frames_.begin(*message, observation_.looks_at(*message, now), now);
-  recent_.add(message->id(), now.wall);
+  recent_.add(*message, now.wall);
   fresh_.note(message);
   std::size_t count = 0;
   if (lists_.size() == 1) {

@@ -22,6 +22,14 @@ struct SubscriptionOptions {
   std::uint32_t retain_as_published : 1 = 0;
 
   mqtt::QoS qos() const { return static_cast<mqtt::QoS>(qos_bits); }
+  /// Options as they stand on disk and on the way to another node.
+  std::uint32_t packed() const {
+    return subscription_id | std::uint32_t{qos_bits} << 28 | std::uint32_t{no_local} << 30 |
+           std::uint32_t{retain_as_published} << 31;
+  }
+  static SubscriptionOptions unpacked(std::uint32_t bits) {
+    return {bits & 0x0FFFFFFF, bits >> 28 & 3, bits >> 30 & 1, bits >> 31};
+  }
 };
 
 /// One entry of a filter's list: 16 bytes, read in sequence by the fan-out.

@@ -37,12 +37,11 @@ class MessageQueue {
     return 0;
   }
 
-  /// Returns what was dropped to make room, the oldest message of the line; nullptr: nothing. `limit` 0:
-  /// none.
-  [[nodiscard]] mqtt::MessagePtr push(Outgoing outgoing, std::size_t limit, std::uint16_t priority = 0) {
+  /// Returns what was dropped to make room, the oldest message of the line, if any. `limit` 0: none.
+  [[nodiscard]] Outgoing push(Outgoing outgoing, std::size_t limit, std::uint16_t priority = 0) {
     Line& line = line_of(priority);
-    mqtt::MessagePtr dropped;
-    if (limit != 0 && line.messages.size() >= limit) dropped = std::move(pop_from(line).message);
+    Outgoing dropped;
+    if (limit != 0 && line.messages.size() >= limit) dropped = pop_from(line);
     ++size_;
     bytes_ += bytes_of(*outgoing.message);
     if (outgoing.qos == mqtt::QoS::at_most_once) ++qos0_count_;
@@ -83,6 +82,13 @@ class MessageQueue {
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const Line& line : lines_) line.messages.for_each(visit);
+  }
+  /// Sets Outgoing::row of each message to `row_of(outgoing)`.
+  template <class RowOf>
+  void number(RowOf&& row_of) {
+    for (Line& line : lines_) {
+      for (std::size_t i = 0; i < line.messages.size(); ++i) line.messages[i].row = row_of(line.messages[i]);
+    }
   }
   /// Takes out what the predicate wants, in order; the rest keeps its order.
   template <class Predicate>

@@ -47,10 +47,10 @@ TEST(MessageQueue, StarvesNobody) {
 
 TEST(MessageQueue, IsFullPerPriority) {
   MessageQueue queue;
-  EXPECT_FALSE(queue.push(outgoing("l", "a"), 2, 0));
-  EXPECT_FALSE(queue.push(outgoing("l", "b"), 2, 0));
-  EXPECT_FALSE(queue.push(outgoing("h", "C"), 2, 5));
-  const mqtt::MessagePtr dropped = queue.push(outgoing("l", "d"), 2, 0);
+  EXPECT_FALSE(queue.push(outgoing("l", "a"), 2, 0).message);
+  EXPECT_FALSE(queue.push(outgoing("l", "b"), 2, 0).message);
+  EXPECT_FALSE(queue.push(outgoing("h", "C"), 2, 5).message);
+  const mqtt::MessagePtr dropped = queue.push(outgoing("l", "d"), 2, 0).message;
   ASSERT_TRUE(dropped);
   EXPECT_EQ(dropped->payload(), "a");
   EXPECT_EQ(queue.size(0), 2U);

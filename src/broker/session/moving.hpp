@@ -89,12 +89,16 @@ class RecentMessages {
  public:
   static constexpr std::size_t capacity = 4096;
 
-  void add(std::uint64_t id, WallMillis now) { ring_[next_++ % capacity] = {id, now}; }
-  /// Calls visit(id) for those since then.
+  void add(const mqtt::Message& message, WallMillis now) {
+    ring_[next_++ % capacity] = {message.id(), now, message.created_at()};
+  }
+  /// No message so far has been dispatched at this time, or later.
+  WallMillis end() const { return ring_[(next_ - 1) % capacity].at + 1; }
+  /// Calls visit(id) for those since then, but for what was accepted before `accepted_from`.
   template <class Visit>
-  void since(WallMillis oldest, Visit&& visit) const {
+  void since(WallMillis oldest, WallMillis accepted_from, Visit&& visit) const {
     for (const Entry& entry : ring_) {
-      if (entry.id != 0 && entry.at >= oldest) visit(entry.id);
+      if (entry.id != 0 && entry.at >= oldest && entry.accepted >= accepted_from) visit(entry.id);
     }
   }
 
@@ -102,6 +106,7 @@ class RecentMessages {
   struct Entry {
     std::uint64_t id = 0;
     WallMillis at = 0;
+    WallMillis accepted = 0;
   };
   std::array<Entry, capacity> ring_{};
   std::size_t next_ = 0;

@@ -13,6 +13,7 @@
 #include "broker/contract/traffic.hpp"
 #include "broker/session/awaiting_rel.hpp"
 #include "broker/session/inflight.hpp"
+#include "broker/session/journal_state.hpp"
 #include "broker/session/message_queue.hpp"
 #include "broker/session/moving.hpp"
 #include "broker/session/retained_backlog.hpp"
@@ -62,8 +63,9 @@ struct Session {
   bool online = false;
   bool congested = false;  ///< more than Config::output_bytes_max wait for this connection
   Moving moving = Moving::none;
-  std::unique_ptr<TopicView> view;  ///< of the connection; nearly always absent
-  Traffic traffic;                  ///< of the connection, or of the last one that it had here
+  std::unique_ptr<TopicView> view;        ///< of the connection; nearly always absent
+  std::unique_ptr<JournalState> journal;  ///< absent: the session is in memory only
+  Traffic traffic;                        ///< of the connection, or of the last one that it had here
   std::string client_id;
 
   bool clean_start = true;
@@ -87,11 +89,15 @@ struct Session {
   WallMillis connected_at = 0;
   WallMillis disconnected_at = 0;
   WallMillis arrived_at = 0;  ///< from another node; 0: made here
-  TimePoint detached_at{};    ///< valid while offline
-  TimePoint deadline{};       ///< where the registry has filed it; TimePoint{}: nowhere
+  /// Its newest subscription began before this: what was dispatched earlier may have passed it by.
+  WallMillis subscribed_at = 0;
+  TimePoint detached_at{};  ///< valid while offline
+  TimePoint deadline{};     ///< where the registry has filed it; TimePoint{}: nowhere
 
   /// [MQTT5 4.1] Of both kinds.
   std::size_t subscription_count() const { return subscriptions.size() + (shared ? shared->size() : 0); }
+  /// Packets to its client wait for the disk.
+  bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
   /// Gives back what a past burst needed. Called now and then.
   void trim() {
@@ -104,7 +110,7 @@ struct Session {
 };
 
 // Allocations grow by 16 bytes.
-static_assert(sizeof(Session) <= 344);
+static_assert(sizeof(Session) <= 360);
 
 /// What waits at QoS 2 counts as got from now on, because it comes again if an older session elsewhere has it
 /// too. The session has an Arrival.

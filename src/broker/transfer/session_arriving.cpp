@@ -78,8 +78,8 @@ void SessionTransfer::take_in(Session& session, Session& other,
 }
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {
-  world_.dispatcher.recent().since(std::max(session.created_at, session.arrived_at),
-                                   [&](std::uint64_t id) { delivered.ids.insert(id); });
+  world_.dispatcher.recent().since(std::max({session.created_at, session.arrived_at, session.subscribed_at}),
+                                   session.arrived_at, [&](std::uint64_t id) { delivered.ids.insert(id); });
   delivered.filters.clear();
   for (const SubscriptionRef& ref : session.subscriptions) {
     delivered.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
@@ -91,15 +91,13 @@ void SessionTransfer::note_delivered(const Session& session, Delivered& delivere
 void SessionTransfer::forget_got_there(Session& session) {
   const Arrival& arrival = *session.arrival;
   for (InflightEntry* entry : session.inflight.in_order()) {
-    if (entry->outgoing.message && got_there(arrival, entry->outgoing)) session.inflight.remove(*entry);
+    if (!entry->outgoing.message || !got_there(arrival, entry->outgoing)) continue;
+    world_.journal.drop(session, entry->outgoing);
+    session.inflight.remove(*entry);
   }
   if (!session.has_waiting()) return;
-  auto rest = std::make_unique<MessageQueue>();
-  while (!session.queue->empty()) {
-    Outgoing outgoing = session.queue->pop();
-    if (!got_there(arrival, outgoing)) (void)rest->push(std::move(outgoing), 0);
-  }
-  session.queue = std::move(rest);
+  const auto got = [&](const Outgoing& outgoing) { return got_there(arrival, outgoing); };
+  for (const Outgoing& outgoing : session.queue->take_if(got)) world_.journal.drop(session, outgoing);
 }
 
 /// At QoS 0 rather nothing than twice.
@@ -178,7 +176,8 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
   if (!outgoing.group && !world_.dispatcher.reconsider(*session, outgoing)) return;
   Arrival& arrival = *session->arrival;
   if (how == Relayed::own && arrival.holding) {
-    arrival.held.insert(arrival.held.begin() + arrival.held_own++, std::move(outgoing));
+    arrival.held.insert(arrival.held.begin() + arrival.held_own++,
+                        provisional(*session, std::move(outgoing)));
     return;
   }
   if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) return;
@@ -191,11 +190,18 @@ void SessionTransfer::caught_up(std::string_view client_id, Now now) {
     drain(*session, now);
 }
 
+Outgoing SessionTransfer::provisional(Session& session, Outgoing outgoing) {
+  if (!has_got(*session.arrival, outgoing)) world_.journal.queue(session, outgoing, true);
+  return outgoing;
+}
+
 void SessionTransfer::drain(Session& session, Now now) {
   Arrival& arrival = *session.arrival;
   arrival.holding = false;
   arrival.held_own = 0;
   for (Outgoing& outgoing : std::exchange(arrival.held, {})) {
+    world_.journal.drop(session, outgoing);
+    outgoing.row = 0;
     if (!note(arrival, outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
@@ -258,7 +264,7 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   Arrival& arrival = *session.arrival;
   if (session.moving == Moving::settled) return has_got(arrival, outgoing);
   if (arrival.holding) {
-    arrival.held.push_back(outgoing);
+    arrival.held.push_back(provisional(session, outgoing));
     if (arrival.held.size() >= held_max) drain(session, now);
     return true;
   }

@@ -1,5 +1,6 @@
 #include "broker/transfer/session_image.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/delivery/shared_groups.hpp"
@@ -15,14 +16,6 @@ constexpr std::uint8_t flag_bridge = 2;
 // Of a message; bits 0 and 1 are its QoS.
 constexpr std::uint8_t flag_retain = 4;
 constexpr std::uint8_t flag_group = 8;
-
-std::uint32_t packed(SubscriptionOptions o) {
-  return o.subscription_id | o.qos_bits << 28 | o.no_local << 30 | o.retain_as_published << 31;
-}
-
-SubscriptionOptions unpacked(std::uint32_t bits) {
-  return {bits & 0x0FFFFFFF, bits >> 28 & 3, bits >> 30 & 1, bits >> 31};
-}
 
 void write_inflight(ByteWriter& w, Session& session) {
   const auto entries = session.inflight.in_order();
@@ -129,11 +122,11 @@ void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, 
   w.varint(session.subscription_count());
   for (const SubscriptionRef& ref : session.subscriptions) {
     w.bytes16(SubscriptionTable::filter_of(*ref.list));
-    w.u32(packed((*ref.list)[ref.index].options));
+    w.u32((*ref.list)[ref.index].options.packed());
   }
   for (const ImagedSubscription& shared : shared_subscriptions(session)) {
     w.bytes16(shared.filter);
-    w.u32(packed(shared.options));
+    w.u32(shared.options.packed());
   }
   write_inflight(w, session);
   w.varint(session.awaiting_rel.size());
@@ -143,7 +136,8 @@ void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, 
   write_messages(w, session.retained_backlog.get());
   std::vector<std::uint64_t> seen;
   if (recent != nullptr)
-    recent->since(now.wall - transit_max_ms, [&](std::uint64_t id) { seen.push_back(id); });
+    recent->since(std::max({now.wall - transit_max_ms, session.arrived_at, session.subscribed_at}),
+                  session.arrived_at, [&](std::uint64_t id) { seen.push_back(id); });
   if (session.arrival) seen.insert(seen.end(), session.arrival->seen.begin(), session.arrival->seen.end());
   w.varint(seen.size());
   for (const std::uint64_t id : seen) w.u64(id);
@@ -224,7 +218,7 @@ Result<std::vector<ImagedSubscription>> restore_session(std::string_view image, 
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
     std::string filter(r.bytes16());
-    subscriptions.push_back({std::move(filter), unpacked(r.u32())});
+    subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(r.u32())});
   }
   bool good = r.ok() && read_inflight(r, session, now, clock_ahead);
   const std::uint64_t awaiting = good ? r.varint() : 0;

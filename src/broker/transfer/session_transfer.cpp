@@ -70,17 +70,34 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
 }
 
 /// For take_back(): the new home may never get it.
-void SessionTransfer::keep(Session& stub, const Outgoing& outgoing) {
+void SessionTransfer::keep(Session& stub, Outgoing outgoing) {
   if (stub.arrival && !stub.arrival->seen.insert(copy_id(outgoing)).second) return;
   if (outgoing.qos == mqtt::QoS::at_most_once && !stub.zone->queue_store_qos0) return;
   if (!stub.queue) stub.queue = std::make_unique<MessageQueue>();
-  (void)stub.queue->push(outgoing, stub.zone->queue_messages_max,
-                         stub.zone->queue_priorities.of(outgoing.message->topic()));
+  const std::uint16_t priority = stub.zone->queue_priorities.of(outgoing.message->topic());
+  world_.journal.queue(stub, outgoing);
+  const Outgoing dropped = stub.queue->push(std::move(outgoing), stub.zone->queue_messages_max, priority);
+  if (dropped.message) world_.journal.drop(stub, dropped);
+}
+
+bool SessionTransfer::is_durable(std::string_view client_id) const {
+  if (const Session* session = world_.sessions.find(client_id)) return session->journal != nullptr;
+  const auto it = leaving_.find(client_id);
+  return it != leaving_.end() && it->second.stub->journal;
+}
+
+void SessionTransfer::kept_elsewhere(std::string_view client_id) {
+  const auto it = leaving_.find(client_id);
+  if (it == leaving_.end()) return;
+  Session& stub = *it->second.stub;
+  for (const ImagedSubscription& group : it->second.groups) world_.journal.unsubscribe(stub, group.filter);
+  life_.close_journal(stub);
 }
 
 void SessionTransfer::end_leaving(std::string_view client_id) {
   const auto it = leaving_.find(client_id);
   if (it == leaving_.end()) return;
+  kept_elsewhere(client_id);
   Leaving leaving = std::move(it->second);
   leaving_.erase(it);
   // Its new home has it now, unless there is another session here.
@@ -116,6 +133,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   Session& session = world_.sessions.adopt(std::move(leaving.stub));
   for (const ImagedSubscription& group : leaving.groups) join_group(session, group);
   end_departure(client_id, leaving.groups);
+  life_.update_journal(session);
   world_.sessions.schedule(session);
 }
 
@@ -155,6 +173,7 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
     subscribe_all(session, *others);
   }
   end_leaving(client_id);
+  life_.update_journal(session);
   if (!session.online) {
     life_.leave_will(session);
     world_.sessions.schedule(session);
@@ -170,6 +189,7 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSu
   for (const ImagedSubscription& wanted : subscriptions) {
     // The newer session's own one stands.
     if (had.contains(wanted.filter)) continue;
+    world_.journal.subscribe(session, wanted.filter, wanted.options.packed());
     if (topic::is_shared(wanted.filter)) {
       join_group(session, wanted);
       filters.push_back({wanted.filter, false, false});
@@ -182,52 +202,6 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSu
   if (filters.empty()) return world_.node.sessions.adopted(session.client_id);
   adopting_[token] = session.client_id;
   world_.node.router.subscribe(token, std::move(filters));
-}
-
-// ---------------------------------------------------------------- disk
-
-std::vector<RestingSession> SessionTransfer::rest(std::size_t count, Now now) {
-  if (!to_rest_) {
-    to_rest_.emplace();
-    for (const Session* session : world_.sessions.sorted()) {
-      if (session->expiry_s != 0) to_rest_->push_back(session->client_id);
-    }
-    std::reverse(to_rest_->begin(), to_rest_->end());
-  }
-  std::vector<RestingSession> result;
-  while (!to_rest_->empty() && result.size() < count) {
-    const std::string client_id = std::move(to_rest_->back());
-    to_rest_->pop_back();
-    arrival_over(client_id, now);  // who relayed is out of reach
-    result.push_back({client_id, resting_image(*world_.sessions.find(client_id), nullptr, now)});
-  }
-  return result;
-}
-
-Result<void> SessionTransfer::restore(std::string_view image, Duration grace, Now now) {
-  const std::string client_id(image_owner(image));
-  if (client_id.empty()) return fail(Errc::malformed, "session image without a client id");
-  if (world_.sessions.find(client_id) != nullptr)
-    return fail(Errc::already_exists, "session is there already");
-  auto restored = std::make_unique<Session>();
-  const auto subscriptions = restore_session(image, *restored, now);
-  if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
-  Session& session = settle_in(client_id, std::move(restored), now);
-  // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
-  session.arrived_at = 0;
-  session.moving = Moving::settled;
-  session.arrival->holding = false;
-  session.arrival->relaying = false;
-  linger(session, now);
-  const auto age = std::chrono::ceil<std::chrono::seconds>(now.mono + grace - session.detached_at).count();
-  const auto not_before = static_cast<std::uint32_t>(std::min<std::int64_t>(age, expiry_never - 1));
-  if (grace > Duration(0)) session.expiry_s = std::max(session.expiry_s, not_before);
-  if (grace > Duration(0) && session.will)
-    session.will->delay_s = std::max(session.will->delay_s, not_before);
-  life_.leave_will(session);
-  subscribe_all(session, *subscriptions);
-  world_.sessions.schedule(session);
-  return {};
 }
 
 }  // namespace meshmq::broker

@@ -23,6 +23,8 @@
 
 namespace meshmq::broker {
 
+struct ReplayedSession;
+
 /// A session is found in one place at a time. At its old home it stays as a stub: its subscriptions still
 /// catch what was sent there, and every message follows it. At its new home it takes what comes from the
 /// stub first and what comes directly behind that, each message once.
@@ -54,6 +56,10 @@ class SessionTransfer final : public Diversion {
                                           Departure departure = Departure::to_client);
   /// Ends connection and session: another node has begun anew. False: there was none.
   bool discard(std::string_view client_id, Now now);
+  /// The session is on disk, or the stub that it has left here.
+  bool is_durable(std::string_view client_id) const;
+  /// The new home has it on disk: the stub goes from this one.
+  void kept_elsewhere(std::string_view client_id);
   /// The new home is on its own from now on.
   void end_leaving(std::string_view client_id);
   /// The new home is lost: the session waits here again.
@@ -73,13 +79,17 @@ class SessionTransfer final : public Diversion {
   void arrival_over(std::string_view client_id, Now now);
   void tick(Now now);
 
-  // --- disk
-  /// Up to `count` more sessions that outlive their connection, by client id; none: these were all. The
-  /// worker must be at rest from the first call on: no event changes a session any more.
+  // --- disk: session_resting.cpp
+  /// Up to `count` more sessions that outlive their connection and are not durable, by client id; none: these
+  /// were all. Durable ones write their last changes. The worker must be at rest from the first call on: no
+  /// event changes a session any more.
   std::vector<RestingSession> rest(std::size_t count, Now now);
   /// One of those, in a new process: it waits for its client as if nothing had happened. A will or an end
   /// that was due meanwhile comes after `grace`: by then other nodes have said if the client was there.
   Result<void> restore(std::string_view image, Duration grace, Now now);
+  void restore(ReplayedSession& replayed, Duration grace, Now now);
+  /// See SessionJournal::begin(). Sessions that have come back as images become durable.
+  void begin_journal(RowNumber first);
 
   /// True if the token was one of ours.
   bool routes_done(SubscribeToken token);
@@ -92,19 +102,24 @@ class SessionTransfer final : public Diversion {
 
  private:
   Session& settle_in(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
+  Session& wake(std::unique_ptr<Session> restored, const std::vector<ImagedSubscription>& subscriptions,
+                Duration grace, Now now);
+  void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
   void subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions);
   void take_in(Session& session, Session& other, const std::vector<ImagedSubscription>& of_other, Now now);
   /// Since it came here.
   void note_delivered(const Session& session, Delivered& delivered) const;
-  static void forget_got_there(Session& session);
+  void forget_got_there(Session& session);
   static bool got_directly(const Arrival& arrival, const Outgoing& outgoing);
   static bool got_there(const Arrival& arrival, const Outgoing& outgoing);
   static bool has_got(const Arrival& arrival, const Outgoing& outgoing);
   static bool note(Arrival& arrival, const Outgoing& outgoing);
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
-  void keep(Session& stub, const Outgoing& outgoing);
+  void keep(Session& stub, Outgoing outgoing);
+  /// For Arrival::held.
+  Outgoing provisional(Session& session, Outgoing outgoing);
   void linger(Session& session, Now now);
   void drain(Session& session, Now now);
   void join_group(Session& session, const ImagedSubscription& wanted);

@@ -170,11 +170,16 @@ void WorkerLoop::end_turn() {
 
 /// Other threads and nodes first: they work while this one writes to its clients.
 void WorkerLoop::hand_on() {
+  send_mail();
+  worker_->end_of_turn(now_);
+  send_mail();
+}
+
+void WorkerLoop::send_mail() {
   for (std::size_t i = 0; i < outboxes_.size(); ++i) {
     if (!outboxes_[i].messages.empty()) send_outbox(broker::WorkerIndex(static_cast<std::uint16_t>(i)));
   }
   control_.put(to_control_);
-  worker_->end_of_turn(now_);
 }
 
 void WorkerLoop::start_timer() {

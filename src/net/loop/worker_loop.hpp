@@ -112,6 +112,7 @@ class WorkerLoop final : public WorkerScope,
   void tell_waiting_senders();
   void send_outbox(broker::WorkerIndex worker);
   void hand_on();
+  void send_mail();
   void end_turn();
   void start_timer();
   void clean_up();

@@ -29,6 +29,7 @@
 #include "cluster/shared_rows.hpp"
 #include "cluster/slot.hpp"
 #include "mqtt/message.hpp"
+#include "node/contract/journal_messages.hpp"
 
 namespace meshmq::node {
 
@@ -160,6 +161,7 @@ struct SessionReleased {
 struct SessionExported {
   std::string client_id;
   std::optional<std::string> image;
+  bool durable = false;
 };
 /// A session has arrived: what was released before was an older one.
 struct SessionImported {
@@ -216,7 +218,8 @@ using ToControl =
                  RetainRequest, DelayRequest, QueryReply, AdmitRequest, AdmitMore, AdmitNoMore,
                  ClientFlapping, SessionClaim, SessionUnclaimed, SessionHeld, SessionReleased,
                  SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed, WillLeft,
-                 WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored>;
+                 WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored, JournalChanges,
+                 JournalStored, AsksForReceipts, SessionKept>;
 
 // ---------------------------------------------------------------- control -> worker
 
@@ -391,11 +394,13 @@ struct SessionRestore {
 };
 /// These were all.
 struct RestoreEnd {};
-using ToWorker = std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
-                              MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged,
-                              RulesChanged, ClientsUnwelcome, Admitted, PublishRequest, Query, ShutDown,
-                              SendAway, ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed,
-                              SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack,
-                              SendFence, SessionsRest, SessionRestore, RestoreEnd>;
+using ToWorker =
+    std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
+                 MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, RulesChanged,
+                 ClientsUnwelcome, Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone,
+                 SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
+                 SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
+                 SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
+                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere>;
 
 }  // namespace meshmq::node

@@ -1,15 +1,24 @@
 #pragma once
 // A message for another worker of the node, with whom it is for.
 
+#include <cstdint>
+
 #include "broker/contract/shared_pick.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::node {
 
+/// The worker that wants to hear when a parcel is kept, and its name for that.
+struct Receipt {
+  std::uint64_t id : 48 = 0;  ///< 0: nobody does
+  std::uint64_t worker : 16 = 0;
+};
+
 /// Thread rule: crosses threads by move or copy; both parts are immutable.
 struct Parcel {
   mqtt::MessagePtr message;
   broker::PickListPtr picks{};  ///< nullptr: for the ordinary subscribers there
+  Receipt receipt{};
 
   bool ordinary() const { return picks == nullptr || picks->ordinary(); }
 };

@@ -54,6 +54,8 @@ struct PeerCall {
 class ControlPorts : public StorePort {
  public:
   virtual void to_worker(WorkerIndex worker, ToWorker message) = 0;
+  /// The disk of durable sessions, which answers with JournalStored; nullptr: there is none.
+  virtual StorePort* journal_disk() { return nullptr; }
   /// Opens the control link to a node. Answered by Control::link_up() or Control::link_down().
   virtual void dial(const std::string& node) = 0;
   /// Ends the control link after what was sent has been written; Control::link_down() follows.
@@ -66,9 +68,9 @@ class ControlPorts : public StorePort {
   virtual void save(std::string image) = 0;
   /// An operator's command is done; the error text is what he reads, e.g. `{node_down,'n@h'}` plus a reason.
   virtual void operation_done(OperationId operation, Result<void> result) = 0;
-  /// The owner of another node's core wants to know something: Control::answer_peer().
+  /// The owner of another node's core wants to know something: PeerCalls::answer().
   virtual void peer_asks(const PeerCall&, std::string /*question*/) {}
-  /// The end of Control::ask_peer().
+  /// The end of PeerCalls::ask().
   virtual void peer_answered(OperationId, Result<std::string>) {}
   /// The end of Control::verify().
   virtual void verified(OperationId, const cluster::VerifyReport&) {}

@@ -1,5 +1,5 @@
 #pragma once
-// Publishes whose acknowledgement waits for other nodes.
+// Publishes whose acknowledgement waits for other nodes, or for disks.
 
 #include <cstdint>
 #include <deque>
@@ -21,7 +21,7 @@ class Settling {
   /// For what waits from now on.
   void set_wait(Duration wait) { wait_ = wait; }
   void wait_for(broker::Token token, std::uint32_t confirmations, Now now) {
-    waiting_[token] = confirmations;
+    waiting_[token] += confirmations;
     deadlines_.emplace_back(now.mono + wait_, token);
   }
   /// More confirmations for a token that still waits for one.
@@ -38,14 +38,21 @@ class Settling {
   }
   /// Tokens that have waited too long.
   std::vector<broker::Token> expire(Now now) {
+    std::vector<broker::Token> late = overdue(now);
+    for (const broker::Token token : late) waiting_.erase(token);
+    return late;
+  }
+  /// As expire(), but they go on waiting.
+  std::vector<broker::Token> overdue(Now now) {
     std::vector<broker::Token> late;
-    while (!deadlines_.empty() &&
-           (deadlines_.front().first <= now.mono || !waiting_.contains(deadlines_.front().second))) {
-      if (waiting_.erase(deadlines_.front().second) > 0) late.push_back(deadlines_.front().second);
-      deadlines_.pop_front();
+    for (; !deadlines_.empty(); deadlines_.pop_front()) {
+      const auto [deadline, token] = deadlines_.front();
+      if (waits(token) && deadline > now.mono) break;
+      if (waits(token)) late.push_back(token);
     }
     return late;
   }
+  bool waits(broker::Token token) const { return !waiting_.empty() && waiting_.contains(token); }
   bool idle() const { return waiting_.empty(); }
 
  private:

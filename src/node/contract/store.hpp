@@ -13,7 +13,8 @@ namespace meshmq::node {
 /// Kinds of rows that the disk keeps apart. Numbered on disk.
 enum class StoreArea : std::uint8_t {
   rows = 0,      ///< of the last-writer-wins tables: DurableTables
-  sessions = 1,  ///< of clients: StoredSessions
+  sessions = 1,  ///< of clients, as images: SessionKeeper
+  journal = 3,   ///< of durable sessions, in a database of their own: JournalStore
 };
 
 /// One row written, or erased if there is no value.

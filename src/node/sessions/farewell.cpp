@@ -50,11 +50,12 @@ bool Farewell::ask_for_sessions(Now now) {
 }
 
 bool Farewell::disk_is_done(Now now) const {
-  return store_.idle() || since_ + disk_patience() <= now.mono;
+  return (store_.idle() && journal_.writer().idle()) || since_ + disk_patience() <= now.mono;
 }
 
 void Farewell::conclude() {
   if (store_.idle()) kept_ += std::exchange(handed_, 0);
+  kept_ += journal_.size();
   if (kept_ > 0) log_.info("{} sessions are written down", kept_);
   const std::size_t held = moves_.held().size();
   if (held > kept_) {
@@ -62,6 +63,8 @@ void Farewell::conclude() {
     lost_ = fmt::format("{} sessions are not written down: {}", held - kept_, why);
   } else if (!store_.idle()) {
     lost_ = fmt::format("The last changes are not on disk: {}", disk_.trouble());
+  } else if (!journal_.writer().idle()) {
+    lost_ = fmt::format("The last changes of sessions are not on disk: {}", journal_.disk().trouble());
   }
   if (!lost_.empty()) log_.critical("{}", lost_);
 }
@@ -89,6 +92,7 @@ void Farewell::advance(Now now) {
     // Whoever has been waited for in vain is not waited for twice.
     const bool refuses = store_.failing() && since_ + disk_wait <= now.mono;
     stage_ = Stage::disk;
+    journal_.note_stop();
     if (!refuses) since_ = now.mono;
   }
   if (stage_ == Stage::disk && disk_is_done(now)) {

@@ -13,6 +13,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"
+#include "node/sessions/journal_store.hpp"
 #include "node/sessions/session_handover.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/tables/disk_watch.hpp"
@@ -34,12 +35,13 @@ class Farewell final : public ControlPart {
   static constexpr std::size_t sessions_per_batch = 1000;
 
   Farewell(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Sessions& sessions,
-           StoreWriter& store, const DiskWatch& disk, Alarms& alarms, Logger log)
+           JournalStore& journal, StoreWriter& store, const DiskWatch& disk, Alarms& alarms, Logger log)
       : config_(config),
         ports_(ports),
         cluster_(cluster),
         moves_(sessions.moves()),
         keeper_(sessions.keeper()),
+        journal_(journal),
         store_(store),
         disk_(disk),
         alarms_(alarms),
@@ -64,13 +66,16 @@ class Farewell final : public ControlPart {
   bool ask_for_sessions(Now now);
   bool disk_is_done(Now now) const;
   void conclude();
-  Duration disk_patience() const { return store_.failing() ? disk_wait : slow_disk_wait; }
+  Duration disk_patience() const {
+    return store_.failing() || journal_.writer().failing() ? disk_wait : slow_disk_wait;
+  }
 
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;
   SessionKeeper& keeper_;
+  JournalStore& journal_;
   StoreWriter& store_;
   const DiskWatch& disk_;
   Alarms& alarms_;

@@ -10,13 +10,18 @@ constexpr std::uint8_t record_version = 1;
 
 }  // namespace
 
-Result<void> SessionKeeper::load(std::string_view client_id, std::string_view record, Duration grace) {
+Result<void> SessionKeeper::load(std::string_view client_id, std::string_view record, Duration grace,
+                                 const std::function<bool(RowStamp)>& superseded) {
   ByteReader r(record);
   const std::uint8_t version = r.u8();
   const RowStamp stamp{r.u64(), r.u64()};
   const std::uint64_t void_before = r.u64();
   if (!r.ok() || client_id.empty()) return fail(Errc::malformed, "a session on disk is cut short");
   if (version != record_version) return fail(Errc::unsupported, "a session on disk has an unknown form");
+  if (superseded(stamp)) {
+    writer_.erase(StoreArea::sessions, client_id);
+    return {};
+  }
   kept_.emplace(client_id);
   moves_.restore(std::string(client_id), {stamp, void_before});
   node_.to_home(client_id, SessionRestore{std::string(client_id), std::string(r.rest()), grace});

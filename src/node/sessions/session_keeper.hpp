@@ -1,6 +1,7 @@
 #pragma once
-// Sessions on disk between two processes of a node.
+// Sessions that are not durable, on disk between two processes of a node.
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -22,12 +23,15 @@ class SessionKeeper {
   SessionKeeper(SessionMovesPorts& node, SessionMoves& moves, StoreWriter& writer)
       : node_(node), moves_(moves), writer_(writer) {}
 
-  /// A record from disk: the session goes to its worker. `grace` as in SessionRestore.
-  Result<void> load(std::string_view client_id, std::string_view record, Duration grace);
+  /// A record from disk: the session goes to its worker. `grace` as in SessionRestore. It is erased
+  /// instead if `superseded(its stamp)`.
+  Result<void> load(std::string_view client_id, std::string_view record, Duration grace,
+                    const std::function<bool(RowStamp)>& superseded);
   /// To disk.
   void keep(const broker::RestingSession& session);
   /// Another node has it, its client is back, or it is over.
   void changed(std::string_view client_id);
+  bool has(std::string_view client_id) const { return kept_.contains(client_id); }
   std::size_t size() const { return kept_.size(); }
 
  private:

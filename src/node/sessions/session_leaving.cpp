@@ -78,6 +78,7 @@ void SessionMoves::handle(SessionExported& m, Now now) {
   if (!m.image) let_go(m.client_id);
   if (out.phase == Phase::asked && m.image && send_image(out, *m.image)) {
     out.phase = Phase::sent;
+    out.awaits_kept = m.durable && ports_.says_kept(out.node);
     out.since = now.mono;
     for (const auto& [node, take_over] : queue) handle(node, take_over, now);
     return;
@@ -139,6 +140,12 @@ void SessionMoves::settle(Export& out) {
   (void)ports_.send_to_peer(out.node, encode(wire::CaughtUp{out.request}));
 }
 
+void SessionMoves::handle(const std::string& node, const wire::Kept& f, Now) {
+  const auto it = export_of(node, f.request);
+  if (it == exports_.end() || !std::exchange(it->second.awaits_kept, false)) return;
+  ports_.to_home(it->first, SessionKeptElsewhere{it->first});
+}
+
 void SessionMoves::handle(const std::string& node, const wire::Refused& f, Now) {
   const auto it = export_of(node, f.request);
   if (it == exports_.end() || it->second.phase != Phase::sent) return;
@@ -177,7 +184,8 @@ void SessionMoves::lost_new_home(const std::string& node) {
   for (const std::string& client_id : affected) {
     const auto it = exports_.find(client_id);
     if (!it->second.has_left()) continue;
-    if (it->second.phase != Phase::sent || newer_elsewhere(client_id)) {
+    const bool arrived = it->second.phase != Phase::sent || newer_elsewhere(client_id);
+    if (arrived && !it->second.awaits_kept) {
       let_go(client_id);
       end_export(it, false);
       continue;
@@ -235,7 +243,7 @@ void SessionMoves::tick_exports(Now now) {
     if (out.phase == Phase::sent && age >= adopt_wait) out.phase = Phase::adopted;
     if (out.phase == Phase::adopted && age >= settle_wait) settle(out);
     const Duration tail = closing_ ? last_tail_wait : tail_wait;
-    if (out.phase == Phase::caught_up && age >= tail) over.push_back(client_id);
+    if (out.phase == Phase::caught_up && age >= tail && !out.awaits_kept) over.push_back(client_id);
   }
   // A node that hangs keeps all fences from passing.
   const auto settled = [&](const auto& waiting) {

@@ -307,10 +307,15 @@ void SessionMoves::handle(const std::string& node, const wire::CaughtUp& f, Now 
   const std::string client_id = arrival_of(node, f.request);
   if (client_id.empty()) return;
   Arrival& arrival = arrivals_.at(client_id);
+  if (ports_.says_kept(node)) ports_.to_home(client_id, SessionKeep{client_id, {node, f.request}});
   arrival.caught_up.push_back({node, f.request});
   if (arrival.sources.back() != arrival.caught_up.back()) return;
   ports_.to_home(client_id, SessionCaughtUp{client_id});
   move_on(client_id, now);
+}
+
+void SessionMoves::handle(SessionKept& m, Now) {
+  (void)ports_.send_to_peer(m.node, encode(wire::Kept{m.request}));
 }
 
 void SessionMoves::handle(const std::string& node, const wire::Over& f, Now now) {

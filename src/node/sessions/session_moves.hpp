@@ -39,6 +39,8 @@ class SessionMovesPorts {
   virtual bool running(const std::string& node) const = 0;
   /// How far this node's clock is ahead of that one's.
   virtual WallMillis clock_ahead_of(const std::string&) const { return 0; }
+  /// The node knows wire::Kept.
+  virtual bool says_kept(const std::string&) const { return false; }
   /// No member is out of reach.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;
@@ -71,6 +73,7 @@ class SessionMovesPorts {
 ///                   <-- Relay ... ------------
 ///     ClaimDone, routes known -- Adopted ----> waits for a fence, `settle_wait` at most
 ///     SessionCaughtUp <-- CaughtUp ----------- waits `tail_wait`
+///     on disk -- Kept -----------------------> the stub goes from the disk
 ///     SessionArrivalOver <-- Over ------------ the stub ends
 ///
 /// A session moves on when its old home has caught up, not before: what is still under way must come before
@@ -108,6 +111,7 @@ class SessionMoves final : public cluster::ClientRows {
   void handle(SessionImported& m, Now now);
   void handle(SessionRelay& m, Now now);
   void handle(SessionAdopted& m, Now now);
+  void handle(SessionKept& m, Now now);
   /// See SessionMovesPorts::ask_for_fence().
   void fence_passed(std::uint64_t round);
 
@@ -147,7 +151,7 @@ class SessionMoves final : public cluster::ClientRows {
   std::function<void(std::string_view client_id)> on_change;
 
   /// Called with each key of which a node says that it has the session.
-  std::function<void(ClientKey)> on_row;
+  std::function<void(ClientKey, std::string_view node, RowStamp)> on_row;
   ClientKey key_of(std::string_view client_id) const { return hash_bytes(client_id, key_seed_); }
 
   // --- cluster::ClientRows
@@ -161,6 +165,8 @@ class SessionMoves final : public cluster::ClientRows {
   // --- inspection
   /// The running node that has the session; empty: none, or this one.
   std::string holder(std::string_view client_id) const;
+  /// The stamp of the newest session that a running node has, this one too.
+  std::optional<RowStamp> newest_running(std::string_view client_id) const;
   bool holds(std::string_view client_id) const {
     const auto own = own_.find(key_of(client_id));
     return own != own_.end() && !own->second.over;
@@ -244,6 +250,8 @@ class SessionMoves final : public cluster::ClientRows {
     TimePoint since{};
     /// Came while the worker was asked; it may have to come back.
     std::vector<std::pair<std::string, wire::TakeOver>> queue{};
+    /// Only this node's disk has it for certain: it comes back if its new home is lost.
+    bool awaits_kept = false;
 
     bool has_left() const { return phase >= Phase::sent; }
   };
@@ -323,6 +331,7 @@ class SessionMoves final : public cluster::ClientRows {
   void handle(const std::string& node, const wire::Refused& f, Now now);
   void handle(const std::string& node, const wire::Offer& f, Now now);
   void handle(const std::string& node, const wire::Behind& f, Now now);
+  void handle(const std::string& node, const wire::Kept& f, Now now);
 
   SessionMovesPorts& ports_;
   std::uint64_t key_seed_;

@@ -77,7 +77,7 @@ std::uint64_t SessionMoves::void_before(ClientKey key, RowStamp older) const {
 
 std::optional<ClientRow> SessionMoves::set(ClientKey key, Slot slot, const ClientRow& row) {
   const auto earlier = table_.set(key, slot, row);
-  if (on_row) on_row(key);
+  if (on_row) on_row(key, ports_.node_of(slot), row.stamp);
   if (ports_.node_of(slot).empty()) return earlier;
   ports_.observe(row.stamp);
   if (earlier != row && table_.is_contested(key)) {
@@ -121,6 +121,12 @@ std::string SessionMoves::holder(std::string_view client_id) const {
     if (!node.empty() && ports_.running(node)) return node;
   }
   return {};
+}
+
+std::optional<RowStamp> SessionMoves::newest_running(std::string_view client_id) const {
+  const std::string node = holder(client_id);
+  const auto there = node.empty() ? std::nullopt : row_at(node, key_of(client_id));
+  return holds(client_id) ? std::max(there.value_or(RowStamp{}), row_of(client_id).stamp) : there;
 }
 
 }  // namespace meshmq::node

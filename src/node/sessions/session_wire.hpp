@@ -91,8 +91,14 @@ struct Behind {
   cluster::RowStamp newer;
 };
 
+/// New home to old, behind CaughtUp: its disk has the session and all that was relayed.
+struct Kept {
+  static constexpr PeerFrame kind = PeerFrame::kept;
+  RequestId request = 0;
+};
+
 using Frame =
-    std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer, Behind>;
+    std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer, Behind, Kept>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -60,6 +60,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   WallMillis clock_ahead_of(const std::string& node) const override {
     return cluster_.clocks().ahead_of(node);
   }
+  bool says_kept(const std::string& node) const override {
+    return cluster_.has_feature(node, cluster::wire::feature_kept);
+  }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }

@@ -61,7 +61,8 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
   } else {
     image = transfer.export_image(m.client_id, now, m.departure);
   }
-  worker_.ports.to_control(SessionExported{std::move(m.client_id), std::move(image)});
+  const bool durable = transfer.is_durable(m.client_id);
+  worker_.ports.to_control(SessionExported{std::move(m.client_id), std::move(image), durable});
 }
 
 void WorkerSessions::handle(SessionImport& m, Now now) {
@@ -114,7 +115,12 @@ void WorkerSessions::say_goodbye() {
 
 void WorkerSessions::handle(const SessionsRest& m, Now now) {
   at_rest_ = true;
-  worker_.ports.to_control(SessionsRested{worker_.self, worker_.broker.transfer().rest(m.count, now)});
+  SessionsRested rested{worker_.self, worker_.broker.transfer().rest(m.count, now)};
+  if (rested.sessions.empty() && worker_.broker.journal().begun()) {
+    worker_.broker.journal().tick(now);
+    send_batch(now);
+  }
+  worker_.ports.to_control(std::move(rested));
 }
 
 void WorkerSessions::handle(const SessionRestore& m, Now now) {
@@ -127,6 +133,45 @@ void WorkerSessions::handle(const SessionRestore& m, Now now) {
 
 void WorkerSessions::handle(const RestoreEnd&, Now) {
   worker_.ports.to_control(SessionsRestored{worker_.self});
+}
+
+// ---------------------------------------------------------------- durable sessions
+
+void WorkerSessions::handle(const JournalOpened& m, Now) {
+  restoring_ = m.restoring;
+  worker_.broker.transfer().begin_journal(m.first_row);
+}
+
+void WorkerSessions::handle(const SessionReplayed& m, Now now) {
+  worker_.broker.transfer().restore(*m.session, m.grace, now);
+}
+
+void WorkerSessions::handle(const ResumeIntake& m, Now now) {
+  if (!at_rest_) worker_.broker.publishing().resume_intake(m.intake, now);
+}
+
+void WorkerSessions::handle(const JournalWritten& m, Now now) {
+  worker_.broker.life().journal_written(m.batch, now);
+}
+
+void WorkerSessions::handle(SessionKeep& m, Now) {
+  if (!worker_.broker.transfer().is_durable(m.client_id))
+    return worker_.ports.to_control(std::move(m.answer));
+  worker_.broker.journal().wait(
+      [this, answer = std::move(m.answer)](Now) { worker_.ports.to_control(answer); });
+}
+
+void WorkerSessions::handle(const SessionKeptElsewhere& m, Now) {
+  worker_.broker.transfer().kept_elsewhere(m.client_id);
+}
+
+void WorkerSessions::end_of_turn(Now now) {
+  if (worker_.broker.journal().batch_is_due()) send_batch(now);
+}
+
+void WorkerSessions::send_batch(Now now) {
+  worker_.ports.to_control(JournalChanges{
+      worker_.self, std::make_shared<broker::JournalBatch>(worker_.broker.journal().take_batch(now))});
 }
 
 }  // namespace meshmq::node

@@ -37,7 +37,19 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const SessionsRest& m, Now now);
   void handle(const SessionRestore& m, Now now);
   void handle(const RestoreEnd& m, Now now);
+  // --- from JournalStore
+  void handle(const JournalOpened& m, Now now);
+  void handle(const SessionReplayed& m, Now now);
+  void handle(const RoutesRestored&, Now) { restoring_ = false; }
+  void handle(const ResumeIntake& m, Now now);
+  void handle(const JournalWritten& m, Now now);
+  void handle(SessionKeep& m, Now now);
+  void handle(const SessionKeptElsewhere& m, Now now);
+  /// Hands the journal's next batch over, if one is due.
+  void end_of_turn(Now now);
 
+  /// The routes of sessions that come from the disk are missing: a message would pass them by.
+  bool restoring() const { return restoring_; }
   /// The sessions are being written down: nothing may change them any more.
   bool at_rest() const { return at_rest_; }
   /// All clients were sent away, and their wills are under way: the node may end when these have arrived.
@@ -45,10 +57,13 @@ class WorkerSessions final : public broker::SessionPort {
   void say_goodbye();
 
  private:
+  void send_batch(Now now);
+
   const WorkerContext worker_;
   bool alone_ = true;  ///< there are no other nodes: nobody else can have a session
   bool owes_goodbye_ = false;
   bool at_rest_ = false;
+  bool restoring_ = false;
 };
 
 }  // namespace meshmq::node

@@ -22,7 +22,8 @@ class DiskWatch final : public ControlPart {
   /// Between two looks at a disk that is short of room.
   static constexpr Duration probe_pause = std::chrono::seconds(5);
 
-  DiskWatch(StoreWriter& store, Alarms& alarms) : store_(store), alarms_(alarms) {}
+  DiskWatch(StoreWriter& store, Alarms& alarms, const char* alarm)
+      : store_(store), alarms_(alarms), alarm_(alarm) {}
 
   void stored(const StoreOutcome& outcome, Now now) {
     trouble_ = outcome.result ? std::string() : outcome.result.error().message;
@@ -34,7 +35,7 @@ class DiskWatch final : public ControlPart {
     // Only a write can tell that there is room again.
     if (store_.idle() && progress_ + probe_pause <= now.mono) store_.erase(about_store, "nothing");
     if (progress_ + hang_wait <= now.mono) too_late();
-    alarms_.set("store_failing", complaint(), now);
+    alarms_.set(alarm_, complaint(), now);
   }
   /// Somebody has waited for the disk in vain.
   void too_late() {
@@ -49,6 +50,7 @@ class DiskWatch final : public ControlPart {
  private:
   StoreWriter& store_;
   Alarms& alarms_;
+  const char* alarm_;
   std::string trouble_;
   std::string shortage_;
   TimePoint progress_{};

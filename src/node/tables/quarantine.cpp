@@ -34,13 +34,17 @@ void Quarantine::unreadable(std::string_view key, std::string_view value) {
   if (decides(key)) unreadable_.insert(hash_bytes(value, hash_bytes(key)));
 }
 
+void Quarantine::unreadable_session(std::string_view key, std::string_view value) {
+  unreadable_.insert(hash_bytes(value, hash_bytes(key)));
+}
+
 void Quarantine::loaded(Now now) {
   reason_ = damage_;
   if (reason_.empty() &&
       !std::includes(given_up_.begin(), given_up_.end(), unreadable_.begin(), unreadable_.end())) {
     reason_ = fmt::format(
-        "{} rows of users, rules, bans, accounts or settings on disk are of a later version and cannot be "
-        "read",
+        "{} rows of users, rules, bans, accounts, settings or sessions on disk are of a later version and "
+        "cannot be read",
         unreadable_.size());
   }
   alarms_.set(store_damaged_alarm, reason_, now);

@@ -34,6 +34,8 @@ class Quarantine final : public ControlPart {
   void load(std::string_view key, std::string_view value);
   /// A row of a table on disk that could not be read.
   void unreadable(std::string_view key, std::string_view value);
+  /// A row of the journal that cannot be read: what was acknowledged may be in it.
+  void unreadable_session(std::string_view key, std::string_view value);
   /// All rows are here.
   void loaded(Now now);
 

@@ -20,7 +20,30 @@ Wills::Wills(const Config& config, std::uint64_t incarnation, ControlPorts& port
       log_(log),
       dead_(config.name, incarnation, config.dead_node_wills, rows_, *this, log) {
   cluster_.replicator().add_table(cluster::LogEntry::Table::wills, rows_);
-  moves_.on_row = [this](ClientKey key) { dead_.came_back(key); };
+  moves_.on_row = [this](ClientKey key, std::string_view node, RowStamp row) { hear_row(key, node, row); };
+}
+
+void Wills::hear_row(ClientKey key, std::string_view node, RowStamp row) {
+  if (dead_.estates() == 0) return;
+  const auto peer = peers_.find(node);
+  if (peer != peers_.end() && row < peer->second.crashed) restored_[key] = peer->second.crashed;
+  if (!is_restored(key, row)) dead_.came_back(key);
+}
+
+bool Wills::is_restored(ClientKey key, RowStamp row) const {
+  const auto it = restored_.find(key);
+  return it != restored_.end() && row < it->second;
+}
+
+bool Wills::lives(std::string_view client_id) const {
+  const std::optional<RowStamp> newest = moves_.newest_running(client_id);
+  return newest && !is_restored(key_of(client_id), *newest);
+}
+
+void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
+  PeerLife& life = peers_[node];
+  if (std::exchange(life.incarnation, peer.incarnation) != peer.incarnation) life.crashed = life.lost;
+  dead_.peer_up(peer.slot, node, peer.incarnation, now);
 }
 
 void Wills::peer(const PeerEvent& event, Now now) {
@@ -29,6 +52,7 @@ void Wills::peer(const PeerEvent& event, Now now) {
 
 void Wills::hear(const std::string& node, const PeerWent& peer, Now now) {
   if (!peer.lost) return dead_.peer_left(node);
+  peers_[node].lost = cluster_.row_stamp(now);
   // By the clock of that node, as the times of its clients are.
   dead_.peer_lost(peer.slot, node, {now.mono, now.wall - cluster_.clocks().ahead_of(node)});
 }

@@ -32,12 +32,13 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   FrameOwner frames() const override { return FrameOwner::wills; }
   void frame(const std::string& node, std::string_view bytes, Now) override { dead_.message(node, bytes); }
   void peer(const PeerEvent& event, Now now) override;
-  void tick(Now now) override { dead_.tick(now); }
+  void tick(Now now) override {
+    dead_.tick(now);
+    if (dead_.estates() == 0 && !restored_.empty()) restored_ = {};
+  }
 
  private:
-  void hear(const std::string& node, const PeerCame& peer, Now now) {
-    dead_.peer_up(peer.slot, node, peer.incarnation, now);
-  }
+  void hear(const std::string& node, const PeerCame& peer, Now now);
   void hear(const std::string& node, const PeerWent& peer, Now now);
   void hear(const std::string& node, const PeerForgotten&, Now now) { dead_.peer_gone(node, now); }
   void hear(const std::string& node, const PeerMissed& peer, Now) { dead_.link_down(node, peer.error); }
@@ -55,9 +56,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   }
   cluster::ClusterId cluster_id() const override { return cluster_.membership().id(); }
   ClientKey key_of(std::string_view client_id) const override { return moves_.key_of(client_id); }
-  bool lives(std::string_view client_id) const override {
-    return moves_.holds(client_id) || !moves_.holder(client_id).empty();
-  }
+  bool lives(std::string_view client_id) const override;
   void publish(const mqtt::MessagePtr& will) override {
     ports_.to_worker(WorkerIndex(0), PublishRequest{will});
   }
@@ -66,6 +65,9 @@ class Wills final : public ControlPart, private DeadWillsPorts {
     (void)cluster_.send_message(node, bytes);
   }
 
+  /// The row is that of a session which has come back from the disk of a crashed node, without its client.
+  bool is_restored(ClientKey key, RowStamp row) const;
+  void hear_row(ClientKey key, std::string_view node, RowStamp row);
   /// Of this client's row; 0: there is none.
   std::size_t bytes_of(const std::string& client_id) const;
   void write(const std::string& client_id, std::string value);
@@ -77,6 +79,14 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   Logger log_;
   WillRows rows_;
   DeadWills dead_;
+  struct PeerLife {
+    std::uint64_t incarnation = 0;
+    RowStamp lost{};     ///< when it was lost last
+    RowStamp crashed{};  ///< when the life before this one was
+  };
+  std::map<std::string, PeerLife, std::less<>> peers_;
+  /// Sessions that came back from a disk, and when their node crashed. A hand-over leaves them older than that.
+  std::unordered_map<ClientKey, RowStamp> restored_;
   std::size_t own_bytes_ = 0;
   bool full_ = false;  ///< said in the log
 };

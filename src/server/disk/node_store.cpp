@@ -29,7 +29,7 @@ store::CommitOptions commit_options(const config::Config& config) {
 }  // namespace
 
 Result<std::unique_ptr<NodeStore>> NodeStore::open(const config::Config& config, Logger log) {
-  std::unique_ptr<NodeStore> result(new NodeStore(config.data_dir + "/store", config.node.name, log));
+  std::unique_ptr<NodeStore> result(new NodeStore(config.data_dir, config.node.name, log));
   const bool known = std::filesystem::exists(config.data_dir + "/membership." + config.node.name);
   if (auto opened = result->open(known); !opened) return tl::unexpected<Error>(std::move(opened.error()));
   return result;
@@ -93,6 +93,8 @@ Result<void> NodeStore::repair(const std::string& damage) {
 }
 
 Result<void> NodeStore::load(node::Control& control) {
+  auto journal = sessions_.load(control, [this](const std::string& damage) { return note(damage); });
+  if (!journal) return journal;
   bool complete = true;
   for (const node::StoreArea area : {node::StoreArea::rows, node::StoreArea::sessions, node::about_store}) {
     const auto whole = load(control, area);
@@ -125,6 +127,7 @@ Result<bool> NodeStore::load(node::Control& control, node::StoreArea area) {
 
 void NodeStore::begin(const config::Config& config) {
   thread_ = std::make_unique<store::CommitThread>(std::move(database_), commit_options(config), log_);
+  sessions_.begin(commit_options(config));
 }
 
 void NodeStore::put(node::StoreBatch batch, store::CommitThread::Done done) {
@@ -133,6 +136,7 @@ void NodeStore::put(node::StoreBatch batch, store::CommitThread::Done done) {
 
 void NodeStore::close() {
   if (thread_) thread_->stop();
+  sessions_.close();
 }
 
 }  // namespace meshmq::server

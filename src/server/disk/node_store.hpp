@@ -8,6 +8,7 @@
 #include "base/result.hpp"
 #include "config/config.hpp"
 #include "node/control.hpp"
+#include "server/disk/session_database.hpp"
 #include "store/commit_thread.hpp"
 
 namespace meshmq::server {
@@ -31,12 +32,16 @@ class NodeStore {
   void begin(const config::Config& config);
   /// `done` is called on the store's thread.
   void put(node::StoreBatch batch, store::CommitThread::Done done);
+  SessionDatabase& sessions() { return sessions_; }
   /// Writes what was put, and lets go of the disk.
   void close();
 
  private:
-  NodeStore(std::string path, std::string node, Logger log)
-      : path_(std::move(path)), node_(std::move(node)), log_(log) {}
+  NodeStore(const std::string& data_dir, std::string node, Logger log)
+      : path_(data_dir + "/store"),
+        node_(std::move(node)),
+        log_(log),
+        sessions_(data_dir + "/sessions", node_, log) {}
   /// `known`: the node has been here before.
   Result<void> open(bool known);
   /// Whose data they are, or were until an address or an operator changed the name.
@@ -49,6 +54,7 @@ class NodeStore {
   std::string path_;
   std::string node_;
   Logger log_;
+  SessionDatabase sessions_;
   std::unique_ptr<store::Database> database_;
   std::unique_ptr<store::CommitThread> thread_;
 };

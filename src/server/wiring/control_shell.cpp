@@ -8,6 +8,7 @@
 
 #include "net/io/clock.hpp"
 #include "sasl/password_hash.hpp"
+#include "server/disk/node_store.hpp"
 
 namespace meshmq::server {
 
@@ -27,6 +28,22 @@ void ControlShell::end_turn_soon() {
 
 void ControlShell::to_worker(node::WorkerIndex worker, node::ToWorker message) {
   workers_[worker.value]->send(std::move(message));
+}
+
+void ControlShell::store(node::StoreBatch batch) {
+  store_->put(std::move(batch), [this](node::StoreOutcome outcome) {
+    boost::asio::post(io_, [this, outcome = std::move(outcome)]() mutable {
+      event([&](node::Control& c) { c.stored(std::move(outcome), net::read_clock()); });
+    });
+  });
+}
+
+void ControlShell::JournalDisk::store(node::StoreBatch batch) {
+  shell.store_->sessions().put(std::move(batch), [this](node::StoreOutcome outcome) {
+    boost::asio::post(shell.io_, [this, stored = node::JournalStored{std::move(outcome)}]() mutable {
+      shell.event([&](node::Control& c) { c.handle(std::move(stored), net::read_clock()); });
+    });
+  });
 }
 
 void ControlShell::operation_done(node::OperationId operation, Result<void> result) {

@@ -22,6 +22,8 @@ class io_context;
 
 namespace meshmq::server {
 
+class NodeStore;
+
 /// Decides nothing. Events end in a turn: end_of_turn() runs once for all events that came together.
 /// Thread rule: the control thread.
 class ControlShell final : public node::ControlPorts {
@@ -35,6 +37,7 @@ class ControlShell final : public node::ControlPorts {
   /// Second half of construction: `mesh` and `control` must outlive the last event.
   void attach(mesh::Mesh& mesh) { mesh_ = &mesh; }
   void attach(node::Control& control) { control_ = &control; }
+  void attach(NodeStore& store) { store_ = &store; }
   /// nullptr: there is no discovery.
   void attach(discovery::Provider* provider) { provider_ = provider; }
   /// Who hears of finished operations; always from the loop.
@@ -45,8 +48,6 @@ class ControlShell final : public node::ControlPorts {
   std::function<void(const node::PeerCall&, const std::string& question)> on_peer_asks;
   std::function<void()> on_settings_changed;
   std::function<void(const std::vector<std::string>& names)> on_traces;
-  /// Who writes to the disk; set before the first event.
-  std::function<void(node::StoreBatch)> on_store;
 
   /// Runs an event and lets its turn end soon, together with what else has come by then.
   template <class Event>
@@ -63,7 +64,8 @@ class ControlShell final : public node::ControlPorts {
   void call_back(const std::string& node) override;
   void send(const std::string& node, std::string frame) override { mesh_->send(node, frame); }
   void save(std::string image) override { save_(image); }
-  void store(node::StoreBatch batch) override { on_store(std::move(batch)); }
+  void store(node::StoreBatch batch) override;
+  node::StorePort* journal_disk() override { return &journal_disk_; }
   void operation_done(node::OperationId operation, Result<void> result) override;
   void query_done(node::OperationId operation, std::vector<node::QueryReply> replies) override;
   void verified(node::OperationId operation, const cluster::VerifyReport& report) override;
@@ -86,10 +88,18 @@ class ControlShell final : public node::ControlPorts {
   }
 
  private:
+  struct JournalDisk final : node::StorePort {
+    explicit JournalDisk(ControlShell& owner) : shell(owner) {}
+    void store(node::StoreBatch batch) override;
+    ControlShell& shell;
+  };
+
   boost::asio::io_context& io_;
   std::vector<net::WorkerThread*> workers_;
   WorkPool& pool_;
   Save save_;
+  JournalDisk journal_disk_{*this};
+  NodeStore* store_ = nullptr;
   mesh::Mesh* mesh_ = nullptr;
   node::Control* control_ = nullptr;
   discovery::Provider* provider_ = nullptr;

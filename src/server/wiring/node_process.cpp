@@ -280,13 +280,7 @@ Result<void> NodeProcess::Impl::start_store() {
   if (!store) return tl::unexpected<Error>(std::move(store.error()));
   store_ = std::move(*store);
   former_.set_name(store_->former());
-  shell_.on_store = [this](node::StoreBatch batch) {
-    store_->put(std::move(batch), [this](node::StoreOutcome outcome) {
-      asio::post(io_, [this, outcome = std::move(outcome)]() mutable {
-        shell_.event([&](node::Control& c) { c.stored(std::move(outcome), net::read_clock()); });
-      });
-    });
-  };
+  shell_.attach(*store_);
   return {};
 }
 

@@ -20,6 +20,7 @@
 #include "node/contract/parcel.hpp"
 #include "node/contract/ports.hpp"
 #include "node/contract/settle.hpp"
+#include "node/forwarding/forward_origin.hpp"
 
 namespace meshmq::node {
 
@@ -66,6 +67,8 @@ class ForwardLinks {
   bool keep(Slot slot, const Parcel& parcel, Now now);
   /// A word to the node itself, behind everything that has been forwarded there. Lost with the link.
   void tell(Slot slot, const Parcel& word);
+  /// Only of a node that has been up and is not gone.
+  const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
   /// True if a link has more waiting than `cluster.link_high_watermark` allows.
   bool congested();
   void link_up(LinkId link, Slot slot, Now now);
@@ -74,6 +77,11 @@ class ForwardLinks {
 
   // --- incoming
   void link_accepted(LinkId link, const std::string& origin, std::uint16_t origin_worker);
+  /// Names the frame of messages that has come last.
+  std::uint64_t last_frame() const { return last_frame_.number; }
+  /// One more message of that frame waits for the disk: it is not acknowledged before kept().
+  void await_disk() { last_frame_.origin->await_disk(last_frame_.number, last_frame_.seq_before); }
+  void kept(std::uint64_t frame);
 
   // --- both
   /// Appends received messages to `received` and tokens that were confirmed to `confirmed`.
@@ -113,9 +121,10 @@ class ForwardLinks {
   };
   struct Inbound {
     std::pair<std::string, std::uint16_t> from;
-    Slot slot{};  ///< of that node, once it is known here
-    bool greeted = false;
-    bool acknowledge = false;
+    Slot slot{};                      ///< of that node, once it is known here
+    ForwardOrigin* origin = nullptr;  ///< once it has greeted
+    std::uint64_t acknowledged = 0;
+    bool resent = false;                      ///< it wants to hear again how far it is
     std::optional<WallMillis> clock_ahead{};  ///< ours of the sender's
   };
 
@@ -142,7 +151,13 @@ class ForwardLinks {
   std::unordered_map<LinkId, Outbound*> outbound_by_link_;
   std::unordered_map<LinkId, Inbound> inbound_;
   /// How far each sender has come; outlives its links, so that a resent message is recognised.
-  std::map<std::pair<std::string, std::uint16_t>, cluster::ForwardOrigin> origins_;
+  std::map<std::pair<std::string, std::uint16_t>, ForwardOrigin> origins_;
+  /// The frame of messages that has come last.
+  struct {
+    std::uint64_t number = 0;
+    ForwardOrigin* origin = nullptr;
+    std::uint64_t seq_before = 0;
+  } last_frame_;
   ForwardCounters counters_;
   Histogram times_;
   bool congested_ = false;  ///< some link went over the limit; looked at again by congested()

@@ -1,4 +1,4 @@
-#include "node/forward_links.hpp"
+#include "node/forwarding/forward_links.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "node/forward_links.hpp"
+#include "node/forwarding/forward_links.hpp"
 
 #include <fmt/format.h>
 
@@ -15,6 +15,15 @@ namespace {
 
 /// No frame is held up for so long.
 constexpr WallMillis clock_step = 5000;
+
+/// Leaves of a parcel what has not come from this sender before. False: that is nothing.
+bool take_once(ForwardOrigin& origin, Parcel& parcel) {
+  const bool once = parcel.message->qos() == mqtt::QoS::exactly_once && parcel.ordinary();
+  if (!once || origin.take_id(parcel.message->id())) return true;
+  // Members of groups were picked anew, and nobody knows whether the first ones have it.
+  if (parcel.picks) parcel.picks = std::make_shared<const broker::PickList>(false, parcel.picks->picks());
+  return parcel.picks != nullptr;
+}
 
 }  // namespace
 
@@ -262,13 +271,18 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
                    frame.hello.node, frame.hello.worker);
       return ports_.link_close(link);
     }
-    cluster::ForwardOrigin& origin = origins_[in.from];
-    if (origin.incarnation != frame.hello.incarnation) origin = {frame.hello.incarnation, 0};
-    in.greeted = true;
-    ports_.link_send(link, cluster::encode_forward_welcome(origin.last_seq));
+    // An older link of this sender would be acknowledged with the numbers of the new one.
+    for (auto& [other_link, other] : inbound_) {
+      if (other.from == in.from) other.origin = nullptr;
+    }
+    in.origin = &origins_[in.from];
+    in.origin->greet(frame.hello.incarnation);
+    in.acknowledged = in.origin->kept_until();
+    ports_.link_send(link, cluster::encode_forward_welcome(in.acknowledged));
     return;
   }
-  if (frame.kind == cluster::ForwardFrame::Kind::messages && in.greeted) receive(in, frame, received);
+  if (frame.kind == cluster::ForwardFrame::Kind::messages && in.origin != nullptr)
+    receive(in, frame, received);
 }
 
 void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Parcel>& received) {
@@ -277,17 +291,13 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
                                     [&](const auto& item) { return item.second->node == in.from.first; });
     if (known != outbound_.end()) in.slot = known->first;
   }
-  cluster::ForwardOrigin& origin = origins_[in.from];
+  ForwardOrigin& origin = *in.origin;
+  last_frame_ = {last_frame_.number + 1, &origin, origin.last_seq()};
   std::uint64_t seq = frame.seq;
   for (const auto& [numbered, shared, bytes] : frame.messages) {
-    if (numbered) {
-      in.acknowledge = true;
-      // Seen already: it was resent because the acknowledgement was lost with a link.
-      if (seq <= origin.last_seq) {
-        ++seq;
-        continue;
-      }
-      origin.last_seq = seq++;
+    if (numbered && !origin.take_number(seq++)) {
+      in.resent = true;
+      continue;
     }
     if (bytes.empty()) continue;  // withdrawn
     auto parcel =
@@ -297,8 +307,15 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
       ++counters_.dropped;
       continue;
     }
+    if (!take_once(origin, *parcel)) continue;
     if (!is_fence(*parcel)) ++counters_.received;
     received.push_back(std::move(*parcel));
+  }
+}
+
+void ForwardLinks::kept(std::uint64_t frame) {
+  for (auto& [from, origin] : origins_) {
+    if (origin.kept(frame)) return;
   }
 }
 
@@ -341,9 +358,10 @@ void ForwardLinks::end_of_turn(Now now) {
     out->dirty = false;
   }
   for (auto& [link, in] : inbound_) {
-    if (!in.acknowledge) continue;
-    in.acknowledge = false;
-    ports_.link_send(link, cluster::encode_forward_acknowledge(origins_[in.from].last_seq));
+    if (in.origin == nullptr || (in.origin->kept_until() == in.acknowledged && !in.resent)) continue;
+    in.resent = false;
+    in.acknowledged = in.origin->kept_until();
+    ports_.link_send(link, cluster::encode_forward_acknowledge(in.acknowledged));
   }
 }
 

@@ -1,0 +1,101 @@
+#include "sim/device.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/scenario.hpp"
+
+namespace meshmq::sim {
+
+void Device::connect(const std::shared_ptr<Process>& process) {
+  process_ = process;
+  connection_ = process->connect(shared_from_this());
+  send(mqtt::Connect{
+      .version = version_, .clean_start = false, .client_id = id_, .session_expiry_s = long_expiry_s});
+}
+
+void Device::vanish() {
+  if (idle()) return;
+  if (const auto process = process_.lock()) process->close(connection_);
+  connection_->client.reset();
+  closed();
+}
+
+void Device::closed() {
+  connection_.reset();
+  ready_ = false;
+}
+
+std::list<Device::Sent>::iterator Device::find(mqtt::PacketId packet_id) {
+  return std::find_if(sent_.begin(), sent_.end(),
+                      [&](const Sent& sent) { return sent.packet_id == packet_id; });
+}
+
+/// Ids are used again as soon as they are free: a node that remembers one for too long loses a message.
+void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos) {
+  mqtt::PacketId packet_id = 1;
+  while (find(packet_id) != sent_.end()) ++packet_id;
+  transmit(sent_.emplace_back(Sent{packet_id, message, topic, qos}), false);
+}
+
+void Device::transmit(const Sent& sent, bool again) {
+  if (sent.released) return send(mqtt::Ack{.type = mqtt::PacketType::pubrel, .packet_id = sent.packet_id});
+  const std::string payload = std::to_string(sent.message);
+  mqtt::Publish packet{.topic = sent.topic, .payload = payload, .qos = sent.qos};
+  packet.packet_id = sent.packet_id;
+  packet.dup = again;
+  send(packet);
+}
+
+void Device::bytes(const std::string& data) {
+  for (std::string_view rest = data; !rest.empty() && !idle();) {
+    const mqtt::DecodeResult result =
+        decoder_.decode(rest, {.role = mqtt::Role::client, .version = version_});
+    if (result.status != mqtt::DecodeStatus::packet) return listener_.violated("cannot decode");
+    rest.remove_prefix(result.size);
+    std::visit([this](const auto& packet) { handle(packet); }, decoder_.packet());
+  }
+}
+
+void Device::handle(const mqtt::Connack& packet) {
+  if (packet.reason != mqtt::ReasonCode::success) return vanish();
+  ready_ = true;
+  if (!packet.session_present) {
+    if (std::exchange(subscribed_, false)) listener_.lost_session();
+    unreleased_.clear();
+  }
+  for (const Sent& sent : sent_) transmit(sent, true);
+  const mqtt::Subscription subscription{.filter = filter_, .qos = mqtt::QoS::exactly_once};
+  if (!subscribed_) send(mqtt::Subscribe{.packet_id = 0xFFFF, .subscriptions = {&subscription, 1}});
+}
+
+void Device::handle(const mqtt::Suback& packet) {
+  subscribed_ = !mqtt::is_error(packet.codes[0]);
+}
+
+void Device::handle(const mqtt::Publish& packet) {
+  const MessageId message = std::stoull(std::string(packet.payload));
+  const bool once = packet.qos == mqtt::QoS::exactly_once;
+  send(mqtt::Ack{.type = once ? mqtt::PacketType::pubrec : mqtt::PacketType::puback,
+                 .packet_id = packet.packet_id});
+  if (!once || unreleased_.try_emplace(packet.packet_id, message).second) return listener_.received(message);
+  const MessageId known = unreleased_[packet.packet_id];
+  if (known != message) listener_.violated(fmt::format("gets {} under the packet id of {}", message, known));
+}
+
+void Device::handle(const mqtt::Ack& packet) {
+  if (packet.type == mqtt::PacketType::pubrel) {
+    unreleased_.erase(packet.packet_id);
+    return send(mqtt::Ack{.type = mqtt::PacketType::pubcomp, .packet_id = packet.packet_id});
+  }
+  const auto sent = find(packet.packet_id);
+  if (sent == sent_.end()) return listener_.violated("acknowledgement for nothing");
+  const bool taken = packet.type != mqtt::PacketType::pubcomp && !mqtt::is_error(packet.reason);
+  if (taken) listener_.acknowledged(sent->message);
+  if (!taken || packet.type == mqtt::PacketType::puback) return (void)sent_.erase(sent);
+  sent->released = true;
+  transmit(*sent, false);
+}
+
+}  // namespace meshmq::sim

@@ -1,0 +1,78 @@
+#pragma once
+// A client with a session of its own, as client libraries keep one: it repeats what was not acknowledged.
+
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "sim/client.hpp"
+
+namespace meshmq::sim {
+
+class Device final : public ConnectionEvents, public std::enable_shared_from_this<Device> {
+ public:
+  struct Listener {
+    std::function<void(MessageId)> received;
+    std::function<void(MessageId)> acknowledged;
+    std::function<void()> lost_session;  ///< although it had its SUBACK
+    std::function<void(const std::string&)> violated;
+  };
+
+  Device(std::string id, mqtt::Version version, std::string filter, Listener listener)
+      : id_(std::move(id)), version_(version), filter_(std::move(filter)), listener_(std::move(listener)) {}
+
+  /// Subscribes at QoS 2, unless its session has that already.
+  void connect(const std::shared_ptr<Process>& process);
+  void vanish();
+  void publish(MessageId message, const std::string& topic, mqtt::QoS qos);
+
+  const std::string& id() const { return id_; }
+  const std::string& filter() const { return filter_; }
+  bool idle() const { return connection_ == nullptr; }
+  bool ready() const { return ready_; }
+  bool subscribed() const { return subscribed_; }
+  std::size_t in_flight() const { return sent_.size(); }
+
+  void bytes(const std::string& data) override;
+  void closed() override;
+
+ private:
+  struct Sent {
+    mqtt::PacketId packet_id = 0;
+    MessageId message = 0;
+    std::string topic;
+    mqtt::QoS qos{};
+    bool released = false;
+  };
+
+  template <class Packet>
+  void send(const Packet& packet) {
+    std::string out;
+    mqtt::encode_packet(packet, version_, out);
+    if (const auto process = process_.lock()) process->send(connection_, std::move(out));
+  }
+  void transmit(const Sent& sent, bool again);
+  std::list<Sent>::iterator find(mqtt::PacketId packet_id);
+  void handle(const mqtt::Connack& packet);
+  void handle(const mqtt::Suback& packet);
+  void handle(const mqtt::Publish& packet);
+  void handle(const mqtt::Ack& packet);
+  template <class Other>
+  void handle(const Other&) {}
+
+  std::string id_;
+  mqtt::Version version_;
+  std::string filter_;
+  Listener listener_;
+  std::weak_ptr<Process> process_;
+  std::shared_ptr<Connection> connection_;
+  mqtt::Decoder decoder_;
+  bool ready_ = false;
+  bool subscribed_ = false;
+  std::list<Sent> sent_;
+  std::map<mqtt::PacketId, MessageId> unreleased_;
+};
+
+}  // namespace meshmq::sim

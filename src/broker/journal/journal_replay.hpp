@@ -1,0 +1,81 @@
+#pragma once
+// From the rows of a journal back to sessions.
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "base/hash.hpp"
+#include "base/time.hpp"
+#include "broker/journal/journal_rows.hpp"
+#include "broker/journal/message_readers.hpp"
+
+namespace meshmq::broker {
+
+/// A session that belongs to no worker yet.
+struct ReplayedSession {
+  std::unique_ptr<Session> session = std::make_unique<Session>();
+  std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
+  std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
+  std::string stamp;          ///< what the node has put behind its head
+  bool head_changed = false;  ///< since it was read
+};
+
+/// All that a journal holds.
+struct Replayed {
+  std::vector<ReplayedSession> sessions;
+  std::vector<JournalIntake> intakes;
+  std::vector<JournalParcel> outbox;
+  MessageReaders readers;
+  std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
+  std::vector<std::string> garbage;                      ///< keys of rows that nobody needs
+  RowNumber row_max = 0;
+  bool stopped = false;  ///< the node ended by a clean stop
+};
+
+/// Thread rule: one owner.
+class JournalReplay {
+ public:
+  /// Packet ids of QoS 1 that were given before a crash may not be on disk: a late PUBACK must hit nothing.
+  static constexpr mqtt::PacketId skipped_ids = 1000;
+
+  /// Rows must come in the order of their keys. False: this one cannot be read.
+  [[nodiscard]] bool load(std::string_view key, std::string_view value);
+  const ReplayedSession* find(std::string_view client_id) const;
+  /// A newer session of this client is elsewhere on the disk.
+  void discard(std::string_view client_id);
+  /// Once, behind the last row.
+  Replayed finish(Now now);
+
+ private:
+  struct Loading {
+    ReplayedSession replayed;
+    JournalWindow window;
+    std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
+  };
+
+  Loading* loading(RowNumber session);
+  bool load_head(RowNumber number, ByteReader& r);
+  bool load_subscription(RowNumber number, std::string_view filter, ByteReader& r);
+  bool load_window(RowNumber number, ByteReader& r);
+  bool load_taken(RowNumber row, ByteReader& r);
+  bool load_message(RowNumber row, ByteReader& r);
+  bool load_intake(RowNumber row, ByteReader& r);
+  bool load_outbox(RowNumber row, ByteReader& r);
+  /// False: the session is over, or done with the message.
+  bool give(JournalReceiver receiver);
+  static void complete(Loading& loaded, Now now);
+
+  std::unordered_map<RowNumber, Loading> sessions_;
+  std::unordered_map<std::string, RowNumber, StringHash, std::equal_to<>> by_client_;
+  std::unordered_set<std::uint64_t> intake_ids_;
+  Replayed result_;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,161 @@
+#include "broker/journal/journal_rows.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace meshmq::broker {
+
+namespace {
+
+constexpr unsigned head_clean_start = 1;
+constexpr unsigned head_bridge = 2;
+constexpr unsigned head_will = 4;
+
+constexpr unsigned receiver_qos = 3;
+constexpr unsigned receiver_retain = 4;
+constexpr unsigned receiver_group = 8;
+constexpr unsigned receiver_provisional = 16;
+
+constexpr unsigned bit_if(bool set, unsigned bit) {
+  return set ? bit : 0;
+}
+
+}  // namespace
+
+std::string row_key(RowKind kind, RowNumber number, std::string_view suffix) {
+  std::string key;
+  ByteWriter w(key);
+  w.u8(static_cast<std::uint8_t>(kind));
+  w.u64(number);
+  w.bytes(suffix);
+  return key;
+}
+
+// ---------------------------------------------------------------- sessions
+
+std::string head_value(const Session& session) {
+  std::string value = new_row_value();
+  ByteWriter w(value);
+  w.bytes16(session.client_id);
+  w.bytes16(session.username);
+  w.u8(static_cast<std::uint8_t>(bit_if(session.clean_start, head_clean_start) |
+                                 bit_if(session.bridge, head_bridge) |
+                                 bit_if(session.will != nullptr, head_will)));
+  w.u8(static_cast<std::uint8_t>(session.version));
+  w.u32(session.expiry_s);
+  w.u64(static_cast<std::uint64_t>(session.created_at));
+  w.u64(static_cast<std::uint64_t>(session.disconnected_at));
+  w.varint(session.enqueued_count);
+  w.varint(session.dropped_count);
+  if (!session.will) return value;
+  std::string will;
+  session.will->message->encode(will);
+  w.u32(session.will->delay_s);
+  w.bytes32(will);
+  return value;
+}
+
+bool read_head(ByteReader& r, Session& session) {
+  session.client_id = r.bytes16();
+  session.username = r.bytes16();
+  const unsigned flags = r.u8();
+  session.clean_start = (flags & head_clean_start) != 0;
+  session.bridge = (flags & head_bridge) != 0;
+  session.version = static_cast<mqtt::Version>(r.u8());
+  session.expiry_s = r.u32();
+  session.created_at = static_cast<WallMillis>(r.u64());
+  session.disconnected_at = static_cast<WallMillis>(r.u64());
+  session.enqueued_count = r.varint();
+  session.dropped_count = r.varint();
+  if ((flags & head_will) != 0) {
+    const std::uint32_t delay_s = r.u32();
+    auto will = mqtt::Message::decode(r.bytes32());
+    if (!will) return false;
+    session.will = std::make_unique<PendingWill>(PendingWill{std::move(*will), delay_s});
+  }
+  return r.ok() && !session.client_id.empty();
+}
+
+std::string window_value(Session& session) {
+  const JournalState& state = *session.journal;
+  std::string value = new_row_value();
+  ByteWriter w(value);
+  w.varint(state.finished_max);
+  std::size_t passed = 0;
+  while (passed < state.open.size() && state.open[passed] < state.finished_max) ++passed;
+  w.varint(passed);
+  for (std::size_t i = 0; i < passed; ++i) w.varint(state.open[i]);
+  w.u16(session.inflight.last_id());
+  w.varint(session.inflight.size());
+  for (const InflightEntry* entry : session.inflight.in_order()) {
+    w.varint(entry->outgoing.row);
+    w.u16(entry->packet_id);
+    w.u8(static_cast<std::uint8_t>(entry->state));
+  }
+  w.varint(session.awaiting_rel.size());
+  session.awaiting_rel.for_each([&](mqtt::PacketId id) { w.u16(id); });
+  return value;
+}
+
+bool read_window(ByteReader& r, JournalWindow& window) {
+  window.finished_max = r.varint();
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) window.open.push_back(r.varint());
+  window.last_id = r.u16();
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
+    const JournalWindow::Sent sent{r.varint(), r.u16(), static_cast<InflightState>(r.u8())};
+    if (sent.packet_id == 0 || sent.state > InflightState::awaiting_pubcomp) return false;
+    window.sent.push_back(sent);
+  }
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) window.awaiting_rel.push_back(r.u16());
+  return r.ok() && std::is_sorted(window.open.begin(), window.open.end());
+}
+
+// ---------------------------------------------------------------- messages
+
+void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional) {
+  ByteWriter w(out);
+  w.varint(session);
+  w.u8(static_cast<std::uint8_t>(
+      static_cast<unsigned>(outgoing.qos) | bit_if(outgoing.retain, receiver_retain) |
+      bit_if(static_cast<bool>(outgoing.group), receiver_group) | bit_if(provisional, receiver_provisional)));
+  if (outgoing.group) w.bytes16(outgoing.group->text());
+  const auto ids = outgoing.subscription_ids.values();
+  w.varint(ids.size());
+  for (const std::uint32_t id : ids) w.u32(id);
+}
+
+bool read_receiver(ByteReader& r, JournalReceiver& receiver) {
+  receiver.session = r.varint();
+  const unsigned flags = r.u8();
+  Outgoing& outgoing = receiver.outgoing;
+  outgoing.qos = static_cast<mqtt::QoS>(flags & receiver_qos);
+  outgoing.retain = (flags & receiver_retain) != 0;
+  receiver.provisional = (flags & receiver_provisional) != 0;
+  if ((flags & receiver_group) != 0) outgoing.group = GroupName::make(r.bytes16());
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) outgoing.subscription_ids.add(r.u32());
+  return r.ok() && outgoing.qos <= mqtt::QoS::exactly_once;
+}
+
+std::string message_value(std::string_view receivers, const mqtt::Message& message) {
+  std::string value = new_row_value();
+  value.reserve(receivers.size() + message.footprint());
+  ByteWriter(value).bytes32(receivers);
+  message.encode(value);
+  return value;
+}
+
+std::string intake_value(const JournalIntake& intake) {
+  std::string value = new_row_value();
+  ByteWriter(value).u64(static_cast<std::uint64_t>(intake.due.value_or(0)));
+  intake.message->encode(value);
+  return value;
+}
+
+std::string outbox_value(std::string_view node, std::string_view encoded_message) {
+  std::string value = new_row_value();
+  ByteWriter(value).bytes16(node);
+  value += encoded_message;
+  return value;
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,105 @@
+#pragma once
+// Durable sessions as rows of keys and values. Form: docs/wire/journal-v1.md.
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "broker/session/session.hpp"
+
+namespace meshmq::broker {
+
+/// The first byte of a key. Rows are read in this order: each kind speaks of those before it.
+enum class RowKind : std::uint8_t {
+  stopped = 0,
+  head = 1,
+  subscription = 2,
+  window = 3,
+  taken = 4,
+  message = 5,
+  intake = 6,
+  outbox = 7,
+};
+/// The first byte of a value.
+inline constexpr char journal_row_version = 1;
+
+std::string row_key(RowKind kind, RowNumber number, std::string_view suffix = {});
+inline std::string new_row_value() {
+  return {journal_row_version};
+}
+
+/// What one worker's sessions have changed. The disk takes all of it or nothing.
+struct JournalBatch {
+  struct Row {
+    std::string key;
+    std::optional<std::string> value{};  ///< none: erased
+  };
+  /// A head lacks the session's stamp, which only the control thread knows.
+  struct Head {
+    RowNumber session = 0;
+    std::string client_id;
+    std::string value;
+  };
+
+  BatchNumber number = 0;
+  std::vector<Row> rows;
+  std::vector<Head> heads;
+  std::vector<std::pair<RowNumber, std::uint32_t>> readers;  ///< of new messages that have more than one
+  std::vector<RowNumber> released;                           ///< messages, once for each reader that is done
+  RowNumber taken_row = 0;                                   ///< among `rows`; the node erases it in time
+  std::size_t taken_count = 0;
+  std::size_t sessions = 0;  ///< durable ones of the worker
+};
+
+std::string head_value(const Session& session);
+[[nodiscard]] bool read_head(ByteReader& r, Session& session);
+
+/// How far a session has come with its messages, and the packet ids of both directions.
+struct JournalWindow {
+  struct Sent {
+    RowNumber row = 0;  ///< 0: PUBREC has come
+    mqtt::PacketId packet_id = 0;
+    InflightState state = InflightState::awaiting_puback;
+  };
+
+  RowNumber finished_max = 0;
+  std::vector<RowNumber> open;  ///< below `finished_max`, ascending
+  mqtt::PacketId last_id = 0;
+  std::vector<Sent> sent;
+  std::vector<mqtt::PacketId> awaiting_rel;
+};
+std::string window_value(Session& session);
+[[nodiscard]] bool read_window(ByteReader& r, JournalWindow& window);
+
+/// One of the sessions that a stored message is for.
+struct JournalReceiver {
+  RowNumber session = 0;
+  Outgoing outgoing;         ///< without its message
+  bool provisional = false;  ///< the session was arriving, and may have got it from its old home as well
+};
+void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional);
+[[nodiscard]] bool read_receiver(ByteReader& r, JournalReceiver& receiver);
+std::string message_value(std::string_view receivers, const mqtt::Message& message);
+
+/// A message of QoS 2 that a durable session's client has published, until all who need it have it.
+struct JournalIntake {
+  RowNumber row = 0;
+  mqtt::MessagePtr message;
+  std::optional<WallMillis> due{};  ///< of a delayed one
+};
+std::string intake_value(const JournalIntake& intake);
+
+/// A message that a node has not acknowledged, although its publisher has been answered.
+struct JournalParcel {
+  RowNumber row = 0;
+  std::string node;
+  mqtt::MessagePtr message;
+};
+std::string outbox_value(std::string_view node, std::string_view encoded_message);
+
+}  // namespace meshmq::broker

@@ -1,0 +1,266 @@
+#include "broker/journal/session_journal.hpp"
+
+#include <algorithm>
+
+namespace meshmq::broker {
+
+namespace {
+
+/// Messages are done with nearly in order, so the row is close to the front.
+bool remove_open(Ring<RowNumber>& open, RowNumber row) {
+  std::size_t at = 0;
+  while (at < open.size() && open[at] < row) ++at;
+  if (at == open.size() || open[at] != row) return false;
+  for (; at > 0; --at) open[at] = open[at - 1];
+  open.pop_front();
+  return true;
+}
+
+}  // namespace
+
+void SessionJournal::begin(RowNumber first, std::uint16_t step) {
+  next_row_ = first;
+  step_ = step;
+  next_.number = 1;
+}
+
+// ---------------------------------------------------------------- sessions
+
+Session* SessionJournal::find(RowNumber number) const {
+  const auto it = sessions_.find(number);
+  return it == sessions_.end() ? nullptr : it->second;
+}
+
+void SessionJournal::open(Session& session) {
+  auto state = std::make_unique<JournalState>();
+  state->number = next_row();
+  reopen(session, std::move(state));
+  change_head(session);
+  for (InflightEntry* entry : session.inflight.in_order()) {
+    if (entry->outgoing.message) queue(session, entry->outgoing);
+  }
+  if (session.queue)
+    session.queue->number([&](const Outgoing& outgoing) { return add(session, outgoing, false); });
+  if (!session.inflight.empty() || session.awaiting_rel.size() != 0) change_window(session, Urgency::urgent);
+}
+
+void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> state) {
+  sessions_[state->number] = &session;
+  session.journal = std::move(state);
+}
+
+void SessionJournal::close(Session& session) {
+  const std::unique_ptr<JournalState> state = std::move(session.journal);
+  if (!state) return;
+  urgent_ = true;
+  state->open.for_each([this](RowNumber row) { release(row, false); });
+  erase(RowKind::head, state->number);
+  erase(RowKind::window, state->number);
+  sessions_.erase(state->number);
+}
+
+void SessionJournal::list(JournalState& state, Urgency urgency) {
+  if (urgency == Urgency::lazy) {
+    if (!std::exchange(state.listed_lazy, true)) lazy_sessions_.push_back(state.number);
+    return;
+  }
+  urgent_ = true;
+  if (!std::exchange(state.listed_urgent, true)) urgent_sessions_.push_back(state.number);
+  if (urgency == Urgency::awaited && std::exchange(state.awaited, next_.number) == 0)
+    deferring_.push_back(state.number);
+}
+
+void SessionJournal::change_head(Session& session) {
+  if (!session.journal) return;
+  session.journal->head_changed = true;
+  list(*session.journal, Urgency::urgent);
+}
+
+void SessionJournal::change_window(Session& session, Urgency urgency) {
+  if (!session.journal) return;
+  session.journal->window_changed = true;
+  list(*session.journal, urgency);
+}
+
+void SessionJournal::subscribe(Session& session, std::string_view filter, std::uint32_t options) {
+  if (!session.journal) return;
+  std::string value = new_row_value();
+  ByteWriter(value).u32(options);
+  next_.rows.push_back({row_key(RowKind::subscription, session.journal->number, filter), std::move(value)});
+  list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
+}
+
+void SessionJournal::unsubscribe(Session& session, std::string_view filter) {
+  if (!session.journal) return;
+  next_.rows.push_back({row_key(RowKind::subscription, session.journal->number, filter)});
+  list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
+}
+
+RowNumber SessionJournal::write(RowKind kind, std::string value) {
+  const RowNumber row = next_row();
+  next_.rows.push_back({row_key(kind, row), std::move(value)});
+  urgent_ = true;
+  return row;
+}
+
+// ---------------------------------------------------------------- messages
+
+RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool provisional) {
+  JournalState& state = *session.journal;
+  // A second copy for the same session needs a number of its own.
+  const RowNumber newest = state.open.empty() ? state.number : state.open[state.open.size() - 1];
+  const bool joins = joinable_ > std::max(newest, state.finished_max) &&
+                     unwritten_.back().message.get() == outgoing.message.get();
+  if (!joins) unwritten_.push_back({next_row(), next_.number, outgoing.message});
+  Unwritten& stored = unwritten_.back();
+  joinable_ = stored.row;
+  write_receiver(stored.receivers, state.number, outgoing, provisional);
+  ++stored.readers;
+  state.open.push_back(stored.row);
+  if (outgoing.qos == mqtt::QoS::at_most_once) return stored.row;
+  urgent_ = true;
+  if (std::exchange(last_owed_, stored.row) != stored.row) ++owed_rows_;
+  if (outgoing.qos == mqtt::QoS::exactly_once && !outgoing.group && !provisional) {
+    ByteWriter w(taken_);
+    w.varint(state.number);
+    w.u64(copy_id(outgoing));
+    ++next_.taken_count;
+  }
+  return stored.row;
+}
+
+void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
+  if (entry.outgoing.row == 0) queue(session, entry.outgoing);
+  // [MQTT-4.3.3-2] The client knows a repetition by its packet id: after a crash it must be the same.
+  change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
+}
+
+void SessionJournal::finish(Session& session, RowNumber row, bool acknowledged) {
+  change_window(session, Urgency::lazy);
+  JournalState& state = *session.journal;
+  if (!remove_open(state.open, row)) return;
+  state.finished_max = std::max(state.finished_max, row);
+  release(row, acknowledged);
+}
+
+SessionJournal::Unwritten* SessionJournal::find_unwritten(RowNumber row) {
+  const auto it = std::partition_point(unwritten_.begin(), unwritten_.end(),
+                                       [&](const Unwritten& stored) { return stored.row < row; });
+  return it == unwritten_.end() || it->row != row ? nullptr : &*it;
+}
+
+void SessionJournal::release(RowNumber row, bool acknowledged) {
+  Unwritten* stored = find_unwritten(row);
+  if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(row);
+  if (stored == nullptr) return;
+  // The session may take the message again in this turn, under another number.
+  if (!acknowledged && stored->waiter) {
+    urgent_ = true;
+    wait(std::exchange(stored->waiter, nullptr));
+  }
+  if (--stored->readers != 0) return;
+  stored->message = {};
+  if (stored->waiter) due_.push_back(std::exchange(stored->waiter, nullptr));
+}
+
+// ---------------------------------------------------------------- waiting
+
+void SessionJournal::wait(Waiter waiter) {
+  if (!urgent_ && written_ + 1 >= next_.number) return due_.push_back(std::move(waiter));
+  waiters_.emplace_back(urgent_ ? next_.number : next_.number - 1, std::move(waiter));
+}
+
+void SessionJournal::wait_for_message(Waiter waiter) {
+  Unwritten* stored = owed_rows_ == 1 ? find_unwritten(last_owed_) : nullptr;
+  if (stored == nullptr || stored->readers == 0) return wait(std::move(waiter));
+  stored->waiter = std::move(waiter);
+}
+
+void SessionJournal::defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id) {
+  JournalState& state = *session.journal;
+  state.deferred.push_back({state.awaited, frame, packet_id});
+  state.deferred_bytes += frame->size();
+}
+
+void SessionJournal::for_each_deferring(const std::function<void(Session&)>& visit) {
+  for (const RowNumber number : std::exchange(deferring_, {})) {
+    Session* session = find(number);
+    if (session == nullptr) continue;
+    if (session->journal->awaited <= written_) {
+      session->journal->awaited = 0;
+    } else {
+      deferring_.push_back(number);
+    }
+    visit(*session);
+  }
+}
+
+void SessionJournal::run_waiters(Now now) {
+  for (const Waiter& waiter : std::exchange(due_, {})) waiter(now);
+}
+
+// ---------------------------------------------------------------- the disk
+
+void SessionJournal::write_sessions() {
+  for (const RowNumber number : std::exchange(urgent_sessions_, {})) {
+    Session* session = find(number);
+    if (session == nullptr) continue;
+    JournalState& state = *session->journal;
+    state.listed_urgent = false;
+    if (std::exchange(state.head_changed, false))
+      next_.heads.push_back({number, session->client_id, head_value(*session)});
+    if (std::exchange(state.window_changed, false))
+      next_.rows.push_back({row_key(RowKind::window, number), window_value(*session)});
+    if (state.open.empty()) state.open.reset();
+  }
+}
+
+void SessionJournal::write_messages() {
+  joinable_ = 0;
+  for (const Unwritten& stored : unwritten_) {
+    if (stored.batch != next_.number || stored.readers == 0) continue;
+    next_.rows.push_back(
+        {row_key(RowKind::message, stored.row), message_value(stored.receivers, *stored.message)});
+    if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
+  }
+  if (!taken_.empty()) next_.taken_row = write(RowKind::taken, new_row_value() + std::exchange(taken_, {}));
+}
+
+JournalBatch SessionJournal::take_batch(Now now) {
+  write_sessions();
+  write_messages();
+  urgent_ = false;
+  under_way_since_ = now.mono;
+  JournalBatch batch = std::exchange(next_, {});
+  batch.sessions = sessions_.size();
+  next_.number = batch.number + 1;
+  return batch;
+}
+
+void SessionJournal::confirm(BatchNumber batch) {
+  written_ = batch;
+  stuck_ = false;
+  for (; !unwritten_.empty() && unwritten_.front().batch <= batch; unwritten_.pop_front()) {
+    if (unwritten_.front().waiter) due_.push_back(std::move(unwritten_.front().waiter));
+  }
+  for (; !waiters_.empty() && waiters_.front().first <= batch; waiters_.pop_front()) {
+    due_.push_back(std::move(waiters_.front().second));
+  }
+}
+
+void SessionJournal::tick(Now now) {
+  stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= patience;
+  for (const RowNumber number : std::exchange(lazy_sessions_, {})) {
+    Session* session = find(number);
+    if (session == nullptr) continue;
+    session->journal->listed_lazy = false;
+    if (session->journal->window_changed) list(*session->journal, Urgency::urgent);
+  }
+  // Memory stays bounded by the queues, also while the disk takes nothing.
+  joinable_ = 0;
+  std::erase_if(unwritten_, [](const Unwritten& stored) { return stored.readers == 0; });
+  const bool messages = !unwritten_.empty() && unwritten_.back().batch == next_.number;
+  urgent_ = urgent_ || messages || !next_.rows.empty() || !next_.released.empty();
+}
+
+}  // namespace meshmq::broker

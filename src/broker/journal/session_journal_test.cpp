@@ -1,0 +1,231 @@
+// Durable sessions of one worker: what is written, what waits for it, and what a crash leaves.
+
+#include "broker/journal/session_journal.hpp"
+
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "broker/journal/journal_replay.hpp"
+#include "broker/testing/broker_harness.hpp"
+#include "broker/transfer/session_transfer.hpp"
+
+namespace meshmq::broker::testing {
+namespace {
+
+using mqtt::PacketType;
+
+mqtt::Connect durable(std::string_view id) {
+  return {.version = mqtt::Version::v5, .clean_start = false, .client_id = id, .session_expiry_s = 100};
+}
+
+class Journal : public ::testing::Test {
+ protected:
+  Journal() { crash(); }
+
+  /// The disk takes all changes so far, lazy ones too.
+  void write() {
+    SessionJournal& journal = h->broker.journal();
+    journal.tick(h->now);
+    const JournalBatch batch = journal.take_batch(h->now);
+    for (const JournalBatch::Row& row : batch.rows) {
+      disk.erase(row.key);
+      if (row.value) disk[row.key] = *row.value;
+    }
+    for (const JournalBatch::Head& head : batch.heads)
+      disk[row_key(RowKind::head, head.session)] = head.value;
+    for (const auto& [row, count] : batch.readers) readers.set(row, count);
+    for (const RowNumber row : batch.released) {
+      if (readers.release(row)) disk.erase(row_key(RowKind::message, row));
+    }
+    h->broker.life().journal_written(batch.number, h->now);
+    h->run();
+  }
+  /// A new broker begins with what the disk has.
+  void crash(const Config& config = {}) {
+    h = std::make_unique<Harness>(config, 0, ++starts);
+    JournalReplay replay;
+    for (const auto& [key, value] : disk) EXPECT_TRUE(replay.load(key, value));
+    Replayed replayed = replay.finish(h->now);
+    readers = replayed.readers;
+    h->broker.transfer().begin_journal(replayed.row_max + 1);
+    for (ReplayedSession& session : replayed.sessions) h->broker.transfer().restore(session, {}, h->now);
+    h->run();
+    for (const JournalIntake& intake : replayed.intakes) h->broker.publishing().resume_intake(intake, h->now);
+  }
+  TestClient& reader(std::string_view id) {
+    TestClient& client = h->connect(durable(id)).subscribes("t", 2);
+    write();
+    return client.ignores();
+  }
+  void comes(std::string_view payload, int qos) {
+    h->delivers(
+        {.topic = "t", .payload = payload, .qos = static_cast<mqtt::QoS>(qos), .id = hash_bytes(payload)});
+  }
+  /// What a client that is back gets behind CONNACK.
+  std::string waits_for(std::string_view id) {
+    TestClient& client = h->connecting(durable(id));
+    write();
+    const std::string got = client.receives();
+    EXPECT_TRUE(got.starts_with("CONNACK session")) << got;
+    return got.substr(got.find('\n') + 1);
+  }
+  std::ptrdiff_t rows(RowKind kind) const {
+    return std::count_if(disk.begin(), disk.end(),
+                         [&](const auto& row) { return row.first[0] == static_cast<char>(kind); });
+  }
+
+  std::map<std::string, std::string> disk;
+  MessageReaders readers;
+  std::uint64_t starts = 0;
+  std::unique_ptr<Harness> h;
+};
+
+TEST_F(Journal, WritesNothingForCleanSessionsAndZonesInMemory) {
+  reader("a");
+  EXPECT_FALSE(std::exchange(disk, {}).empty());
+  crash();
+  h->connect("clean").subscribes("t", 1);
+  comes("one", 1);
+  write();
+  crash({.durable_sessions = false});
+  reader("a");
+  EXPECT_TRUE(disk.empty());
+}
+
+TEST_F(Journal, SubackWaitsForTheDiskButNotForASubscriptionThatItHas) {
+  TestClient& a = h->connect(durable("a")).subscribes("t", 1);
+  EXPECT_EQ(a.receives(), "");
+  write();
+  EXPECT_TRUE(a.receives().starts_with("SUBACK"));
+  EXPECT_TRUE(a.subscribes("t", 1).receives().starts_with("SUBACK"));
+}
+
+TEST_F(Journal, AMessageIsOneRowUntilItsLastReaderHasIt) {
+  reader("a").vanishes();
+  reader("b").vanishes();
+  comes("one", 1);
+  write();
+  EXPECT_EQ(rows(RowKind::message), 1);
+  h->connecting(durable("a")).acks(PacketType::puback, 1);
+  write();
+  crash();
+  EXPECT_EQ(waits_for("a"), "");
+  EXPECT_EQ(waits_for("b"), lines("PUBLISH topic='t' id=1 qos=1 payload='one'"));
+  h->connecting(durable("b")).acks(PacketType::puback, 1);
+  write();
+  EXPECT_EQ(rows(RowKind::message), 0);
+}
+
+TEST_F(Journal, AReaderThatIsFasterThanTheDiskFreesThePublisherAndSavesTheWrite) {
+  TestClient& a = reader("a");
+  SessionJournal& journal = h->broker.journal();
+  journal.begin_message();
+  comes("one", 1);
+  ASSERT_TRUE(journal.owes_message());
+  bool kept = false;
+  journal.wait_for_message([&](Now) { kept = true; });
+  h->run();
+  EXPECT_FALSE(kept);
+  a.acks(PacketType::puback, 1);
+  EXPECT_TRUE(kept);
+  EXPECT_TRUE(journal.take_batch(h->now).rows.empty());
+}
+
+TEST_F(Journal, AcknowledgementsOutOfOrderLeaveTheRightMessages) {
+  reader("sleeper").vanishes();
+  TestClient& a = reader("a");
+  for (const char* payload : {"one", "two", "three"}) comes(payload, 1);
+  a.acks(PacketType::puback, 2);
+  write();
+  crash();
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=1 dup payload='one'",
+                                  "PUBLISH topic='t' id=3 qos=1 dup payload='three'"));
+}
+
+TEST_F(Journal, WhatAFullQueueDropsGoesFromTheDisk) {
+  crash({.queue_messages_max = 1});
+  reader("a").vanishes();
+  for (const char* payload : {"one", "two"}) {
+    comes(payload, 1);
+    write();
+  }
+  EXPECT_EQ(rows(RowKind::message), 1);
+  crash();
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=1 payload='two'"));
+}
+
+TEST_F(Journal, AtQos2PublishAndPubrelWaitAndAMessageThatComesAgainIsKnown) {
+  TestClient& a = reader("a");
+  comes("one", 2);
+  EXPECT_EQ(a.receives(), "");
+  write();
+  EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' id=1 qos=2 payload='one'"));
+  EXPECT_EQ(a.acks(PacketType::pubrec, 1).receives(), "");
+  write();
+  EXPECT_EQ(a.receives(), lines("PUBREL id=1"));
+  crash();
+  comes("one", 2);
+  EXPECT_EQ(waits_for("a"), lines("PUBREL id=1"));
+}
+
+TEST_F(Journal, AtQos2AMessageIsRoutedWhenItIsOnDiskAndIsNotOvertaken) {
+  TestClient& watcher = h->connect("watcher").subscribes("t", 0).ignores();
+  TestClient& p = h->connect(durable("p")).publishes("t", "one", 2).publishes("t", "two", 0);
+  EXPECT_EQ(watcher.receives(), "");
+  write();
+  EXPECT_EQ(watcher.receives(), lines("PUBLISH topic='t' payload='one'", "PUBLISH topic='t' payload='two'"));
+  EXPECT_EQ(p.ignores().acks(PacketType::pubrel, 1).receives(), "");
+  write();
+  EXPECT_EQ(p.receives(), lines("PUBCOMP id=1"));
+  EXPECT_EQ(rows(RowKind::intake), 0);
+}
+
+TEST_F(Journal, AMessageThatWasBeingRoutedIsRoutedAgainAfterACrash) {
+  reader("a").vanishes();
+  h->connect(durable("p")).publishes("t", "one", 2);
+  write();
+  ASSERT_EQ(rows(RowKind::message), 0);
+  crash();
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=2 payload='one'"));
+}
+
+TEST_F(Journal, ConnackOfACleanStartWaitsUntilTheOldSessionIsErased) {
+  reader("a").subscribes("$share/g/u", 1).vanishes();
+  comes("one", 1);
+  write();
+  TestClient& anew = h->connecting({.client_id = "a"});
+  EXPECT_EQ(anew.receives().find("CONNACK"), std::string::npos);
+  write();
+  EXPECT_NE(anew.receives().find("CONNACK"), std::string::npos);
+  EXPECT_TRUE(disk.empty());
+}
+
+TEST_F(Journal, ADiskThatTakesNothingRefusesNewSubscriptions) {
+  TestClient& a = h->connect(durable("a"));
+  (void)h->broker.journal().take_batch(h->now);
+  h->advance(SessionJournal::patience + std::chrono::seconds(1));
+  h->show_reason_strings = true;
+  EXPECT_NE(a.subscribes("t", 1).receives().find("session_store_full"), std::string::npos);
+}
+
+TEST_F(Journal, RowsOfAnotherVersionAreRefusedAndChangedBytesBreakNothing) {
+  reader("a").publishes("t", "mine", 2);
+  comes("one", 2);
+  write();
+  ASSERT_EQ(disk.size(), 6U);
+  for (const auto& [damaged, whole] : disk) {
+    for (std::size_t at = 0; at < whole.size(); ++at) {
+      std::string changed = whole;
+      changed[at] = static_cast<char>(~changed[at]);
+      JournalReplay replay;
+      bool read = true;
+      for (const auto& [key, value] : disk) read = replay.load(key, key == damaged ? changed : value) && read;
+      EXPECT_FALSE(read && at == 0);
+      EXPECT_LE(replay.finish(h->now).sessions.size(), 1U);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace meshmq::broker::testing

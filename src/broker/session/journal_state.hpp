@@ -1,0 +1,39 @@
+#pragma once
+// What SessionJournal knows of one durable session.
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "broker/contract/frame.hpp"
+#include "broker/contract/outgoing.hpp"
+#include "broker/contract/ring.hpp"
+
+namespace meshmq::broker {
+
+/// Batches of one worker's journal are counted from 1.
+using BatchNumber = std::uint64_t;
+
+/// A packet that leaves when the disk has this batch.
+struct DeferredPacket {
+  BatchNumber batch = 0;
+  FramePtr frame;
+  mqtt::PacketId packet_id = 0;
+};
+
+struct JournalState {
+  /// Packets to the client are deferred until the disk has this batch; 0: they leave at once.
+  BatchNumber awaited = 0;
+  RowNumber number = 0;
+  Ring<RowNumber> open;        ///< messages that the client has yet to acknowledge, ascending
+  RowNumber finished_max = 0;  ///< messages up to this one are done with, but for the open ones
+  Ring<DeferredPacket> deferred;
+  std::size_t deferred_bytes = 0;
+  std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet
+  bool head_changed = false;
+  bool window_changed = false;
+  bool listed_urgent = false;
+  bool listed_lazy = false;
+};
+
+}  // namespace meshmq::broker

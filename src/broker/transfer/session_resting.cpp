@@ -1,0 +1,93 @@
+// Sessions at the end of a node and at its next beginning.
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "broker/journal/journal_replay.hpp"
+#include "broker/transfer/session_transfer.hpp"
+
+namespace meshmq::broker {
+
+std::vector<RestingSession> SessionTransfer::rest(std::size_t count, Now now) {
+  if (!to_rest_) {
+    to_rest_.emplace();
+    for (const Session* session : world_.sessions.sorted()) {
+      if (session->expiry_s != 0) to_rest_->push_back(session->client_id);
+    }
+    std::reverse(to_rest_->begin(), to_rest_->end());
+  }
+  std::vector<RestingSession> result;
+  while (!to_rest_->empty() && result.size() < count) {
+    const std::string client_id = std::move(to_rest_->back());
+    to_rest_->pop_back();
+    arrival_over(client_id, now);  // who relayed is out of reach
+    Session& session = *world_.sessions.find(client_id);
+    if (session.journal) {
+      complete_journal(session);
+    } else {
+      result.push_back({client_id, resting_image(session, nullptr, now)});
+    }
+  }
+  return result;
+}
+
+/// Counters and unsent retained messages are written at a clean stop only.
+void SessionTransfer::complete_journal(Session& session) {
+  if (session.enqueued_count != 0 || session.dropped_count != 0) world_.journal.change_head(session);
+  while (session.retained_backlog && session.retained_backlog->next() != nullptr) {
+    Outgoing outgoing = session.retained_backlog->pop_front();
+    world_.journal.queue(session, outgoing);
+  }
+}
+
+Result<void> SessionTransfer::restore(std::string_view image, Duration grace, Now now) {
+  auto restored = std::make_unique<Session>();
+  restored->client_id = image_owner(image);
+  if (restored->client_id.empty()) return fail(Errc::malformed, "session image without a client id");
+  if (world_.sessions.find(restored->client_id) != nullptr)
+    return fail(Errc::already_exists, "session is there already");
+  const auto subscriptions = restore_session(image, *restored, now);
+  if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
+  wake(std::move(restored), *subscriptions, grace, now);
+  return {};
+}
+
+void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now) {
+  std::vector<ImagedSubscription> subscriptions;
+  for (auto& [filter, options] : replayed.subscriptions)
+    subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
+  Session& session = wake(std::move(replayed.session), subscriptions, grace, now);
+  world_.journal.reopen(session, std::move(replayed.state));
+  if (replayed.head_changed) world_.journal.change_head(session);
+}
+
+void SessionTransfer::begin_journal(RowNumber first) {
+  world_.journal.begin(first, world_.config.worker_count);
+  for (const Session* session : world_.sessions.sorted())
+    life_.update_journal(*world_.sessions.find(session->client_id));
+}
+
+Session& SessionTransfer::wake(std::unique_ptr<Session> restored,
+                               const std::vector<ImagedSubscription>& subscriptions, Duration grace,
+                               Now now) {
+  const std::string client_id = restored->client_id;
+  Session& session = settle_in(client_id, std::move(restored), now);
+  // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
+  session.arrived_at = 0;
+  session.moving = Moving::settled;
+  session.arrival->holding = false;
+  session.arrival->relaying = false;
+  linger(session, now);
+  const auto age = std::chrono::ceil<std::chrono::seconds>(now.mono + grace - session.detached_at).count();
+  const auto not_before = static_cast<std::uint32_t>(std::min<std::int64_t>(age, expiry_never - 1));
+  if (grace > Duration(0)) session.expiry_s = std::max(session.expiry_s, not_before);
+  if (grace > Duration(0) && session.will)
+    session.will->delay_s = std::max(session.will->delay_s, not_before);
+  life_.leave_will(session);
+  subscribe_all(session, subscriptions);
+  world_.sessions.schedule(session);
+  return session;
+}
+
+}  // namespace meshmq::broker

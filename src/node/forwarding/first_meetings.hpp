@@ -1,0 +1,38 @@
+#pragma once
+// The control thread's half of Outbox: which members this process has yet to meet.
+
+#include <string>
+#include <vector>
+
+#include "cluster/cluster.hpp"
+#include "node/contract/config.hpp"
+#include "node/contract/control_part.hpp"
+#include "node/contract/ports.hpp"
+
+namespace meshmq::node {
+
+/// A member is met when its routes are here. Thread rule: one owner.
+class FirstMeetings final : public ControlPart {
+ public:
+  FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
+      : config_(config), ports_(ports), cluster_(cluster) {
+    if (ports.journal_disk() != nullptr) unmet_ = cluster.membership().others();
+    if (!unmet_.empty()) tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
+  }
+
+  bool answer_waiting(Now) override {
+    const auto is_over = [this](const std::string& node) {
+      return cluster_.replicator().in_sync_with(node) || !cluster_.membership().is_member(node);
+    };
+    if (std::erase_if(unmet_, is_over) != 0) tell_workers(ports_, config_.workers, UnmetMembers{unmet_});
+    return false;
+  }
+
+ private:
+  const Config& config_;
+  ControlPorts& ports_;
+  cluster::Cluster& cluster_;
+  std::vector<std::string> unmet_;
+};
+
+}  // namespace meshmq::node

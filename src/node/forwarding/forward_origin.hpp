@@ -1,0 +1,73 @@
+#pragma once
+// What a worker remembers of one sender (node, worker) across links.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <unordered_set>
+
+#include "broker/contract/ring.hpp"
+
+namespace meshmq::node {
+
+/// Tells what was sent before from what is new, and how far the sender may be acknowledged. Thread rule: one
+/// owner.
+class ForwardOrigin {
+ public:
+  /// Ids of so many messages of QoS 2 are remembered.
+  static constexpr std::size_t remembered_max = 65536;
+
+  void greet(std::uint64_t incarnation) {
+    if (incarnation == incarnation_) return;
+    incarnation_ = incarnation;
+    last_seq_ = 0;
+    for (auto& [frame, unkept] : unkept_) unkept.seq_before = 0;
+    of_earlier_lives_.clear();
+    recent_.for_each([this](std::uint64_t id) { of_earlier_lives_.insert(id); });
+  }
+  std::uint64_t last_seq() const { return last_seq_; }
+  /// False: it was resent, because the acknowledgement was lost with a link.
+  [[nodiscard]] bool take_number(std::uint64_t seq) {
+    if (seq <= last_seq_) return false;
+    last_seq_ = seq;
+    return true;
+  }
+  /// Of a message of QoS 2. False: the sender has crashed since it first came, and sends it from its disk.
+  [[nodiscard]] bool take_id(std::uint64_t id) {
+    if (id == 0) return true;
+    if (!of_earlier_lives_.empty() && of_earlier_lives_.contains(id)) return false;
+    if (recent_.size() == remembered_max) recent_.pop_front();
+    recent_.push_back(id);
+    return true;
+  }
+
+  /// One more message of the frame waits for the disk. Later frames have greater numbers.
+  void await_disk(std::uint64_t frame, std::uint64_t seq_before) {
+    ++unkept_.try_emplace(frame, Unkept{seq_before, 0}).first->second.messages;
+  }
+  /// False: the frame is another sender's.
+  bool kept(std::uint64_t frame) {
+    const auto it = unkept_.find(frame);
+    if (it == unkept_.end()) return false;
+    if (--it->second.messages == 0) unkept_.erase(it);
+    return true;
+  }
+  /// The sender may forget all messages up to this number.
+  std::uint64_t kept_until() const {
+    return unkept_.empty() ? last_seq_ : unkept_.begin()->second.seq_before;
+  }
+
+ private:
+  struct Unkept {
+    std::uint64_t seq_before;
+    std::size_t messages;
+  };
+
+  std::uint64_t incarnation_ = 0;
+  std::uint64_t last_seq_ = 0;
+  std::map<std::uint64_t, Unkept> unkept_;
+  broker::Ring<std::uint64_t> recent_;
+  std::unordered_set<std::uint64_t> of_earlier_lives_;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,64 @@
+#pragma once
+// Messages for nodes that do not answer, on this node's disk.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/route_match.hpp"
+#include "node/contract/worker_context.hpp"
+#include "node/forwarding/forward_links.hpp"
+
+namespace meshmq::node {
+
+/// A publisher may be answered for a node that is away once its own node's journal has the message. The rows
+/// mirror what ForwardLinks keeps, and have its limits. A process does not know the routes of a member that it
+/// has not met: that one is kept everything. Functions that return true have written what is to be waited
+/// for. Thread rule: one owner.
+class Outbox {
+ public:
+  Outbox(const WorkerContext& worker, ForwardLinks& links) : worker_(worker), links_(links) {}
+
+  void restore(std::vector<broker::JournalParcel> parcels, Now now);
+  void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
+  bool has_unmet() const { return !unmet_.empty(); }
+  /// Behind ForwardLinks::peer_up().
+  void peer_up(const PeerUp& peer, Now now);
+  void peer_gone(Slot slot);
+
+  /// Writes what this node has not acknowledged.
+  bool save(Slot slot);
+  /// As save(), for each node that has let cluster.forward_ack_wait pass.
+  bool save_overdue(Now now);
+  bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
+  /// Erases what is acknowledged, or too old.
+  void tick(Now now);
+  std::uint64_t dropped() const { return dropped_; }
+
+ private:
+  struct Box {
+    std::optional<Slot> slot;                                           ///< once the node has been up
+    std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until then
+    std::size_t unsent_bytes = 0;
+    std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by their numbers on the link
+    std::uint64_t saved_until = 0;
+  };
+
+  bool enabled() const;
+  bool save(const std::string& node, Box& box);
+  bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);
+  void erase(broker::RowNumber row);
+
+  const WorkerContext worker_;
+  ForwardLinks& links_;
+  std::map<std::string, Box> boxes_;  ///< by node
+  std::vector<std::string> unmet_;
+  std::uint64_t dropped_ = 0;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,84 @@
+#pragma once
+// When a message is kept by all durable sessions of this node that have taken it.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "broker/journal/session_journal.hpp"
+#include "node/contract/parcel.hpp"
+#include "node/contract/worker_context.hpp"
+
+namespace meshmq::node {
+
+/// A message is handed out between begin() and end(): to this worker's sessions, whose journal is waited for,
+/// and to other workers, which send a receipt. A node without durable sessions asks for none. Thread rule:
+/// one owner.
+class Receipts {
+ public:
+  /// Who waits for a message.
+  struct Sender {
+    enum class Kind : std::uint8_t { nobody, publisher, link, worker };
+    Kind kind = Kind::nobody;
+    std::uint64_t id = 0;  ///< token, frame or receipt
+    std::uint16_t worker = 0;
+  };
+
+  /// `kept` hears of publishers and links; workers are answered from here.
+  Receipts(const WorkerContext& worker, std::function<void(Sender)> kept)
+      : worker_(worker), kept_(std::move(kept)) {}
+
+  void set_asking(bool on) { asking_ = on; }
+  void begin(Sender sender) {
+    sender_ = sender;
+    current_ = 0;
+    worker_.broker.journal().begin_message();
+  }
+  /// For a parcel of the message that is handed out now.
+  Receipt ask() {
+    if (!asking_ || sender_.kind == Sender::Kind::nobody) return {};
+    return {expect(), worker_.self.value};
+  }
+  /// True: the sender has to wait.
+  bool end();
+
+  static bool are_in(const Parcel& parcel) {
+    return parcel.message->topic() == receipts_topic && parcel.message->publisher().empty();
+  }
+  void take(const Parcel& receipts);
+  /// Calls send(worker, parcel) for each worker that has receipts to get.
+  template <class Send>
+  void flush(Send&& send) {
+    if (unsent_.empty()) return;
+    for (const auto& [worker, ids] : std::exchange(unsent_, {}))
+      send(worker, Parcel{mqtt::Message::make({.topic = receipts_topic, .payload = ids})});
+  }
+
+ private:
+  /// No client can publish to it [MQTT-1.5.4-2].
+  static constexpr std::string_view receipts_topic{"$\0receipts", 10};
+
+  struct Open {
+    Sender sender;
+    std::uint32_t missing = 0;
+  };
+
+  std::uint64_t expect();
+  void confirm(std::uint64_t id);
+  void answer(Sender sender);
+
+  const WorkerContext worker_;
+  std::function<void(Sender)> kept_;
+  bool asking_ = false;
+  Sender sender_;
+  std::uint64_t current_ = 0;  ///< 0: nothing is missing for the message that is handed out
+  std::uint64_t last_id_ = 0;
+  std::unordered_map<std::uint64_t, Open> open_;
+  std::map<std::uint16_t, std::string> unsent_;
+};
+
+}  // namespace meshmq::node

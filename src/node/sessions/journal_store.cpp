@@ -1,0 +1,185 @@
+#include "node/sessions/journal_store.hpp"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "broker/contract/home_worker.hpp"
+
+namespace meshmq::node {
+
+using broker::RowKind;
+
+namespace {
+
+ClientRow client_row_of(const broker::ReplayedSession& replayed) {
+  ByteReader r(replayed.stamp);
+  return {{r.u64(), r.u64()}, r.u64()};
+}
+
+}  // namespace
+
+JournalStore::JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster,
+                           Sessions& sessions, Alarms& alarms, Logger log)
+    : config_(config),
+      ports_(ports),
+      cluster_(cluster),
+      sessions_(sessions),
+      writer_(*this, log),
+      disk_(writer_, alarms, "session_store_full"),
+      sizes_(config.workers) {}
+
+std::size_t JournalStore::size() const {
+  return std::accumulate(sizes_.begin(), sizes_.end(), std::size_t{0});
+}
+
+// ---------------------------------------------------------------- the beginning and the end
+
+bool JournalStore::load(std::string_view key, std::string_view value) {
+  const bool read = replay_->load(key, value);
+  readable_ = readable_ && read;
+  return read;
+}
+
+bool JournalStore::supersedes(std::string_view client_id, RowStamp image) {
+  const broker::ReplayedSession* own = replay_->find(client_id);
+  if (own != nullptr && image <= client_row_of(*own).stamp) return true;
+  replay_->discard(client_id);
+  return false;
+}
+
+std::size_t JournalStore::loaded(Duration grace, Now now) {
+  if (ports_.journal_disk() == nullptr) return 0;
+  broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+  open_workers(replayed);
+  for (broker::ReplayedSession& session : replayed.sessions)
+    restore(std::move(session), !replayed.stopped, grace);
+  ask_for_receipts(size() + sessions_.keeper().size() != 0);
+  // What seems to belong to nobody may belong to a row that a later version can read.
+  if (!readable_) replayed.garbage.clear();
+  for (const std::string& key : replayed.garbage) writer_.erase(StoreArea::journal, key);
+  if (replayed.stopped) erase(RowKind::stopped, 0);
+  for (const auto& [row, ids] : replayed.taken) remember_taken(row, ids, now);
+  readers_ = std::move(replayed.readers);
+  intakes_ = std::move(replayed.intakes);
+  return size();
+}
+
+/// A row's number, modulo the workers, is the worker that wrote it: what is sent again takes the same link.
+void JournalStore::open_workers(broker::Replayed& replayed) {
+  const std::uint16_t workers = config_.workers;
+  const broker::RowNumber first = (replayed.row_max / workers + 1) * workers;
+  const bool restoring = !replayed.sessions.empty() || sessions_.keeper().size() != 0;
+  for (std::uint16_t i = 0; i < workers; ++i) {
+    JournalOpened opened{first + i, restoring};
+    for (const broker::JournalParcel& parcel : replayed.outbox) {
+      if (parcel.row % workers == i) opened.outbox.push_back(parcel);
+    }
+    ports_.to_worker(WorkerIndex(i), std::move(opened));
+  }
+}
+
+void JournalStore::restore(broker::ReplayedSession replayed, bool crashed, Duration grace) {
+  broker::Session& session = *replayed.session;
+  // The other members publish the wills of a node that has crashed: see DeadWills.
+  if (crashed && session.will && !cluster_.membership().alone()) {
+    session.will.reset();
+    replayed.head_changed = true;
+  }
+  sessions_.moves().restore(session.client_id, client_row_of(replayed));
+  const WorkerIndex home = broker::home_worker(session.client_id, config_.workers);
+  ++sizes_[home.value];
+  ports_.to_worker(home,
+                   SessionReplayed{std::make_shared<broker::ReplayedSession>(std::move(replayed)), grace});
+}
+
+void JournalStore::routes_restored() {
+  if (ports_.journal_disk() != nullptr) tell_workers(ports_, config_.workers, RoutesRestored{});
+}
+
+void JournalStore::resume_intakes() {
+  for (const broker::JournalIntake& intake : std::exchange(intakes_, {})) {
+    ports_.to_worker(broker::home_worker(intake.message->publisher(), config_.workers), ResumeIntake{intake});
+  }
+}
+
+void JournalStore::note_stop() {
+  if (size() != 0) writer_.write(StoreArea::journal, row_key(RowKind::stopped, 0), broker::new_row_value());
+}
+
+// ---------------------------------------------------------------- changes
+
+void JournalStore::erase(RowKind kind, broker::RowNumber row) {
+  writer_.erase(StoreArea::journal, row_key(kind, row));
+}
+
+void JournalStore::write_head(broker::JournalBatch::Head& head) {
+  const ClientRow row = sessions_.moves().row_of(head.client_id);
+  ByteWriter w(head.value);
+  w.u64(row.stamp.time);
+  w.u64(row.stamp.writer);
+  w.u64(row.void_before);
+  writer_.write(StoreArea::journal, row_key(RowKind::head, head.session), std::move(head.value));
+}
+
+void JournalStore::handle(JournalChanges& m, Now now) {
+  broker::JournalBatch& changes = *m.batch;
+  Batch batch{m.worker, changes.number};
+  for (broker::JournalBatch::Row& row : changes.rows) {
+    row.value ? writer_.write(StoreArea::journal, row.key, std::move(*row.value))
+              : writer_.erase(StoreArea::journal, row.key);
+  }
+  for (broker::JournalBatch::Head& head : changes.heads) {
+    write_head(head);
+    if (sessions_.keeper().has(head.client_id)) batch.imaged.push_back(head.client_id);
+  }
+  for (const auto& [message, readers] : changes.readers) readers_.set(message, readers);
+  for (const broker::RowNumber message : changes.released) {
+    if (readers_.release(message)) erase(RowKind::message, message);
+  }
+  if (changes.taken_row != 0) remember_taken(changes.taken_row, changes.taken_count, now);
+  sizes_[m.worker.value] = changes.sessions;
+  if (changes.sessions != 0) ask_for_receipts(true);
+  batches_.wait(std::move(batch), writer_.last());
+}
+
+void JournalStore::handle(JournalStored& m, Now now) {
+  disk_.stored(m.outcome, now);
+  writer_.stored(std::move(m.outcome), now);
+}
+
+bool JournalStore::answer_waiting(Now now) {
+  writer_.end_of_turn(now);
+  // A SUBACK waits for its batch: behind it no worker acknowledges a message without asking the others.
+  if (unaware_workers_ != 0) return false;
+  batches_.open(now, [this](const Batch& batch, bool) {
+    for (const std::string& client_id : batch.imaged) sessions_.keeper().changed(client_id);
+    ports_.to_worker(batch.worker, JournalWritten{batch.number});
+  });
+  return false;
+}
+
+void JournalStore::ask_for_receipts(bool on) {
+  if (std::exchange(receipts_, on) == on) return;
+  if (on) unaware_workers_ += config_.workers;
+  tell_workers(ports_, config_.workers, AskForReceipts{on});
+}
+
+void JournalStore::remember_taken(broker::RowNumber row, std::size_t ids, Now now) {
+  taken_.push_back({row, ids, now.mono});
+  taken_ids_ += ids;
+}
+
+void JournalStore::tick(Now now) {
+  disk_.tick(now);
+  if (size() + sessions_.keeper().size() == 0) ask_for_receipts(false);
+  if (!cluster_.everybody_runs() || !intakes_.empty() || writer_.failing()) incomplete_at_ = now.mono;
+  for (; !taken_.empty(); taken_.pop_front()) {
+    const Taken& oldest = taken_.front();
+    if (taken_ids_ <= taken_max && std::max(oldest.since, incomplete_at_) + taken_wait > now.mono) return;
+    erase(RowKind::taken, oldest.row);
+    taken_ids_ -= oldest.ids;
+  }
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,42 @@
+#include "server/disk/session_database.hpp"
+
+#include "store/repair.hpp"
+
+namespace meshmq::server {
+
+Result<void> SessionDatabase::read(node::Control& control, std::string& last) {
+  auto opened = store::Database::open(path_, node_);
+  if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
+  database_ = std::move(*opened);
+  const auto visit = [&](std::string_view key, std::string_view value) {
+    last = key;
+    control.load(node::StoreArea::journal, key, value);
+  };
+  return database_->for_each(node::StoreArea::journal, visit, std::string(last));
+}
+
+Result<void> SessionDatabase::load(node::Control& control, const NoteDamage& note) {
+  store::keep_files(path_);
+  std::string last;
+  Result<void> result = read(control, last);
+  if (!result && result.error().code == Errc::malformed) {
+    const std::string damage = result.error().message;
+    database_.reset();
+    if (auto noted = note(damage); !noted) return noted;
+    const auto repaired = store::repair(path_, node_, damage, store::Stamped::no);
+    if (!repaired) return fail(repaired.error().code, damage + "; " + repaired.error().message);
+    log_.critical(
+        "{}. It is kept as {}; a new one has what could be read: {} rows of sessions and their messages",
+        damage, repaired->kept, repaired->sessions);
+    result = read(control, last);
+  }
+  store::forget_kept_files(path_);
+  return result;
+}
+
+void SessionDatabase::begin(store::CommitOptions options) {
+  options.reserve = path_ + ".reserve";
+  thread_ = std::make_unique<store::CommitThread>(std::move(database_), std::move(options), log_);
+}
+
+}  // namespace meshmq::server
