@@ -12,7 +12,7 @@
 #include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
 #include "sim/hanging.hpp"
-#include "sim/mourning.hpp"
+#include "sim/node_deaths.hpp"
 #include "sim/openings.hpp"
 #include "sim/order.hpp"
 #include "sim/race.hpp"
@@ -40,7 +40,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   using namespace meshmq::sim;
   if (scenarios.race) return Race(seed, options.verbose).run();
   if (scenarios.restarts) return Restarts(seed, options.verbose).run();
-  if (scenarios.mourning) return Mourning(seed, options.verbose).run();
+  if (scenarios.mourning) return NodeDeaths(seed, options.verbose).run();
   if (scenarios.balance) return Balance(seed, options.verbose).run();
   if (scenarios.openings) return Openings(seed, options.verbose).run();
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();

@@ -61,9 +61,9 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     c->paused = false;
     process_.later(c->last_in, [this, c] { feed(c); });
   }
-  void hold_output(broker::ConnId id) override { connections_.at(id)->held = true; }
-  void release_output(broker::ConnId id) override {
-    connections_.at(id)->held = false;
+  void pause_writing(broker::ConnId id) override { connections_.at(id)->writing_paused = true; }
+  void resume_writing(broker::ConnId id) override {
+    connections_.at(id)->writing_paused = false;
     flush(connections_.at(id));
   }
   void move(broker::ConnId id, broker::WorkerIndex home) override {
@@ -150,7 +150,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
  private:
   void flush(const std::shared_ptr<Connection>& connection) {
     Connection& c = *connection;
-    if (c.output.empty() || (c.held && !c.closing)) return;
+    if (c.output.empty() || (c.writing_paused && !c.closing)) return;
     Scheduler& scheduler = process_.universe_.scheduler;
     c.last_out = std::max(c.last_out + 1, scheduler.now_us() + process_.network_.delay());
     scheduler.at(c.last_out, [connection, data = std::exchange(c.output, {})] {

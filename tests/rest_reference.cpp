@@ -5,6 +5,6 @@
 #include "rest/openapi.hpp"
 
 int main() {
-  std::fputs(meshmq::rest::describe_routes().c_str(), stdout);
+  std::fputs(meshmq::rest::describe_endpoints().c_str(), stdout);
   return 0;
 }

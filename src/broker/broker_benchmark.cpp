@@ -30,8 +30,8 @@ class CountingOutput final : public Output {
   void close(ConnId, CloseReason) override {}
   void pause_reading(ConnId) override {}
   void resume_reading(ConnId) override {}
-  void hold_output(ConnId) override {}
-  void release_output(ConnId) override {}
+  void pause_writing(ConnId) override {}
+  void resume_writing(ConnId) override {}
   void move(ConnId, WorkerIndex) override {}
   SocketTraffic traffic(ConnId) const override { return {}; }
 

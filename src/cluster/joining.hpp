@@ -59,7 +59,7 @@ class Joining {
     std::vector<std::string> running{};
   };
   /// `cluster leave` / `force-leave`: done when these links are down, or at the deadline.
-  struct Farewell {
+  struct Departure {
     OperationId operation;
     std::vector<std::string> nodes;
     TimePoint deadline;
@@ -79,7 +79,7 @@ class Joining {
   const Contact& contact_;
   std::set<std::string> asked_by_;
   std::optional<Join> join_;
-  std::vector<Farewell> farewells_;
+  std::vector<Departure> farewells_;
 };
 
 }  // namespace meshmq::cluster

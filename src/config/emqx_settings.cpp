@@ -50,11 +50,11 @@ constexpr std::string_view plugins_without_say[] = {
 
 /// Keys that keep somebody out, and the value that does so if theirs cannot be taken over. Empty: nobody
 /// comes in by the listener, or by those of the zone.
-struct Door {
+struct GuardingKey {
   std::string_view key;
   std::string_view shut;
 };
-constexpr Door doors[] = {
+constexpr GuardingKey guarding_keys[] = {
     {"allow_anonymous", "false"},
     {"acl_nomatch", "deny"},
     {"acl_deny_action", "disconnect"},
@@ -149,8 +149,9 @@ class Taking {
       setting.value = "false";
     const auto value = parse_value(key.type, setting.value, key.range, key.words);
     if (value) return result_.taken.push_back(std::move(setting));
-    const auto* const door = row_of(doors, setting.key);
-    if (door == std::end(doors)) return left_out(setting, "is left out: expected " + value.error().message);
+    const auto* const door = row_of(guarding_keys, setting.key);
+    if (door == std::end(guarding_keys))
+      return left_out(setting, "is left out: expected " + value.error().message);
     const std::string expected = fmt::format("{}: {} = {}: expected {}", setting.origin, setting.key,
                                              setting.value, value.error().message);
     if (!door->shut.empty()) {

@@ -12,8 +12,8 @@
 #include <optional>
 
 #include "erldist/epmd.hpp"
+#include "mesh/acceptor.hpp"
 #include "mesh/dial.hpp"
-#include "mesh/door.hpp"
 
 namespace meshmq::mesh {
 
@@ -56,7 +56,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
   void stop() {
     stopped_ = true;
     error_code ignored;
-    if (door_) door_->close();
+    if (acceptor_) acceptor_->close();
     registered_.close(ignored);
     retry_.cancel();
     server_.reset();
@@ -70,11 +70,11 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
  private:
   /// One connection to our EPMD: a request, an answer, and for a registration silence until it closes.
   struct Session {
-    Session(Door::Caller number, tcp::socket from)
+    Session(Acceptor::Caller number, tcp::socket from)
         : socket(std::move(from)), timer(socket.get_executor()), id(number) {}
     tcp::socket socket;
     asio::steady_timer timer;
-    const Door::Caller id;
+    const Acceptor::Caller id;
     unsigned char length[2]{};
     std::string body;
     std::string reply;
@@ -82,7 +82,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
   using SessionPtr = std::shared_ptr<Session>;
 
   bool serve() {
-    door_ = std::make_shared<Door>(io_, "EPMD", callers_max, scarce_from_, log_);
+    acceptor_ = std::make_shared<Acceptor>(io_, "EPMD", callers_max, scarce_from_, log_);
     error_code error;
     open_listener(tcp::endpoint(tcp::v6(), port_), error);
     if (error) open_listener(tcp::endpoint(tcp::v4(), port_), error);
@@ -91,15 +91,15 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
     server_->register_self(alive_, dist_port_);
     creation_ = creation_ == 0 ? server_->next_creation() : creation_;
     log_.info("Serving EPMD on port {}", port_);
-    door_->open(
-        {.comes = [this](Door::Caller caller, tcp::socket socket) { read(caller, std::move(socket)); },
-         .goes = [this](Door::Caller caller) { hang_up(caller); }});
+    acceptor_->open(
+        {.comes = [this](Acceptor::Caller caller, tcp::socket socket) { read(caller, std::move(socket)); },
+         .goes = [this](Acceptor::Caller caller) { hang_up(caller); }});
     return true;
   }
 
   void open_listener(const tcp::endpoint& endpoint, error_code& error) {
     error_code ignored;
-    tcp::acceptor& acceptor = door_->acceptor();
+    tcp::acceptor& acceptor = acceptor_->socket();
     acceptor.close(ignored);
     acceptor.open(endpoint.protocol(), error);
     if (error) return;
@@ -112,7 +112,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
 
   // ---------------------------------------------------------------- serving
 
-  void read(Door::Caller caller, tcp::socket socket) {
+  void read(Acceptor::Caller caller, tcp::socket socket) {
     const auto session = std::make_shared<Session>(caller, std::move(socket));
     open_[caller] = session;
     session->timer.expires_after(request_wait);
@@ -154,12 +154,12 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
   /// A registered node is no stranger: only this machine's may be.
   void wait_for_close(const SessionPtr& session) {
     session->timer.cancel();
-    door_->leave(session->id);
+    acceptor_->leave(session->id);
     asio::async_read(session->socket, asio::buffer(session->length, 1),
                      [self = shared_from_this(), session](error_code, std::size_t) { self->end(session); });
   }
 
-  void hang_up(Door::Caller caller) {
+  void hang_up(Acceptor::Caller caller) {
     const auto found = open_.find(caller);
     if (found == open_.end()) return;
     const SessionPtr session = found->second;
@@ -168,7 +168,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
 
   void end(const SessionPtr& session) {
     open_.erase(session->id);
-    if (door_) door_->leave(session->id);
+    if (acceptor_) acceptor_->leave(session->id);
     session->timer.cancel();
     error_code ignored;
     session->socket.close(ignored);
@@ -243,11 +243,11 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
   std::string alive_;
   std::uint16_t dist_port_;
   Logger log_;
-  std::shared_ptr<Door> door_;  ///< nullptr: another EPMD serves
+  std::shared_ptr<Acceptor> acceptor_;  ///< nullptr: another EPMD serves
   tcp::socket registered_;
   asio::steady_timer retry_;
   std::optional<epmd::Server> server_;
-  std::map<Door::Caller, SessionPtr> open_;
+  std::map<Acceptor::Caller, SessionPtr> open_;
   std::uint32_t creation_ = 0;
   char byte_ = 0;
   bool stopped_ = false;

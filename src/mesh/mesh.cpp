@@ -14,8 +14,8 @@
 #include "erldist/frame.hpp"
 #include "erldist/handshake.hpp"
 #include "erldist/peer.hpp"
+#include "mesh/acceptor.hpp"
 #include "mesh/dial.hpp"
-#include "mesh/door.hpp"
 #include "mesh/epmd_service.hpp"
 #include "mesh/link.hpp"
 #include "mesh/wire.hpp"
@@ -46,7 +46,8 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(asio::io_context& io, MeshOptions options, MeshHandler& handler, Logger log)
       : io_(io), options_(std::move(options)), handler_(handler), log_(log), timer_(io) {
-    door_ = std::make_shared<Door>(io, "The port for other nodes", handshakes_max, options_.scarce_from, log);
+    acceptor_ =
+        std::make_shared<Acceptor>(io, "The port for other nodes", handshakes_max, options_.scarce_from, log);
   }
 
   void secure(std::shared_ptr<erldist::SecureChannels> tls) { options_.tls = std::move(tls); }
@@ -66,9 +67,9 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
  private:
   /// A handshake that another node began.
   struct Incoming {
-    Incoming(Door::Caller number, tcp::socket socket)
+    Incoming(Acceptor::Caller number, tcp::socket socket)
         : caller(number), wire(std::make_shared<Wire>(std::move(socket))) {}
-    const Door::Caller caller;
+    const Acceptor::Caller caller;
     std::shared_ptr<Wire> wire;
     std::optional<erldist::Handshake> handshake;
     std::string from;
@@ -82,8 +83,8 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   };
 
   Result<void> listen();
-  void accept(Door::Caller caller, tcp::socket socket);
-  void make_room(Door::Caller caller);
+  void accept(Acceptor::Caller caller, tcp::socket socket);
+  void make_room(Acceptor::Caller caller);
   void secure(const IncomingPtr& incoming);
   void begin_handshake(const IncomingPtr& incoming);
   void read_handshake(const IncomingPtr& incoming);
@@ -105,7 +106,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   MeshOptions options_;
   MeshHandler& handler_;
   Logger log_;
-  std::shared_ptr<Door> door_;
+  std::shared_ptr<Acceptor> acceptor_;
   asio::steady_timer timer_;
   std::unique_ptr<EpmdService> epmd_;
   std::uint16_t port_ = 0;
@@ -114,7 +115,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   std::map<std::string, erldist::BinarySender> senders_;
   std::map<std::string, std::shared_ptr<Dial>> dials_;
   std::map<std::uint64_t, Foreign> foreign_;
-  std::map<Door::Caller, IncomingPtr> incoming_;
+  std::map<Acceptor::Caller, IncomingPtr> incoming_;
   std::uint64_t last_foreign_ = 0;
   const std::uint32_t creation_ = random_challenge() | 1;  ///< without EPMD, which gives one otherwise
 };
@@ -129,9 +130,9 @@ Result<void> Mesh::Impl::start() {
     epmd_ = std::make_unique<EpmdService>(io_, options_, name->alive, port_, log_);
     if (auto result = epmd_->start(); !result) return result;
   }
-  door_->open(
-      {.comes = [this](Door::Caller caller, tcp::socket socket) { accept(caller, std::move(socket)); },
-       .goes = [this](Door::Caller caller) { make_room(caller); }});
+  acceptor_->open(
+      {.comes = [this](Acceptor::Caller caller, tcp::socket socket) { accept(caller, std::move(socket)); },
+       .goes = [this](Acceptor::Caller caller) { make_room(caller); }});
   arm_timer();
   return {};
 }
@@ -139,7 +140,7 @@ Result<void> Mesh::Impl::start() {
 Result<void> Mesh::Impl::listen() {
   error_code error;
   const auto protocol = options_.ipv6 ? tcp::v6() : tcp::v4();
-  tcp::acceptor& acceptor = door_->acceptor();
+  tcp::acceptor& acceptor = acceptor_->socket();
   for (std::uint32_t port = options_.port_min; port <= options_.port_max; ++port) {
     error_code ignored;
     acceptor.close(ignored);
@@ -157,7 +158,7 @@ Result<void> Mesh::Impl::listen() {
 
 void Mesh::Impl::stop() {
   stopped_ = true;
-  door_->close();
+  acceptor_->close();
   timer_.cancel();
   if (epmd_) epmd_->stop();
   for (const auto& [node, link] : links_) link->close(LinkError::closed, "this node stops");
@@ -185,7 +186,7 @@ void Mesh::Impl::arm_timer() {
 
 // ---------------------------------------------------------------- accepting
 
-void Mesh::Impl::accept(Door::Caller caller, tcp::socket socket) {
+void Mesh::Impl::accept(Acceptor::Caller caller, tcp::socket socket) {
   auto incoming = std::make_shared<Incoming>(caller, std::move(socket));
   error_code ignored;
   incoming->wire->socket().set_option(tcp::no_delay(true), ignored);
@@ -196,7 +197,7 @@ void Mesh::Impl::accept(Door::Caller caller, tcp::socket socket) {
   options_.tls ? secure(incoming) : read_handshake(incoming);
 }
 
-void Mesh::Impl::make_room(Door::Caller caller) {
+void Mesh::Impl::make_room(Acceptor::Caller caller) {
   const auto gone = incoming_.extract(caller);
   if (!gone) return;
   const IncomingPtr& incoming = gone.mapped();
@@ -279,7 +280,7 @@ erldist::Welcome Mesh::Impl::welcome(const erldist::RemoteIdentity& caller) {
 
 void Mesh::Impl::refused(const IncomingPtr& incoming) {
   incoming_.erase(incoming->caller);
-  door_->leave(incoming->caller);
+  acceptor_->leave(incoming->caller);
   incoming->wire->close();
   const LogContext whom{{}, incoming->from, {}};
   if (const std::string& why = incoming->wire->tls_error(); !why.empty())
@@ -291,7 +292,7 @@ void Mesh::Impl::refused(const IncomingPtr& incoming) {
 
 void Mesh::Impl::settled(const IncomingPtr& incoming) {
   incoming_.erase(incoming->caller);
-  door_->leave(incoming->caller);
+  acceptor_->leave(incoming->caller);
   const erldist::RemoteIdentity& peer = incoming->handshake->peer();
   std::string rest = incoming->handshake->take_rest();
   if ((peer.flags & erldist::flag::meshmq) == 0) return add_foreign(incoming->wire, peer, std::move(rest));

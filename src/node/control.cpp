@@ -123,10 +123,10 @@ void Control::password_checked(PasswordCheckId id, bool fits) {
   parts_->admissions.password_checked(id, fits);
 }
 void Control::shut_down(Now now) {
-  parts_->farewell.begin(now);
+  parts_->clean_stop.begin(now);
 }
 bool Control::stopped() const {
-  return parts_->farewell.over();
+  return parts_->clean_stop.over();
 }
 bool Control::ready() const {
   return parts_->opening.ready();

@@ -77,7 +77,7 @@ class Control {
   void discovered(const Result<cluster::Discovered>& found, Now now);
   /// Answer to ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits);
-  /// Ends the node, so that what it has promised is kept: see Farewell. stopped() tells when.
+  /// Ends the node, so that what it has promised is kept: see CleanStop. stopped() tells when.
   void shut_down(Now now);
   bool stopped() const;
   /// What was on disk is in its place, and the cluster has been met: clients may come.

@@ -44,7 +44,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       discovery(config, ports, cluster, log, ~seed),
       restoring(config, ports, cluster, durable, sessions.keeper(), journal, quarantine, log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, log, now),
-      farewell(config, ports, cluster, sessions, journal, store, disk, alarms, log),
+      clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), alarms, log, now),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {

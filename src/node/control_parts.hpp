@@ -27,12 +27,12 @@
 #include "node/peer_events.hpp"
 #include "node/restoring.hpp"
 #include "node/route_listing.hpp"
+#include "node/sessions/clean_stop.hpp"
 #include "node/sessions/evacuation.hpp"
-#include "node/sessions/farewell.hpp"
 #include "node/sessions/fences.hpp"
 #include "node/sessions/journal_store.hpp"
 #include "node/sessions/sessions.hpp"
-#include "node/subscribes.hpp"
+#include "node/subscribe_control.hpp"
 #include "node/tables/disk_watch.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/operator_writes.hpp"
@@ -55,7 +55,7 @@ struct ControlParts {
 
   /// In the order of the calls. Messages of workers find the part that handles them here, too.
   auto all() {
-    return std::tie(farewell, events, restoring, meetings, journal, opening, access, admissions, settings,
+    return std::tie(clean_stop, events, restoring, meetings, journal, opening, access, admissions, settings,
                     watches, sessions, subscribes, fences, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, messages, operator_writes, upkeep);
   }
@@ -85,7 +85,7 @@ struct ControlParts {
 
   // --- features
   KeptMessages messages;
-  Subscribes subscribes;
+  SubscribeControl subscribes;
   RouteListing listing;
   WorkerQueries queries;
   PeerCalls calls;
@@ -103,7 +103,7 @@ struct ControlParts {
   // --- the beginning and the end
   Restoring restoring;
   Opening opening;
-  Farewell farewell;
+  CleanStop clean_stop;
   Upkeep upkeep;
 
   PartList list;

@@ -156,7 +156,7 @@ TEST_F(ControlTest, AConnackWaitsForALivePeerButNotForEver) {
     return tokens;
   };
   const auto hold = [&](Token token, const std::string& client_id) {
-    control->handle(SessionHeld{WorkerIndex(1), token, client_id, false, true}, now);
+    control->handle(SessionRegistered{WorkerIndex(1), token, client_id, false, true}, now);
     turns();
   };
   using Tokens = std::vector<Token>;
@@ -184,7 +184,7 @@ TEST_F(ControlTest, AConnackWaitsForALivePeerButNotForEver) {
   control->link_down("b@h", LinkError::timed_out, "", now);
   turns();
   EXPECT_EQ(known(), Tokens{6});
-  control->handle(SessionHeld{WorkerIndex(1), 7, "f", false, false}, now);
+  control->handle(SessionRegistered{WorkerIndex(1), 7, "f", false, false}, now);
   turns();
   EXPECT_EQ(known(), Tokens{}) << "who does not wait is not answered";
 }

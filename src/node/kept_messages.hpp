@@ -17,7 +17,7 @@
 #include "node/memory_guard.hpp"
 #include "node/retained/delayed.hpp"
 #include "node/retained/retained_store.hpp"
-#include "node/retained/retainer.hpp"
+#include "node/retained/retained_writer.hpp"
 #include "node/tables/disk_gate.hpp"
 #include "node/tables/shared_writer.hpp"
 
@@ -72,7 +72,7 @@ class KeptMessages final : public ControlPart {
   const MemoryGuard& memory_;
   const Logger log_;
   RetainedStore retained_;
-  Retainer retainer_;
+  RetainedWriter retainer_;
   Delayed delayed_;
   PeerGate<Delaying> delaying_;
   DiskGate<Publisher> delayed_here_;  ///< the peers have theirs

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "rest/route.hpp"
+#include "rest/endpoint.hpp"
 
 namespace meshmq::rest {
 

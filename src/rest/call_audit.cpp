@@ -38,8 +38,8 @@ void hide(boost::json::value& value) {
 }
 
 /// What was exported holds what passwords are checked with, by many names.
-std::string detail_of(const Route& route, std::string_view body) {
-  if (route.body == "ExportedData") return std::to_string(body.size()) + " bytes";
+std::string detail_of(const Endpoint& endpoint, std::string_view body) {
+  if (endpoint.body == "ExportedData") return std::to_string(body.size()) + " bytes";
   return body_without_secrets(body);
 }
 
@@ -69,9 +69,9 @@ std::string outcome_of_rows(const boost::json::array& rows) {
 
 }  // namespace
 
-bool changes_something(const Route& route) {
-  return route.method != "GET" && !route.path.starts_with("/mqtt/publish") &&
-         route.name != "explain_delivery";
+bool changes_something(const Endpoint& endpoint) {
+  return endpoint.method != "GET" && !endpoint.path.starts_with("/mqtt/publish") &&
+         endpoint.name != "explain_delivery";
 }
 
 std::string body_without_secrets(std::string_view body) {
@@ -114,7 +114,7 @@ void audit_call(admin::Audit& audit, const http::Request& request, Call& call) {
                           .who = call.who,
                           .from = call.peer,
                           .action = request.method + " " + std::string(target.substr(0, target.find('?'))),
-                          .detail = detail_of(*call.route, request.body)};
+                          .detail = detail_of(*call.endpoint, request.body)};
   call.respond = [&audit, entry = std::move(entry),
                   respond = std::move(call.respond)](http::Response response) {
     admin::AuditEntry done = entry;

@@ -4,14 +4,14 @@
 #include <string>
 #include <string_view>
 
-#include "admin/desk/audit.hpp"
+#include "admin/context/audit.hpp"
 #include "http/message.hpp"
-#include "rest/route.hpp"
+#include "rest/endpoint.hpp"
 
 namespace meshmq::rest {
 
 /// Not GET; nor messages that are published through the API, nor questions that need a body.
-bool changes_something(const Route& route);
+bool changes_something(const Endpoint& endpoint);
 /// The call is recorded when it is answered, with the outcome.
 void audit_call(admin::Audit& audit, const http::Request& request, Call& call);
 

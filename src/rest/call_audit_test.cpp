@@ -6,12 +6,12 @@ namespace meshmq::rest {
 namespace {
 
 TEST(CallAudit, WhatOnlyLooksOrPublishesIsNotRecorded) {
-  for (const Route* route : all_routes()) {
-    const bool reads = route->method == "GET";
-    EXPECT_FALSE(reads && changes_something(*route)) << route->path;
+  for (const Endpoint* endpoint : all_endpoints()) {
+    const bool reads = endpoint->method == "GET";
+    EXPECT_FALSE(reads && changes_something(*endpoint)) << endpoint->path;
   }
   const auto changes = [](std::string_view method, std::string_view path) {
-    return changes_something(*find_route(method, path).route);
+    return changes_something(*find_endpoint(method, path).endpoint);
   };
   EXPECT_TRUE(changes("DELETE", "/api/v4/clients/joe"));
   EXPECT_TRUE(changes("POST", "/api/v4/banned"));

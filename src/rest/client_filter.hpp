@@ -9,7 +9,7 @@
 
 #include "base/result.hpp"
 #include "broker/contract/client_info.hpp"
-#include "rest/route.hpp"
+#include "rest/endpoint.hpp"
 
 namespace re2 {
 class RE2;

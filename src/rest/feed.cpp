@@ -10,16 +10,16 @@ namespace meshmq::rest {
 
 namespace {
 
-std::string live_snapshot(const Office& office, const Gathered& gathered, Now now) {
+std::string live_snapshot(const ApiServer& api, const Gathered& gathered, Now now) {
   std::vector<Json> nodes;
   for (const auto& [node, report] : gathered.reports) {
     if (!report.rows.empty()) nodes.push_back(Json::raw(report.rows.front()));
   }
-  const node::ClusterStatus cluster = office.desk().control.status();
-  const auto& heals = office.desk().control.heal_log();
+  const node::ClusterStatus cluster = api.context().control.status();
+  const auto& heals = api.context().control.heal_log();
   return Json::object({{"type", "live"},
                        {"at", now.wall},
-                       {"node", office.desk().name},
+                       {"node", api.context().name},
                        {"nodes", Json::array(nodes)},
                        {"stopped", Json::strings(cluster.stopped_nodes)},
                        {"unanswered", Json::strings(gathered.unanswered)},
@@ -62,8 +62,7 @@ void Feed::log_in(std::uint64_t id, std::string_view text) {
   Listener& listener = found->second;
   const auto value = parse_body(text);
   std::string token = value ? Body(value->get()).text("token") : std::string();
-  if (!office_.logged_in(token, clock_()))
-    return listener.socket->close(login_over, "this token is not known");
+  if (!api_.logged_in(token, clock_())) return listener.socket->close(login_over, "this token is not known");
   listener.token = std::move(token);
 }
 
@@ -92,7 +91,7 @@ void Feed::end_logins(Now now) {
   for (auto& [id, listener] : listeners_) {
     if (listener.token.empty()) {
       if (now.mono - listener.since >= login_wait) listener.socket->close(login_missing, "no token has come");
-    } else if (!office_.logged_in(listener.token, now)) {
+    } else if (!api_.logged_in(listener.token, now)) {
       listener.socket->close(login_over, "the login is over");
     }
   }
@@ -100,7 +99,7 @@ void Feed::end_logins(Now now) {
 
 void Feed::gather_history(Now now) {
   gathering_ = true;
-  office_.ask_all({"history"}, now, [this, now](const Gathered& gathered) {
+  api_.ask_all({"history"}, now, [this, now](const Gathered& gathered) {
     history_ = history_message(gathered, now);
     gather(clock_());
   });
@@ -109,9 +108,9 @@ void Feed::gather_history(Now now) {
 void Feed::gather(Now now) {
   gathered_ = now.mono;
   gathering_ = true;
-  office_.ask_all({"live"}, now, [this, now](const Gathered& gathered) {
+  api_.ask_all({"live"}, now, [this, now](const Gathered& gathered) {
     gathering_ = false;
-    send(live_snapshot(office_, gathered, now));
+    send(live_snapshot(api_, gathered, now));
     history_.clear();
   });
 }

@@ -13,7 +13,7 @@
 #include "base/time.hpp"
 #include "http/message.hpp"
 #include "http/web_socket.hpp"
-#include "rest/office.hpp"
+#include "rest/api_server.hpp"
 
 namespace meshmq::rest {
 
@@ -32,8 +32,8 @@ class Feed {
   static constexpr std::uint16_t login_missing = 4408;
   static constexpr std::uint16_t too_slow = 4413;
 
-  /// `office` must outlive it. `clock` is asked when a message comes.
-  Feed(Office& office, std::function<Now()> clock) : office_(office), clock_(std::move(clock)) {}
+  /// `api` must outlive it. `clock` is asked when a message comes.
+  Feed(ApiServer& api, std::function<Now()> clock) : api_(api), clock_(std::move(clock)) {}
 
   /// Whether a request for a WebSocket is for this: the path, and no page of another site.
   static bool wants(const http::Request& request);
@@ -58,7 +58,7 @@ class Feed {
   void gather(Now now);
   void send(const std::string& text);
 
-  Office& office_;
+  ApiServer& api_;
   const std::function<Now()> clock_;
   std::map<std::uint64_t, Listener> listeners_;
   std::uint64_t last_id_ = 0;

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/desk/desk_harness.hpp"
+#include "admin/context/context_harness.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rest {
@@ -30,9 +30,9 @@ class FakeSocket : public http::WebSocket {
   std::string peer_ = "10.0.0.1";
 };
 
-class FeedTest : public admin::testing::DeskTest {
+class FeedTest : public admin::testing::ContextTest {
  protected:
-  FeedTest() { desk_->defaults = {.application = {"admin", "public"}, .user = {"boss", "secret"}}; }
+  FeedTest() { context_->defaults = {.application = {"admin", "public"}, .user = {"boss", "secret"}}; }
 
   std::string log_in() {
     std::string answer;
@@ -41,7 +41,7 @@ class FeedTest : public admin::testing::DeskTest {
                           .headers = {},
                           .body = R"({"username":"boss","password":"secret"})",
                           .peer = "10.0.0.1"};
-    office_.handle(request, now_, [&](http::Response response) { answer = std::move(response.body); });
+    api_.handle(request, now_, [&](http::Response response) { answer = std::move(response.body); });
     settle();
     const std::size_t at = answer.find("\"token\":\"");
     EXPECT_NE(at, std::string::npos) << answer;
@@ -62,9 +62,9 @@ class FeedTest : public admin::testing::DeskTest {
     settle();
   }
 
-  Office office_{
-      *desk_, {.rows_max = 100, .token_lifetime = 1min, .hosts = {}, .zones = {"external"}}, Logger()};
-  Feed feed_{office_, [this] { return now_; }};
+  ApiServer api_{
+      *context_, {.rows_max = 100, .token_lifetime = 1min, .hosts = {}, .zones = {"external"}}, Logger()};
+  Feed feed_{api_, [this] { return now_; }};
 };
 
 TEST_F(FeedTest, WhoHasLoggedInHearsOfTheNodes) {
@@ -93,7 +93,7 @@ TEST_F(FeedTest, BeginsWithHowTheNodesWere) {
   for (const std::uint64_t received : {100U, 600U}) {
     worker_replies_[0].stats.connections = 2;
     worker_replies_[1].metrics.messages_received = received;
-    record_rates(office_, now_);
+    record_rates(api_, now_);
     settle();
     pass(RateHistory::interval);
   }
@@ -133,7 +133,7 @@ TEST_F(FeedTest, TheEndOfTheLoginIsTheEndOfTheFeed) {
   const auto socket = listen_as(token);
   tick();
   EXPECT_EQ(socket->closed, 0);
-  office_.tokens().forget("boss");
+  api_.tokens().forget("boss");
   tick();
   EXPECT_EQ(socket->closed, Feed::login_over);
   const auto other = listen_as(log_in());

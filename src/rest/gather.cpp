@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "rest/office.hpp"
+#include "rest/api_server.hpp"
 
 namespace meshmq::rest {
 
@@ -12,7 +12,7 @@ namespace {
 
 /// What has come so far; the last answer ends it.
 struct Gathering {
-  Office::AllAnswered done;
+  ApiServer::AllAnswered done;
   std::vector<std::pair<std::string, Result<Report>>> answers{};
   std::size_t missing = 0;
 
@@ -30,14 +30,14 @@ struct Gathering {
 };
 
 /// `data` is one value, or all of them.
-void answer_node(Office& office, const Call& call, const Question& question, bool list, Code silence) {
-  office.ask(std::string(call.get("node")), question, call.now,
-             [call, list, silence](const Result<Report>& report) {
-               if (!report) return call.fail(silence, report.error().message);
-               if (report->code != Code::ok) return call.fail(report->code, report->message);
-               if (list) return call.ok(Json::array(report->rows, Json::raw));
-               report->rows.empty() ? call.ok() : call.ok(Json::raw(report->rows.front()));
-             });
+void answer_node(ApiServer& api, const Call& call, const Question& question, bool list, Code silence) {
+  api.ask(std::string(call.get("node")), question, call.now,
+          [call, list, silence](const Result<Report>& report) {
+            if (!report) return call.fail(silence, report.error().message);
+            if (report->code != Code::ok) return call.fail(report->code, report->message);
+            if (list) return call.ok(Json::array(report->rows, Json::raw));
+            report->rows.empty() ? call.ok() : call.ok(Json::raw(report->rows.front()));
+          });
 }
 
 }  // namespace
@@ -54,23 +54,23 @@ const Report* Gathered::failure() const {
   return nullptr;
 }
 
-void Office::ask(const std::string& node, const Question& question, Now now, Answered done) {
-  if (node == desk_.name) {
+void ApiServer::ask(const std::string& node, const Question& question, Now now, Answered done) {
+  if (node == context_.name) {
     const Reporter* reporter = find_reporter(question.name);
     if (reporter == nullptr) return done(meshmq::fail(Errc::unsupported, "no such question"));
     return reporter->run(*this, question, now,
                          [done = std::move(done)](Report report) { done(std::move(report)); });
   }
-  desk_.ask_node(node, encode(question), now, [done = std::move(done)](const Result<std::string>& answer) {
+  context_.ask_node(node, encode(question), now, [done = std::move(done)](const Result<std::string>& answer) {
     if (!answer) return done(tl::unexpected<Error>(answer.error()));
     done(decode_report(*answer));
   });
 }
 
-void Office::ask_all(const Question& question, Now now, AllAnswered done) {
-  std::vector<std::string> nodes = desk_.control.status().running_nodes;
+void ApiServer::ask_all(const Question& question, Now now, AllAnswered done) {
+  std::vector<std::string> nodes = context_.control.status().running_nodes;
   // This node's rows first: a page of it costs no other node anything.
-  std::stable_partition(nodes.begin(), nodes.end(), [&](const auto& node) { return node == desk_.name; });
+  std::stable_partition(nodes.begin(), nodes.end(), [&](const auto& node) { return node == context_.name; });
   const auto gathering = std::make_shared<Gathering>(Gathering{.done = std::move(done)});
   for (const std::string& node : nodes)
     gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no answer"));
@@ -83,16 +83,16 @@ void Office::ask_all(const Question& question, Now now, AllAnswered done) {
   }
 }
 
-void answer_of_node(Office& office, const Call& call, const Question& question, Code silence) {
-  answer_node(office, call, question, false, silence);
+void answer_of_node(ApiServer& api, const Call& call, const Question& question, Code silence) {
+  answer_node(api, call, question, false, silence);
 }
 
-void answer_rows_of_node(Office& office, const Call& call, const Question& question) {
-  answer_node(office, call, question, true, Code::badrpc);
+void answer_rows_of_node(ApiServer& api, const Call& call, const Question& question) {
+  answer_node(api, call, question, true, Code::badrpc);
 }
 
-void answer_rows_of_all(Office& office, const Call& call, const Question& question) {
-  office.ask_all(question, call.now, [call](const Gathered& gathered) {
+void answer_rows_of_all(ApiServer& api, const Call& call, const Question& question) {
+  api.ask_all(question, call.now, [call](const Gathered& gathered) {
     if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
     std::vector<Json> rows;
     for (const auto& [node, report] : gathered.reports) {

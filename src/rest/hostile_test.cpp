@@ -5,17 +5,17 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
-#include "admin/desk/desk_harness.hpp"
+#include "admin/context/context_harness.hpp"
 #include "base/random.hpp"
-#include "rest/office.hpp"
+#include "rest/api_server.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rest {
 namespace {
 
-class HostileTest : public admin::testing::DeskTest {
+class HostileTest : public admin::testing::ContextTest {
  protected:
-  HostileTest() { desk_->defaults = {.application = {"admin", "public"}, .user = {"boss", "public"}}; }
+  HostileTest() { context_->defaults = {.application = {"admin", "public"}, .user = {"boss", "public"}}; }
 
   std::size_t below(std::size_t limit) { return static_cast<std::size_t>(random_.below(limit)); }
 
@@ -44,15 +44,15 @@ class HostileTest : public admin::testing::DeskTest {
                                      "other@127.0.0.1"};
     return words[below(std::size(words))];
   }
-  std::string target_of(const Route& route) {
+  std::string target_of(const Endpoint& endpoint) {
     std::string target;
-    for (const char c : full_path(route)) target += c;
+    for (const char c : full_path(endpoint)) target += c;
     for (std::size_t at = 0; (at = target.find(':', at)) != std::string::npos;) {
       const std::size_t end = std::min(target.find('/', at), target.size());
       target.replace(at, end - at, word());
     }
     target += '?';
-    for (const Parameter& parameter : route.query) {
+    for (const Parameter& parameter : endpoint.query) {
       if (below(2) == 0) target.append(parameter.name).append("=").append(word()).append("&");
     }
     return target;
@@ -80,14 +80,14 @@ class HostileTest : public admin::testing::DeskTest {
   }
 
   Random random_{7};
-  Office office_{*desk_, {.rows_max = 100, .hosts = {}, .zones = {"external"}}, Logger()};
+  ApiServer api_{*context_, {.rows_max = 100, .hosts = {}, .zones = {"external"}}, Logger()};
 };
 
 /// Commands that take their time end otherwise: who joins waits for the other node.
-bool takes_its_time(const Route& route) {
-  return route.path.starts_with("/cluster/") || route.path == "/auth" ||
-         route.path.starts_with("/change_pwd") || route.path.starts_with("/users") ||
-         route.path.starts_with("/auth_");
+bool takes_its_time(const Endpoint& endpoint) {
+  return endpoint.path.starts_with("/cluster/") || endpoint.path == "/auth" ||
+         endpoint.path.starts_with("/change_pwd") || endpoint.path.starts_with("/users") ||
+         endpoint.path.starts_with("/auth_");
 }
 
 TEST_F(HostileTest, WhateverComesHasOneAnswer) {
@@ -97,15 +97,15 @@ TEST_F(HostileTest, WhateverComesHasOneAnswer) {
   worker_replies_[1].subscriptions.push_back({"known", "a/+", mqtt::QoS::at_least_once});
   const http::Headers headers = {{"authorization", "Basic " + sasl::to_base64("admin:public")}};
   for (int round = 0; round < 60; ++round) {
-    for (const Route* route : all_routes()) {
-      if (takes_its_time(*route)) continue;
-      const http::Request request{.method = std::string(route->method),
-                                  .target = target_of(*route),
+    for (const Endpoint* endpoint : all_endpoints()) {
+      if (takes_its_time(*endpoint)) continue;
+      const http::Request request{.method = std::string(endpoint->method),
+                                  .target = target_of(*endpoint),
                                   .headers = headers,
                                   .body = body(),
                                   .peer = "10.0.0.1"};
       int answers = 0;
-      office_.handle(request, now_, [&](const http::Response& response) {
+      api_.handle(request, now_, [&](const http::Response& response) {
         ++answers;
         if (response.content_type != "application/json") return;
         boost::system::error_code error;

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "admin/monitor/metrics.hpp"
-#include "rest/office.hpp"
+#include "rest/api_server.hpp"
 #include "rest/round_trips.hpp"
 
 namespace meshmq::rest {
@@ -32,7 +32,7 @@ std::uint64_t live_value(const admin::Counters& all, std::string_view name) {
   return found == all.end() ? 0 : found->second;
 }
 
-Call::Members live_sizes(const admin::Desk& desk, const std::vector<node::QueryReply>& replies) {
+Call::Members live_sizes(const admin::Context& context, const std::vector<node::QueryReply>& replies) {
   std::size_t connections = 0;
   std::size_t sessions = 0;
   std::size_t subscriptions = 0;
@@ -41,7 +41,7 @@ Call::Members live_sizes(const admin::Desk& desk, const std::vector<node::QueryR
     sessions += reply.stats.sessions;
     subscriptions += reply.stats.subscriptions;
   }
-  const node::ControlStats control = desk.control.stats();
+  const node::ControlStats control = context.control.stats();
   return {{"connections", connections},
           {"sessions", sessions},
           {"subscriptions", subscriptions},
@@ -49,7 +49,7 @@ Call::Members live_sizes(const admin::Desk& desk, const std::vector<node::QueryR
           {"retained", control.retained},
           {"delayed", control.delayed},
           {"replicated_bytes", control.replicated_bytes_sent},
-          {"alarms", desk.control.alarms().active().size()}};
+          {"alarms", context.control.alarms().active().size()}};
 }
 
 void add_machine(const admin::Host& host, Call::Members& members) {
@@ -82,29 +82,29 @@ Json live_links(const std::map<std::string, std::uint64_t>& round_trips,
   return Json::array(rows);
 }
 
-void report_live(Office& office, const Question&, Now now, const ReportDone& done) {
-  office.round_trips().measure(office, now);
-  admin::Desk& desk = office.desk();
-  desk.query(node::QueryKind::stats, {}, now,
-             [&office, &desk, now, done](const std::vector<node::QueryReply>& replies) {
-               const auto uptime = duration_cast<std::chrono::seconds>(now.mono - desk.started.mono);
-               Call::Members members = {{"node", desk.name},
-                                        {"version", desk.host.version()},
-                                        {"uptime_s", uptime.count()},
-                                        {"at", now.wall}};
-               Call::Members sizes = live_sizes(desk, replies);
-               members.insert(members.end(), sizes.begin(), sizes.end());
-               const admin::Counters all = admin::metrics_of(replies);
-               for (const auto& [name, counter] : live_counters)
-                 members.emplace_back(name, live_value(all, counter));
-               add_machine(desk.host, members);
-               members.emplace_back("links", live_links(office.round_trips().known(office), replies));
-               done(Report::one(Json::object(members)));
-             });
+void report_live(ApiServer& api, const Question&, Now now, const ReportDone& done) {
+  api.round_trips().measure(api, now);
+  admin::Context& context = api.context();
+  context.query(node::QueryKind::stats, {}, now,
+                [&api, &context, now, done](const std::vector<node::QueryReply>& replies) {
+                  const auto uptime = duration_cast<std::chrono::seconds>(now.mono - context.started.mono);
+                  Call::Members members = {{"node", context.name},
+                                           {"version", context.host.version()},
+                                           {"uptime_s", uptime.count()},
+                                           {"at", now.wall}};
+                  Call::Members sizes = live_sizes(context, replies);
+                  members.insert(members.end(), sizes.begin(), sizes.end());
+                  const admin::Counters all = admin::metrics_of(replies);
+                  for (const auto& [name, counter] : live_counters)
+                    members.emplace_back(name, live_value(all, counter));
+                  add_machine(context.host, members);
+                  members.emplace_back("links", live_links(api.round_trips().known(api), replies));
+                  done(Report::one(Json::object(members)));
+                });
 }
 
-Figures figures_of(const admin::Desk& desk, const std::vector<node::QueryReply>& replies) {
-  Figures figures{.topics = desk.control.stats().topics};
+Figures figures_of(const admin::Context& context, const std::vector<node::QueryReply>& replies) {
+  Figures figures{.topics = context.control.stats().topics};
   for (const node::QueryReply& reply : replies) {
     figures.connections += reply.stats.connections;
     figures.subscriptions += reply.stats.subscriptions;
@@ -120,12 +120,12 @@ Figures figures_of(const admin::Desk& desk, const std::vector<node::QueryReply>&
 }
 
 /// For charts that begin with the last minutes.
-void report_history(Office& office, const Question&, Now now, const ReportDone& done) {
-  done(Report::one(to_json(office.desk().name, office.history().points(now.mono))));
+void report_history(ApiServer& api, const Question&, Now now, const ReportDone& done) {
+  done(Report::one(to_json(api.context().name, api.history().points(now.mono))));
 }
 
 /// For round trips.
-void report_echo(Office&, const Question&, Now, const ReportDone& done) {
+void report_echo(ApiServer&, const Question&, Now, const ReportDone& done) {
   done(Report{});
 }
 
@@ -138,36 +138,36 @@ std::span<const Reporter> live_reporters() {
   return live_reports;
 }
 
-void record_rates(Office& office, Now now) {
-  admin::Desk& desk = office.desk();
-  desk.query(node::QueryKind::stats, {}, now,
-             [&office, &desk, now](const std::vector<node::QueryReply>& replies) {
-               office.history().record(figures_of(desk, replies), now.mono);
-             });
+void record_rates(ApiServer& api, Now now) {
+  admin::Context& context = api.context();
+  context.query(node::QueryKind::stats, {}, now,
+                [&api, &context, now](const std::vector<node::QueryReply>& replies) {
+                  api.history().record(figures_of(context, replies), now.mono);
+                });
 }
 
 // ---------------------------------------------------------------- round trips
 
-void RoundTrips::measure(Office& office, Now now) {
-  if (office.settings().monotonic_us == nullptr) return;
+void RoundTrips::measure(ApiServer& api, Now now) {
+  if (api.settings().monotonic_us == nullptr) return;
   if (asked_ != TimePoint{} && now.mono - asked_ < interval) return;
   asked_ = now.mono;
-  std::vector<std::string> nodes = office.desk().control.status().running_nodes;
-  std::erase(nodes, office.desk().name);
+  std::vector<std::string> nodes = api.context().control.status().running_nodes;
+  std::erase(nodes, api.context().name);
   if (nodes.size() > nodes_max) nodes.resize(nodes_max);
   std::erase_if(microseconds_, [&](const auto& item) {
     return std::find(nodes.begin(), nodes.end(), item.first) == nodes.end();
   });
   for (const std::string& node : nodes) {
-    const std::uint64_t begun = office.settings().monotonic_us();
-    office.ask(node, {"echo"}, now, [this, &office, node, begun](const Result<Report>& report) {
-      if (report) microseconds_[node] = office.settings().monotonic_us() - begun;
+    const std::uint64_t begun = api.settings().monotonic_us();
+    api.ask(node, {"echo"}, now, [this, &api, node, begun](const Result<Report>& report) {
+      if (report) microseconds_[node] = api.settings().monotonic_us() - begun;
     });
   }
 }
 
-std::map<std::string, std::uint64_t> RoundTrips::known(const Office& office) const {
-  const std::vector<std::string> running = office.desk().control.status().running_nodes;
+std::map<std::string, std::uint64_t> RoundTrips::known(const ApiServer& api) const {
+  const std::vector<std::string> running = api.context().control.status().running_nodes;
   std::map<std::string, std::uint64_t> times = microseconds_;
   std::erase_if(times, [&](const auto& item) {
     return std::find(running.begin(), running.end(), item.first) == running.end();

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/json.hpp"
-#include "rest/route.hpp"
+#include "rest/endpoint.hpp"
 #include "rest/schema.hpp"
 
 namespace meshmq::rest {
@@ -35,13 +35,13 @@ std::string template_of(const std::string& path, std::vector<std::string>& param
   return result;
 }
 
-Json parameters_of(const Route& route, const std::vector<std::string>& in_path) {
+Json parameters_of(const Endpoint& endpoint, const std::vector<std::string>& in_path) {
   std::vector<Json> list;
   for (const std::string& name : in_path) {
     list.push_back(
         Json::object({{"name", name}, {"in", "path"}, {"required", true}, {"schema", of_type("string")}}));
   }
-  for (const Parameter& parameter : route.query) {
+  for (const Parameter& parameter : endpoint.query) {
     list.push_back(Json::object({{"name", parameter.name},
                                  {"in", "query"},
                                  {"description", parameter.help},
@@ -71,14 +71,14 @@ Json meta_schema(Meta meta) {
 }
 
 /// Done, or a failure: both have status 200 as in EMQ X 4.3.
-Json envelope(const Route& route) {
+Json envelope(const Endpoint& endpoint) {
   Members members = {{"code", Json::object({{"const", 0}})}};
   std::vector<std::string> required = {"code"};
-  if (!route.data.empty()) {
-    members.emplace_back("data", of_type(route.data));
-    members.emplace_back("meta", meta_schema(route.meta));
+  if (!endpoint.data.empty()) {
+    members.emplace_back("data", of_type(endpoint.data));
+    members.emplace_back("meta", meta_schema(endpoint.meta));
     required.emplace_back("data");
-    if (route.meta != Meta::nodes) required.emplace_back("meta");
+    if (endpoint.meta != Meta::nodes) required.emplace_back("meta");
   }
   const Json done = Json::object({{"type", "object"},
                                   {"properties", Json::object(members)},
@@ -91,28 +91,28 @@ Json content(std::string_view media, const Json& schema) {
   return Json::object({{std::string(media), Json::object({{"schema", schema}})}});
 }
 
-Json answers_of(const Route& route) {
-  Json schema = route.media.empty() ? envelope(route) : of_type("string");
-  if (route.media == "application/json") schema = of_type("any");
-  const std::string_view media = route.media.empty() ? "application/json" : route.media;
-  Members answers = {{"200", Json::object({{"description", route.help},
+Json answers_of(const Endpoint& endpoint) {
+  Json schema = endpoint.media.empty() ? envelope(endpoint) : of_type("string");
+  if (endpoint.media == "application/json") schema = of_type("any");
+  const std::string_view media = endpoint.media.empty() ? "application/json" : endpoint.media;
+  Members answers = {{"200", Json::object({{"description", endpoint.help},
                                            {"content", content(media.substr(0, media.find(';')), schema)}})}};
-  if (route.credentials == Credentials::needed)
+  if (endpoint.credentials == Credentials::needed)
     answers.emplace_back("401", Json::object({{"description", "Credentials are missing or wrong"}}));
   return Json::object(answers);
 }
 
-Json operation_of(const Route& route, const std::vector<std::string>& in_path) {
-  Members members = {{"operationId", route.name},
-                     {"summary", route.help},
-                     {"parameters", parameters_of(route, in_path)},
-                     {"responses", answers_of(route)}};
-  if (!route.body.empty()) {
+Json operation_of(const Endpoint& endpoint, const std::vector<std::string>& in_path) {
+  Members members = {{"operationId", endpoint.name},
+                     {"summary", endpoint.help},
+                     {"parameters", parameters_of(endpoint, in_path)},
+                     {"responses", answers_of(endpoint)}};
+  if (!endpoint.body.empty()) {
     members.emplace_back(
         "requestBody",
-        Json::object({{"required", true}, {"content", content("application/json", of_type(route.body))}}));
+        Json::object({{"required", true}, {"content", content("application/json", of_type(endpoint.body))}}));
   }
-  if (route.credentials == Credentials::none) members.emplace_back("security", Json::array({}));
+  if (endpoint.credentials == Credentials::none) members.emplace_back("security", Json::array({}));
   return Json::object(members);
 }
 
@@ -125,11 +125,11 @@ std::string small(std::string_view text) {
 Json paths() {
   std::vector<std::string> order;
   std::map<std::string, Members> by_path;
-  for (const Route* route : all_routes()) {
+  for (const Endpoint* endpoint : all_endpoints()) {
     std::vector<std::string> params;
-    const std::string path = template_of(full_path(*route), params);
+    const std::string path = template_of(full_path(*endpoint), params);
     if (!by_path.contains(path)) order.push_back(path);
-    by_path[path].emplace_back(small(route->method), operation_of(*route, params));
+    by_path[path].emplace_back(small(endpoint->method), operation_of(*endpoint, params));
   }
   Members members;
   for (const std::string& path : order) members.emplace_back(path, Json::object(by_path[path]));
@@ -149,12 +149,12 @@ Json components() {
                        {"securitySchemes", Json::object({{"basic", basic}, {"bearer", bearer}})}});
 }
 
-std::string line_of(const Route& route) {
-  std::string text =
-      "| " + std::string(route.method) + " | `" + full_path(route) + "` | " + std::string(route.help);
-  if (!route.query.empty()) {
+std::string line_of(const Endpoint& endpoint) {
+  std::string text = "| " + std::string(endpoint.method) + " | `" + full_path(endpoint) + "` | " +
+                     std::string(endpoint.help);
+  if (!endpoint.query.empty()) {
     text += "; parameters";
-    for (const Parameter& parameter : route.query) text += " `" + std::string(parameter.name) + "`";
+    for (const Parameter& parameter : endpoint.query) text += " `" + std::string(parameter.name) + "`";
   }
   const auto type = [](std::string_view name) {
     std::string cell = name.empty() ? "" : "`" + std::string(name) + "`";
@@ -162,8 +162,8 @@ std::string line_of(const Route& route) {
     if (const std::size_t bar = cell.find('|'); bar != std::string::npos) cell.replace(bar, 1, "` or `");
     return cell;
   };
-  const std::string data = route.media.empty() ? type(route.data) : std::string(route.media);
-  return text + " | " + type(route.body) + " | " + data + " |\n";
+  const std::string data = endpoint.media.empty() ? type(endpoint.data) : std::string(endpoint.media);
+  return text + " | " + type(endpoint.body) + " | " + data + " |\n";
 }
 
 }  // namespace
@@ -178,9 +178,9 @@ std::string openapi(std::string_view version) {
       .text();
 }
 
-std::string describe_routes() {
+std::string describe_endpoints() {
   std::string text = "| method | path | meaning | body | data |\n|---|---|---|---|---|\n";
-  for (const Route* route : all_routes()) text += line_of(*route);
+  for (const Endpoint* endpoint : all_endpoints()) text += line_of(*endpoint);
   text += "\n";
   for (const Shape& shape : shapes()) {
     text += "### " + std::string(shape.name) + "\n\n" + std::string(shape.help) + ".\n\n";

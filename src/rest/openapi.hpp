@@ -9,6 +9,6 @@ namespace meshmq::rest {
 /// As an OpenAPI 3.1 document.
 std::string openapi(std::string_view version);
 /// As Markdown, for docs/reference/rest-api.md.
-std::string describe_routes();
+std::string describe_endpoints();
 
 }  // namespace meshmq::rest

@@ -43,7 +43,7 @@ class Cutter {
 
 void answer(const Call& call, const Page& page, const Rows& rows, bool filtered, const Call::Members& notes) {
   Call::Members meta = page.meta(rows.total, filtered);
-  if (call.route->meta == Meta::more) meta.emplace_back("hasnext", rows.total > page.end());
+  if (call.endpoint->meta == Meta::more) meta.emplace_back("hasnext", rows.total > page.end());
   meta.insert(meta.end(), notes.begin(), notes.end());
   call.ok(Json::array(rows.page), meta);
 }
@@ -74,11 +74,11 @@ std::size_t rows_for(const Question& question, std::size_t total) {
   return wanted ? std::min(*wanted, total) : total;
 }
 
-void answer_page_of_all(Office& office, const Call& call, Question question, bool filtered) {
-  const auto page = Page::of(call, office.settings());
+void answer_page_of_all(ApiServer& api, const Call& call, Question question, bool filtered) {
+  const auto page = Page::of(call, api.settings());
   if (!page) return call.fail(Code::bad_parameter, page.error().message);
   question.params[std::string(rows_wanted)] = std::to_string(page->end());
-  office.ask_all(question, call.now, [call, page = *page, filtered](const Gathered& gathered) {
+  api.ask_all(question, call.now, [call, page = *page, filtered](const Gathered& gathered) {
     if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
     Cutter cutter(page);
     for (const auto& [node, report] : gathered.reports) cutter.add(report);
@@ -86,18 +86,18 @@ void answer_page_of_all(Office& office, const Call& call, Question question, boo
   });
 }
 
-void answer_page_of_node(Office& office, const Call& call, Question question, bool filtered) {
-  const auto page = Page::of(call, office.settings());
+void answer_page_of_node(ApiServer& api, const Call& call, Question question, bool filtered) {
+  const auto page = Page::of(call, api.settings());
   if (!page) return call.fail(Code::bad_parameter, page.error().message);
   question.params[std::string(rows_wanted)] = std::to_string(page->end());
-  office.ask(std::string(call.get("node")), question, call.now,
-             [call, page = *page, filtered](const Result<Report>& report) {
-               if (!report) return call.fail(Code::badrpc, report.error().message);
-               if (report->code != Code::ok) return call.fail(report->code, report->message);
-               Cutter cutter(page);
-               cutter.add(*report);
-               answer(call, page, cutter.rows(), filtered, {});
-             });
+  api.ask(std::string(call.get("node")), question, call.now,
+          [call, page = *page, filtered](const Result<Report>& report) {
+            if (!report) return call.fail(Code::badrpc, report.error().message);
+            if (report->code != Code::ok) return call.fail(report->code, report->message);
+            Cutter cutter(page);
+            cutter.add(*report);
+            answer(call, page, cutter.rows(), filtered, {});
+          });
 }
 
 void answer_page(const Call& call, const Settings& settings, const std::vector<Json>& rows) {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "rest/office.hpp"
+#include "rest/api_server.hpp"
 
 namespace meshmq::rest {
 
@@ -34,8 +34,8 @@ std::size_t rows_for(const Question& question, std::size_t total);
 
 /// A page of the rows of all nodes one behind the other, or of one node. `filtered`: their number is not
 /// told, as EMQ X does it.
-void answer_page_of_all(Office& office, const Call& call, Question question, bool filtered);
-void answer_page_of_node(Office& office, const Call& call, Question question, bool filtered);
+void answer_page_of_all(ApiServer& api, const Call& call, Question question, bool filtered);
+void answer_page_of_node(ApiServer& api, const Call& call, Question question, bool filtered);
 /// A page of what this node has itself.
 void answer_page(const Call& call, const Settings& settings, const std::vector<Json>& rows);
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/desk/formats.hpp"
-#include "admin/desk/host.hpp"
+#include "admin/context/formats.hpp"
+#include "admin/context/host.hpp"
 #include "base/time.hpp"
 #include "node/control.hpp"
 

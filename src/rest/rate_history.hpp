@@ -12,7 +12,7 @@
 
 namespace meshmq::rest {
 
-class Office;
+class ApiServer;
 
 /// Sizes of a moment, and counters since the start of the node.
 struct Figures {
@@ -66,7 +66,7 @@ class RateHistory {
 /// `{"node":...,"connections":[5,5,null],...}`: a list for each chart, by the names that the live feed has.
 Json to_json(const std::string& node, const std::vector<std::optional<RatePoint>>& points);
 
-/// Asks the workers and notes it in the office's history; `office` must outlive the answers.
-void record_rates(Office& office, Now now);
+/// Asks the workers and notes it in the server's history; `api` must outlive the answers.
+void record_rates(ApiServer& api, Now now);
 
 }  // namespace meshmq::rest

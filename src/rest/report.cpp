@@ -6,7 +6,7 @@ namespace meshmq::rest {
 
 namespace {
 
-/// Questions of kind 1 are commands: admin/desk/answer.hpp.
+/// Questions of kind 1 are commands: admin/context/answer.hpp.
 constexpr std::uint8_t kind_question = 2;
 constexpr std::uint8_t kind_report = 2;
 

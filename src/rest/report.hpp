@@ -11,7 +11,7 @@
 
 #include "base/json.hpp"
 #include "base/result.hpp"
-#include "rest/route.hpp"
+#include "rest/endpoint.hpp"
 
 namespace meshmq::rest {
 
@@ -37,7 +37,7 @@ using ReportDone = std::function<void(Report)>;
 
 struct Reporter {
   std::string_view name;
-  void (*run)(Office&, const Question&, Now, const ReportDone&);
+  void (*run)(ApiServer&, const Question&, Now, const ReportDone&);
 };
 
 std::string encode(const Question& question);

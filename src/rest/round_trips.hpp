@@ -10,7 +10,7 @@
 
 namespace meshmq::rest {
 
-class Office;
+class ApiServer;
 
 /// Measured while somebody looks. Thread rule: one owner.
 class RoundTrips {
@@ -20,10 +20,10 @@ class RoundTrips {
   /// Larger clusters see the links to their first nodes only.
   static constexpr std::size_t nodes_max = 32;
 
-  /// Asks the running nodes; `office` must outlive the answers.
-  void measure(Office& office, Now now);
+  /// Asks the running nodes; `api` must outlive the answers.
+  void measure(ApiServer& api, Now now);
   /// Microseconds, as far as they are known, of nodes that run.
-  std::map<std::string, std::uint64_t> known(const Office& office) const;
+  std::map<std::string, std::uint64_t> known(const ApiServer& api) const;
 
  private:
   std::map<std::string, std::uint64_t> microseconds_;

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 #include "topic/filter.hpp"
 
@@ -54,8 +54,8 @@ std::optional<SubjectKind> kind_of(std::string_view word) {
 
 // ---------------------------------------------------------------- acl: rules of acl_file
 
-void reload_acl(Desk& desk, const Call& call) {
-  const auto loaded = desk.host.reload_acl();
+void reload_acl(Context& context, const Call& call) {
+  const auto loaded = context.host.reload_acl();
   if (!loaded) return call.refuse(loaded.error().message);
   call.answer(fmt::format("{} rules hold now\n", *loaded), Json::object({{"rules", *loaded}}));
 }
@@ -102,26 +102,27 @@ void answer_rules(const Call& call, const Rules& rules) {
   call.answer(text, Json::array(rules, rule_json));
 }
 
-bool list_rules(Desk& desk, const Call& call) {
+bool list_rules(Context& context, const Call& call) {
   Rules found;
   for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
     if (call.words.size() > 1 && kind_of(call.words[1]) != kind) continue;
-    const Rules rules = desk.control.access().tables().rules(kind);
+    const Rules rules = context.control.access().tables().rules(kind);
     found.insert(found.end(), rules.begin(), rules.end());
   }
   answer_rules(call, found);
   return true;
 }
 
-bool show_rules(Desk& desk, const Call& call, SubjectKind kind) {
-  Rules rules = desk.control.access().tables().rules(kind);
+bool show_rules(Context& context, const Call& call, SubjectKind kind) {
+  Rules rules = context.control.access().tables().rules(kind);
   std::erase_if(rules, [&](const auto& rule) { return rule.first.subject.name != call.words[2]; });
   answer_rules(call, rules);
   return true;
 }
 
 /// `words`: topic, action, access.
-bool add_rule(Desk& desk, const Call& call, const Subject& subject, std::span<const std::string> words) {
+bool add_rule(Context& context, const Call& call, const Subject& subject,
+              std::span<const std::string> words) {
   const auto action = action_of(words[1]);
   const bool legal = action && (words[2] == "allow" || words[2] == "deny") &&
                      topic::is_valid_filter(words[0]) &&
@@ -130,41 +131,41 @@ bool add_rule(Desk& desk, const Call& call, const Subject& subject, std::span<co
     call.refuse("Error: Input is illegal");
     return true;
   }
-  desk.control.access().tables().put_rule(
+  context.control.access().tables().put_rule(
       subject, words[0], {.created_at = call.now.wall, .action = *action, .allow = words[2] == "allow"},
       call.now);
   call.answer("ok\n", Json("ok"));
   return true;
 }
 
-bool delete_rule(Desk& desk, const Call& call, const Subject& subject, const std::string& topic) {
-  desk.control.access().tables().remove_rule(subject, topic, call.now);
+bool delete_rule(Context& context, const Call& call, const Subject& subject, const std::string& topic) {
+  context.control.access().tables().remove_rule(subject, topic, call.now);
   call.answer("ok\n", Json("ok"));
   return true;
 }
 
 /// add and del with their subject taken off.
-bool change_rule(Desk& desk, const Call& call, SubjectKind kind) {
+bool change_rule(Context& context, const Call& call, SubjectKind kind) {
   const std::size_t named = kind == SubjectKind::everybody ? 0 : 1;
   const std::span<const std::string> rest = std::span(call.words).subspan(2);
   const std::size_t wanted = named + (call.words[0] == "add" ? 3 : 1);
   if (rest.size() != wanted) return false;
   const Subject subject{kind, named == 1 ? rest[0] : std::string()};
-  if (call.words[0] == "add") return add_rule(desk, call, subject, rest.subspan(named));
-  return delete_rule(desk, call, subject, rest[named]);
+  if (call.words[0] == "add") return add_rule(context, call, subject, rest.subspan(named));
+  return delete_rule(context, call, subject, rest[named]);
 }
 
-bool run_acl(Desk& desk, const Call& call) {
+bool run_acl(Context& context, const Call& call) {
   if (call.is("reload", 0)) {
-    reload_acl(desk, call);
+    reload_acl(context, call);
     return true;
   }
-  if (call.is("list", 0)) return list_rules(desk, call);
+  if (call.is("list", 0)) return list_rules(context, call);
   const auto kind = call.words.size() < 2 ? std::nullopt : kind_of(call.words[1]);
   if (!kind || kind == SubjectKind::peerhost) return clean_cache(call);
-  if (call.is("list", 1)) return list_rules(desk, call);
-  if (call.is("show", 2) && kind != SubjectKind::everybody) return show_rules(desk, call, *kind);
-  if (call.words[0] == "add" || call.words[0] == "del") return change_rule(desk, call, *kind);
+  if (call.is("list", 1)) return list_rules(context, call);
+  if (call.is("show", 2) && kind != SubjectKind::everybody) return show_rules(context, call, *kind);
+  if (call.words[0] == "add" || call.words[0] == "del") return change_rule(context, call, *kind);
   return clean_cache(call);
 }
 
@@ -174,8 +175,8 @@ std::string until(const BanRow& row) {
   return row.until_s == 0 ? "infinity" : format_datetime(row.until_s * 1000);
 }
 
-void list_bans(Desk& desk, const Call& call) {
-  const auto bans = desk.control.access().tables().bans(call.now);
+void list_bans(Context& context, const Call& call) {
+  const auto bans = context.control.access().tables().bans(call.now);
   std::string text;
   for (const auto& [subject, row] : bans) {
     text += format_row("Banned({}={}, by={}, reason={}, at={}, until={})\n", to_string(subject.kind),
@@ -199,7 +200,7 @@ std::optional<Subject> banned_subject(const Call& call) {
   return Subject{*kind, call.words[2]};
 }
 
-void add_ban(Desk& desk, const Call& call) {
+void add_ban(Context& context, const Call& call) {
   // As EMQ X's API does by default.
   std::int64_t seconds = 300;
   const auto subject = banned_subject(call);
@@ -211,29 +212,29 @@ void add_ban(Desk& desk, const Call& call) {
                      seconds <= seconds_max;
   if (!legal) return call.refuse("Error: Input is illegal");
   const std::int64_t at = call.now.wall / 1000;
-  desk.control.access().tables().put_ban(*subject,
-                                         {.by = "user",
-                                          .reason = call.words.size() > 4 ? call.words[4] : std::string(),
-                                          .at_s = at,
-                                          .until_s = seconds == 0 ? 0 : at + seconds},
-                                         call.now);
+  context.control.access().tables().put_ban(*subject,
+                                            {.by = "user",
+                                             .reason = call.words.size() > 4 ? call.words[4] : std::string(),
+                                             .at_s = at,
+                                             .until_s = seconds == 0 ? 0 : at + seconds},
+                                            call.now);
   call.answer("ok\n", Json("ok"));
 }
 
-void delete_ban(Desk& desk, const Call& call) {
+void delete_ban(Context& context, const Call& call) {
   const auto subject = banned_subject(call);
   if (!subject) return call.refuse("Error: Input is illegal");
-  if (!desk.control.access().tables().remove_ban(*subject, call.now)) return call.refuse("Not Found.");
+  if (!context.control.access().tables().remove_ban(*subject, call.now)) return call.refuse("Not Found.");
   call.answer("ok\n", Json("ok"));
 }
 
-bool run_banned(Desk& desk, const Call& call) {
+bool run_banned(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list_bans(desk, call);
+    list_bans(context, call);
   } else if (call.is("add", 2) || call.is("add", 3) || call.is("add", 4)) {
-    add_ban(desk, call);
+    add_ban(context, call);
   } else if (call.is("del", 2)) {
-    delete_ban(desk, call);
+    delete_ban(context, call);
   } else {
     return false;
   }

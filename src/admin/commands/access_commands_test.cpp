@@ -7,15 +7,15 @@
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
-#include "admin/desk/desk_harness.hpp"
-#include "admin/desk/formats.hpp"
+#include "admin/context/context_harness.hpp"
+#include "admin/context/formats.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/password_hash.hpp"
 
 namespace meshmq::admin {
 namespace {
 
-class AccessCommandsTest : public testing::DeskTest {
+class AccessCommandsTest : public testing::ContextTest {
  protected:
   Answer run(const std::vector<std::string>& words, bool json = false) {
     Answer answer;
@@ -25,7 +25,7 @@ class AccessCommandsTest : public testing::DeskTest {
   }
 
  private:
-  CommandTable table_{*desk_};
+  CommandTable table_{*context_};
 };
 
 TEST_F(AccessCommandsTest, UsersAreAddedUpdatedAndDeleted) {

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/accounts.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/accounts.hpp"
+#include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::admin {
@@ -36,9 +36,9 @@ std::string expiry(const Application& app) {
   return app.expires_s == 0 ? "undefined" : std::to_string(app.expires_s);
 }
 
-void list_applications(Desk& desk, const Call& call) {
+void list_applications(Context& context, const Call& call) {
   std::string text;
-  const auto all = applications_of(desk);
+  const auto all = applications_of(context);
   for (const auto& [id, app] : all) {
     text += format_row("app_id: {}, secret: {}, name: {}, desc: {}, status: {}, expired: {}\n", id,
                        app.secret, app.name, app.description, app.enabled, expiry(app));
@@ -47,46 +47,46 @@ void list_applications(Desk& desk, const Call& call) {
               Json::array(all, [](const auto& item) { return application_json(item.first, item.second); }));
 }
 
-void look_up_application(Desk& desk, const Call& call) {
-  const auto app = application_of(desk, call.words[1]);
+void look_up_application(Context& context, const Call& call) {
+  const auto app = application_of(context, call.words[1]);
   if (!app) return call.refuse("Not Found.");
   call.answer(format_row("app_id: {}\nsecret: {}\nname: {}\ndesc: {}\nstatus: {}\nexpired: {}\n",
                          call.words[1], app->secret, app->name, app->description, app->enabled, expiry(*app)),
               application_json(call.words[1], *app));
 }
 
-void insert_application(Desk& desk, const Call& call) {
-  const auto secret = add_application(desk, call.words[1], {.name = call.words[2]}, call.now);
+void insert_application(Context& context, const Call& call) {
+  const auto secret = add_application(context, call.words[1], {.name = call.words[2]}, call.now);
   if (!secret) return call.refuse("Error: " + secret.error().message);
   call.answer("AppSecret: " + *secret + "\n", Json::object({{"secret", *secret}}));
 }
 
-void update_application(Desk& desk, const Call& call) {
-  auto app = application_of(desk, call.words[1]);
+void update_application(Context& context, const Call& call) {
+  auto app = application_of(context, call.words[1]);
   if (!app) return call.refuse("Error: app not found");
   if (call.words[2] != "true" && call.words[2] != "false") return call.refuse("status is true or false");
   app->enabled = call.words[2] == "true";
-  desk.control.access().accounts().put_application(call.words[1], *app, call.now);
+  context.control.access().accounts().put_application(call.words[1], *app, call.now);
   call.answer("update successfully.\n", Json("ok"));
 }
 
-void delete_application(Desk& desk, const Call& call) {
-  if (!desk.control.access().accounts().remove_application(call.words[1], call.now))
+void delete_application(Context& context, const Call& call) {
+  if (!context.control.access().accounts().remove_application(call.words[1], call.now))
     return call.refuse("Error: app not found");
   call.answer("ok\n", Json("ok"));
 }
 
-bool run_mgmt(Desk& desk, const Call& call) {
+bool run_mgmt(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list_applications(desk, call);
+    list_applications(context, call);
   } else if (call.is("insert", 2)) {
-    insert_application(desk, call);
+    insert_application(context, call);
   } else if (call.is("update", 2)) {
-    update_application(desk, call);
+    update_application(context, call);
   } else if (call.is("lookup", 1)) {
-    look_up_application(desk, call);
+    look_up_application(context, call);
   } else if (call.is("delete", 1)) {
-    delete_application(desk, call);
+    delete_application(context, call);
   } else {
     return false;
   }
@@ -97,37 +97,37 @@ bool run_mgmt(Desk& desk, const Call& call) {
 
 constexpr const char* no_such_user = "{error,<<\"Username Not Found\">>}";
 
-void list_administrators(Desk& desk, const Call& call) {
+void list_administrators(Context& context, const Call& call) {
   std::string text;
   std::vector<Json> rows;
-  for (const auto& [name, tags] : administrators_of(desk)) {
+  for (const auto& [name, tags] : administrators_of(context)) {
     text += format_row("username: {}, tags: {}\n", name, tags);
     rows.push_back(Json::object({{"username", name}, {"tags", tags}}));
   }
   call.answer(text, Json::array(rows));
 }
 
-void put(Desk& desk, const Call& call, bool add) {
+void put(Context& context, const Call& call, bool add) {
   const std::string tags = call.words.size() > 3 ? call.words[3] : std::string();
-  put_administrator(desk, call.words[1], {.password = call.words[2], .tags = tags, .add = add}, call.now,
+  put_administrator(context, call.words[1], {.password = call.words[2], .tags = tags, .add = add}, call.now,
                     [call, add](const Result<void>& done) {
                       if (done) return call.answer("ok\n", Json("ok"));
                       call.refuse(add ? "Error: " + done.error().message : no_such_user);
                     });
 }
 
-bool run_admins(Desk& desk, const Call& call) {
+bool run_admins(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list_administrators(desk, call);
+    list_administrators(context, call);
   } else if (call.is("add", 2) || call.is("add", 3)) {
-    put(desk, call, true);
+    put(context, call, true);
   } else if (call.is("passwd", 2)) {
-    put(desk, call, false);
-  } else if (call.is("del", 1) && call.words[1] == desk.defaults.user.id) {
+    put(context, call, false);
+  } else if (call.is("del", 1) && call.words[1] == context.defaults.user.id) {
     // Without a row the password of the configuration would count again.
     call.refuse("Error: Cannot delete " + call.words[1]);
   } else if (call.is("del", 1)) {
-    desk.control.access().accounts().remove_administrator(call.words[1], call.now)
+    context.control.access().accounts().remove_administrator(call.words[1], call.now)
         ? call.answer("ok\n", Json("ok"))
         : call.refuse(no_such_user);
   } else {

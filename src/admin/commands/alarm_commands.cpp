@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 
 namespace meshmq::admin {
 
@@ -22,30 +22,30 @@ std::string line_of(const node::Alarm& alarm) {
                     format_datetime(alarm.activated_at), end, alarm.message);
 }
 
-void list(const Desk& desk, const Call& call, bool active, bool over) {
+void list(const Context& context, const Call& call, bool active, bool over) {
   std::vector<node::Alarm> alarms;
-  if (active) alarms = desk.control.alarms().active();
+  if (active) alarms = context.control.alarms().active();
   if (over) {
-    for (node::Alarm& alarm : desk.control.alarms().over()) alarms.push_back(std::move(alarm));
+    for (node::Alarm& alarm : context.control.alarms().over()) alarms.push_back(std::move(alarm));
   }
   std::string text;
   for (const node::Alarm& alarm : alarms) text += line_of(alarm);
   call.answer(text, Json::array(alarms, [](const node::Alarm& alarm) { return alarm.json(); }));
 }
 
-bool run_alarm(Desk& desk, const Call& call) {
+bool run_alarm(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list(desk, call, true, true);
+    list(context, call, true, true);
   } else if (call.is("list", 1) && (call.words[1] == "activated" || call.words[1] == "deactivated")) {
-    list(desk, call, call.words[1] == "activated", call.words[1] == "deactivated");
+    list(context, call, call.words[1] == "activated", call.words[1] == "deactivated");
   } else if (call.is("deactivate", 1)) {
-    if (!desk.control.alarms().deactivate(call.words[1], call.now)) {
+    if (!context.control.alarms().deactivate(call.words[1], call.now)) {
       call.refuse("There is no alarm " + call.words[1] + " that lasts.");
     } else {
       call.answer("ok\n", Json("ok"));
     }
   } else if (call.is("clear", 0)) {
-    const std::size_t count = desk.control.alarms().clear();
+    const std::size_t count = context.control.alarms().clear();
     call.answer(fmt::format("Cleared {} alarms\n", count), Json::object({{"cleared", count}}));
   } else {
     return false;

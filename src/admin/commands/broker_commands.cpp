@@ -30,28 +30,29 @@ constexpr UsageLine vm_usage[] = {
     {"vm io", "io/"},
 };
 
-void answer_ready(const Desk& desk, const Call& call) {
-  const std::string why = desk.hindrance();
-  const std::string name = erldist::print_atom(desk.name);
+void answer_ready(const Context& context, const Call& call) {
+  const std::string why = context.hindrance();
+  const std::string name = erldist::print_atom(context.name);
   if (!why.empty()) return call.refuse("Node " + name + " is not ready: " + why);
-  call.answer("Node " + name + " is ready\n", Json::object({{"node", desk.name}, {"status", "ready"}}));
+  call.answer("Node " + name + " is ready\n", Json::object({{"node", context.name}, {"status", "ready"}}));
 }
 
-bool run_status(Desk& desk, const Call& call) {
+bool run_status(Context& context, const Call& call) {
   if (call.is("ready", 0)) {
-    answer_ready(desk, call);
+    answer_ready(context, call);
     return true;
   }
   if (!call.words.empty()) return false;
   std::string text =
-      fmt::format("Node {} {} is started\n", erldist::print_atom(desk.name), desk.host.version());
+      fmt::format("Node {} {} is started\n", erldist::print_atom(context.name), context.host.version());
   std::vector<std::pair<std::string, Json>> members = {
-      {"node", desk.name}, {"version", desk.host.version()}, {"status", "started"}};
-  if (const std::string closed = desk.control.alarms().message(node::store_damaged_alarm); !closed.empty()) {
+      {"node", context.name}, {"version", context.host.version()}, {"status", "started"}};
+  if (const std::string closed = context.control.alarms().message(node::store_damaged_alarm);
+      !closed.empty()) {
     text += "No client may come in: " + closed + "\n";
     members.emplace_back("closed", closed);
   }
-  if (const std::string& open = desk.defaults.anonymous_access; !open.empty()) {
+  if (const std::string& open = context.defaults.anonymous_access; !open.empty()) {
     text += "Warning: " + open + "\n";
     members.emplace_back("warning", open);
   }
@@ -59,28 +60,29 @@ bool run_status(Desk& desk, const Call& call) {
   return true;
 }
 
-void about(const Desk& desk, const Call& call) {
-  const std::string uptime = format_uptime(call.now.mono - desk.started.mono);
+void about(const Context& context, const Call& call) {
+  const std::string uptime = format_uptime(call.now.mono - context.started.mono);
   const std::string datetime = format_datetime(call.now.wall);
-  call.answer(format_field("sysdescr", description, 10) + format_field("version", desk.host.version(), 10) +
-                  format_field("uptime", uptime, 10) + format_field("datetime", datetime, 10),
+  call.answer(format_field("sysdescr", description, 10) +
+                  format_field("version", context.host.version(), 10) + format_field("uptime", uptime, 10) +
+                  format_field("datetime", datetime, 10),
               Json::object({{"sysdescr", description},
-                            {"version", desk.host.version()},
+                            {"version", context.host.version()},
                             {"uptime", uptime},
                             {"datetime", datetime}}));
 }
 
-bool run_broker(Desk& desk, const Call& call) {
+bool run_broker(Context& context, const Call& call) {
   if (call.words.empty()) {
-    about(desk, call);
+    about(context, call);
   } else if (call.is("stats", 0)) {
-    desk.query(node::QueryKind::stats, {}, call.now,
-               [&desk, call](const std::vector<node::QueryReply>& replies) {
-                 const Counters counters = stats_of(desk, replies);
-                 call.answer(format_counters(counters), counters_json(counters));
-               });
+    context.query(node::QueryKind::stats, {}, call.now,
+                  [&context, call](const std::vector<node::QueryReply>& replies) {
+                    const Counters counters = stats_of(context, replies);
+                    call.answer(format_counters(counters), counters_json(counters));
+                  });
   } else if (call.is("metrics", 0)) {
-    desk.query(node::QueryKind::stats, {}, call.now, [call](const std::vector<node::QueryReply>& replies) {
+    context.query(node::QueryKind::stats, {}, call.now, [call](const std::vector<node::QueryReply>& replies) {
       const Counters counters = metrics_of(replies);
       call.answer(format_counters(counters), counters_json(counters));
     });
@@ -91,8 +93,8 @@ bool run_broker(Desk& desk, const Call& call) {
 }
 
 /// Of names that begin with `prefix`.
-void show_runtime(Desk& desk, const Call& call, std::string_view prefix) {
-  const RuntimeInfo info = desk.host.runtime();
+void show_runtime(Context& context, const Call& call, std::string_view prefix) {
+  const RuntimeInfo info = context.host.runtime();
   const std::pair<std::string_view, std::string> loads[] = {
       {"cpu/load1", fmt::format("{:.2f}", info.load1)},
       {"cpu/load5", fmt::format("{:.2f}", info.load5)},
@@ -116,18 +118,18 @@ void show_runtime(Desk& desk, const Call& call, std::string_view prefix) {
   call.answer(text, Json::object(members));
 }
 
-bool run_runtime(Desk& desk, const Call& call) {
-  if (call.words.empty()) show_runtime(desk, call, "");
+bool run_runtime(Context& context, const Call& call) {
+  if (call.words.empty()) show_runtime(context, call, "");
   return call.words.empty();
 }
 
-bool run_vm(Desk& desk, const Call& call) {
+bool run_vm(Context& context, const Call& call) {
   constexpr std::pair<std::string_view, std::string_view> parts[] = {
       {"all", ""}, {"load", "cpu/"}, {"memory", "memory/"}, {"process", "threads/"}, {"io", "io/"}};
   const std::string_view wanted = call.words.empty() ? "all" : std::string_view(call.words[0]);
   for (const auto& [word, prefix] : parts) {
     if (word != wanted || call.words.size() > 1) continue;
-    show_runtime(desk, call, prefix);
+    show_runtime(context, call, prefix);
     return true;
   }
   return false;

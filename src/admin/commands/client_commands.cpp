@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -71,20 +71,21 @@ void answer_subscriptions(const Call& call, const Subscriptions& subscriptions) 
   call.answer(text, Json::array(subscriptions, subscription_json));
 }
 
-bool run_clients(Desk& desk, const Call& call) {
+bool run_clients(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    desk.query(node::QueryKind::clients, {}, call.now,
-               [call](std::vector<node::QueryReply> replies) { answer_clients(call, clients_of(replies)); });
+    context.query(node::QueryKind::clients, {}, call.now, [call](std::vector<node::QueryReply> replies) {
+      answer_clients(call, clients_of(replies));
+    });
   } else if (call.is("show", 1)) {
-    desk.query(node::QueryKind::clients, call.words[1], call.now,
-               [call](std::vector<node::QueryReply> replies) {
-                 Clients found = clients_of(replies);
-                 std::erase_if(found, [&](const auto& client) { return client.client_id != call.words[1]; });
-                 if (found.empty()) return call.refuse(not_found);
-                 call.answer(format_client(found.front()), client_json(found.front()));
-               });
+    context.query(
+        node::QueryKind::clients, call.words[1], call.now, [call](std::vector<node::QueryReply> replies) {
+          Clients found = clients_of(replies);
+          std::erase_if(found, [&](const auto& client) { return client.client_id != call.words[1]; });
+          if (found.empty()) return call.refuse(not_found);
+          call.answer(format_client(found.front()), client_json(found.front()));
+        });
   } else if (call.is("kick", 1)) {
-    desk.query(
+    context.query(
         node::QueryKind::kick, call.words[1], call.now, [call](const std::vector<node::QueryReply>& replies) {
           const bool kicked =
               std::any_of(replies.begin(), replies.end(), [](const auto& reply) { return reply.done; });
@@ -110,7 +111,7 @@ void answer_matching(const Call& call, const std::string& topic, Subscriptions f
 }
 
 /// For a client that is connected to this node.
-void change_subscription(Desk& desk, const Call& call) {
+void change_subscription(Context& context, const Call& call) {
   const bool add = call.words[0] == "add";
   if (add && call.words[3] != "0" && call.words[3] != "1" && call.words[3] != "2")
     return call.refuse("QoS should be 0, 1, 2");
@@ -119,7 +120,7 @@ void change_subscription(Desk& desk, const Call& call) {
   query.client_id = call.words[1];
   query.filter = call.words[2];
   if (add) query.qos = static_cast<mqtt::QoS>(call.words[3][0] - '0');
-  desk.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
+  context.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
     const auto found =
         std::find_if(replies.begin(), replies.end(), [](const auto& reply) { return reply.done; });
     if (found == replies.end()) return call.refuse("Error: Channel not found!");
@@ -130,9 +131,9 @@ void change_subscription(Desk& desk, const Call& call) {
   });
 }
 
-bool run_subscriptions(Desk& desk, const Call& call) {
+bool run_subscriptions(Context& context, const Call& call) {
   if (call.is("add", 3) || call.is("del", 2)) {
-    change_subscription(desk, call);
+    change_subscription(context, call);
     return true;
   }
   if (call.is("match", 1)) {
@@ -140,20 +141,21 @@ bool run_subscriptions(Desk& desk, const Call& call) {
       call.refuse("Not a topic name: " + call.words[1]);
       return true;
     }
-    desk.query(node::QueryKind::subscriptions, {}, call.now, [call](std::vector<node::QueryReply> replies) {
-      answer_matching(call, call.words[1], subscriptions_of(replies));
-    });
+    context.query(node::QueryKind::subscriptions, {}, call.now,
+                  [call](std::vector<node::QueryReply> replies) {
+                    answer_matching(call, call.words[1], subscriptions_of(replies));
+                  });
     return true;
   }
   const bool show = call.is("show", 1);
   if (!show && !call.is("list", 0)) return false;
-  desk.query(node::QueryKind::subscriptions, {}, call.now,
-             [call, show](std::vector<node::QueryReply> replies) {
-               Subscriptions found = subscriptions_of(replies);
-               if (show) std::erase_if(found, [&](const auto& s) { return s.client_id != call.words[1]; });
-               if (show && found.empty()) return call.refuse(not_found);
-               answer_subscriptions(call, found);
-             });
+  context.query(node::QueryKind::subscriptions, {}, call.now,
+                [call, show](std::vector<node::QueryReply> replies) {
+                  Subscriptions found = subscriptions_of(replies);
+                  if (show) std::erase_if(found, [&](const auto& s) { return s.client_id != call.words[1]; });
+                  if (show && found.empty()) return call.refuse(not_found);
+                  answer_subscriptions(call, found);
+                });
   return true;
 }
 

@@ -2,7 +2,7 @@
 #include <fmt/ranges.h>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/status_format.hpp"
+#include "admin/context/status_format.hpp"
 
 namespace meshmq::admin {
 
@@ -24,12 +24,12 @@ constexpr UsageLine cluster_usage[] = {
 };
 
 /// A name without @ is one on this node's host.
-std::string complete(const Desk& desk, const std::string& node) {
-  return node.find('@') == std::string::npos ? node + desk.name.substr(desk.name.find('@')) : node;
+std::string complete(const Context& context, const std::string& node) {
+  return node.find('@') == std::string::npos ? node + context.name.substr(context.name.find('@')) : node;
 }
 
-void answer_status(const Desk& desk, const Call& call, const std::string& before) {
-  const node::ClusterStatus status = desk.control.status();
+void answer_status(const Context& context, const Call& call, const std::string& before) {
+  const node::ClusterStatus status = context.control.status();
   std::vector<std::pair<std::string, Json>> json = {{"running_nodes", Json::strings(status.running_nodes)},
                                                     {"stopped_nodes", Json::strings(status.stopped_nodes)}};
   if (!status.partitions.empty())
@@ -51,48 +51,48 @@ void answer_status(const Desk& desk, const Call& call, const std::string& before
 }
 
 /// The end of join, leave and force-leave.
-Desk::OperationDone then_status(const Desk& desk, const Call& call, std::string success,
-                                std::string failure) {
-  return
-      [&desk, call, success = std::move(success), failure = std::move(failure)](const Result<void>& result) {
-        if (!result) return call.refuse(failure + result.error().message);
-        answer_status(desk, call, success);
-      };
+Context::OperationDone then_status(const Context& context, const Call& call, std::string success,
+                                   std::string failure) {
+  return [&context, call, success = std::move(success),
+          failure = std::move(failure)](const Result<void>& result) {
+    if (!result) return call.refuse(failure + result.error().message);
+    answer_status(context, call, success);
+  };
 }
 
 /// A node is in one cluster: who stays behind in the other one.
-std::string parting(const Desk& desk) {
-  const node::ClusterStatus status = desk.control.status();
+std::string parting(const Context& context) {
+  const node::ClusterStatus status = context.control.status();
   std::vector<std::string> others = status.running_nodes;
-  std::erase(others, desk.name);
+  std::erase(others, context.name);
   others.insert(others.end(), status.stopped_nodes.begin(), status.stopped_nodes.end());
   if (others.empty()) return {};
   return fmt::format("It has left the cluster of {}: no message passes between them any more.\n",
                      fmt::join(others, ", "));
 }
 
-void join(Desk& desk, const Call& call, const std::string& node) {
+void join(Context& context, const Call& call, const std::string& node) {
   // Two machines with the default name look like this, too.
-  if (node == desk.name) {
+  if (node == context.name) {
     return call.refuse("Ignore. This is " + node +
                        " itself. If another node has this name too, give each its own node.name.");
   }
-  const auto id = desk.await(then_status(desk, call, "Join the cluster successfully.\n" + parting(desk),
-                                         "Failed to join the cluster: "));
-  desk.control.join(id, node, call.now);
+  const auto id = context.await(then_status(
+      context, call, "Join the cluster successfully.\n" + parting(context), "Failed to join the cluster: "));
+  context.control.join(id, node, call.now);
 }
 
-void leave(Desk& desk, const Call& call) {
-  const auto id = desk.await(
-      then_status(desk, call, "Leave the cluster successfully.\n", "Failed to leave the cluster: "));
-  desk.control.leave(id, call.now);
+void leave(Context& context, const Call& call) {
+  const auto id = context.await(
+      then_status(context, call, "Leave the cluster successfully.\n", "Failed to leave the cluster: "));
+  context.control.leave(id, call.now);
 }
 
-void force_leave(Desk& desk, const Call& call, const std::string& node) {
-  if (node == desk.name) return call.refuse("Ignore. This is " + node + " itself: use `cluster leave`.");
-  const auto id = desk.await(then_status(desk, call, "Remove the node from cluster successfully.\n",
-                                         "Failed to remove the node from cluster: "));
-  desk.control.force_leave(id, node, call.now);
+void force_leave(Context& context, const Call& call, const std::string& node) {
+  if (node == context.name) return call.refuse("Ignore. This is " + node + " itself: use `cluster leave`.");
+  const auto id = context.await(then_status(context, call, "Remove the node from cluster successfully.\n",
+                                            "Failed to remove the node from cluster: "));
+  context.control.force_leave(id, node, call.now);
 }
 
 /// As UTC; "never" for 0.
@@ -100,8 +100,8 @@ std::string moment(WallMillis wall) {
   return wall == 0 ? "never" : format_datetime(wall);
 }
 
-void answer_discovery(const Desk& desk, const Call& call) {
-  const cluster::DiscoveryStatus status = desk.control.discovery();
+void answer_discovery(const Context& context, const Call& call) {
+  const cluster::DiscoveryStatus status = context.control.discovery();
   std::string text = fmt::format("provider      : {}\n", status.provider);
   if (status.provider != "manual") {
     text +=
@@ -123,8 +123,8 @@ void answer_discovery(const Desk& desk, const Call& call) {
                                   {"found", Json::array(status.candidates, candidate)}}));
 }
 
-void heal(const Desk& desk, const Call& call) {
-  const std::vector<std::string> nodes = desk.control.heal(call.now);
+void heal(const Context& context, const Call& call) {
+  const std::vector<std::string> nodes = context.control.heal(call.now);
   if (nodes.empty()) return call.refuse("No nodes are kept apart.");
   call.answer(fmt::format("Healing the cluster with {}.\n", fmt::join(nodes, ", ")),
               Json::object({{"nodes", Json::strings(nodes)}}));
@@ -159,11 +159,11 @@ Json to_json(const cluster::HealRecord& heal) {
                        {"merged", Json::object(merged)}});
 }
 
-void answer_heal_log(const Desk& desk, const Call& call) {
+void answer_heal_log(const Context& context, const Call& call) {
   std::string text;
-  for (const cluster::HealRecord& heal : desk.control.heal_log()) text += describe(heal);
+  for (const cluster::HealRecord& heal : context.control.heal_log()) text += describe(heal);
   call.answer(text.empty() ? "No split was healed since this node was started.\n" : text,
-              Json::array(desk.control.heal_log(), to_json));
+              Json::array(context.control.heal_log(), to_json));
 }
 
 std::string describe(const cluster::VerifyReport& report) {
@@ -181,8 +181,8 @@ std::string describe(const cluster::VerifyReport& report) {
 }
 
 /// A difference, or a node that does not answer, is a failure of the command: scripts look at its status.
-void verify(Desk& desk, const Call& call) {
-  desk.verify(call.now, [call](const cluster::VerifyReport& report) {
+void verify(Context& context, const Call& call) {
+  context.verify(call.now, [call](const cluster::VerifyReport& report) {
     const Json json = Json::object({{"nodes", Json::strings(report.nodes)},
                                     {"silent", Json::strings(report.silent)},
                                     {"differences", Json::strings(report.differences)},
@@ -195,25 +195,25 @@ void verify(Desk& desk, const Call& call) {
   });
 }
 
-bool run_cluster(Desk& desk, const Call& call) {
+bool run_cluster(Context& context, const Call& call) {
   if (call.is("join", 1)) {
-    join(desk, call, complete(desk, call.words[1]));
+    join(context, call, complete(context, call.words[1]));
   } else if (call.is("leave", 0)) {
-    leave(desk, call);
+    leave(context, call);
   } else if (call.is("force-leave", 1)) {
-    force_leave(desk, call, complete(desk, call.words[1]));
+    force_leave(context, call, complete(context, call.words[1]));
   } else if (call.is("status", 0)) {
-    answer_status(desk, call, {});
+    answer_status(context, call, {});
   } else if (call.is("heal", 0)) {
-    heal(desk, call);
+    heal(context, call);
   } else if (call.is("heal-log", 0)) {
-    answer_heal_log(desk, call);
+    answer_heal_log(context, call);
   } else if (call.is("verify", 0)) {
-    verify(desk, call);
+    verify(context, call);
   } else if (call.is("discovery", 0)) {
-    answer_discovery(desk, call);
+    answer_discovery(context, call);
   } else if (!call.words.empty() && (call.words[0] == "evacuate" || call.words[0] == "rebalance")) {
-    return shed_clients(desk, call);
+    return shed_clients(context, call);
   } else {
     return false;
   }

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
-#include "admin/desk/desk.hpp"
-#include "admin/desk/formats.hpp"
+#include "admin/context/context.hpp"
+#include "admin/context/formats.hpp"
 #include "base/json.hpp"
 
 namespace meshmq::admin {
@@ -37,13 +37,13 @@ struct Command {
   std::string_view name;
   std::span<const UsageLine> usage;
   /// False: the words are no form of this command.
-  bool (*run)(Desk&, const Call&);
+  bool (*run)(Context&, const Call&);
 };
 
 /// `routes match <Topic>`
-void match_routes(Desk& desk, const Call& call);
+void match_routes(Context& context, const Call& call);
 /// `cluster evacuate ...`, `cluster rebalance ...`; false: the words are no form of these.
-bool shed_clients(Desk& desk, const Call& call);
+bool shed_clients(Context& context, const Call& call);
 
 std::span<const Command> broker_commands();   // status, broker, runtime, vm
 std::span<const Command> cluster_commands();  // cluster

@@ -51,18 +51,18 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
     return done({Outcome::usage,
                  fmt::format("unknown command {}\n`meshmq_ctl help` shows all commands\n", words[0])});
   }
-  const std::uint64_t count = desk_.control.operator_writes().count();
+  const std::uint64_t count = context_.control.operator_writes().count();
   const bool json = options.json;
   const bool deletes_messages = words[0] == "retainer" || words[0] == "delayed";
-  const auto known = [=, &desk = desk_, done = std::move(done)](Answer answer) {
-    if (!desk.has_written_since(count) && !deletes_messages) return done(std::move(answer));
-    when_kept(desk, now, [answer = std::move(answer), json, now, done](const Result<void>& kept) {
+  const auto known = [=, &context = context_, done = std::move(done)](Answer answer) {
+    if (!context.has_written_since(count) && !deletes_messages) return done(std::move(answer));
+    when_kept(context, now, [answer = std::move(answer), json, now, done](const Result<void>& kept) {
       if (kept || answer.outcome != Outcome::done) return done(answer);
       Call{{}, json, now, done}.refuse(kept.error().message);
     });
   };
   const Call call{{words.begin() + 1, words.end()}, json, now, known};
-  if (!command->run(desk_, call)) call.done({Outcome::usage, format_usage(command->usage)});
+  if (!command->run(context_, call)) call.done({Outcome::usage, format_usage(command->usage)});
 }
 
 void CommandTable::serve(std::string_view question, Now now, std::function<void(const std::string&)> done) {

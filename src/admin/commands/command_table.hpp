@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/answer.hpp"
-#include "admin/desk/desk.hpp"
-#include "admin/desk/formats.hpp"
+#include "admin/context/answer.hpp"
+#include "admin/context/context.hpp"
+#include "admin/context/formats.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::admin {
@@ -27,8 +27,8 @@ class CommandTable {
  public:
   using Done = std::function<void(Answer)>;
 
-  /// `desk` must outlive the table.
-  explicit CommandTable(Desk& desk) : desk_(desk) {}
+  /// `context` must outlive the table.
+  explicit CommandTable(Context& context) : context_(context) {}
 
   /// `done` is called once, perhaps before run() returns.
   /// A RemoteCommand of another node; `done` gets an encoded Answer.
@@ -36,7 +36,7 @@ class CommandTable {
   void run(const std::vector<std::string>& words, RunOptions options, Now now, Done done);
 
  private:
-  Desk& desk_;
+  Context& context_;
 };
 
 }  // namespace meshmq::admin

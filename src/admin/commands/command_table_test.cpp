@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/desk/desk_harness.hpp"
-#include "admin/desk/status_format.hpp"
+#include "admin/context/context_harness.hpp"
+#include "admin/context/status_format.hpp"
 #include "admin/monitor/metrics.hpp"
 
 namespace meshmq::admin {
@@ -17,7 +17,7 @@ broker::ClientInfo client(const std::string& id) {
   return info;
 }
 
-class CommandTableTest : public testing::DeskTest {
+class CommandTableTest : public testing::ContextTest {
  protected:
   void start(const std::vector<std::string>& words, bool json = false) {
     answers_ = 0;
@@ -33,12 +33,12 @@ class CommandTableTest : public testing::DeskTest {
   }
   /// The command must be done then.
   Answer settle() {
-    DeskTest::settle();
+    ContextTest::settle();
     EXPECT_EQ(answers_, 1);
     return answer_;
   }
 
-  CommandTable table_{*desk_};
+  CommandTable table_{*context_};
   int answers_ = 0;
   Answer answer_;
 };
@@ -234,7 +234,7 @@ TEST_F(CommandTableTest, SubscriptionsAreMadeForClients) {
 }
 
 TEST_F(CommandTableTest, ApplicationsAreKept) {
-  desk_->defaults.application = {"admin", "public"};
+  context_->defaults.application = {"admin", "public"};
   const std::string first =
       "app_id: admin, secret: public, name: Default, desc: Application user, status: true, expired: "
       "undefined\n";
@@ -256,13 +256,13 @@ TEST_F(CommandTableTest, ApplicationsAreKept) {
 }
 
 TEST_F(CommandTableTest, AdministratorsAreKept) {
-  desk_->defaults.user = {"admin", "public"};
+  context_->defaults.user = {"admin", "public"};
   EXPECT_EQ(run({"admins", "list"}).text, "username: admin, tags: administrator\n");
   EXPECT_EQ(run({"admins", "add", "admin", "secret"}).text, "Error: Username Already Exist\n");
   EXPECT_EQ(run({"admins", "passwd", "admin", "secret"}).text, "ok\n");
   EXPECT_EQ(run({"admins", "list"}).text, "username: admin, tags: administrator\n");
   EXPECT_EQ(run({"admins", "del", "admin"}).text, "Error: Cannot delete admin\n");
-  desk_->defaults.user = {};
+  context_->defaults.user = {};
   EXPECT_EQ(run({"admins", "del", "admin"}).text, "ok\n");
   EXPECT_EQ(run({"admins", "add", "eve", "secret", "boss"}).text, "ok\n");
   EXPECT_EQ(run({"admins", "add", "eve", "secret"}).text, "Error: Username Already Exist\n");

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/configuration.hpp"
+#include "admin/context/configuration.hpp"
 
 namespace meshmq::admin {
 
@@ -19,8 +19,8 @@ constexpr UsageLine conf_usage[] = {
     {"conf reload", "Read the configuration file again"},
 };
 
-void show(const Desk& desk, const Call& call, std::string_view prefix) {
-  std::vector<ConfigEntry> entries = desk.configuration->entries();
+void show(const Context& context, const Call& call, std::string_view prefix) {
+  std::vector<ConfigEntry> entries = context.configuration->entries();
   std::erase_if(entries, [&](const ConfigEntry& entry) { return !entry.key.starts_with(prefix); });
   if (entries.empty()) return call.refuse(fmt::format("No key begins with {}", prefix));
   std::string text;
@@ -34,12 +34,12 @@ void show(const Desk& desk, const Call& call, std::string_view prefix) {
   call.answer(text, Json::array(entries, entry_json));
 }
 
-void get(const Desk& desk, const Call& call, const std::string& key) {
-  const std::vector<ConfigEntry> entries = desk.configuration->entries();
+void get(const Context& context, const Call& call, const std::string& key) {
+  const std::vector<ConfigEntry> entries = context.configuration->entries();
   const auto entry =
       std::find_if(entries.begin(), entries.end(), [&](const ConfigEntry& one) { return one.key == key; });
   if (entry == entries.end())
-    return call.refuse(fmt::format("unknown key {}{}", key, desk.configuration->hint(key)));
+    return call.refuse(fmt::format("unknown key {}{}", key, context.configuration->hint(key)));
   std::string text;
   for (const auto& [name, value] :
        {std::pair("key", entry->key), std::pair("value", entry->value), std::pair("pending", entry->pending),
@@ -78,38 +78,38 @@ bool assignments(const Call& call, ConfigValues& values) {
   return !values.empty();
 }
 
-bool set(Desk& desk, const Call& call, const ConfigValues& values) {
+bool set(Context& context, const Call& call, const ConfigValues& values) {
   const bool cluster = std::find(call.words.begin(), call.words.end(), "--cluster") != call.words.end();
-  change_config(desk, values, cluster, call.now,
+  change_config(context, values, cluster, call.now,
                 [call](const std::vector<ConfigChange>& changes) { report(call, changes, ""); });
   return true;
 }
 
-bool unset(Desk& desk, const Call& call) {
+bool unset(Context& context, const Call& call) {
   ConfigValues values;
   for (const std::string& key : arguments(call)) values.emplace_back(key, "");
-  return !values.empty() && set(desk, call, values);
+  return !values.empty() && set(context, call, values);
 }
 
-bool run_conf(Desk& desk, const Call& call) {
-  if (call.words.empty() || desk.configuration == nullptr) return false;
+bool run_conf(Context& context, const Call& call) {
+  if (call.words.empty() || context.configuration == nullptr) return false;
   const std::string& word = call.words[0];
   ConfigValues values;
   if (call.is("show", 0) || call.is("show", 1)) {
-    show(desk, call, call.words.size() > 1 ? call.words[1] : std::string());
+    show(context, call, call.words.size() > 1 ? call.words[1] : std::string());
   } else if (call.is("get", 1)) {
-    get(desk, call, call.words[1]);
+    get(context, call, call.words[1]);
   } else if (word == "set") {
-    return assignments(call, values) && set(desk, call, values);
+    return assignments(call, values) && set(context, call, values);
   } else if (word == "unset") {
-    return unset(desk, call);
+    return unset(context, call);
   } else if (word == "try") {
     // Asked by another node: change_config().
     if (!assignments(call, values)) return false;
-    const auto changes = desk.configuration->try_for_cluster(values);
+    const auto changes = context.configuration->try_for_cluster(values);
     call.done({Outcome::done, changes_json(changes).text() + "\n"});
   } else if (call.is("reload", 0)) {
-    report(call, desk.configuration->reload(), "Nothing has changed\n");
+    report(call, context.configuration->reload(), "Nothing has changed\n");
   } else {
     return false;
   }

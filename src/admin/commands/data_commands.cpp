@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
+#include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
 #include "admin/data/retained_import.hpp"
-#include "admin/desk/formats.hpp"
 
 namespace meshmq::admin {
 
@@ -25,10 +25,10 @@ constexpr UsageLine data_usage[] = {
     {"data list", "List the exported files of this node"},
 };
 
-void export_to_file(Desk& desk, const Call& call) {
-  const auto file = write_backup(desk, call.now);
+void export_to_file(Context& context, const Call& call) {
+  const auto file = write_backup(context, call.now);
   if (!file) return call.refuse("The data export failed: " + file.error().message);
-  const std::string path = desk.backups->path_of(file->name);
+  const std::string path = context.backups->path_of(file->name);
   call.answer(fmt::format("The emqx data has been successfully exported to {}.\n", path),
               Json::object({{"filename", file->name}, {"path", path}, {"size", file->bytes}}));
 }
@@ -44,35 +44,35 @@ void report(const Call& call, const ImportReport& report) {
   call.done({whole ? Outcome::done : Outcome::refused, call.json ? report_json(report).text() + "\n" : text});
 }
 
-void import_from_file(Desk& desk, const Call& call) {
+void import_from_file(Context& context, const Call& call) {
   // The name may hold a password: it is not repeated.
   if (call.words[1].find("://") != std::string::npos)
     return call.refuse(
         "The emqx data import failed: meshmq_ctl itself asks other brokers, and this one cannot");
-  if (desk.backups == nullptr) return call.refuse("The emqx data import failed: this node keeps no files");
+  if (context.backups == nullptr) return call.refuse("The emqx data import failed: this node keeps no files");
   const std::string& name = call.words[1];
   const bool ours = is_backup_name(name.substr(name.rfind('/') + 1));
-  const auto document = ours ? desk.backups->read(name) : desk.backups->read_mosquitto(name);
+  const auto document = ours ? context.backups->read(name) : context.backups->read_mosquitto(name);
   if (!document) return call.refuse("The emqx data import failed: " + document.error().message);
   const auto done = [call](const Result<ImportReport>& imported) {
     if (!imported) return call.refuse("The emqx data import failed: " + imported.error().message);
     report(call, *imported);
   };
-  import_data(desk, *document, call.now, done, call.words.size() == 4 ? call.words[3] : "{}");
+  import_data(context, *document, call.now, done, call.words.size() == 4 ? call.words[3] : "{}");
 }
 
 /// What meshmq_ctl has fetched from another broker; answered with the number kept and a line for each other
 /// one.
-void retain_batch(Desk& desk, const Call& call) {
-  const auto batch = keep_batch(desk, call.words[2], call.now);
+void retain_batch(Context& context, const Call& call) {
+  const auto batch = keep_batch(context, call.words[2], call.now);
   if (!batch) return call.refuse(batch.error().message);
   std::string text = fmt::format("{}\n", batch->kept);
   for (const std::string& line : batch->left_out) text += line + "\n";
-  desk.when_known(call.now, [call, text] { call.done({Outcome::done, text}); });
+  context.when_known(call.now, [call, text] { call.done({Outcome::done, text}); });
 }
 
-void list_files(const Desk& desk, const Call& call) {
-  const auto files = desk.backups == nullptr ? std::vector<BackupFiles::File>() : desk.backups->list();
+void list_files(const Context& context, const Call& call) {
+  const auto files = context.backups == nullptr ? std::vector<BackupFiles::File>() : context.backups->list();
   std::string text;
   for (const BackupFiles::File& file : files)
     text += fmt::format("{} {} {}\n", file.name, file.bytes, format_datetime(file.created_at));
@@ -81,15 +81,15 @@ void list_files(const Desk& desk, const Call& call) {
               }));
 }
 
-bool run_data(Desk& desk, const Call& call) {
+bool run_data(Context& context, const Call& call) {
   if (call.is("export", 0)) {
-    export_to_file(desk, call);
+    export_to_file(context, call);
   } else if (call.is("import", 1) || (call.is("import", 3) && call.words[2] == "--env")) {
-    import_from_file(desk, call);
+    import_from_file(context, call);
   } else if (call.is("retain", 2)) {
-    retain_batch(desk, call);
+    retain_batch(context, call);
   } else if (call.is("list", 0)) {
-    list_files(desk, call);
+    list_files(context, call);
   } else {
     return false;
   }

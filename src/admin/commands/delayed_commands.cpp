@@ -1,7 +1,7 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 
 namespace meshmq::admin {
 
@@ -28,17 +28,17 @@ Json json_of(const node::DelayedMessage& waiting) {
                        {"topic", waiting.message->topic()}});
 }
 
-bool run_delayed(Desk& desk, const Call& call) {
+bool run_delayed(Context& context, const Call& call) {
   if (call.is("info", 0)) {
-    const std::size_t count = desk.control.stats().delayed;
+    const std::size_t count = context.control.stats().delayed;
     call.answer(fmt::format("delayed/total: {}\n", count), Json::object({{"delayed", count}}));
   } else if (call.is("list", 0)) {
     std::string text;
-    const auto all = desk.control.messages().delayed().list();
+    const auto all = context.control.messages().delayed().list();
     for (const node::DelayedMessage& waiting : all) text += line_of(waiting);
     call.answer(text, Json::array(all, json_of));
   } else if (call.is("delete", 1)) {
-    if (!desk.control.messages().delayed().erase(call.words[1], call.now)) {
+    if (!context.control.messages().delayed().erase(call.words[1], call.now)) {
       call.refuse("There is no delayed message " + call.words[1] + ".");
     } else {
       call.answer("ok\n", Json("ok"));

@@ -30,8 +30,8 @@ std::string_view state_of(const EvacuationStatus& status, Shedding what) {
   return status.done ? "done" : "running";
 }
 
-void answer_status(const Desk& desk, const Call& call, Shedding what) {
-  const EvacuationStatus status = desk.control.evacuation().status();
+void answer_status(const Context& context, const Call& call, Shedding what) {
+  const EvacuationStatus status = context.control.evacuation().status();
   const std::string_view state = state_of(status, what);
   const bool evacuation = what == Shedding::evacuation;
   std::string text = fmt::format("{} : {}\n", evacuation ? "evacuation  " : "rebalancing ", state);
@@ -61,39 +61,39 @@ void answer_status(const Desk& desk, const Call& call, Shedding what) {
   call.answer(text, Json::object(json));
 }
 
-bool start(Desk& desk, const Call& call, Shedding what) {
+bool start(Context& context, const Call& call, Shedding what) {
   const auto rate = rate_of(call);
   if (!rate) return false;
-  node::Evacuation& evacuation = desk.control.evacuation();
+  node::Evacuation& evacuation = context.control.evacuation();
   const bool all = what == Shedding::evacuation;
   const auto begun = all ? evacuation.evacuate(*rate, call.now) : evacuation.rebalance(*rate, call.now);
   if (!begun) {
     call.refuse("Not started: " + begun.error().message);
   } else {
-    answer_status(desk, call, what);
+    answer_status(context, call, what);
   }
   return true;
 }
 
-void stop(Desk& desk, const Call& call, Shedding what) {
-  if (!desk.control.evacuation().stop(what)) {
+void stop(Context& context, const Call& call, Shedding what) {
+  if (!context.control.evacuation().stop(what)) {
     return call.refuse(what == Shedding::evacuation ? "This node is not being evacuated."
                                                     : "The cluster is not being rebalanced.");
   }
-  answer_status(desk, call, what);
+  answer_status(context, call, what);
 }
 
 }  // namespace
 
-bool shed_clients(Desk& desk, const Call& call) {
+bool shed_clients(Context& context, const Call& call) {
   if (call.words.size() < 2) return false;
   const Shedding what = call.words[0] == "evacuate" ? Shedding::evacuation : Shedding::rebalancing;
-  if (call.words[1] == "start") return start(desk, call, what);
+  if (call.words[1] == "start") return start(context, call, what);
   if (call.words.size() != 2) return false;
   if (call.words[1] == "stop") {
-    stop(desk, call, what);
+    stop(context, call, what);
   } else if (call.words[1] == "status") {
-    answer_status(desk, call, what);
+    answer_status(context, call, what);
   } else {
     return false;
   }

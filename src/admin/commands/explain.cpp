@@ -7,7 +7,7 @@
 
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/explain_steps.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::admin {
@@ -22,9 +22,13 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
  public:
   using Done = std::function<void(const Result<Explanation>&)>;
 
-  Inquiry(Desk& desk, ExplainRequest request, Now now, Done done)
-      : desk_(desk), request_(std::move(request)), now_(now), done_(std::move(done)), topic_(request_.topic) {
-    if (request_.from.empty()) request_.from = desk_.name;
+  Inquiry(Context& context, ExplainRequest request, Now now, Done done)
+      : context_(context),
+        request_(std::move(request)),
+        now_(now),
+        done_(std::move(done)),
+        topic_(request_.topic) {
+    if (request_.from.empty()) request_.from = context_.name;
   }
 
   void begin() {
@@ -45,8 +49,8 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
         return answered(fail(Errc::refused, "the node cannot explain it"));
       answered(decode_steps(answer->text));
     };
-    if (node != desk_.name) return desk_.ask_peer(node, {std::move(words), {}}, now_, done);
-    CommandTable(desk_).run(words, {}, now_, [done](const Answer& answer) { done(answer); });
+    if (node != context_.name) return context_.ask_peer(node, {std::move(words), {}}, now_, done);
+    CommandTable(context_).run(words, {}, now_, [done](const Answer& answer) { done(answer); });
   }
 
   /// False: it ends here.
@@ -65,7 +69,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     if (!steps) return done_(tl::unexpected<Error>(steps.error()));
     if (!add(request_.from, *steps)) return finish();
     if (!steps->empty() && steps->back().step == "topic") topic_ = steps->back().text;
-    const std::vector<std::string> nodes = desk_.control.status().running_nodes;
+    const std::vector<std::string> nodes = context_.control.status().running_nodes;
     missing_ = nodes.size();
     for (const std::string& node : nodes) {
       ask(node, {"explain-delivery", request_.client_id, topic_, qos(), request_.publisher},
@@ -91,12 +95,12 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   void say_nowhere() {
     std::string text = fmt::format("no running node has a session of '{}'", request_.client_id);
     for (const std::string& node : silent_) text += fmt::format("; {} does not answer", node);
-    for (const std::string& node : desk_.control.status().stopped_nodes)
+    for (const std::string& node : context_.control.status().stopped_nodes)
       text += fmt::format("; {} does not run, it may be there", node);
     const auto ban =
-        desk_.control.access().tables().ban({node::SubjectKind::client_id, request_.client_id}, now_);
+        context_.control.access().tables().ban({node::SubjectKind::client_id, request_.client_id}, now_);
     if (ban) text += fmt::format("; it is banned by {}: {}", ban->by, ban->reason);
-    add(desk_.name, {{"session", false, text}});
+    add(context_.name, {{"session", false, text}});
     finish();
   }
 
@@ -122,7 +126,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
 
   void finish() { done_(std::move(explanation_)); }
 
-  Desk& desk_;
+  Context& context_;
   ExplainRequest request_;
   const Now now_;
   const Done done_;
@@ -154,13 +158,13 @@ Json Explanation::json() const {
                        {"verdict", verdict}});
 }
 
-void explain(Desk& desk, const ExplainRequest& request, Now now,
+void explain(Context& context, const ExplainRequest& request, Now now,
              std::function<void(const Result<Explanation>&)> done) {
-  const std::vector<std::string> nodes = desk.control.status().running_nodes;
+  const std::vector<std::string> nodes = context.control.status().running_nodes;
   const bool known =
       request.from.empty() || std::find(nodes.begin(), nodes.end(), request.from) != nodes.end();
   if (!known) return done(fail(Errc::not_found, request.from + " is not running"));
-  std::make_shared<Inquiry>(desk, request, now, std::move(done))->begin();
+  std::make_shared<Inquiry>(context, request, now, std::move(done))->begin();
 }
 
 }  // namespace meshmq::admin

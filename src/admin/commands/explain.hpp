@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/json.hpp"
 #include "base/time.hpp"
 #include "broker/explain.hpp"
@@ -33,13 +33,13 @@ struct Explanation {
   Json json() const;
 };
 
-/// Changes nothing. Fails with what an operator is told. `desk` must outlive it.
-void explain(Desk& desk, const ExplainRequest& request, Now now,
+/// Changes nothing. Fails with what an operator is told. `context` must outlive it.
+void explain(Context& context, const ExplainRequest& request, Now now,
              std::function<void(const Result<Explanation>&)> done);
 
 /// One node's part, between nodes: `trace explain-publish|explain-way|explain-delivery ...`. False: the words
 /// are no form of these.
 struct Call;
-bool explain_part(Desk& desk, const Call& call);
+bool explain_part(Context& context, const Call& call);
 
 }  // namespace meshmq::admin

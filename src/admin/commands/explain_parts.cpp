@@ -34,9 +34,9 @@ void answer(const Call& call, const Steps& steps) {
 }
 
 /// `explain-publish <Topic> <QoS> <Publisher>`: the last step is the topic that is routed.
-void explain_publish(Desk& desk, const Call& call, node::Query query) {
+void explain_publish(Context& context, const Call& call, node::Query query) {
   query.kind = node::QueryKind::explain_publish;
-  desk.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
+  context.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
     // The publisher's worker knows its rules; the others speak of nobody in particular.
     const node::QueryReply* best = nullptr;
     for (const node::QueryReply& reply : replies) {
@@ -46,8 +46,8 @@ void explain_publish(Desk& desk, const Call& call, node::Query query) {
   });
 }
 
-Steps routes_to(const Desk& desk, const std::string& topic, const std::string& to, mqtt::QoS qos) {
-  const node::MatchedRoutes matched = desk.control.listing().match(topic);
+Steps routes_to(const Context& context, const std::string& topic, const std::string& to, mqtt::QoS qos) {
+  const node::MatchedRoutes matched = context.control.listing().match(topic);
   Steps steps;
   for (const node::Route& route : matched.routes) {
     if (route.node == to) steps.push_back({"route", true, fmt::format("'{}' leads to {}", route.filter, to)});
@@ -76,28 +76,28 @@ Steps routes_to(const Desk& desk, const std::string& topic, const std::string& t
 }
 
 /// `explain-way <Node> <Topic> <QoS>`: from here to where the client is.
-void explain_way(Desk& desk, const Call& call, const std::string& to, const std::string& topic,
+void explain_way(Context& context, const Call& call, const std::string& to, const std::string& topic,
                  mqtt::QoS qos) {
-  Steps steps = routes_to(desk, topic, to, qos);
-  const node::ClusterStatus status = desk.control.status();
+  Steps steps = routes_to(context, topic, to, qos);
+  const node::ClusterStatus status = context.control.status();
   if (!status.partitions.empty())
     steps.push_back({"cluster", true, "the cluster is split: see `cluster status` (cluster.autoheal)"});
-  if (to == desk.name) return answer(call, steps);
+  if (to == context.name) return answer(call, steps);
   node::Query query;
   query.kind = node::QueryKind::explain_link;
   query.node = to;
-  desk.ask_workers(std::move(query), call.now,
-                   [call, steps = std::move(steps)](const std::vector<node::QueryReply>& replies) mutable {
-                     if (const Steps* link = worst(replies))
-                       steps.insert(steps.end(), link->begin(), link->end());
-                     answer(call, steps);
-                   });
+  context.ask_workers(std::move(query), call.now,
+                      [call, steps = std::move(steps)](const std::vector<node::QueryReply>& replies) mutable {
+                        if (const Steps* link = worst(replies))
+                          steps.insert(steps.end(), link->begin(), link->end());
+                        answer(call, steps);
+                      });
 }
 
 /// `explain-delivery <ClientId> <Topic> <QoS> <Publisher>`: nothing if there is no session here.
-void explain_delivery(Desk& desk, const Call& call, node::Query query) {
+void explain_delivery(Context& context, const Call& call, node::Query query) {
   query.kind = node::QueryKind::explain_delivery;
-  desk.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
+  context.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
     const Steps* steps = worst(replies);
     answer(call, steps == nullptr ? Steps() : *steps);
   });
@@ -129,7 +129,7 @@ Steps decode_steps(std::string_view text) {
   return steps;
 }
 
-bool explain_part(Desk& desk, const Call& call) {
+bool explain_part(Context& context, const Call& call) {
   node::Query query;
   if (call.is("explain-publish", 3)) {
     const auto qos = qos_of(call.words[2]);
@@ -137,11 +137,11 @@ bool explain_part(Desk& desk, const Call& call) {
     query.filter = call.words[1];
     query.qos = *qos;
     query.publisher = call.words[3];
-    explain_publish(desk, call, std::move(query));
+    explain_publish(context, call, std::move(query));
   } else if (call.is("explain-way", 3)) {
     const auto qos = qos_of(call.words[3]);
     if (!qos) return false;
-    explain_way(desk, call, call.words[1], call.words[2], *qos);
+    explain_way(context, call, call.words[1], call.words[2], *qos);
   } else if (call.is("explain-delivery", 4)) {
     const auto qos = qos_of(call.words[3]);
     if (!qos) return false;
@@ -149,7 +149,7 @@ bool explain_part(Desk& desk, const Call& call) {
     query.filter = call.words[2];
     query.qos = *qos;
     query.publisher = call.words[4];
-    explain_delivery(desk, call, std::move(query));
+    explain_delivery(context, call, std::move(query));
   } else {
     return false;
   }

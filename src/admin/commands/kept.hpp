@@ -4,15 +4,15 @@
 #include <functional>
 #include <utility>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 
 namespace meshmq::admin {
 
 /// `done` is called when all running nodes and the disk have what this node has written, or with an error if
 /// it holds, but the disk does not take it.
-inline void when_kept(Desk& desk, Now now, std::function<void(const Result<void>&)> done) {
-  desk.when_known(now, [&desk, done = std::move(done)] {
-    if (!desk.control.stats().store_refusing) return done({});
+inline void when_kept(Context& context, Now now, std::function<void(const Result<void>&)> done) {
+  context.when_known(now, [&context, done = std::move(done)] {
+    if (!context.control.stats().store_refusing) return done({});
     done(
         fail(Errc::io,
              "it holds now, but is lost if this node ends: its disk does not take it (alarm store_failing)"));

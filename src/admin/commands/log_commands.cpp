@@ -33,17 +33,17 @@ void answer_level(const Call& call, LogLevel level) {
   call.answer(fmt::format("{}\n", to_string(level)), Json::object({{"level", to_string(level)}}));
 }
 
-void set_overall(Desk& desk, const Call& call) {
+void set_overall(Context& context, const Call& call) {
   const auto level = level_of(call, call.words[1], "set overall log level failed: ");
   if (!level) return;
-  desk.host.set_log_level(*level);
+  context.host.set_log_level(*level);
   answer_level(call, *level);
 }
 
-void set_primary(Desk& desk, const Call& call) {
+void set_primary(Context& context, const Call& call) {
   const auto level = level_of(call, call.words[1], "");
   if (!level) return;
-  desk.host.records().set_primary_level(*level);
+  context.host.records().set_primary_level(*level);
   answer_level(call, *level);
 }
 
@@ -54,8 +54,8 @@ Json handler_as_json(const LogHandler& handler) {
                        {"status", handler.started ? "started" : "stopped"}});
 }
 
-void list_handlers(Desk& desk, const Call& call) {
-  const auto handlers = desk.host.records().log_handlers();
+void list_handlers(Context& context, const Call& call) {
+  const auto handlers = context.host.records().log_handlers();
   std::string text;
   for (const LogHandler& handler : handlers) {
     text +=
@@ -65,36 +65,36 @@ void list_handlers(Desk& desk, const Call& call) {
   call.answer(text, Json::array(handlers, handler_as_json));
 }
 
-void start_handler(Desk& desk, const Call& call, bool start) {
+void start_handler(Context& context, const Call& call, bool start) {
   const std::string& id = call.words[2];
-  if (!desk.host.records().start_handler(id, start)) {
+  if (!context.host.records().start_handler(id, start)) {
     return call.refuse(fmt::format("[error] failed to {} log handler {}: there is none of this name",
                                    start ? "start" : "stop", id));
   }
   call.answer(fmt::format("log handler {} {}\n", id, start ? "started" : "stopped"), Json("ok"));
 }
 
-void set_handler_level(Desk& desk, const Call& call) {
+void set_handler_level(Context& context, const Call& call) {
   const auto level = level_of(call, call.words[3], "");
   if (!level) return;
-  if (!desk.host.records().set_handler_level(call.words[2], *level))
+  if (!context.host.records().set_handler_level(call.words[2], *level))
     return call.refuse("[error] there is no log handler " + call.words[2]);
   answer_level(call, *level);
 }
 
-bool run_log(Desk& desk, const Call& call) {
+bool run_log(Context& context, const Call& call) {
   if (call.is("set-level", 1)) {
-    set_overall(desk, call);
+    set_overall(context, call);
   } else if (call.is("primary-level", 0)) {
-    answer_level(call, desk.host.log_level());
+    answer_level(call, context.host.log_level());
   } else if (call.is("primary-level", 1)) {
-    set_primary(desk, call);
+    set_primary(context, call);
   } else if (call.is("handlers", 1) && call.words[1] == "list") {
-    list_handlers(desk, call);
+    list_handlers(context, call);
   } else if (call.is("handlers", 2) && (call.words[1] == "start" || call.words[1] == "stop")) {
-    start_handler(desk, call, call.words[1] == "start");
+    start_handler(context, call, call.words[1] == "start");
   } else if (call.is("handlers", 3) && call.words[1] == "set-level") {
-    set_handler_level(desk, call);
+    set_handler_level(context, call);
   } else {
     return false;
   }

@@ -63,9 +63,9 @@ bool is_active(const Part& part, const std::vector<ConfigEntry>& entries) {
 }
 
 template <std::size_t N>
-std::vector<ModuleInfo> describe_parts(const Desk& desk, const Part (&parts)[N]) {
+std::vector<ModuleInfo> describe_parts(const Context& context, const Part (&parts)[N]) {
   const std::vector<ConfigEntry> entries =
-      desk.configuration == nullptr ? std::vector<ConfigEntry>() : desk.configuration->entries();
+      context.configuration == nullptr ? std::vector<ConfigEntry>() : context.configuration->entries();
   std::vector<ModuleInfo> result;
   for (const Part& part : parts)
     result.push_back({std::string(part.name), std::string(part.description), is_active(part, entries)});
@@ -87,17 +87,17 @@ std::string advice(const Part& part) {
              : "it is always there";
 }
 
-void reload_module(Desk& desk, const Call& call, const std::string& name) {
+void reload_module(Context& context, const Call& call, const std::string& name) {
   if (name != "emqx_mod_acl_internal")
     return call.answer(fmt::format("Module: {} does not need to be reloaded.\n", name), Json("ok"));
-  if (const auto rules = desk.host.reload_acl(); !rules)
+  if (const auto rules = context.host.reload_acl(); !rules)
     return call.refuse(fmt::format("Module {} reload error: {}", name, rules.error().message));
   call.answer(fmt::format("Module {} reloaded successfully.\n", name), Json("ok"));
 }
 
-bool run_modules(Desk& desk, const Call& call) {
+bool run_modules(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list_parts(call, "Module", modules_of(desk));
+    list_parts(call, "Module", modules_of(context));
     return true;
   }
   if (call.words.size() != 2) return false;
@@ -107,10 +107,10 @@ bool run_modules(Desk& desk, const Call& call) {
   if (const std::string obstacle = module_obstacle(name, word); !obstacle.empty()) {
     call.refuse(obstacle);
   } else if (word == "reload") {
-    reload_module(desk, call, name);
+    reload_module(context, call, name);
   } else {
     change_config(
-        desk, module_change(name, word == "load"), false, call.now,
+        context, module_change(name, word == "load"), false, call.now,
         [call, name, word](const std::vector<ConfigChange>& changes) {
           if (any_refused(changes))
             return call.refuse(fmt::format("Module {} {} error: {}", name, word, changes[0].message));
@@ -120,9 +120,9 @@ bool run_modules(Desk& desk, const Call& call) {
   return true;
 }
 
-bool run_plugins(Desk& desk, const Call& call) {
+bool run_plugins(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    list_parts(call, "Plugin", plugins_of(desk));
+    list_parts(call, "Plugin", plugins_of(context));
     return true;
   }
   const bool change = call.is("load", 1) || call.is("unload", 1) || call.is("reload", 1);
@@ -151,12 +151,12 @@ Json ModuleInfo::json() const {
   return Json::object({{"name", name}, {"description", description}, {"active", active}});
 }
 
-std::vector<ModuleInfo> modules_of(const Desk& desk) {
-  return describe_parts(desk, module_parts);
+std::vector<ModuleInfo> modules_of(const Context& context) {
+  return describe_parts(context, module_parts);
 }
 
-std::vector<ModuleInfo> plugins_of(const Desk& desk) {
-  return describe_parts(desk, plugin_parts);
+std::vector<ModuleInfo> plugins_of(const Context& context) {
+  return describe_parts(context, plugin_parts);
 }
 
 std::string module_obstacle(std::string_view name, std::string_view word) {

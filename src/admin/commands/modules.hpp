@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/configuration.hpp"
+#include "admin/context/configuration.hpp"
 #include "base/json.hpp"
 
 namespace meshmq::admin {
@@ -19,8 +19,8 @@ struct ModuleInfo {
 };
 
 /// Of this node.
-std::vector<ModuleInfo> modules_of(const Desk& desk);
-std::vector<ModuleInfo> plugins_of(const Desk& desk);
+std::vector<ModuleInfo> modules_of(const Context& context);
+std::vector<ModuleInfo> plugins_of(const Context& context);
 
 /// Why a module cannot be loaded, unloaded or reloaded (`word`); empty: it can.
 std::string module_obstacle(std::string_view name, std::string_view word);

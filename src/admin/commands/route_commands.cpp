@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "mqtt/message.hpp"
 #include "topic/filter.hpp"
 
@@ -31,14 +31,14 @@ void answer_lines(const Call& call, const std::vector<std::string>& lines) {
   call.answer(text, Json::strings(lines));
 }
 
-bool run_routes(Desk& desk, const Call& call) {
+bool run_routes(Context& context, const Call& call) {
   if (call.is("match", 1)) {
-    match_routes(desk, call);
+    match_routes(context, call);
     return true;
   }
   const bool show = call.is("show", 1);
   if (!show && !call.is("list", 0)) return false;
-  std::vector<node::Route> routes = desk.control.listing().routes();
+  std::vector<node::Route> routes = context.control.listing().routes();
   if (show) std::erase_if(routes, [&](const node::Route& route) { return route.filter != call.words[1]; });
   std::string text;
   for (const auto& route : routes) text += format_row("{} -> {}\n", route.filter, route.node);
@@ -48,40 +48,40 @@ bool run_routes(Desk& desk, const Call& call) {
   return true;
 }
 
-bool run_topics(Desk& desk, const Call& call) {
+bool run_topics(Context& context, const Call& call) {
   if (!call.is("list", 0)) return false;
   std::vector<std::string> topics;
-  for (node::Route& route : desk.control.listing().routes()) {
+  for (node::Route& route : context.control.listing().routes()) {
     if (topics.empty() || topics.back() != route.filter) topics.push_back(std::move(route.filter));
   }
   answer_lines(call, topics);
   return true;
 }
 
-bool run_trie(Desk& desk, const Call& call) {
+bool run_trie(Context& context, const Call& call) {
   if (!call.is("list", 0)) return false;
-  answer_lines(call, desk.control.listing().trie());
+  answer_lines(call, context.control.listing().trie());
   return true;
 }
 
-void clean_retained(Desk& desk, const Call& call, const std::string& filter) {
+void clean_retained(Context& context, const Call& call, const std::string& filter) {
   // Deletes in the whole cluster: a slip such as `a/#/b` must not be taken for `a/#`.
   if (!topic::is_valid_filter(filter)) return call.refuse("Not a topic filter: " + filter);
-  const std::size_t count = desk.control.messages().clean_retained(filter, call.now);
+  const std::size_t count = context.control.messages().clean_retained(filter, call.now);
   call.answer(fmt::format("Cleaned {} retained messages\n", count), Json::object({{"cleaned", count}}));
 }
 
-bool run_retainer(Desk& desk, const Call& call) {
+bool run_retainer(Context& context, const Call& call) {
   if (call.is("info", 0)) {
-    const std::size_t count = desk.control.stats().retained;
+    const std::size_t count = context.control.stats().retained;
     call.answer(fmt::format("retained/total: {}\n", count), Json::object({{"retained", count}}));
   } else if (call.is("topics", 0)) {
     std::vector<std::string> topics;
-    for (const mqtt::MessagePtr& message : desk.control.messages().retained("#"))
+    for (const mqtt::MessagePtr& message : context.control.messages().retained("#"))
       topics.emplace_back(message->topic());
     answer_lines(call, topics);
   } else if (call.is("clean", 0) || call.is("clean", 1)) {
-    clean_retained(desk, call, call.words.size() == 2 ? call.words[1] : "#");
+    clean_retained(context, call, call.words.size() == 2 ? call.words[1] : "#");
   } else {
     return false;
   }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::admin {
@@ -85,10 +85,10 @@ void take(const std::shared_ptr<Match>& match, const std::string& node, const Re
 
 }  // namespace
 
-void match_routes(Desk& desk, const Call& call) {
+void match_routes(Context& context, const Call& call) {
   const std::string& topic = call.words[1];
   if (!topic::is_valid_name(topic)) return call.refuse("Not a topic name: " + topic);
-  auto match = std::make_shared<Match>(Match{call, topic, desk.control.listing().match(topic)});
+  auto match = std::make_shared<Match>(Match{call, topic, context.control.listing().match(topic)});
   std::set<std::string> nodes;
   for (const auto& route : match->routes.routes) nodes.insert(route.node);
   for (const auto& group : match->routes.groups) nodes.insert(group.node);
@@ -97,11 +97,11 @@ void match_routes(Desk& desk, const Call& call) {
   const RemoteCommand question{{"subscriptions", "match", topic}, {call.json}};
   for (const std::string& node : nodes) {
     const auto done = [match, node](const Result<Answer>& answer) { take(match, node, answer); };
-    if (node == desk.name) {
-      CommandTable(desk).run(question.words, question.options, call.now,
-                             [done](const Answer& answer) { done(answer); });
+    if (node == context.name) {
+      CommandTable(context).run(question.words, question.options, call.now,
+                                [done](const Answer& answer) { done(answer); });
     } else {
-      desk.ask_peer(node, question, call.now, done);
+      context.ask_peer(node, question, call.now, done);
     }
   }
 }

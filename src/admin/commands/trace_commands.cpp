@@ -9,7 +9,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/explain.hpp"
 #include "admin/commands/traces.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 
 namespace meshmq::admin {
 
@@ -55,12 +55,12 @@ std::string trace_name(std::string file) {
   return file;
 }
 
-void list_traces(Desk& desk, const Call& call) {
-  const auto traces = desk.control.watches().traces();
+void list_traces(Context& context, const Call& call) {
+  const auto traces = context.control.watches().traces();
   std::string text;
   std::vector<Json> rows;
   for (const auto& [name, row] : traces) {
-    const std::string path = desk.host.records().trace_path(name);
+    const std::string path = context.host.records().trace_path(name);
     text += format_row("Trace({}={}, level={}, destination={}, name={}, status={}, end_at={})\n",
                        name_of(row.kind), row.value, to_string(row.level), path, name,
                        row.status(call.now.wall), format_datetime(row.end_at));
@@ -75,7 +75,7 @@ void list_traces(Desk& desk, const Call& call) {
   call.answer(text, Json::array(rows));
 }
 
-bool start_trace(Desk& desk, const Call& call) {
+bool start_trace(Context& context, const Call& call) {
   std::vector<std::string> words = call.words;
   const std::string named = take_option(words, "--name");
   const std::string seconds = take_option(words, "--for");
@@ -94,18 +94,19 @@ bool start_trace(Desk& desk, const Call& call) {
   row.level = *level;
   std::string name = !named.empty() ? named : words.size() > 3 ? trace_name(words[3]) : "";
   const auto limited = std::min<std::uint64_t>(*duration, UINT32_MAX);
-  const auto started = start_trace(desk, std::move(name), row, std::chrono::seconds(limited), call.now);
+  const auto started = start_trace(context, std::move(name), row, std::chrono::seconds(limited), call.now);
   if (!started) return failed(started.error().message);
   call.answer(fmt::format("trace {} {} successfully\n", name_of(*kind), words[2]),
               Json::object({{"name", *started}}));
   return true;
 }
 
-void stop(Desk& desk, const Call& call, broker::TraceKind kind) {
+void stop(Context& context, const Call& call, broker::TraceKind kind) {
   const std::string& value = call.words[2];
   bool stopped = false;
-  for (const auto& [name, row] : desk.control.watches().traces()) {
-    if (row.kind == kind && row.value == value && desk.control.watches().stop(name, call.now)) stopped = true;
+  for (const auto& [name, row] : context.control.watches().traces()) {
+    if (row.kind == kind && row.value == value && context.control.watches().stop(name, call.now))
+      stopped = true;
   }
   if (!stopped) {
     return call.refuse(
@@ -114,16 +115,16 @@ void stop(Desk& desk, const Call& call, broker::TraceKind kind) {
   call.answer(fmt::format("stop tracing {} {} successfully\n", name_of(kind), value), Json("ok"));
 }
 
-void remove_trace(Desk& desk, const Call& call) {
-  if (!desk.control.watches().remove(call.words[1], call.now))
+void remove_trace(Context& context, const Call& call) {
+  if (!context.control.watches().remove(call.words[1], call.now))
     return call.refuse("[error] there is no trace " + call.words[1]);
   call.answer("ok\n", Json("ok"));
 }
 
-void show_log(Desk& desk, const Call& call) {
+void show_log(Context& context, const Call& call) {
   const std::string& name = call.words[1];
-  if (!desk.control.watches().find(name)) return call.refuse("[error] there is no trace " + name);
-  const Records& records = desk.host.records();
+  if (!context.control.watches().find(name)) return call.refuse("[error] there is no trace " + name);
+  const Records& records = context.host.records();
   const std::uint64_t size = records.trace_bytes(name);
   const auto bytes =
       records.read_trace(name, size - std::min<std::uint64_t>(size, log_bytes_shown), log_bytes_shown);
@@ -131,7 +132,7 @@ void show_log(Desk& desk, const Call& call) {
   call.answer(*bytes, Json::object({{"log", *bytes}}));
 }
 
-bool run_explain(Desk& desk, const Call& call) {
+bool run_explain(Context& context, const Call& call) {
   std::vector<std::string> words = call.words;
   const std::string qos = take_option(words, "--qos");
   ExplainRequest request{.from = take_option(words, "--from"),
@@ -141,29 +142,29 @@ bool run_explain(Desk& desk, const Call& call) {
   request.client_id = words[1];
   request.topic = words[2];
   if (!qos.empty()) request.qos = static_cast<mqtt::QoS>(qos[0] - '0');
-  explain(desk, request, call.now, [call](const Result<Explanation>& explanation) {
+  explain(context, request, call.now, [call](const Result<Explanation>& explanation) {
     if (!explanation) return call.refuse("[error] " + explanation.error().message);
     call.answer(explanation->text(), explanation->json());
   });
   return true;
 }
 
-bool run_trace(Desk& desk, const Call& call) {
+bool run_trace(Context& context, const Call& call) {
   if (call.words.empty()) return false;
   if (call.is("list", 0)) {
-    list_traces(desk, call);
+    list_traces(context, call);
   } else if (call.words[0] == "start") {
-    return start_trace(desk, call);
+    return start_trace(context, call);
   } else if (call.is("stop", 2) && trace_kind_of(call.words[1])) {
-    stop(desk, call, *trace_kind_of(call.words[1]));
+    stop(context, call, *trace_kind_of(call.words[1]));
   } else if (call.is("delete", 1)) {
-    remove_trace(desk, call);
+    remove_trace(context, call);
   } else if (call.is("log", 1)) {
-    show_log(desk, call);
+    show_log(context, call);
   } else if (call.words[0] == "explain") {
-    return run_explain(desk, call);
+    return run_explain(context, call);
   } else {
-    return explain_part(desk, call);
+    return explain_part(context, call);
   }
   return true;
 }
@@ -191,9 +192,9 @@ std::string_view name_of(broker::TraceKind kind) {
   return "unknown";
 }
 
-Result<std::string> start_trace(Desk& desk, std::string name, node::TraceRow row, Duration duration,
+Result<std::string> start_trace(Context& context, std::string name, node::TraceRow row, Duration duration,
                                 Now now) {
-  node::Watches& watches = desk.control.watches();
+  node::Watches& watches = context.control.watches();
   if (name.empty()) {
     constexpr std::size_t value_shown = 40;
     std::string base(name_of(row.kind));

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "node/watches/watches.hpp"
@@ -18,6 +18,7 @@ std::string_view name_of(broker::TraceKind kind);
 
 /// Begins one on all nodes; an empty name is made of what is traced. Returns the name, or what an operator is
 /// told.
-Result<std::string> start_trace(Desk& desk, std::string name, node::TraceRow row, Duration duration, Now now);
+Result<std::string> start_trace(Context& context, std::string name, node::TraceRow row, Duration duration,
+                                Now now);
 
 }  // namespace meshmq::admin

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "admin/commands/command.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"
@@ -53,23 +53,23 @@ bool usable(const Call& call, const std::string& name) {
 
 // ---------------------------------------------------------------- user, clientid
 
-void list_users(Desk& desk, const Call& call, SubjectKind kind) {
+void list_users(Context& context, const Call& call, SubjectKind kind) {
   std::string text;
   std::vector<std::string> names;
-  for (auto& [name, row] : desk.control.access().tables().users(kind)) {
+  for (auto& [name, row] : context.control.access().tables().users(kind)) {
     text.append(printable(name)).append("\n");
     names.push_back(std::move(name));
   }
   call.answer(text, Json::array(names, [](const std::string& name) { return Json(name); }));
 }
 
-void put_user(Desk& desk, const Call& call, const Subject& subject, bool update) {
+void put_user(Context& context, const Call& call, const Subject& subject, bool update) {
   if (!usable(call, subject.name)) return;
-  node::AccessAdmin& access = desk.control.access();
+  node::AccessAdmin& access = context.control.access();
   const auto hash = std::make_shared<std::string>();
   const auto work = [hash, hashing = access.config().password_hashing, password = call.words[2],
                      salt = access.salt()] { *hash = sasl::hash_password(hashing, password, salt); };
-  desk.host.offload(work, [&access, call, subject, update, hash] {
+  context.host.offload(work, [&access, call, subject, update, hash] {
     const auto known = access.tables().user(subject);
     if (known.has_value() != update) return call.refuse(update ? "Error: noexisted" : "Error: existed");
     access.tables().put_user(
@@ -79,14 +79,14 @@ void put_user(Desk& desk, const Call& call, const Subject& subject, bool update)
   });
 }
 
-bool run_users(Desk& desk, const Call& call, SubjectKind kind) {
+bool run_users(Context& context, const Call& call, SubjectKind kind) {
   if (call.is("list", 0)) {
-    list_users(desk, call, kind);
+    list_users(context, call, kind);
   } else if (call.is("add", 2) || call.is("update", 2)) {
-    put_user(desk, call, {kind, call.words[1]}, call.words[0] == "update");
+    put_user(context, call, {kind, call.words[1]}, call.words[0] == "update");
   } else if (call.is("del", 1)) {
     // As EMQ X: what is not there is deleted already.
-    desk.control.access().tables().remove_user({kind, call.words[1]}, call.now);
+    context.control.access().tables().remove_user({kind, call.words[1]}, call.now);
     call.answer("ok\n", Json("ok"));
   } else {
     return false;
@@ -94,11 +94,11 @@ bool run_users(Desk& desk, const Call& call, SubjectKind kind) {
   return true;
 }
 
-bool run_user(Desk& desk, const Call& call) {
-  return run_users(desk, call, SubjectKind::username);
+bool run_user(Context& context, const Call& call) {
+  return run_users(context, call, SubjectKind::username);
 }
-bool run_clientid(Desk& desk, const Call& call) {
-  return run_users(desk, call, SubjectKind::client_id);
+bool run_clientid(Context& context, const Call& call) {
+  return run_users(context, call, SubjectKind::client_id);
 }
 
 // ---------------------------------------------------------------- sasl
@@ -115,8 +115,8 @@ std::optional<std::uint32_t> iterations_of(const Call& call, std::uint32_t other
   return fits ? std::optional(count) : std::nullopt;
 }
 
-void put_scram(Desk& desk, const Call& call, const std::string& username, bool update) {
-  node::AccessAdmin& access = desk.control.access();
+void put_scram(Context& context, const Call& call, const std::string& username, bool update) {
+  node::AccessAdmin& access = context.control.access();
   const auto prepared = sasl::saslprep(call.words[3]);
   if (!prepared) return call.refuse("Error: a password with characters that SASLprep forbids");
   const auto iterations = iterations_of(call, access.config().scram_iterations);
@@ -129,7 +129,7 @@ void put_scram(Desk& desk, const Call& call, const std::string& username, bool u
     for (const sasl::Digest digest : digests)
       made->push_back(sasl::make_scram_verifier(digest, password, salt, iterations));
   };
-  desk.host.offload(work, [&access, call, username, update, made] {
+  context.host.offload(work, [&access, call, username, update, made] {
     const auto known = access.tables().scram_user(digests[0], username);
     if (known.has_value() != update) {
       return call.refuse(update ? "Authentication information not found"
@@ -145,15 +145,15 @@ void put_scram(Desk& desk, const Call& call, const std::string& username, bool u
   });
 }
 
-void delete_scram(Desk& desk, const Call& call, const std::string& username) {
+void delete_scram(Context& context, const Call& call, const std::string& username) {
   for (const sasl::Digest digest : digests)
-    desk.control.access().tables().remove_scram_user(digest, username, call.now);
+    context.control.access().tables().remove_scram_user(digest, username, call.now);
   call.answer("Authentication information deleted successfully\n", Json("ok"));
 }
 
 /// Nothing that a proof could be made from.
-void look_up_scram(Desk& desk, const Call& call, const std::string& username) {
-  const auto known = desk.control.access().tables().scram_user(digests[0], username);
+void look_up_scram(Context& context, const Call& call, const std::string& username) {
+  const auto known = context.control.access().tables().scram_user(digests[0], username);
   if (!known) return call.refuse("Authentication information not found");
   const sasl::ScramVerifier& verifier = known->verifier;
   const std::string salt = sasl::to_base64(verifier.salt);
@@ -162,19 +162,19 @@ void look_up_scram(Desk& desk, const Call& call, const std::string& username) {
       Json::object({{"username", username}, {"salt", salt}, {"iteration_count", verifier.iterations}}));
 }
 
-void list_scram(Desk& desk, const Call& call) {
+void list_scram(Context& context, const Call& call) {
   std::string text;
   std::vector<std::string> names;
-  for (auto& [name, row] : desk.control.access().tables().scram_users(digests[0])) {
+  for (auto& [name, row] : context.control.access().tables().scram_users(digests[0])) {
     text.append(printable(name)).append("\n");
     names.push_back(std::move(name));
   }
   call.answer(text, Json::array(names, [](const std::string& name) { return Json(name); }));
 }
 
-bool run_sasl(Desk& desk, const Call& call) {
+bool run_sasl(Context& context, const Call& call) {
   if (call.is("scram", 1) && call.words[1] == "list") {
-    list_scram(desk, call);
+    list_scram(context, call);
     return true;
   }
   if (call.words.size() < 3 || call.words.size() > 5 || call.words[0] != "scram") return false;
@@ -186,11 +186,11 @@ bool run_sasl(Desk& desk, const Call& call) {
   if (!username || username->size() > user_name_bytes_max) {
     call.refuse("Error: a username with characters that SASLprep forbids");
   } else if (puts) {
-    put_scram(desk, call, *username, verb == "update");
+    put_scram(context, call, *username, verb == "update");
   } else if (verb == "delete") {
-    delete_scram(desk, call, *username);
+    delete_scram(context, call, *username);
   } else {
-    look_up_scram(desk, call, *username);
+    look_up_scram(context, call, *username);
   }
   return true;
 }

@@ -4,7 +4,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/watches.hpp"
-#include "admin/desk/row.hpp"
+#include "admin/context/row.hpp"
 
 namespace meshmq::admin {
 
@@ -22,49 +22,50 @@ constexpr UsageLine topic_usage[] = {
 constexpr UsageLine audit_usage[] = {
     {"audit list", "List what operators have done on this node, the newest first"}};
 
-bool run_slow(Desk& desk, const Call& call) {
+bool run_slow(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    desk.query(node::QueryKind::slow_subscribers, {}, call.now,
-               [&desk, call](const std::vector<node::QueryReply>& replies) {
-                 const auto slowest = slowest_of(replies);
-                 std::string text;
-                 for (const auto& slow : slowest) {
-                   text += format_row("SlowSubscriber({}, topic={}, latency={}ms, last_update={})\n",
-                                      slow.client_id, slow.topic, slow.latency_ms, format_datetime(slow.at));
-                 }
-                 call.answer(text, Json::array(slowest,
-                                               [&](const auto& slow) { return slow_json(slow, desk.name); }));
-               });
+    context.query(
+        node::QueryKind::slow_subscribers, {}, call.now,
+        [&context, call](const std::vector<node::QueryReply>& replies) {
+          const auto slowest = slowest_of(replies);
+          std::string text;
+          for (const auto& slow : slowest) {
+            text += format_row("SlowSubscriber({}, topic={}, latency={}ms, last_update={})\n", slow.client_id,
+                               slow.topic, slow.latency_ms, format_datetime(slow.at));
+          }
+          call.answer(text,
+                      Json::array(slowest, [&](const auto& slow) { return slow_json(slow, context.name); }));
+        });
   } else if (call.is("clean", 0)) {
-    desk.query(node::QueryKind::clear_slow_subscribers, {}, call.now,
-               [call](const std::vector<node::QueryReply>&) { call.answer("ok\n", Json("ok")); });
+    context.query(node::QueryKind::clear_slow_subscribers, {}, call.now,
+                  [call](const std::vector<node::QueryReply>&) { call.answer("ok\n", Json("ok")); });
   } else {
     return false;
   }
   return true;
 }
 
-void list_topics(Desk& desk, const Call& call) {
-  desk.query(node::QueryKind::topic_counts, {}, call.now,
-             [call](const std::vector<node::QueryReply>& replies) {
-               const auto topics = topic_counts_of(replies);
-               std::string text;
-               for (const auto& counts : topics) {
-                 text += printable(counts.topic) + "\n";
-                 for (std::size_t i = 0; i < broker::topic_counters; ++i)
-                   text += fmt::format("  {:<20}: {} ({:.2f}/s)\n", topic_counter_names[i], counts.counts[i],
-                                       counts.rates[i]);
-               }
-               call.answer(text, Json::array(topics, [](const auto& counts) {
-                             return Json::object({{"topic", counts.topic}, {"metrics", topic_json(counts)}});
-                           }));
-             });
+void list_topics(Context& context, const Call& call) {
+  context.query(
+      node::QueryKind::topic_counts, {}, call.now, [call](const std::vector<node::QueryReply>& replies) {
+        const auto topics = topic_counts_of(replies);
+        std::string text;
+        for (const auto& counts : topics) {
+          text += printable(counts.topic) + "\n";
+          for (std::size_t i = 0; i < broker::topic_counters; ++i)
+            text += fmt::format("  {:<20}: {} ({:.2f}/s)\n", topic_counter_names[i], counts.counts[i],
+                                counts.rates[i]);
+        }
+        call.answer(text, Json::array(topics, [](const auto& counts) {
+                      return Json::object({{"topic", counts.topic}, {"metrics", topic_json(counts)}});
+                    }));
+      });
 }
 
-bool run_topic_metrics(Desk& desk, const Call& call) {
-  node::Watches& watches = desk.control.watches();
+bool run_topic_metrics(Context& context, const Call& call) {
+  node::Watches& watches = context.control.watches();
   if (call.is("list", 0)) {
-    list_topics(desk, call);
+    list_topics(context, call);
   } else if (call.is("register", 1)) {
     const auto counted = watches.count_topic(call.words[1], call.now);
     counted ? call.answer("ok\n", Json("ok")) : call.refuse("[error] " + counted.error().message);
@@ -77,16 +78,16 @@ bool run_topic_metrics(Desk& desk, const Call& call) {
   return true;
 }
 
-bool run_audit(Desk& desk, const Call& call) {
+bool run_audit(Context& context, const Call& call) {
   if (!call.is("list", 0)) return false;
-  const auto entries = desk.audit.entries();
+  const auto entries = context.audit.entries();
   std::string text;
   for (const AuditEntry& entry : entries) {
     text +=
         format_row("Audit({}, who={}, from={}, action={}, detail={}, result={})\n", format_datetime(entry.at),
                    entry.who, entry.from, entry.action, entry.detail, entry.result);
   }
-  call.answer(text, Json::array(entries, [&](const AuditEntry& entry) { return entry.json(desk.name); }));
+  call.answer(text, Json::array(entries, [&](const AuditEntry& entry) { return entry.json(context.name); }));
   return true;
 }
 

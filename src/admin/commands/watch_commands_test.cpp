@@ -4,14 +4,14 @@
 
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/explain_steps.hpp"
-#include "admin/desk/audit.hpp"
-#include "admin/desk/desk_harness.hpp"
+#include "admin/context/audit.hpp"
+#include "admin/context/context_harness.hpp"
 #include "admin/monitor/statsd.hpp"
 
 namespace meshmq::admin {
 namespace {
 
-class WatchCommandsTest : public testing::DeskTest {
+class WatchCommandsTest : public testing::ContextTest {
  protected:
   Answer run(const std::vector<std::string>& words, bool json = false) {
     std::optional<Answer> answer;
@@ -21,7 +21,7 @@ class WatchCommandsTest : public testing::DeskTest {
   }
   std::string text(const std::vector<std::string>& words) { return run(words).text; }
 
-  CommandTable table_{*desk_};
+  CommandTable table_{*context_};
 };
 
 TEST_F(WatchCommandsTest, LogHandlersAsEmqxPrintsThem) {
@@ -127,9 +127,9 @@ TEST_F(WatchCommandsTest, CountedTopicsAreTheSumOfWorkers) {
 }
 
 TEST_F(WatchCommandsTest, TheAuditLogKeepsTheNewest) {
-  desk_->audit.configure({.on = true, .entries_max = 2});
+  context_->audit.configure({.on = true, .entries_max = 2});
   for (const char* action : {"one", "two", "three"})
-    desk_->audit.record(
+    context_->audit.record(
         {.at = 1, .who = "me", .from = "here", .action = action, .detail = "d", .result = "ok"});
   const auto line = [](const std::string& action) {
     return R"({"at":1,"node":"meshmq@127.0.0.1","who":"me","from":"here","action":")" + action +
@@ -137,9 +137,9 @@ TEST_F(WatchCommandsTest, TheAuditLogKeepsTheNewest) {
   };
   EXPECT_EQ(run({"audit", "list"}, true).text, "[" + line("three") + "," + line("two") + "]\n");
   EXPECT_EQ(std::count(records_.audit.begin(), records_.audit.end(), '\n'), 3) << "the file has all";
-  desk_->audit.configure({.on = false});
-  desk_->audit.record({.action = "four"});
-  EXPECT_EQ(desk_->audit.entries().size(), 2U);
+  context_->audit.configure({.on = false});
+  context_->audit.record({.action = "four"});
+  EXPECT_EQ(context_->audit.entries().size(), 2U);
 }
 
 TEST(Audit, CommandsThatOnlyLookAreNotRecorded) {

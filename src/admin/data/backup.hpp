@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 
@@ -42,9 +42,9 @@ class BackupFiles {
 bool is_backup_name(std::string_view name);
 
 /// Everything; passwords only as hashes, but secrets of applications as they are.
-std::string export_data(Desk& desk, Now now);
+std::string export_data(Context& context, Now now);
 /// Written to a file with the time in its name.
-Result<BackupFiles::File> write_backup(Desk& desk, Now now);
+Result<BackupFiles::File> write_backup(Context& context, Now now);
 
 struct ImportReport {
   std::map<std::string, std::size_t> imported{};  ///< rows by section
@@ -55,7 +55,7 @@ struct ImportReport {
 /// such document. `overrides`, a JSON object, has members that count instead of those of the document:
 /// `auth.mnesia.as` says whether logins of EMQ X before 4.3 are user names or client ids. `done` is called
 /// once, perhaps before this returns.
-void import_data(Desk& desk, std::string_view document, Now now,
+void import_data(Context& context, std::string_view document, Now now,
                  std::function<void(const Result<ImportReport>&)> done, std::string_view overrides = "{}");
 Json report_json(const ImportReport& report);
 

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "admin/context/accounts.hpp"
+#include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
-#include "admin/desk/accounts.hpp"
-#include "admin/desk/formats.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 
@@ -19,8 +19,8 @@ using node::Subject;
 using node::SubjectKind;
 using sasl::to_base64;
 
-Json bans(Desk& desk, Now now) {
-  return Json::array(desk.control.access().tables().bans(now), [](const auto& ban) {
+Json bans(Context& context, Now now) {
+  return Json::array(context.control.access().tables().bans(now), [](const auto& ban) {
     const auto& [subject, row] = ban;
     return Json::object({{"who", Json::object({{std::string(to_string(subject.kind)), subject.name}})},
                          {"by", row.by},
@@ -31,8 +31,8 @@ Json bans(Desk& desk, Now now) {
 }
 
 /// Those of the tables: what stands in the configuration is not entered by anybody.
-Json applications(Desk& desk) {
-  return Json::array(desk.control.access().accounts().applications(), [](const auto& item) {
+Json applications(Context& context) {
+  return Json::array(context.control.access().accounts().applications(), [](const auto& item) {
     const auto& [id, app] = item;
     return Json::object({{"id", id},
                          {"secret", app.secret},
@@ -43,17 +43,17 @@ Json applications(Desk& desk) {
   });
 }
 
-Json administrators(Desk& desk) {
-  return Json::array(desk.control.access().accounts().administrators(), [](const auto& item) {
+Json administrators(Context& context) {
+  return Json::array(context.control.access().accounts().administrators(), [](const auto& item) {
     return Json::object(
         {{"username", item.first}, {"password_hash", item.second.hash}, {"tags", item.second.tags}});
   });
 }
 
-Json users(Desk& desk) {
+Json users(Context& context) {
   std::vector<Json> rows;
   for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username}) {
-    for (const auto& [name, row] : desk.control.access().tables().users(kind)) {
+    for (const auto& [name, row] : context.control.access().tables().users(kind)) {
       rows.push_back(Json::object({{"login", name},
                                    {"type", std::string(to_string(kind))},
                                    {"password_hash", row.hash},
@@ -63,10 +63,10 @@ Json users(Desk& desk) {
   return Json::array(rows);
 }
 
-Json scram_users(Desk& desk) {
+Json scram_users(Context& context) {
   std::vector<Json> rows;
   for (const sasl::Digest digest : {sasl::Digest::sha256, sasl::Digest::sha512}) {
-    for (const auto& [name, row] : desk.control.access().tables().scram_users(digest)) {
+    for (const auto& [name, row] : context.control.access().tables().scram_users(digest)) {
       rows.push_back(Json::object({{"username", name},
                                    {"mechanism", std::string(sasl::scram_mechanism(digest))},
                                    {"salt", to_base64(row.verifier.salt)},
@@ -79,10 +79,10 @@ Json scram_users(Desk& desk) {
   return Json::array(rows);
 }
 
-Json rules(Desk& desk) {
+Json rules(Context& context) {
   std::vector<Json> rows;
   for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
-    for (const auto& [key, row] : desk.control.access().tables().rules(kind)) {
+    for (const auto& [key, row] : context.control.access().tables().rules(kind)) {
       std::vector<std::pair<std::string, Json>> members;
       const bool all = kind == SubjectKind::everybody;
       members.emplace_back("type", all ? "all" : std::string(to_string(kind)));
@@ -98,8 +98,8 @@ Json rules(Desk& desk) {
 }
 
 /// What the broker says of itself is not entered by anybody either.
-Json retained_messages(Desk& desk) {
-  return Json::array(desk.control.messages().retained("#"), [](const mqtt::MessagePtr& message) {
+Json retained_messages(Context& context) {
+  return Json::array(context.control.messages().retained("#"), [](const mqtt::MessagePtr& message) {
     std::string bytes;
     message->encode(bytes);
     return Json::object({{"topic", message->topic()},
@@ -109,9 +109,9 @@ Json retained_messages(Desk& desk) {
   });
 }
 
-Json settings(Desk& desk) {
+Json settings(Context& context) {
   std::vector<std::pair<std::string, Json>> members;
-  for (const auto& [key, value] : desk.control.shared_settings().all()) members.emplace_back(key, value);
+  for (const auto& [key, value] : context.control.shared_settings().all()) members.emplace_back(key, value);
   return Json::object(members);
 }
 
@@ -132,26 +132,26 @@ bool is_backup_name(std::string_view name) {
          });
 }
 
-std::string export_data(Desk& desk, Now now) {
+std::string export_data(Context& context, Now now) {
   return Json::object({{"product", "meshmq"},
-                       {"version", desk.host.version()},
+                       {"version", context.host.version()},
                        {"date", format_datetime(now.wall)},
-                       {"blacklist", bans(desk, now)},
-                       {"apps", applications(desk)},
-                       {"users", administrators(desk)},
-                       {"auth_mnesia", users(desk)},
-                       {"auth_scram", scram_users(desk)},
-                       {"acl_mnesia", rules(desk)},
-                       {"retained", retained_messages(desk)},
-                       {"settings", settings(desk)}})
+                       {"blacklist", bans(context, now)},
+                       {"apps", applications(context)},
+                       {"users", administrators(context)},
+                       {"auth_mnesia", users(context)},
+                       {"auth_scram", scram_users(context)},
+                       {"acl_mnesia", rules(context)},
+                       {"retained", retained_messages(context)},
+                       {"settings", settings(context)}})
       .text();
 }
 
-Result<BackupFiles::File> write_backup(Desk& desk, Now now) {
-  if (desk.backups == nullptr) return fail(Errc::not_found, "this node keeps no files");
+Result<BackupFiles::File> write_backup(Context& context, Now now) {
+  if (context.backups == nullptr) return fail(Errc::not_found, "this node keeps no files");
   const BackupFiles::File file{.name = name_for(now), .bytes = 0, .created_at = now.wall};
-  const std::string document = export_data(desk, now) + "\n";
-  if (auto written = desk.backups->write(file.name, document); !written)
+  const std::string document = export_data(context, now) + "\n";
+  if (auto written = context.backups->write(file.name, document); !written)
     return tl::unexpected<Error>(std::move(written.error()));
   return BackupFiles::File{file.name, document.size(), file.created_at};
 }

@@ -5,13 +5,13 @@
 #include <optional>
 #include <utility>
 
+#include "admin/context/accounts.hpp"
+#include "admin/context/configuration.hpp"
+#include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/retained_import.hpp"
-#include "admin/desk/accounts.hpp"
-#include "admin/desk/configuration.hpp"
-#include "admin/desk/formats.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
@@ -38,7 +38,7 @@ constexpr std::string_view everybodys_login = "$all";
 
 class Import {
  public:
-  Import(Desk& desk, Now now) : desk_(desk), now_(now) {}
+  Import(Context& context, Now now) : context_(context), now_(now) {}
 
   ImportReport run(const json::value& whole) {
     const json::object& document = whole.get_object();
@@ -127,7 +127,7 @@ class Import {
     if (!subject || !is_name(name)) return "who is banned is not to be read";
     const std::int64_t until = row.integer("until");
     if (until != 0 && until * 1000 <= now_.wall) return pass_over("the ban is over");
-    desk_.control.access().tables().put_ban(
+    context_.control.access().tables().put_ban(
         *subject,
         {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = until},
         now_);
@@ -140,13 +140,13 @@ class Import {
     // Every export of EMQ X has one: it would open the API to whoever reaches it.
     if (!ours_ && row.text("secret") == well_known_password)
       return pass_over(id + " is not taken over, its secret is the one that everybody knows");
-    desk_.control.access().accounts().put_application(id,
-                                                      {.secret = row.text("secret"),
-                                                       .name = row.text("name"),
-                                                       .description = row.text("desc"),
-                                                       .enabled = row.boolean("status"),
-                                                       .expires_s = row.integer("expired")},
-                                                      now_);
+    context_.control.access().accounts().put_application(id,
+                                                         {.secret = row.text("secret"),
+                                                          .name = row.text("name"),
+                                                          .description = row.text("desc"),
+                                                          .enabled = row.boolean("status"),
+                                                          .expires_s = row.integer("expired")},
+                                                         now_);
     return {};
   }
 
@@ -156,7 +156,8 @@ class Import {
     if (!is_name(name) || hash.empty()) return "it has no name, or its password is not to be read";
     if (!ours_ && sasl::password_fits(hash, well_known_password))
       return pass_over(name + " is not taken over, his password is the one that everybody knows");
-    desk_.control.access().accounts().put_administrator(name, {.hash = hash, .tags = row.text("tags")}, now_);
+    context_.control.access().accounts().put_administrator(name, {.hash = hash, .tags = row.text("tags")},
+                                                           now_);
     return {};
   }
 
@@ -171,7 +172,7 @@ class Import {
                  : "its password is not to be read";
     if (row.boolean("is_superuser")) superusers_.push_back({kind, name});
     const std::int64_t created = row.integer("created_at");
-    desk_.control.access().tables().put_user(
+    context_.control.access().tables().put_user(
         {kind, name}, {.created_at = created == 0 ? now_.wall : created, .hash = hash}, now_);
     return {};
   }
@@ -186,7 +187,7 @@ class Import {
     const bool good = is_name(name) && digest && salt && stored && server && !stored->empty() &&
                       iterations >= sasl::scram_iterations_min && iterations <= sasl::scram_iterations_max;
     if (!good) return "it is not to be read";
-    desk_.control.access().tables().put_scram_user(
+    context_.control.access().tables().put_scram_user(
         *digest, name,
         {.created_at = row.integer("created_at"),
          .verifier = {*salt, static_cast<std::uint32_t>(iterations), *stored, *server}},
@@ -205,7 +206,7 @@ class Import {
       return "whom or what it is about is not to be read";
     if (access != "allow" && access != "deny") return "it neither allows nor denies";
     if (!action) return "its action is not to be read";
-    desk_.control.access().tables().put_rule(
+    context_.control.access().tables().put_rule(
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
         {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
     return {};
@@ -220,7 +221,7 @@ class Import {
     if (!action) return "its action is not to be read";
     const Subject subject =
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
-    desk_.control.access().tables().put_rule(
+    context_.control.access().tables().put_rule(
         subject, row.text("topic"),
         {.created_at = now_.wall + ++rules_of_logins_, .action = *action, .allow = row.boolean("allow")},
         now_);
@@ -231,7 +232,7 @@ class Import {
   void take_superusers() {
     for (const Subject& subject : superusers_) {
       const std::int64_t newest = now_.wall + rules_of_logins_ + 1;
-      node::AccessTables& tables = desk_.control.access().tables();
+      node::AccessTables& tables = context_.control.access().tables();
       tables.put_rule(subject, "#",
                       {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true}, now_);
       tables.put_rule(subject, "$SYS/#",
@@ -247,10 +248,10 @@ class Import {
     if (!bytes) return "it is not to be read";
     const auto message = mqtt::Message::decode(*bytes);
     if (!message || (*message)->payload().empty()) return "it is not to be read";
-    return keep_retained(desk_, *message, now_);
+    return keep_retained(context_, *message, now_);
   }
 
-  Desk& desk_;
+  Context& context_;
   const Now now_;
   ImportReport report_;
   bool ours_ = false;
@@ -301,19 +302,19 @@ ConfigValues settings_of(const json::object& document) {
 
 }  // namespace
 
-void import_data(Desk& desk, std::string_view document, Now now,
+void import_data(Context& context, std::string_view document, Now now,
                  std::function<void(const Result<ImportReport>&)> done, std::string_view overrides) {
-  if (auto report = import_mosquitto(desk, document, now)) return done(*std::move(report));
+  if (auto report = import_mosquitto(context, document, now)) return done(*std::move(report));
   const auto value = parse_document(document, overrides);
   if (!value) return done(tl::unexpected<Error>(value.error()));
   const bool ours = ImportRow(*value).text("product") == "meshmq";
   if (!ours && !ImportRow(*value).text("version").starts_with("4."))
     return done(fail(Errc::invalid_argument, "Unsupported version."));
-  ImportReport report = Import(desk, now).run(*value);
+  ImportReport report = Import(context, now).run(*value);
   const ConfigValues settings = settings_of(value->get_object());
-  if (settings.empty() || desk.configuration == nullptr) return done(report);
+  if (settings.empty() || context.configuration == nullptr) return done(report);
   change_config(
-      desk, settings, true, now,
+      context, settings, true, now,
       [report = std::move(report), count = settings.size(),
        done = std::move(done)](const std::vector<ConfigChange>& changes) mutable {
         if (!any_refused(changes)) report.imported["settings"] = count;

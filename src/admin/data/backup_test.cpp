@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
+#include "admin/context/accounts.hpp"
+#include "admin/context/audit.hpp"
+#include "admin/context/context_harness.hpp"
 #include "admin/data/retained_import.hpp"
-#include "admin/desk/accounts.hpp"
-#include "admin/desk/audit.hpp"
-#include "admin/desk/desk_harness.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
@@ -53,9 +53,9 @@ class FilesInMemory final : public BackupFiles {
   std::map<std::string, std::string> files_;
 };
 
-class BackupTest : public testing::DeskTest {
+class BackupTest : public testing::ContextTest {
  protected:
-  BackupTest() { desk_->backups = &files_; }
+  BackupTest() { context_->backups = &files_; }
 
   Answer run(const std::vector<std::string>& words) {
     Answer answer;
@@ -65,7 +65,7 @@ class BackupTest : public testing::DeskTest {
   }
   Result<ImportReport> import(const std::string& document) {
     Result<ImportReport> result = fail(Errc::timed_out, "import_data() did not call");
-    import_data(*desk_, document, now_, [&](const Result<ImportReport>& report) { result = report; });
+    import_data(*context_, document, now_, [&](const Result<ImportReport>& report) { result = report; });
     return result;
   }
   node::AccessTables& tables() { return control_->access().tables(); }
@@ -77,7 +77,7 @@ class BackupTest : public testing::DeskTest {
   FilesInMemory files_;
 
  private:
-  CommandTable table_{*desk_};
+  CommandTable table_{*context_};
 };
 
 TEST_F(BackupTest, WhatWasEnteredComesBack) {
@@ -98,7 +98,7 @@ TEST_F(BackupTest, WhatWasEnteredComesBack) {
   const auto scram = tables().scram_user(sasl::Digest::sha256, "eve");
   ASSERT_TRUE(scram);
   const auto app = accounts().applications();
-  const std::string document = export_data(*desk_, now_);
+  const std::string document = export_data(*context_, now_);
 
   tables().remove_user(ann, now_);
   tables().remove_user(robot, now_);

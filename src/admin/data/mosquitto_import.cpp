@@ -49,14 +49,15 @@ bool is_password_file(std::string_view text) {
   return first.good();
 }
 
-ImportReport import_users(Desk& desk, std::string_view text, Now now) {
+ImportReport import_users(Context& context, std::string_view text, Now now) {
   ImportReport report;
   std::size_t number = 0;
   for (PasswordLine line = next_line(text, number); !line.name.empty() || !text.empty();
        line = next_line(text, number)) {
     if (line.good()) {
-      desk.control.access().tables().put_user({node::SubjectKind::username, std::string(line.name)},
-                                              {.created_at = now.wall, .hash = std::string(line.hash)}, now);
+      context.control.access().tables().put_user({node::SubjectKind::username, std::string(line.name)},
+                                                 {.created_at = now.wall, .hash = std::string(line.hash)},
+                                                 now);
       ++report.imported["users"];
     } else {
       // A wrong line may hold a password: the report does not repeat it.
@@ -69,12 +70,12 @@ ImportReport import_users(Desk& desk, std::string_view text, Now now) {
   return report;
 }
 
-Result<ImportReport> import_retained(Desk& desk, std::string_view file, Now now) {
+Result<ImportReport> import_retained(Context& context, std::string_view file, Now now) {
   const auto database = read_mosquitto_database(file, now.wall);
   if (!database) return tl::unexpected<Error>(database.error());
   ImportReport report;
   for (const mqtt::MessagePtr& message : database->retained) {
-    if (const std::string why = keep_retained(desk, message, now); why.empty()) {
+    if (const std::string why = keep_retained(context, message, now); why.empty()) {
       ++report.imported["retained"];
     } else {
       report.notes.push_back(fmt::format("{}: left out, {}", message->topic(), why));
@@ -94,13 +95,13 @@ bool is_of_mosquitto(std::string_view file) {
   return is_mosquitto_database(file) || is_password_file(plain_text(file));
 }
 
-std::optional<Result<ImportReport>> import_mosquitto(Desk& desk, std::string_view file, Now now) {
-  if (is_mosquitto_database(file)) return import_retained(desk, file, now);
+std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::string_view file, Now now) {
+  if (is_mosquitto_database(file)) return import_retained(context, file, now);
   const std::string text = plain_text(file);
   if (!is_password_file(text)) return std::nullopt;
   const auto checked = checked_text(file, "line", '#');
   if (!checked) return tl::unexpected<Error>(checked.error());
-  return import_users(desk, *checked, now);
+  return import_users(context, *checked, now);
 }
 
 }  // namespace meshmq::admin

@@ -7,10 +7,10 @@
 
 namespace meshmq::admin {
 
-std::string keep_retained(Desk& desk, const mqtt::MessagePtr& message, Now now) {
+std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now) {
   if (!topic::is_valid_name(message->topic())) return "its topic is not valid";
-  desk.control.handle(node::RetainRequest{.message = message}, now);
-  const auto kept = desk.control.messages().retained(message->topic());
+  context.control.handle(node::RetainRequest{.message = message}, now);
+  const auto kept = context.control.messages().retained(message->topic());
   if (!kept.empty() && kept.front() == message) return {};
   return fmt::format(
       "its {} bytes are more than retainer.max_payload_size, or retainer.max_retained_messages is reached",
@@ -23,7 +23,7 @@ void append_retained(std::string& batch, const mqtt::Message& message) {
   ByteWriter(batch).bytes32(bytes);
 }
 
-Result<RetainedBatch> keep_batch(Desk& desk, std::string_view batch, Now now) {
+Result<RetainedBatch> keep_batch(Context& context, std::string_view batch, Now now) {
   RetainedBatch result;
   ByteReader reader(batch);
   while (!reader.at_end()) {
@@ -32,7 +32,7 @@ Result<RetainedBatch> keep_batch(Desk& desk, std::string_view batch, Now now) {
     mqtt::MessageParts parts = (*message)->parts();
     parts.created_at = now.wall - parts.created_at;
     parts.retain = true;
-    const std::string why = keep_retained(desk, mqtt::Message::make(parts), now);
+    const std::string why = keep_retained(context, mqtt::Message::make(parts), now);
     if (why.empty()) {
       ++result.kept;
     } else {

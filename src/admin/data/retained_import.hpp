@@ -4,14 +4,14 @@
 #include <string>
 #include <string_view>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/time.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::admin {
 
 /// On all nodes. Returns why it is not kept, or nothing.
-std::string keep_retained(Desk& desk, const mqtt::MessagePtr& message, Now now);
+std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now);
 
 /// What `data retain` takes, one after the other. `created_at` is the message's age in milliseconds, so that
 /// the clock of the machine where meshmq_ctl runs does not matter.
@@ -21,6 +21,6 @@ struct RetainedBatch {
   std::size_t kept = 0;
   std::vector<std::string> left_out{};  ///< topic and reason
 };
-Result<RetainedBatch> keep_batch(Desk& desk, std::string_view batch, Now now);
+Result<RetainedBatch> keep_batch(Context& context, std::string_view batch, Now now);
 
 }  // namespace meshmq::admin

@@ -115,7 +115,7 @@ Counters metrics_of(const std::vector<node::QueryReply>& replies) {
   return counters;
 }
 
-Counters stats_of(Desk& desk, const std::vector<node::QueryReply>& replies) {
+Counters stats_of(Context& context, const std::vector<node::QueryReply>& replies) {
   broker::Stats sum;
   for (const node::QueryReply& reply : replies) {
     sum.connections += reply.stats.connections;
@@ -123,7 +123,7 @@ Counters stats_of(Desk& desk, const std::vector<node::QueryReply>& replies) {
     sum.subscriptions += reply.stats.subscriptions;
     sum.shared_subscriptions += reply.stats.shared_subscriptions;
   }
-  const node::ControlStats control = desk.control.stats();
+  const node::ControlStats control = context.control.stats();
   const std::pair<const char*, std::uint64_t> sizes[] = {
       {"channels", sum.sessions},           {"connections", sum.connections},
       {"delayed", control.delayed},         {"retained", control.retained},
@@ -135,14 +135,15 @@ Counters stats_of(Desk& desk, const std::vector<node::QueryReply>& replies) {
   Counters counters;
   for (const auto& [name, size] : sizes) {
     counters.emplace_back(std::string(name) + ".count", size);
-    counters.emplace_back(std::string(name) + ".max", desk.peak(name, size));
+    counters.emplace_back(std::string(name) + ".max", context.peak(name, size));
   }
   return counters;
 }
 
-void sample(Desk& desk, Now now) {
-  desk.query(node::QueryKind::stats, {}, now,
-             [&desk](const std::vector<node::QueryReply>& replies) { (void)stats_of(desk, replies); });
+void sample(Context& context, Now now) {
+  context.query(node::QueryKind::stats, {}, now, [&context](const std::vector<node::QueryReply>& replies) {
+    (void)stats_of(context, replies);
+  });
 }
 
 }  // namespace meshmq::admin

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "admin/desk/desk.hpp"
-#include "admin/desk/formats.hpp"
+#include "admin/context/context.hpp"
+#include "admin/context/formats.hpp"
 #include "node/contract/messages.hpp"
 
 namespace meshmq::admin {
@@ -12,8 +12,8 @@ namespace meshmq::admin {
 /// All counters, added over the workers.
 Counters metrics_of(const std::vector<node::QueryReply>& replies);
 /// Sizes: `.count` of now, `.max` the largest that was seen.
-Counters stats_of(Desk& desk, const std::vector<node::QueryReply>& replies);
+Counters stats_of(Context& context, const std::vector<node::QueryReply>& replies);
 /// Notes the sizes of now for later `.max`. Call now and then.
-void sample(Desk& desk, Now now);
+void sample(Context& context, Now now);
 
 }  // namespace meshmq::admin

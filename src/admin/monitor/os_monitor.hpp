@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "admin/desk/host.hpp"
+#include "admin/context/host.hpp"
 #include "base/time.hpp"
 #include "node/contract/alarms.hpp"
 

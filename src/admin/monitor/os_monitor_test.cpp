@@ -2,14 +2,14 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/desk/desk_harness.hpp"
+#include "admin/context/context_harness.hpp"
 
 namespace meshmq::admin {
 namespace {
 
 using namespace std::chrono_literals;
 
-class OsMonitorTest : public testing::DeskTest {
+class OsMonitorTest : public testing::ContextTest {
  protected:
   /// A minute in which the processors are busy for so many percent.
   void minute(unsigned busy) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "admin/desk/formats.hpp"
+#include "admin/context/formats.hpp"
 
 namespace meshmq::admin {
 

@@ -5,18 +5,18 @@
 #include <algorithm>
 #include <vector>
 
-#include "admin/desk/formats.hpp"
+#include "admin/context/formats.hpp"
 #include "admin/monitor/metrics.hpp"
 #include "broker/contract/system_topic.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::admin {
 
-SysTopics::SysTopics(Desk& desk, SysIntervals intervals)
-    : desk_(desk),
+SysTopics::SysTopics(Context& context, SysIntervals intervals)
+    : context_(context),
       intervals_(intervals),
-      next_interval_(desk.started.mono + intervals.interval),
-      next_heartbeat_(desk.started.mono + intervals.heartbeat) {}
+      next_interval_(context.started.mono + intervals.interval),
+      next_heartbeat_(context.started.mono + intervals.heartbeat) {}
 
 void SysTopics::tick(Now now) {
   const bool interval_over = next_interval_ <= now.mono;
@@ -32,32 +32,32 @@ void SysTopics::tick(Now now) {
 }
 
 void SysTopics::say(const std::string& topic, std::string_view payload, bool retain, Now now) {
-  desk_.control.messages().publish_system(
+  context_.control.messages().publish_system(
       mqtt::Message::make({.topic = topic, .payload = payload, .retain = retain, .created_at = now.wall}),
       now);
 }
 
 void SysTopics::say_who_is_there(Now now) {
-  say(broker::system_topic(desk_.name, "version"), desk_.host.version(), true, now);
-  say(broker::system_topic(desk_.name, "sysdescr"), description, true, now);
-  say("$SYS/brokers", fmt::format("{}", fmt::join(desk_.control.status().running_nodes, ",")), true, now);
+  say(broker::system_topic(context_.name, "version"), context_.host.version(), true, now);
+  say(broker::system_topic(context_.name, "sysdescr"), description, true, now);
+  say("$SYS/brokers", fmt::format("{}", fmt::join(context_.control.status().running_nodes, ",")), true, now);
 }
 
 void SysTopics::say_heartbeat(Now now) {
-  const std::string uptime = format_uptime(now.mono - desk_.started.mono);
-  say(broker::system_topic(desk_.name, "uptime"), uptime, false, now);
-  say(broker::system_topic(desk_.name, "datetime"), format_datetime(now.wall), false, now);
+  const std::string uptime = format_uptime(now.mono - context_.started.mono);
+  say(broker::system_topic(context_.name, "uptime"), uptime, false, now);
+  say(broker::system_topic(context_.name, "datetime"), format_datetime(now.wall), false, now);
 }
 
 void SysTopics::say_counters(Now now) {
-  desk_.query(node::QueryKind::stats, {}, now, [this, now](const std::vector<node::QueryReply>& replies) {
-    for (const auto& [name, value] : stats_of(desk_, replies)) {
-      say(broker::system_topic(desk_.name, "stats/" + name), std::to_string(value), false, now);
+  context_.query(node::QueryKind::stats, {}, now, [this, now](const std::vector<node::QueryReply>& replies) {
+    for (const auto& [name, value] : stats_of(context_, replies)) {
+      say(broker::system_topic(context_.name, "stats/" + name), std::to_string(value), false, now);
     }
     for (const auto& [name, value] : metrics_of(replies)) {
       std::string levels = "metrics/" + name;
       std::replace(levels.begin(), levels.end(), '.', '/');
-      say(broker::system_topic(desk_.name, levels), std::to_string(value), false, now);
+      say(broker::system_topic(context_.name, levels), std::to_string(value), false, now);
     }
   });
 }

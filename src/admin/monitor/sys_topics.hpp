@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/time.hpp"
 
 namespace meshmq::admin {
@@ -18,8 +18,8 @@ struct SysIntervals {
 /// listens. Routed through the whole cluster like any message. Thread rule: one owner, the control thread.
 class SysTopics {
  public:
-  /// `desk` must outlive it.
-  SysTopics(Desk& desk, SysIntervals intervals);
+  /// `context` must outlive it.
+  SysTopics(Context& context, SysIntervals intervals);
 
   /// Others, from the next time on.
   void reconfigure(SysIntervals intervals) { intervals_ = intervals; }
@@ -32,7 +32,7 @@ class SysTopics {
   void say_heartbeat(Now now);
   void say_counters(Now now);
 
-  Desk& desk_;
+  Context& context_;
   SysIntervals intervals_;
   TimePoint next_interval_;
   TimePoint next_heartbeat_;

@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "admin/desk/desk_harness.hpp"
-#include "admin/desk/formats.hpp"
+#include "admin/context/context_harness.hpp"
+#include "admin/context/formats.hpp"
 
 namespace meshmq::admin {
 namespace {
@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 constexpr const char* own = "$SYS/brokers/meshmq@127.0.0.1/";
 
-class SysTopicsTest : public testing::DeskTest {
+class SysTopicsTest : public testing::ContextTest {
  protected:
   /// What is said within this time: one line each, retained ones marked.
   std::string said(Duration time) {
@@ -39,7 +39,7 @@ class SysTopicsTest : public testing::DeskTest {
     return "none";
   }
 
-  SysTopics topics_{*desk_, {}};
+  SysTopics topics_{*context_, {}};
 };
 
 TEST_F(SysTopicsTest, ANodeIntroducesItselfAtOnce) {

@@ -298,7 +298,7 @@ void Connecting::announce_session(Channel& channel, bool clean_start, bool erase
   if (erases) world_.journal.wait([this, token](Now) { session_known(token); });
   // CONNACK is a promise: who has it finds the session at every node.
   waiting_[token] = {channel.conn, channel.generation, !known && erases ? 2 : 1};
-  world_.output.hold_output(channel.conn);
+  world_.output.pause_writing(channel.conn);
   // Also a DISCONNECT that is already here: the end of its connection must not come before.
   world_.sender.pause(channel, PauseReason::known);
 }
@@ -309,7 +309,7 @@ void Connecting::session_known(SessionToken token) {
   if (channel == nullptr || !is_open(channel->state)) return;
   // The session may have got a newer stamp meanwhile.
   if (channel->session != nullptr) world_.journal.change_head(*channel->session);
-  world_.output.release_output(channel->conn);
+  world_.output.resume_writing(channel->conn);
   world_.sender.resume(*channel, PauseReason::known);
 }
 
@@ -358,7 +358,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
 void Connecting::remember_messages(Session& session) {
   if (!session.arrival) {
     session.arrival = std::make_unique<Arrival>();
-    session.arrival->holding = false;
+    session.arrival->buffering = false;
     session.arrival->relaying = false;
   }
   session.arrival->remember = true;

@@ -64,9 +64,9 @@ class Output {
   /// was paused is handed in again after the restart, whether more has come or not.
   virtual void pause_reading(ConnId conn) = 0;
   virtual void resume_reading(ConnId conn) = 0;
-  /// What is queued is not written until release_output() or close().
-  virtual void hold_output(ConnId conn) = 0;
-  virtual void release_output(ConnId conn) = 0;
+  /// What is queued is not written until resume_writing() or close().
+  virtual void pause_writing(ConnId conn) = 0;
+  virtual void resume_writing(ConnId conn) = 0;
   /// The CONNECT at the front of the input belongs to a session of another worker: the shell moves the socket
   /// with all unread bytes there and forgets this ConnId; no closed() follows.
   virtual void move(ConnId conn, WorkerIndex home) = 0;

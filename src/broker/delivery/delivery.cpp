@@ -214,7 +214,7 @@ void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
   if (dropped.message) drop(session, dropped, Drop::queue_full);
   if (session.queue->bytes() <= queue_bytes_max(session)) [[likely]]
     return;
-  session.online ? hold_up(session, message, now) : relieve(session, message);
+  session.online ? slow_feeders(session, message, now) : relieve(session, message);
 }
 
 /// Twice as much goes as has come: what waited for a client while it was there is not lost at once when it
@@ -228,7 +228,7 @@ void Delivery::relieve(Session& session, const mqtt::Message& newest) {
   }
 }
 
-void Delivery::hold_up(Session& session, const mqtt::Message& newest, Now now) {
+void Delivery::slow_feeders(Session& session, const mqtt::Message& newest, Now now) {
   const Config& zone = *session.zone;
   MessageQueue& queue = *session.queue;
   const TimePoint since = queue.falls_behind(now.mono);

@@ -115,7 +115,7 @@ class Delivery {
   void enqueue(Session& session, Outgoing outgoing, Now now);
   /// More bytes wait than may, and the client is away, or there.
   void relieve(Session& session, const mqtt::Message& newest);
-  void hold_up(Session& session, const mqtt::Message& newest, Now now);
+  void slow_feeders(Session& session, const mqtt::Message& newest, Now now);
   std::size_t queue_bytes_max(const Session& session) const {
     const Config& zone = *session.zone;
     return std::min(queue_bytes_max_, zone.queue_messages_max == 0 ? SIZE_MAX : zone.queue_bytes_max);

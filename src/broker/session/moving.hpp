@@ -36,7 +36,7 @@ enum class Relayed : std::uint8_t {
   /// what is still on its way there and back.
   own,
   /// By an old home that has caught up: the session gets it directly as well, if not already, but for the odd
-  /// message that was held up.
+  /// message that was buffered up.
   straggler,
 };
 
@@ -63,9 +63,9 @@ struct Delivered {
 struct Arrival {
   std::unordered_set<std::uint64_t> seen;  ///< ids of messages, or of copies, that it has got
   /// Came directly while older ones may still come from the old home.
-  std::vector<Outgoing> held;
-  std::ptrdiff_t held_own = 0;  ///< how many of them, at the front, the stub here has caught
-  bool holding = true;
+  std::vector<Outgoing> buffered;
+  std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, the stub here has caught
+  bool buffering = true;
   /// The old home still sends what reaches it there.
   bool relaying = true;
   /// When it stops to hold back, whatever the old home says; once it has settled: when it is forgotten.

@@ -151,7 +151,7 @@ std::size_t TestOutput::send_small(ConnId conn, std::string_view packet) {
 void TestOutput::close(ConnId conn, CloseReason reason) {
   TestClient& client = harness_.client(conn);
   EXPECT_FALSE(client.closed_) << "closed twice";
-  release_output(conn);
+  resume_writing(conn);
   client.take_packets();
   client.closed_ = true;
   client.lines_ += "closed: " + std::string(to_string(reason)) + "\n";
@@ -170,11 +170,11 @@ void TestOutput::resume_reading(ConnId conn) {
   harness_.resumed_.push_back(conn);
 }
 
-void TestOutput::hold_output(ConnId conn) {
+void TestOutput::pause_writing(ConnId conn) {
   harness_.client(conn).holding_ = true;
 }
 
-void TestOutput::release_output(ConnId conn) {
+void TestOutput::resume_writing(ConnId conn) {
   TestClient& client = harness_.client(conn);
   client.holding_ = false;
   append(client, std::exchange(client.held_, {}));

@@ -204,8 +204,8 @@ class TestOutput : public Output {
   void close(ConnId conn, CloseReason reason) override;
   void pause_reading(ConnId conn) override;
   void resume_reading(ConnId conn) override;
-  void hold_output(ConnId conn) override;
-  void release_output(ConnId conn) override;
+  void pause_writing(ConnId conn) override;
+  void resume_writing(ConnId conn) override;
   void move(ConnId conn, WorkerIndex home) override;
   SocketTraffic traffic(ConnId conn) const override;
 

@@ -50,7 +50,7 @@ void SessionTransfer::take_in(Session& session, Session& other,
   remember_waiting(session);
   note_delivered(session, arrival.here);
   session.moving = Moving::arriving;
-  arrival.holding = true;
+  arrival.buffering = true;
   arrival.relaying = true;
   session.enqueued_count += other.enqueued_count;
   session.dropped_count += other.dropped_count;
@@ -71,7 +71,7 @@ void SessionTransfer::take_in(Session& session, Session& other,
   }
   if (!session.online) forget_got_there(session);
   for (Outgoing& outgoing : waiting) {
-    // The direct copy may be among those held: it is not seen yet.
+    // The direct copy may be among those buffered: it is not seen yet.
     if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
@@ -175,9 +175,9 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
   // [MQTT-3.10.4-2] The old home does not hear of what the client has subscribed and unsubscribed since.
   if (!outgoing.group && !world_.dispatcher.reconsider(*session, outgoing)) return;
   Arrival& arrival = *session->arrival;
-  if (how == Relayed::own && arrival.holding) {
-    arrival.held.insert(arrival.held.begin() + arrival.held_own++,
-                        provisional(*session, std::move(outgoing)));
+  if (how == Relayed::own && arrival.buffering) {
+    arrival.buffered.insert(arrival.buffered.begin() + arrival.buffered_own++,
+                            provisional(*session, std::move(outgoing)));
     return;
   }
   if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) return;
@@ -197,9 +197,9 @@ Outgoing SessionTransfer::provisional(Session& session, Outgoing outgoing) {
 
 void SessionTransfer::drain(Session& session, Now now) {
   Arrival& arrival = *session.arrival;
-  arrival.holding = false;
-  arrival.held_own = 0;
-  for (Outgoing& outgoing : std::exchange(arrival.held, {})) {
+  arrival.buffering = false;
+  arrival.buffered_own = 0;
+  for (Outgoing& outgoing : std::exchange(arrival.buffered, {})) {
     world_.journal.drop(session, outgoing);
     outgoing.row = 0;
     if (!note(arrival, outgoing)) continue;
@@ -235,10 +235,10 @@ void SessionTransfer::tick(Now now) {
     if (!is_known(late.client_id, late.outgoing))
       relayed(late.client_id, std::move(late.outgoing), Relayed::in_order, now);
   }
-  while (!holding_.empty() && holding_.front().first <= now.mono) {
-    const Session* session = world_.sessions.find(holding_.front().second);
+  while (!buffering_.empty() && buffering_.front().first <= now.mono) {
+    const Session* session = world_.sessions.find(buffering_.front().second);
     if (session != nullptr && is_due(*session, now)) caught_up(session->client_id, now);
-    holding_.pop_front();
+    buffering_.pop_front();
   }
   while (!lingering_.empty() && lingering_.front().first <= now.mono) {
     Session* session = world_.sessions.find(lingering_.front().second);
@@ -263,9 +263,9 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   }
   Arrival& arrival = *session.arrival;
   if (session.moving == Moving::settled) return has_got(arrival, outgoing);
-  if (arrival.holding) {
-    arrival.held.push_back(provisional(session, outgoing));
-    if (arrival.held.size() >= held_max) drain(session, now);
+  if (arrival.buffering) {
+    arrival.buffered.push_back(provisional(session, outgoing));
+    if (arrival.buffered.size() >= buffered_max) drain(session, now);
     return true;
   }
   const bool remembers =

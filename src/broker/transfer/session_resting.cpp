@@ -76,7 +76,7 @@ Session& SessionTransfer::wake(std::unique_ptr<Session> restored,
   // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
   session.arrived_at = 0;
   session.moving = Moving::settled;
-  session.arrival->holding = false;
+  session.arrival->buffering = false;
   session.arrival->relaying = false;
   linger(session, now);
   const auto age = std::chrono::ceil<std::chrono::seconds>(now.mono + grace - session.detached_at).count();

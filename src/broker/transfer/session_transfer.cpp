@@ -161,8 +161,8 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
     local = &settle_in(client_id, std::move(arriving), now);
   }
   Session& session = *local;
-  session.arrival->due = now.mono + hold_max;
-  holding_.emplace_back(session.arrival->due, client_id);
+  session.arrival->due = now.mono + buffering_max;
+  buffering_.emplace_back(session.arrival->due, client_id);
   // It may have been here before: once its filters have a subscriber again, the stub may go.
   subscribe_all(session, *subscriptions);
   if (older) {

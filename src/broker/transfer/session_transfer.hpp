@@ -30,16 +30,16 @@ struct ReplayedSession;
 /// stub first and what comes directly behind that, each message once.
 ///
 ///     old home:  export_image() -> leaving ----------------------------------> end_leaving()
-///     new home:             import() -> arriving, holding -> caught_up() -> arrival_over()
+///     new home:             import() -> arriving, buffering -> caught_up() -> arrival_over()
 ///
 /// Which node has it, and when the stages begin, is decided by node::SessionMoves. Thread rule: one owner.
 class SessionTransfer final : public Diversion {
  public:
   /// Held messages of one arriving session; what would be more is let through.
-  static constexpr std::size_t held_max = 100'000;
+  static constexpr std::size_t buffered_max = 100'000;
   /// How long what comes directly waits for an old home that has stopped to answer. Order is worth so much
   /// and no more.
-  static constexpr Duration hold_max = std::chrono::seconds(3);
+  static constexpr Duration buffering_max = std::chrono::seconds(3);
   /// How long a straggler waits for what it would overtake.
   static constexpr Duration straggler_wait = Duration(200);
   /// QoS 2 messages that a session with an older one out of reach remembers; later ones may come twice.
@@ -118,7 +118,7 @@ class SessionTransfer final : public Diversion {
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
   void keep(Session& stub, Outgoing outgoing);
-  /// For Arrival::held.
+  /// For Arrival::buffered.
   Outgoing provisional(Session& session, Outgoing outgoing);
   void linger(Session& session, Now now);
   void drain(Session& session, Now now);
@@ -144,7 +144,7 @@ class SessionTransfer final : public Diversion {
   };
   std::deque<Straggler> stragglers_;
   /// When arrivals stop to hold back, if they have not come anew since.
-  std::deque<std::pair<TimePoint, std::string>> holding_;
+  std::deque<std::pair<TimePoint, std::string>> buffering_;
   /// The same of arrivals that are over, until no late copy can come any more.
   std::deque<std::pair<TimePoint, std::string>> lingering_;
   /// Client ids that rest() has not reached yet, the last one first.

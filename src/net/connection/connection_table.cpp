@@ -276,9 +276,9 @@ void ConnectionTable::resume_reading(broker::ConnId conn) {
   resumed_.push_back(conn);
 }
 
-void ConnectionTable::release_output(broker::ConnId conn) {
+void ConnectionTable::resume_writing(broker::ConnId conn) {
   Connection& c = at(conn);
-  c.held = false;
+  c.writing_paused = false;
   if (!c.writing && c.state != State::dead) mark_dirty(c);
 }
 

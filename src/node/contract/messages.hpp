@@ -63,7 +63,7 @@ struct GroupRequest {
   broker::GroupWeight weight{};
 };
 /// A session has arrived with an exclusive subscription.
-struct ExclusiveHeld {
+struct ExclusiveArrived {
   WorkerIndex worker;
   std::string name;
   std::string client_id;
@@ -147,7 +147,7 @@ struct SessionUnclaimed {
   Token token = 0;
 };
 /// A client has connected; answered by SessionKnown if `waits`.
-struct SessionHeld {
+struct SessionRegistered {
   WorkerIndex worker;
   Token token = 0;  ///< of its SessionClaim, if it had one
   std::string client_id;
@@ -199,7 +199,7 @@ struct SentAway {
   std::size_t connections = 0;  ///< that are left
   std::size_t sessions = 0;
 };
-// --- the end of a node and its next beginning: Farewell, SessionKeeper
+// --- the end of a node and its next beginning: CleanStop, SessionKeeper
 /// Answer to ShutDown: all connections are closed.
 struct ClientsGone {
   WorkerIndex worker;
@@ -214,9 +214,9 @@ struct SessionsRestored {
   WorkerIndex worker;
 };
 using ToControl =
-    std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveHeld, ExclusiveReleased,
+    std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
                  RetainRequest, DelayRequest, QueryReply, AdmitRequest, AdmitMore, AdmitNoMore,
-                 ClientFlapping, SessionClaim, SessionUnclaimed, SessionHeld, SessionReleased,
+                 ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased,
                  SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed, WillLeft,
                  WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored, JournalChanges,
                  JournalStored, AsksForReceipts, SessionKept>;

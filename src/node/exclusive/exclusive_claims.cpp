@@ -99,15 +99,15 @@ void ExclusiveClaims::check(SubscribeRequest& request) {
       continue;
     }
     ExclusiveClaim& claim = own->second.claim;
-    if (claim.held) continue;
+    if (claim.granted) continue;
     const auto goes_first = [&](const ExclusiveClaim& other) {
-      return other.held || other.stamp < claim.stamp;
+      return other.granted || other.stamp < claim.stamp;
     };
     if (find_rival(filter.filter, filter.claimant, goes_first)) {
       request.refused.push_back(number);
       erase(own);
     } else {
-      claim.held = true;
+      claim.granted = true;
       write(own->first, own->second);
     }
   }
@@ -121,30 +121,30 @@ void ExclusiveClaims::released(const ExclusiveReleased& released) {
 
 // ---------------------------------------------------------------- sessions that move
 
-void ExclusiveClaims::arrived(const ExclusiveHeld& held, Now now) {
-  Mine mine{held.worker, {held.client_id, {}, true}};
-  for_each_other(held.name, [&](const ExclusiveClaim& other, bool) {
-    if (other.client_id != held.client_id) return;
+void ExclusiveClaims::arrived(const ExclusiveArrived& granted, Now now) {
+  Mine mine{granted.worker, {granted.client_id, {}, true}};
+  for_each_other(granted.name, [&](const ExclusiveClaim& other, bool) {
+    if (other.client_id != granted.client_id) return;
     RowStamp& stamp = mine.claim.stamp;
     stamp = stamp == RowStamp{} ? other.stamp : std::min(stamp, other.stamp);
   });
-  const auto own = mine_.find(held.name);
-  if (own != mine_.end() && own->second.claim.client_id == held.client_id) {
+  const auto own = mine_.find(granted.name);
+  if (own != mine_.end() && own->second.claim.client_id == granted.client_id) {
     mine.claim.stamp = own->second.claim.stamp;
   } else if (mine.claim.stamp == RowStamp{}) {
     mine.claim.stamp = ports_.next_stamp(now);
   }
-  if (own != mine_.end() && own->second.claim.client_id != held.client_id) {
+  if (own != mine_.end() && own->second.claim.client_id != granted.client_id) {
     const ExclusiveClaim other = own->second.claim;
-    if (other.held && other.stamp < mine.claim.stamp)
-      return ports_.lose(held.worker, {held.name, held.client_id, other.client_id});
+    if (other.granted && other.stamp < mine.claim.stamp)
+      return ports_.lose(granted.worker, {granted.name, granted.client_id, other.client_id});
     // One that only asks finds out when it is checked.
-    if (other.held) ports_.lose(own->second.worker, {held.name, other.client_id, held.client_id});
+    if (other.granted) ports_.lose(own->second.worker, {granted.name, other.client_id, granted.client_id});
   }
-  mine_.insert_or_assign(held.name, mine);
-  write(held.name, mine);
-  contested_.insert(held.name);
-  doubled_.insert(held.name);
+  mine_.insert_or_assign(granted.name, mine);
+  write(granted.name, mine);
+  contested_.insert(granted.name);
+  doubled_.insert(granted.name);
 }
 
 /// False: the client has it on no other node (any more), or not here.
@@ -156,7 +156,7 @@ bool ExclusiveClaims::settle_doubled(const std::string& name) {
   for_each_other(name, [&](const ExclusiveClaim& other, bool live) {
     if (other.client_id != own->second.claim.client_id) return;
     elsewhere = true;
-    arrived = arrived || (live && other.held);
+    arrived = arrived || (live && other.granted);
   });
   // Until then its row here keeps it for the session that is on its way.
   if (!arrived || !ports_.is_leaving(own->second.claim.client_id)) return elsewhere;
@@ -178,7 +178,7 @@ bool ExclusiveClaims::settle_contest(const std::string& name, Now now) {
   if (own == mine_.end()) return false;
   Mine& mine = own->second;
   const auto goes_first = [&](const ExclusiveClaim& other) {
-    return other.held && other.stamp < mine.claim.stamp;
+    return other.granted && other.stamp < mine.claim.stamp;
   };
   const auto winner = find_rival(name, mine.claim.client_id, goes_first);
   if (!winner) {
@@ -186,7 +186,7 @@ bool ExclusiveClaims::settle_contest(const std::string& name, Now now) {
     return false;
   }
   // Where it goes it is settled.
-  if (!mine.claim.held || ports_.is_leaving(mine.claim.client_id)) return true;
+  if (!mine.claim.granted || ports_.is_leaving(mine.claim.client_id)) return true;
   if (mine.contested_since == TimePoint{}) mine.contested_since = now.mono;
   if (now.mono - mine.contested_since < contest_wait) return true;
   give_up(own, winner->client_id);

@@ -61,7 +61,7 @@ class ExclusiveClaims {
   void ask(SubscribeRequest& request, Now now);
   /// Every live peer has the rows of ask(), and who asked at the same moment has been heard of.
   void check(SubscribeRequest& request);
-  void arrived(const ExclusiveHeld& held, Now now);
+  void arrived(const ExclusiveArrived& granted, Now now);
   void released(const ExclusiveReleased& released);
 
   /// Before the turn's rows are told.

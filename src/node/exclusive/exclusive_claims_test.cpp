@@ -133,7 +133,7 @@ class ClaimingNodes {
       if (own == nullptr) continue;
       for (const auto& [row, value] : *own) {
         const auto claim = decode_claim(value);
-        result += claim->client_id + "@" + std::to_string(node->number) + (claim->held ? " " : "? ");
+        result += claim->client_id + "@" + std::to_string(node->number) + (claim->granted ? " " : "? ");
       }
     }
     return result;

@@ -14,7 +14,7 @@ namespace meshmq::node {
 struct ExclusiveClaim {
   std::string client_id;
   cluster::RowStamp stamp;  ///< when it asked; the earlier one goes first
-  bool held = false;        ///< granted; otherwise it is being asked for
+  bool granted = false;     ///< false: it is being asked for
 
   friend bool operator==(const ExclusiveClaim&, const ExclusiveClaim&) = default;
 };

@@ -15,7 +15,7 @@ class WorkerExclusive final : public broker::ExclusivePort {
   explicit WorkerExclusive(const WorkerContext& worker) : worker_(worker) {}
 
   void arrived(std::string_view client_id, std::string_view name) override {
-    worker_.ports.to_control(ExclusiveHeld{worker_.self, std::string(name), std::string(client_id)});
+    worker_.ports.to_control(ExclusiveArrived{worker_.self, std::string(name), std::string(client_id)});
   }
   void release(std::string_view client_id, std::string_view name) override {
     worker_.ports.to_control(ExclusiveReleased{std::string(name), std::string(client_id)});

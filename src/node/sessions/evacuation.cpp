@@ -179,7 +179,7 @@ void Evacuation::tick_evacuation(Now now) {
   moved_ = handover_->moved();
   done_ = true;
   log_.warning("This node is evacuated: {} clients were sent away, {} sessions moved, {} are left",
-               shedding_.sent(), moved_, moves_.held().size());
+               shedding_.sent(), moved_, moves_.client_ids().size());
 }
 
 void Evacuation::tick_rebalancing(Now now) {

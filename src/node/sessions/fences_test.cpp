@@ -60,7 +60,7 @@ class FencesTest : public ControlTest {
   }
   /// A session moves to b@h, which has it now.
   void move_session_to_b() {
-    control->handle(SessionHeld{WorkerIndex(0), 1, "x", false, false}, now);
+    control->handle(SessionRegistered{WorkerIndex(0), 1, "x", false, false}, now);
     std::string ask;
     ByteWriter w(ask);
     w.u8(0);

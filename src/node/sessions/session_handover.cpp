@@ -19,7 +19,7 @@ std::size_t SessionHandover::refusals(const std::string& client_id) const {
 /// What is here and was not refused too often.
 void SessionHandover::list() {
   const std::size_t tries_max = cluster_.lasting().size() * tries_per_node;
-  for (std::string& client_id : moves_.held()) {
+  for (std::string& client_id : moves_.client_ids()) {
     if (refusals(client_id) < tries_max) waiting_.push_back(std::move(client_id));
   }
   std::reverse(waiting_.begin(), waiting_.end());
@@ -29,7 +29,7 @@ void SessionHandover::look_after_offers(Now now) {
   const std::vector<std::string> nodes = cluster_.lasting();
   for (auto it = offered_.begin(); it != offered_.end();) {
     const auto& [client_id, offer] = *it;
-    const bool gone = !moves_.holds(client_id);
+    const bool gone = !moves_.has_session(client_id);
     const bool in_vain = std::find(nodes.begin(), nodes.end(), offer.node) == nodes.end();
     const bool late = (offer.until <= now.mono || in_vain) && !moves_.is_leaving(client_id);
     if (gone) ++moved_;
@@ -46,7 +46,7 @@ void SessionHandover::offer_more(Now now) {
   while (!waiting_.empty() && made_ < allowed_ && offered_.size() < under_way_max) {
     const std::string client_id = std::move(waiting_.back());
     waiting_.pop_back();
-    if (!moves_.holds(client_id)) {
+    if (!moves_.has_session(client_id)) {
       ++moved_;
       continue;
     }
@@ -59,7 +59,7 @@ void SessionHandover::offer_more(Now now) {
 void SessionHandover::report(Now now) {
   if (now.mono < next_report_) return;
   next_report_ = now.mono + report_interval;
-  log_.warning("{} sessions are handed over, {} are left", moved_, moves_.held().size());
+  log_.warning("{} sessions are handed over, {} are left", moved_, moves_.client_ids().size());
 }
 
 bool SessionHandover::advance(Now now) {
@@ -74,7 +74,7 @@ bool SessionHandover::advance(Now now) {
     report(now);
     if (!waiting_.empty() || !offered_.empty() || moves_.leaving_count() > 0 || moves_.asking()) return false;
   }
-  const std::size_t left = moves_.held().size();
+  const std::size_t left = moves_.client_ids().size();
   if (moved_ > 0) log_.info("{} sessions were handed over, {} stay here", moved_, left);
   return true;
 }

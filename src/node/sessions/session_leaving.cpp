@@ -32,7 +32,7 @@ void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now 
   if (f.stamp < own->second.stamp) return answer(node, f.request, Outcome::superseded);
   if (own->second.over) {
     // The newer session knows by now what is void.
-    let_go(f.client_id);
+    unregister_session(f.client_id);
     return answer(node, f.request, Outcome::none);
   }
   const auto offered = offered_.find(f.client_id);
@@ -75,7 +75,7 @@ void SessionMoves::handle(SessionExported& m, Now now) {
   }
   Export& out = it->second;
   const auto queue = std::exchange(out.queue, {});
-  if (!m.image) let_go(m.client_id);
+  if (!m.image) unregister_session(m.client_id);
   if (out.phase == Phase::asked && m.image && send_image(out, *m.image)) {
     out.phase = Phase::sent;
     out.awaits_kept = m.durable && ports_.says_kept(out.node);
@@ -186,7 +186,7 @@ void SessionMoves::lost_new_home(const std::string& node) {
     if (!it->second.has_left()) continue;
     const bool arrived = it->second.phase != Phase::sent || newer_elsewhere(client_id);
     if (arrived && !it->second.awaits_kept) {
-      let_go(client_id);
+      unregister_session(client_id);
       end_export(it, false);
       continue;
     }
@@ -220,7 +220,7 @@ ClientRow SessionMoves::row_of(std::string_view client_id) const {
   return own == own_.end() ? ClientRow{} : ClientRow{own->second.stamp, own->second.void_before};
 }
 
-std::vector<std::string> SessionMoves::held() const {
+std::vector<std::string> SessionMoves::client_ids() const {
   std::vector<std::string> result;
   for (const auto& [key, own] : own_) {
     if (!own.over && !is_leaving(own.client_id)) result.push_back(own.client_id);
@@ -255,7 +255,7 @@ void SessionMoves::tick_exports(Now now) {
   for (const std::string& client_id : waited) move_on(client_id, now);
   std::sort(over.begin(), over.end());
   for (const std::string& client_id : over) {
-    let_go(client_id);
+    unregister_session(client_id);
     end_export(exports_.find(client_id), true);
   }
 }

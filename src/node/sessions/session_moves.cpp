@@ -136,7 +136,7 @@ SessionMoves::Claims::iterator SessionMoves::claim_of(const std::string& node, R
   return asked != it->second.asked.end() && asked->second.node == node ? it : claims_.end();
 }
 
-void SessionMoves::handle(SessionHeld& m, Now now) {
+void SessionMoves::handle(SessionRegistered& m, Now now) {
   const auto it = claims_.find(m.client_id);
   // A new one has begun without that which has left.
   if (const auto out = exports_.find(m.client_id); out != exports_.end() && out->second.has_left())
@@ -144,7 +144,7 @@ void SessionMoves::handle(SessionHeld& m, Now now) {
   if (on_change) on_change(m.client_id);
   const Claimant claimant{m.worker, m.token};
   const bool granted = it != claims_.end() && claimants_.contains(claimant);
-  Own& own = hold(m.client_id, granted ? it->second.stamp : ports_.next_stamp(now));
+  Own& own = register_session(m.client_id, granted ? it->second.stamp : ports_.next_stamp(now));
   if (m.clean_start && own.void_before < own.stamp.time) {
     own.void_before = own.stamp.time;
     ports_.publish_row(key_of(m.client_id), {own.stamp, own.void_before});
@@ -209,7 +209,7 @@ void SessionMoves::take_in_images(const std::string& client_id, Claim& claim, No
   Arrival& arrival = arrivals_[client_id];
   arrival.stamp = claim.stamp;
   arrival.since = now.mono;
-  hold(client_id, claim.stamp);
+  register_session(client_id, claim.stamp);
   claim.adopting = true;
   auto came = std::exchange(claim.came, {});
   for (auto& [request, asked] : came) {
@@ -249,7 +249,7 @@ std::optional<RowStamp> SessionMoves::row_at(const std::string& node, ClientKey 
 
 /// As a CONNECT of that client would, but nobody waits.
 void SessionMoves::handle(const std::string& node, const wire::Offer& f, Now now) {
-  if (closing_ || declines_offers_ || claims_.contains(f.client_id) || holds(f.client_id)) return;
+  if (closing_ || declines_offers_ || claims_.contains(f.client_id) || has_session(f.client_id)) return;
   // It may have been here a moment ago: then it comes back to its stub.
   if (exports_.contains(f.client_id) && !is_leaving(f.client_id)) return;
   Claim claim;
@@ -266,7 +266,7 @@ void SessionMoves::handle(const std::string& node, const wire::Offer& f, Now now
 void SessionMoves::handle(SessionImported& m, Now now) {
   const auto it = arrivals_.find(m.client_id);
   if (it == arrivals_.end()) return;
-  if (!exports_.contains(m.client_id)) hold(m.client_id, it->second.stamp);
+  if (!exports_.contains(m.client_id)) register_session(m.client_id, it->second.stamp);
   if (m.relays || it->second.sources.size() > 1) return;
   it->second.caught_up = it->second.sources;
   move_on(m.client_id, now);

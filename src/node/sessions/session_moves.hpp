@@ -87,7 +87,7 @@ class SessionMoves final : public cluster::ClientRows {
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// What has arrived moves on after this time, whatever its old home says.
-  static constexpr Duration catch_up_wait = broker::SessionTransfer::hold_max;
+  static constexpr Duration catch_up_wait = broker::SessionTransfer::buffering_max;
   /// Sessions of other nodes that one tick() takes in.
   static constexpr std::size_t pulls_per_tick = 1000;
   /// What was matched before the new routes were known is on its way for no longer than this...
@@ -105,7 +105,7 @@ class SessionMoves final : public cluster::ClientRows {
   // --- from the workers
   void handle(SessionClaim& m, Now now);
   void handle(SessionUnclaimed& m, Now now);
-  void handle(SessionHeld& m, Now now);
+  void handle(SessionRegistered& m, Now now);
   void handle(SessionReleased& m, Now now);
   void handle(SessionExported& m, Now now);
   void handle(SessionImported& m, Now now);
@@ -137,7 +137,7 @@ class SessionMoves final : public cluster::ClientRows {
   /// Of a session that is here.
   ClientRow row_of(std::string_view client_id) const;
   /// Client ids of all sessions that are here and not on their way, sorted.
-  std::vector<std::string> held() const;
+  std::vector<std::string> client_ids() const;
   /// Its image has left.
   bool is_leaving(const std::string& client_id) const;
   std::size_t leaving_count() const { return exports_.size(); }
@@ -167,7 +167,7 @@ class SessionMoves final : public cluster::ClientRows {
   std::string holder(std::string_view client_id) const;
   /// The stamp of the newest session that a running node has, this one too.
   std::optional<RowStamp> newest_running(std::string_view client_id) const;
-  bool holds(std::string_view client_id) const {
+  bool has_session(std::string_view client_id) const {
     const auto own = own_.find(key_of(client_id));
     return own != own_.end() && !own->second.over;
   }
@@ -207,7 +207,7 @@ class SessionMoves final : public cluster::ClientRows {
     /// A node that may have the session cannot be asked, or did not answer.
     bool left_behind = false;
     std::vector<Claimant> waiters;
-    /// Let go on, not seen as held yet.
+    /// Let go on, not registered yet.
     std::vector<Claimant> granted;
     std::map<RequestId, Ask> asked;
     /// Answered with an image. Taken in together, the newest first.
@@ -267,8 +267,8 @@ class SessionMoves final : public cluster::ClientRows {
   using Arrivals = std::unordered_map<std::string, Arrival>;
   using Exports = std::unordered_map<std::string, Export>;
 
-  Own& hold(const std::string& client_id, RowStamp stamp);
-  void let_go(std::string_view client_id);
+  Own& register_session(const std::string& client_id, RowStamp stamp);
+  void unregister_session(std::string_view client_id);
   /// The session has ended here, not moved.
   void end_own(std::string_view client_id);
   /// Another node has a session that this one made void.
@@ -288,7 +288,7 @@ class SessionMoves final : public cluster::ClientRows {
   void go_on(Claims::iterator it, Now now);
   void end_claim(Claims::iterator it, Now now);
   void tell(Claim& claim, const std::string& client_id, bool superseded);
-  /// This one waits no more, and has not been seen as held.
+  /// This one waits no more, and has not been registered.
   void forget(Claims::iterator it, const Claimant& claimant, Now now);
   Claims::iterator claim_of(const std::string& node, RequestId request);
   /// Of an image that waits for others; nullptr: there is none.

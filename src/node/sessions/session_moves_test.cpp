@@ -73,7 +73,7 @@ class SessionMovesTest : public ::testing::Test, public SessionMovesPorts {
   void connect(bool clean_start = false) {
     SessionClaim claim{WorkerIndex(0), ++token, "x", clean_start};
     moves.handle(claim, now);
-    SessionHeld held{WorkerIndex(0), token, "x", clean_start, true};
+    SessionRegistered held{WorkerIndex(0), token, "x", clean_start, true};
     moves.handle(held, now);
   }
   void told_row(Slot slot, std::uint64_t stamp) { moves.set(key_x, slot, {{stamp, slot.value}, 0}); }
@@ -199,7 +199,7 @@ class Hurried : public SessionMovesTest {
     moves.handle(imported, now);
     SessionAdopted adopted{"x"};
     moves.handle(adopted, now);
-    SessionHeld held{WorkerIndex(0), token, "x", false, true};
+    SessionRegistered held{WorkerIndex(0), token, "x", false, true};
     moves.handle(held, now);
     taken();
   }

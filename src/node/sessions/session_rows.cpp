@@ -7,7 +7,7 @@
 
 namespace meshmq::node {
 
-SessionMoves::Own& SessionMoves::hold(const std::string& client_id, RowStamp stamp) {
+SessionMoves::Own& SessionMoves::register_session(const std::string& client_id, RowStamp stamp) {
   const ClientKey key = key_of(client_id);
   Own& own = own_[key];
   own.stamp = std::max(own.stamp, stamp);
@@ -19,7 +19,7 @@ SessionMoves::Own& SessionMoves::hold(const std::string& client_id, RowStamp sta
   return own;
 }
 
-void SessionMoves::let_go(std::string_view client_id) {
+void SessionMoves::unregister_session(std::string_view client_id) {
   const ClientKey key = key_of(client_id);
   if (own_.erase(key) == 0) return;
   ports_.withdraw_row(key);
@@ -126,7 +126,7 @@ std::string SessionMoves::holder(std::string_view client_id) const {
 std::optional<RowStamp> SessionMoves::newest_running(std::string_view client_id) const {
   const std::string node = holder(client_id);
   const auto there = node.empty() ? std::nullopt : row_at(node, key_of(client_id));
-  return holds(client_id) ? std::max(there.value_or(RowStamp{}), row_of(client_id).stamp) : there;
+  return has_session(client_id) ? std::max(there.value_or(RowStamp{}), row_of(client_id).stamp) : there;
 }
 
 }  // namespace meshmq::node

@@ -23,14 +23,14 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
 }
 
 bool Sessions::kick_elsewhere(const std::string& client_id) {
-  if (moves_.holds(client_id) && !moves_.is_leaving(client_id)) return false;
+  if (moves_.has_session(client_id) && !moves_.is_leaving(client_id)) return false;
   const std::string node = moves_.holder(client_id);
   if (node.empty()) return false;
   moves_.kick(node, client_id);
   return true;
 }
 
-void Sessions::handle(SessionHeld& m, Now now) {
+void Sessions::handle(SessionRegistered& m, Now now) {
   moves_.handle(m, now);
   if (m.waits) connacks_.wait({m.worker, m.token, moves_.key_of(m.client_id)}, config_.connack_wait, now);
 }

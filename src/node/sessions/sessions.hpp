@@ -38,7 +38,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   template <class Moving>
   requires requires(SessionMoves& moves, Moving& m, Now now) { moves.handle(m, now); }
   void handle(Moving& m, Now now) { moves_.handle(m, now); }
-  void handle(SessionHeld& m, Now now);
+  void handle(SessionRegistered& m, Now now);
 
   FrameOwner frames() const override { return FrameOwner::sessions; }
   void frame(const std::string& node, std::string_view bytes, Now now) override {

@@ -24,7 +24,7 @@ void WorkerSessions::unclaim(broker::SessionToken token) {
 
 bool WorkerSessions::add(broker::SessionToken token, std::string_view client_id, bool clean_start) {
   worker_.ports.to_control(
-      SessionHeld{worker_.self, token.value, std::string(client_id), clean_start, !alone_});
+      SessionRegistered{worker_.self, token.value, std::string(client_id), clean_start, !alone_});
   return alone_;
 }
 

@@ -31,7 +31,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const SessionArrivalOver& m, Now now);
   void handle(const SessionLeavingOver& m, Now now);
   void handle(const SessionTakeBack& m, Now now);
-  // --- from Evacuation, Farewell and SessionKeeper
+  // --- from Evacuation, CleanStop and SessionKeeper
   void handle(const SendAway& m, Now now);
   void handle(const ShutDown& m, Now now);
   void handle(const SessionsRest& m, Now now);

@@ -38,9 +38,9 @@ DeadWills::DeadWills(std::string self, std::uint64_t incarnation, Duration silen
       log_(log) {
   rows_.on_erase = [this](Slot owner, const std::string& client_id, std::string value) {
     // A node that is away erases nothing: it is forgotten.
-    for (auto& [life, estate] : estates_) {
-      if (estate.slot != owner || estate.replaced) continue;
-      estate.rows.emplace(client_id, std::move(value));
+    for (auto& [life, dead_node] : dead_nodes_) {
+      if (dead_node.slot != owner || dead_node.replaced) continue;
+      dead_node.rows.emplace(client_id, std::move(value));
       return;
     }
   };
@@ -54,15 +54,15 @@ void DeadWills::peer_lost(Slot slot, const std::string& node, Now now) {
   note_over(life, position);
   const WillRows::Rows* rows = rows_.of(slot);
   if (rows == nullptr) return;
-  Estate& estate = estates_[life];
-  estate.slot = slot;
-  estate.cluster = ports_.cluster_id();
-  estate.position = position;
-  estate.lost = estate.seen = now.mono;
-  estate.lost_at = now.wall;
-  for (const auto& [client_id, value] : *rows) estate.pending.insert(ports_.key_of(client_id));
+  DeadNode& dead_node = dead_nodes_[life];
+  dead_node.slot = slot;
+  dead_node.cluster = ports_.cluster_id();
+  dead_node.position = position;
+  dead_node.lost = dead_node.seen = now.mono;
+  dead_node.lost_at = now.wall;
+  for (const auto& [client_id, value] : *rows) dead_node.pending.insert(ports_.key_of(client_id));
   if (const auto early = taken_early_.extract(life)) {
-    for (const ClientKey client : early.mapped()) estate.pending.erase(client);
+    for (const ClientKey client : early.mapped()) dead_node.pending.erase(client);
   }
 }
 
@@ -82,52 +82,52 @@ void DeadWills::peer_up(Slot slot, const std::string& node, std::uint64_t incarn
   std::erase_if(taken_early_, [&](const auto& item) { return item.first.first == node; });
   lives_[node] = incarnation;
   // Back as it was: its clients are there.
-  estates_.erase({node, incarnation});
+  dead_nodes_.erase({node, incarnation});
   over_[node].erase(incarnation);
-  for (auto& [life, estate] : estates_) {
+  for (auto& [life, dead_node] : dead_nodes_) {
     // Who was started again knows nothing of what it was to inherit.
-    const auto heir = estate.heirs.find(node);
-    if (heir != estate.heirs.end() && heir->second.incarnation != incarnation) estate.heirs.erase(heir);
-    if (life.first != node || estate.replaced) continue;
-    estate.replaced = true;
-    estate.rows.merge(rows_.take(slot));
+    const auto heir = dead_node.heirs.find(node);
+    if (heir != dead_node.heirs.end() && heir->second.incarnation != incarnation) dead_node.heirs.erase(heir);
+    if (life.first != node || dead_node.replaced) continue;
+    dead_node.replaced = true;
+    dead_node.rows.merge(rows_.take(slot));
   }
-  // What a life without an estate has left behind (it had said goodbye) goes with what comes now.
+  // What a life without a DeadNode has left behind (it had said goodbye) goes with what comes now.
   // Perhaps this one knows more than those who have heard of it.
-  for (const auto& [life, estate] : estates_) {
-    const auto own = estate.heirs.find(self_);
-    if (own != estate.heirs.end()) say_heir(life, own->second);
+  for (const auto& [life, dead_node] : dead_nodes_) {
+    const auto own = dead_node.heirs.find(self_);
+    if (own != dead_node.heirs.end()) say_heir(life, own->second);
   }
 }
 
-DeadWills::Estate* DeadWills::mourned(const std::string& node) {
+DeadWills::DeadNode* DeadWills::mourned(const std::string& node) {
   const auto life = lives_.find(node);
   if (life == lives_.end()) return nullptr;
-  const auto it = estates_.find(*life);
-  return it == estates_.end() ? nullptr : &it->second;
+  const auto it = dead_nodes_.find(*life);
+  return it == dead_nodes_.end() ? nullptr : &it->second;
 }
 
 void DeadWills::link_down(const std::string& node, cluster::LinkError error) {
-  Estate* estate = mourned(node);
-  if (estate == nullptr) return;
-  if (error == cluster::LinkError::closed) estate->closed = true;
+  DeadNode* dead_node = mourned(node);
+  if (dead_node == nullptr) return;
+  if (error == cluster::LinkError::closed) dead_node->closed = true;
   const bool nobody_there =
       error == cluster::LinkError::unreachable || error == cluster::LinkError::not_registered;
-  if (estate->closed && nobody_there) estate->dead = true;
+  if (dead_node->closed && nobody_there) dead_node->dead = true;
 }
 
 void DeadWills::peer_gone(const std::string& node, Now now) {
-  Estate* estate = mourned(node);
-  if (estate == nullptr) return;
+  DeadNode* dead_node = mourned(node);
+  if (dead_node == nullptr) return;
   // Others had it until now: it goes on without us, and its clients with it.
   const bool lives_on =
-      estate->seen > estate->lost + noticed_by_all && estate->seen + noticed_by_all > now.mono;
-  if (lives_on) estate->pending.clear();
-  estate->dead = true;
+      dead_node->seen > dead_node->lost + noticed_by_all && dead_node->seen + noticed_by_all > now.mono;
+  if (lives_on) dead_node->pending.clear();
+  dead_node->dead = true;
 }
 
 void DeadWills::came_back(ClientKey client) {
-  for (auto& [life, estate] : estates_) estate.pending.erase(client);
+  for (auto& [life, dead_node] : dead_nodes_) dead_node.pending.erase(client);
 }
 
 void DeadWills::message(const std::string& node, std::string_view bytes) {
@@ -138,14 +138,14 @@ void DeadWills::message(const std::string& node, std::string_view bytes) {
   life.second = r.u64();
   if (!r.ok()) return;
   if (kind == PeerFrame::heir) return hear_heir(node, life, r);
-  const auto it = estates_.find(life);
+  const auto it = dead_nodes_.find(life);
   if (kind == PeerFrame::settled) {
-    if (it != estates_.end()) settle(life, it->second);
+    if (it != dead_nodes_.end()) settle(life, it->second);
     return;
   }
   for (std::uint64_t count = r.varint(); count > 0 && r.ok(); --count) {
     const ClientKey client = r.u64();
-    if (it != estates_.end()) {
+    if (it != dead_nodes_.end()) {
       it->second.pending.erase(client);
     } else if (lives_.contains(life.first)) {
       taken_early_[life].insert(client);
@@ -153,15 +153,15 @@ void DeadWills::message(const std::string& node, std::string_view bytes) {
   }
 }
 
-void DeadWills::settle(const Life& life, Estate& estate) {
-  estate.pending.clear();
+void DeadWills::settle(const Life& life, DeadNode& dead_node) {
+  dead_node.pending.clear();
   note_over(life, UINT64_MAX);
 }
 
 void DeadWills::hear_heir(const std::string& node, const Life& life, ByteReader& r) {
   const Heir heir{.position = r.u64(), .incarnation = r.u64()};
   if (!r.ok()) return;
-  if (const auto it = estates_.find(life); it != estates_.end()) {
+  if (const auto it = dead_nodes_.find(life); it != dead_nodes_.end()) {
     if (heir.incarnation == 0) {
       it->second.heirs.erase(node);
     } else {
@@ -178,86 +178,86 @@ void DeadWills::hear_heir(const std::string& node, const Life& life, ByteReader&
 
 // ---------------------------------------------------------------- who publishes what, and when
 
-bool DeadWills::may_open(const std::string& node, Estate& estate, Now now) const {
-  if (estate.replaced) return ports_.in_sync_with(node) || !ports_.running(node);
+bool DeadWills::may_open(const std::string& node, DeadNode& dead_node, Now now) const {
+  if (dead_node.replaced) return ports_.in_sync_with(node) || !ports_.running(node);
   if (ports_.seen_by_others(node)) {
-    estate.seen = now.mono;
+    dead_node.seen = now.mono;
     // Cut off from this node only.
-    if (estate.lost + noticed_by_all < now.mono) estate.closed = estate.dead = false;
+    if (dead_node.lost + noticed_by_all < now.mono) dead_node.closed = dead_node.dead = false;
     return false;
   }
-  return estate.dead || (silence_ > Duration(0) && estate.seen + silence_ <= now.mono);
+  return dead_node.dead || (silence_ > Duration(0) && dead_node.seen + silence_ <= now.mono);
 }
 
-std::string DeadWills::heir(const Estate& estate) const {
+std::string DeadWills::heir(const DeadNode& dead_node) const {
   // The farthest, the oldest.
   using Rank = std::tuple<std::uint64_t, std::uint64_t, std::string>;
   Rank first{UINT64_MAX, UINT64_MAX, {}};
-  for (const auto& [node, heir] : estate.heirs) {
+  for (const auto& [node, heir] : dead_node.heirs) {
     if (node == self_ || ports_.running(node))
       first = std::min(first, Rank(UINT64_MAX - heir.position, heir.incarnation, node));
   }
   return std::get<2>(first);
 }
 
-const std::string* DeadWills::find(const Estate& estate, const std::string& client_id) const {
-  if (const auto it = estate.rows.find(client_id); it != estate.rows.end()) return &it->second;
-  const WillRows::Rows* rows = estate.replaced ? nullptr : rows_.of(estate.slot);
+const std::string* DeadWills::find(const DeadNode& dead_node, const std::string& client_id) const {
+  if (const auto it = dead_node.rows.find(client_id); it != dead_node.rows.end()) return &it->second;
+  const WillRows::Rows* rows = dead_node.replaced ? nullptr : rows_.of(dead_node.slot);
   if (rows == nullptr) return nullptr;
   const auto it = rows->find(client_id);
   return it == rows->end() ? nullptr : &it->second;
 }
 
-void DeadWills::list(Estate& estate) const {
-  estate.listed = true;
+void DeadWills::list(DeadNode& dead_node) const {
+  dead_node.listed = true;
   const auto add = [&](const std::string& client_id, const std::string& value) {
-    if (!estate.pending.contains(ports_.key_of(client_id))) return;
+    if (!dead_node.pending.contains(ports_.key_of(client_id))) return;
     const auto will = decode_will(value);
     const Duration delay = std::chrono::seconds(will ? will->delay_s : 0);
     // Clocks differ: no client was away for less than nothing.
     const bool was_away = will && will->detached_at != 0;
-    const Duration away(was_away ? std::max<WallMillis>(estate.lost_at - will->detached_at, 0) : 0);
-    estate.due.emplace_back(estate.lost + std::max(delay - away, Duration(0)), client_id);
+    const Duration away(was_away ? std::max<WallMillis>(dead_node.lost_at - will->detached_at, 0) : 0);
+    dead_node.due.emplace_back(dead_node.lost + std::max(delay - away, Duration(0)), client_id);
   };
-  for (const auto& [client_id, value] : estate.rows) add(client_id, value);
-  const WillRows::Rows* rows = estate.replaced ? nullptr : rows_.of(estate.slot);
+  for (const auto& [client_id, value] : dead_node.rows) add(client_id, value);
+  const WillRows::Rows* rows = dead_node.replaced ? nullptr : rows_.of(dead_node.slot);
   if (rows != nullptr) {
     for (const auto& [client_id, value] : *rows) add(client_id, value);
   }
-  std::sort(estate.due.begin(), estate.due.end(), std::greater<>());
+  std::sort(dead_node.due.begin(), dead_node.due.end(), std::greater<>());
 }
 
-void DeadWills::publish_due(const Life& life, Estate& estate, Now now) {
-  if (!estate.listed) list(estate);
+void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
+  if (!dead_node.listed) list(dead_node);
   std::vector<ClientKey> taken;
   std::size_t count = 0;
-  while (!estate.due.empty() && estate.due.back().first <= now.mono && taken.size() < wills_per_tick) {
-    const std::string client_id = std::move(estate.due.back().second);
-    estate.due.pop_back();
+  while (!dead_node.due.empty() && dead_node.due.back().first <= now.mono && taken.size() < wills_per_tick) {
+    const std::string client_id = std::move(dead_node.due.back().second);
+    dead_node.due.pop_back();
     const ClientKey key = ports_.key_of(client_id);
-    if (estate.pending.erase(key) == 0) continue;
+    if (dead_node.pending.erase(key) == 0) continue;
     taken.push_back(key);
-    const std::string* value = find(estate, client_id);
+    const std::string* value = find(dead_node, client_id);
     const auto will = value == nullptr ? std::nullopt : decode_will(*value);
     if (!will || ports_.lives(client_id)) continue;
     ports_.publish(published_now(*will->message, now));
     ++count;
   }
   // Not before they have arrived: rather twice than never.
-  if (!taken.empty()) estate.unsaid.emplace_back(now.mono, std::move(taken));
+  if (!taken.empty()) dead_node.unsaid.emplace_back(now.mono, std::move(taken));
   published_ += count;
   if (count > 0) log_.info("{} wills of clients of {}, which is dead, are published", count, life.first);
 }
 
-void DeadWills::open(const Life& life, Estate& estate, Now now) {
-  estate.opened = now.mono;
-  const Heir& own = estate.heirs[self_] = {estate.position, incarnation_};
+void DeadWills::open(const Life& life, DeadNode& dead_node, Now now) {
+  dead_node.opened = now.mono;
+  const Heir& own = dead_node.heirs[self_] = {dead_node.position, incarnation_};
   say_heir(life, own);
 }
 
-void DeadWills::close(const Life& life, Estate& estate) {
-  if (estate.heirs.erase(self_) > 0) say_heir(life, {});
-  estate.opened = {};
+void DeadWills::close(const Life& life, DeadNode& dead_node) {
+  if (dead_node.heirs.erase(self_) > 0) say_heir(life, {});
+  dead_node.opened = {};
 }
 
 void DeadWills::say_heir(const Life& life, const Heir& heir) {
@@ -268,10 +268,10 @@ void DeadWills::say_heir(const Life& life, const Heir& heir) {
   ports_.broadcast(bytes);
 }
 
-void DeadWills::say_arrived(const Life& life, Estate& estate, Now now) {
-  while (!estate.unsaid.empty() && estate.unsaid.front().first + arrival_wait <= now.mono) {
-    say_taken(life, estate.unsaid.front().second);
-    estate.unsaid.pop_front();
+void DeadWills::say_arrived(const Life& life, DeadNode& dead_node, Now now) {
+  while (!dead_node.unsaid.empty() && dead_node.unsaid.front().first + arrival_wait <= now.mono) {
+    say_taken(life, dead_node.unsaid.front().second);
+    dead_node.unsaid.pop_front();
   }
 }
 
@@ -284,24 +284,24 @@ void DeadWills::say_taken(const Life& life, const std::vector<ClientKey>& client
 }
 
 void DeadWills::tick(Now now) {
-  for (auto it = estates_.begin(); it != estates_.end();) {
-    auto& [life, estate] = *it;
-    say_arrived(life, estate, now);
-    const bool done = estate.pending.empty() && estate.unsaid.empty();
+  for (auto it = dead_nodes_.begin(); it != dead_nodes_.end();) {
+    auto& [life, dead_node] = *it;
+    say_arrived(life, dead_node, now);
+    const bool done = dead_node.pending.empty() && dead_node.unsaid.empty();
     // Or this node has left.
-    if (done || estate.cluster != ports_.cluster_id()) {
-      const bool was_heir = estate.opened != TimePoint{} && heir(estate) == self_;
+    if (done || dead_node.cluster != ports_.cluster_id()) {
+      const bool was_heir = dead_node.opened != TimePoint{} && heir(dead_node) == self_;
       if (done && was_heir) ports_.broadcast(begin_message(PeerFrame::settled, life));
-      it = estates_.erase(it);
+      it = dead_nodes_.erase(it);
       continue;
     }
     ++it;
-    if (!may_open(life.first, estate, now)) {
-      close(life, estate);
-    } else if (estate.opened == TimePoint{}) {
-      open(life, estate, now);
-    } else if (std::max(estate.opened, last_came_) + heirs_wait <= now.mono && heir(estate) == self_) {
-      publish_due(life, estate, now);
+    if (!may_open(life.first, dead_node, now)) {
+      close(life, dead_node);
+    } else if (dead_node.opened == TimePoint{}) {
+      open(life, dead_node, now);
+    } else if (std::max(dead_node.opened, last_came_) + heirs_wait <= now.mono && heir(dead_node) == self_) {
+      publish_due(life, dead_node, now);
     }
   }
 }

@@ -46,15 +46,15 @@ class DeadWillsPorts {
   virtual void send(const std::string& node, const std::string& bytes) = 0;
 };
 
-/// A node that was lost without its goodbye leaves an estate: the wills of its clients. It is opened when the
+/// A node that was lost without its goodbye leaves a DeadNode: the wills of its clients. It is opened when the
 /// node is certainly dead (it closed its link and cannot be dialled, it was started again, it was removed)
-/// or has been silent for cluster.dead_node_wills and no running node sees it. Who opens an estate says so
+/// or has been silent for cluster.dead_node_wills and no running node sees it. Who opens a DeadNode says so
 /// (Heir). Of the heirs, those who have come farthest with the dead node's log know its clients best; of
 /// them, the one that was started first publishes each will when it is due and says so (Taken), and at the
 /// end that all is done (Settled). If it dies too, the next one goes on; what the other had published without
 /// having said so (it does so when the message has arrived everywhere) comes twice. Who was out of reach
 /// meanwhile and opens what others have settled is told so. A will is void as soon as its client has a
-/// session on a running node. A node that comes back as it was takes its estate back. Pure. Thread rule: one
+/// session on a running node. A node that comes back as it was takes its wills back. Pure. Thread rule: one
 /// owner.
 ///
 ///     lost --closed, cannot be dialled--> open --heirs known--> publishing
@@ -93,7 +93,7 @@ class DeadWills {
   void came_back(ClientKey client);
   void tick(Now now);
 
-  std::size_t estates() const { return estates_.size(); }
+  std::size_t dead_nodes() const { return dead_nodes_.size(); }
   /// Wills that this node has published for others.
   std::uint64_t published() const { return published_; }
 
@@ -104,7 +104,7 @@ class DeadWills {
     std::uint64_t position = 0;     ///< in the dead node's log
     std::uint64_t incarnation = 0;  ///< 0: it does not inherit
   };
-  struct Estate {
+  struct DeadNode {
     Slot slot;
     cluster::ClusterId cluster;
     /// Wills that are not published and not void.
@@ -127,19 +127,19 @@ class DeadWills {
   };
 
   void note_over(const Life& life, std::uint64_t position);
-  void settle(const Life& life, Estate& estate);
+  void settle(const Life& life, DeadNode& dead_node);
   void hear_heir(const std::string& node, const Life& life, ByteReader& r);
   /// nullptr if it left nothing, or is there.
-  Estate* mourned(const std::string& node);
-  bool may_open(const std::string& node, Estate& estate, Now now) const;
-  void open(const Life& life, Estate& estate, Now now);
-  void close(const Life& life, Estate& estate);
-  std::string heir(const Estate& estate) const;
-  void list(Estate& estate) const;
-  const std::string* find(const Estate& estate, const std::string& client_id) const;
-  void publish_due(const Life& life, Estate& estate, Now now);
+  DeadNode* mourned(const std::string& node);
+  bool may_open(const std::string& node, DeadNode& dead_node, Now now) const;
+  void open(const Life& life, DeadNode& dead_node, Now now);
+  void close(const Life& life, DeadNode& dead_node);
+  std::string heir(const DeadNode& dead_node) const;
+  void list(DeadNode& dead_node) const;
+  const std::string* find(const DeadNode& dead_node, const std::string& client_id) const;
+  void publish_due(const Life& life, DeadNode& dead_node, Now now);
   void say_heir(const Life& life, const Heir& heir);
-  void say_arrived(const Life& life, Estate& estate, Now now);
+  void say_arrived(const Life& life, DeadNode& dead_node, Now now);
   void say_taken(const Life& life, const std::vector<ClientKey>& clients);
 
   const std::string self_;
@@ -149,9 +149,9 @@ class DeadWills {
   DeadWillsPorts& ports_;
   Logger log_;
   std::map<std::string, std::uint64_t> lives_;  ///< of nodes that are up or were last
-  std::map<Life, Estate> estates_;
+  std::map<Life, DeadNode> dead_nodes_;
   /// How far this node had come with the logs of lives that are over: who knew no more learns that what is
-  /// no estate here is settled.
+  /// no DeadNode here is settled.
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> over_;
   TimePoint last_came_{};  ///< when a node came up
   /// Said of nodes that this one has not lost (yet).

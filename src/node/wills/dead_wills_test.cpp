@@ -123,7 +123,7 @@ TEST_F(DeadWillsTest, TheOldestSurvivorPublishesTheWillsOfANodeThatIsCertainlyDe
   EXPECT_EQ(published(), Published{});
   pass(std::chrono::seconds(3));
   EXPECT_EQ(published(), Published{"a@h late"});
-  EXPECT_EQ(a.wills.estates() + b.wills.estates(), 0U);
+  EXPECT_EQ(a.wills.dead_nodes() + b.wills.dead_nodes(), 0U);
 }
 
 TEST_F(DeadWillsTest, SilenceIsDeathAfterItsTime) {
@@ -236,7 +236,7 @@ TEST_F(DeadWillsTest, AClientThatIsElsewhereNeedsNoWill) {
   for (Survivor* one : {&a, &b}) one->wills.came_back(one->key_of("late"));
   pass(std::chrono::seconds(60));
   EXPECT_EQ(published(), Published{});
-  EXPECT_EQ(a.wills.estates() + b.wills.estates(), 0U);
+  EXPECT_EQ(a.wills.dead_nodes() + b.wills.dead_nodes(), 0U);
 }
 
 TEST_F(DeadWillsTest, TheNextHeirGoesOnWithWhatIsLeft) {
@@ -346,7 +346,7 @@ TEST_F(DeadWillsTest, NonsenseIsPassedOver) {
   for (const std::string bytes : {"", "\x30", "\x31", "\x31zzzzzzzzzzzzzzzzzzzzzzzzzzz"}) {
     a.wills.message("b@h", bytes);
   }
-  EXPECT_EQ(a.wills.estates(), 1U);
+  EXPECT_EQ(a.wills.dead_nodes(), 1U);
 }
 
 TEST(WillRowsTest, SumsFollowTheRows) {

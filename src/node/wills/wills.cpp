@@ -24,7 +24,7 @@ Wills::Wills(const Config& config, std::uint64_t incarnation, ControlPorts& port
 }
 
 void Wills::hear_row(ClientKey key, std::string_view node, RowStamp row) {
-  if (dead_.estates() == 0) return;
+  if (dead_.dead_nodes() == 0) return;
   const auto peer = peers_.find(node);
   if (peer != peers_.end() && row < peer->second.crashed) restored_[key] = peer->second.crashed;
   if (!is_restored(key, row)) dead_.came_back(key);

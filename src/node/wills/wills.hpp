@@ -34,7 +34,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override {
     dead_.tick(now);
-    if (dead_.estates() == 0 && !restored_.empty()) restored_ = {};
+    if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
   }
 
  private:

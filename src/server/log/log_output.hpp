@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/records.hpp"
+#include "admin/context/records.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
 #include "server/log/repeats.hpp"

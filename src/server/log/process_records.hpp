@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/records.hpp"
+#include "admin/context/records.hpp"
 #include "config/config.hpp"
 #include "server/log/line_writer.hpp"
 #include "server/log/log_output.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // What of the configuration each component is given.
 
-#include "admin/desk/audit.hpp"
+#include "admin/context/audit.hpp"
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
 #include "config/config.hpp"

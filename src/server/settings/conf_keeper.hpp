@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/configuration.hpp"
+#include "admin/context/configuration.hpp"
 #include "base/log.hpp"
 #include "config/load.hpp"
 #include "server/disk/data_dir.hpp"

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "admin/desk/answer.hpp"
-#include "admin/desk/audit.hpp"
+#include "admin/context/answer.hpp"
+#include "admin/context/audit.hpp"
 #include "base/time.hpp"
 #include "node/tables/shared_settings.hpp"
 #include "server/settings/conf_keeper.hpp"

@@ -20,9 +20,9 @@ bool has(const std::vector<std::string>& nodes, const std::string& node) {
 
 }  // namespace
 
-void FormerMember::tick(admin::Desk& desk) {
-  if (name_.empty() || net::read_clock().mono - desk.started.mono < meeting_time) return;
-  const node::ClusterStatus status = desk.control.status();
+void FormerMember::tick(admin::Context& context) {
+  if (name_.empty() || net::read_clock().mono - context.started.mono < meeting_time) return;
+  const node::ClusterStatus status = context.control.status();
   if (status.running_nodes.size() < 2 && has(status.stopped_nodes, name_)) return;
   const std::string former = std::exchange(name_, {});
   if (has(status.running_nodes, former))
@@ -31,7 +31,7 @@ void FormerMember::tick(admin::Desk& desk) {
     log.warning("{} is this node now, and no member any more", former);
   };
   shell_.event(
-      [&](node::Control& control) { control.force_leave(desk.await(done), former, net::read_clock()); });
+      [&](node::Control& control) { control.force_leave(context.await(done), former, net::read_clock()); });
 }
 
 }  // namespace meshmq::server

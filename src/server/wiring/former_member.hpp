@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/log.hpp"
 #include "server/wiring/control_shell.hpp"
 
@@ -18,7 +18,7 @@ class FormerMember {
   /// Empty: the node has had no other name.
   const std::string& name() const { return name_; }
   void set_name(std::string name) { name_ = std::move(name); }
-  void tick(admin::Desk& desk);
+  void tick(admin::Context& context);
 
  private:
   ControlShell& shell_;

@@ -95,16 +95,16 @@ void Management::add_door(std::string_view name, const config::HttpListener& lis
                     .port = listener.port});
 }
 
-void Management::attach(admin::Desk& desk, Event event) {
+void Management::attach(admin::Context& context, Event event) {
   event_ = std::move(event);
-  desk.defaults = defaults_of(config_);
-  office_ = std::make_unique<rest::Office>(desk, settings_of(config_), log_);
-  feed_ = std::make_unique<rest::Feed>(*office_, net::read_clock);
+  context.defaults = defaults_of(config_);
+  api_ = std::make_unique<rest::ApiServer>(context, settings_of(config_), log_);
+  feed_ = std::make_unique<rest::Feed>(*api_, net::read_clock);
 }
 
 void Management::reconfigure(const config::Config& config) {
-  office_->desk().defaults = defaults_of(config);
-  office_->reconfigure(settings_of(config));
+  api_->context().defaults = defaults_of(config);
+  api_->reconfigure(settings_of(config));
 }
 
 admin::Defaults Management::defaults_of(const config::Config& config) const {
@@ -122,21 +122,21 @@ Result<void> Management::read_secret(const std::function<void(const std::string&
   const std::string path = (std::filesystem::path(config_.data_dir) / from.application_secret_file).string();
   auto known = read_secret_of(path);
   if (!known) return tl::unexpected<Error>(std::move(known.error()));
-  admin::Desk& desk = office_->desk();
+  admin::Context& context = api_->context();
   made_secret_ =
-      *known ? **known : sasl::to_base64(desk.control.access().salt() + desk.control.access().salt());
+      *known ? **known : sasl::to_base64(context.control.access().salt() + context.control.access().salt());
   if (!*known) {
     if (auto kept = replace_file(path, made_secret_ + "\n", 0600); !kept) return kept;
     say(fmt::format("Made a secret for the management API: user {}, password {} (kept in {})",
                     from.application_id, made_secret_, path));
   }
-  desk.defaults = defaults_of(config_);
+  context.defaults = defaults_of(config_);
   return {};
 }
 
 Result<void> Management::start(const std::function<void(const std::string&)>& say, bool dashboard_asked) {
   if (auto read = read_secret(say); !read) return read;
-  for (Door& door : doors_) {
+  for (HttpListener& door : doors_) {
     if (auto opened = open(door); !opened) {
       if (!dashboard_asked && door.id == "http:dashboard") {
         log_.warning("No dashboard and no API: {}: {}. {} = ... names another address",
@@ -153,7 +153,7 @@ Result<void> Management::start(const std::function<void(const std::string&)>& sa
   return {};
 }
 
-Result<void> Management::open(Door& door) {
+Result<void> Management::open(HttpListener& door) {
   if (auto read = read_certificates(door); !read) return read;
   http::ServerOptions options{.host = door.config.host,
                               .port = door.port,
@@ -163,8 +163,8 @@ Result<void> Management::open(Door& door) {
   options.upgrade = [this](const http::Request& request) { return upgrade(request); };
   if (door.tls) {
     options.make_tls = [tls = door.tls] {
-      auto [ssl, context] = tls->make_ssl();
-      return http::TlsSession{ssl, std::move(context)};
+      auto [ssl, tls_context] = tls->make_ssl();
+      return http::TlsSession{ssl, std::move(tls_context)};
     };
   }
   const auto serve = [this, &door](const http::Request& request, http::Respond respond) {
@@ -179,7 +179,7 @@ Result<void> Management::open(Door& door) {
 }
 
 /// Those of a start are new, those of a restart too.
-Result<void> Management::read_certificates(Door& door) {
+Result<void> Management::read_certificates(HttpListener& door) {
   if (!door.id.starts_with("https:")) return {};
   std::vector<std::string> warnings;
   auto opened = net::TlsListener::open(door.config.tls, warnings);
@@ -189,17 +189,17 @@ Result<void> Management::read_certificates(Door& door) {
   return {};
 }
 
-void Management::handle(const Door& door, const http::Request& request, http::Respond respond) {
+void Management::handle(const HttpListener& door, const http::Request& request, http::Respond respond) {
   if (door.pages) {
     if (auto page = pages_.answer(request)) return respond(std::move(*page));
   }
-  event_([&] { office_->handle(request, net::read_clock(), std::move(respond)); });
+  event_([&] { api_->handle(request, net::read_clock(), std::move(respond)); });
 }
 
 // ---------------------------------------------------------------- the feed
 
 http::WebSocketOpened Management::upgrade(const http::Request& request) {
-  if (!rest::Feed::wants(request) || !office_->is_meant(request)) return nullptr;
+  if (!rest::Feed::wants(request) || !api_->is_meant(request)) return nullptr;
   return [this](const std::shared_ptr<http::WebSocket>& socket) {
     feed_->opened(socket);
     // Whoever opens many does not put it off again and again.
@@ -224,7 +224,7 @@ void Management::arm_history() {
   history_timer_.expires_after(interval - net::read_clock().mono.time_since_epoch() % interval);
   history_timer_.async_wait([this](boost::system::error_code error) {
     if (error) return;
-    event_([this] { rest::record_rates(*office_, net::read_clock()); });
+    event_([this] { rest::record_rates(*api_, net::read_clock()); });
     arm_history();
   });
 }
@@ -234,18 +234,18 @@ void Management::arm_history() {
 void Management::stop() {
   feed_timer_.cancel();
   history_timer_.cancel();
-  for (Door& door : doors_) door.server.reset();
+  for (HttpListener& door : doors_) door.server.reset();
 }
 
 void Management::for_each_tls(
     const std::function<void(const std::string& id, net::TlsListener&)>& act) const {
-  for (const Door& door : doors_) {
+  for (const HttpListener& door : doors_) {
     if (door.tls && door.server) act(door.id, *door.tls);
   }
 }
 
-Management::Door* Management::find(std::string_view id) {
-  for (Door& door : doors_) {
+Management::HttpListener* Management::find(std::string_view id) {
+  for (HttpListener& door : doors_) {
     if (door.id == id) return &door;
   }
   return nullptr;
@@ -253,7 +253,7 @@ Management::Door* Management::find(std::string_view id) {
 
 std::vector<admin::ListenerInfo> Management::listeners() const {
   std::vector<admin::ListenerInfo> result;
-  for (const Door& door : doors_) {
+  for (const HttpListener& door : doors_) {
     if (!door.server) continue;
     result.push_back({.id = door.id,
                       .listen_on = address(door.config.host, door.port),
@@ -267,7 +267,7 @@ std::vector<admin::ListenerInfo> Management::listeners() const {
 
 std::vector<admin::ListenerInfo> Management::stopped_listeners() const {
   std::vector<admin::ListenerInfo> result;
-  for (const Door& door : doors_) {
+  for (const HttpListener& door : doors_) {
     if (door.server) continue;
     result.push_back({.id = door.id,
                       .listen_on = address(door.config.host, door.port),
@@ -281,14 +281,14 @@ std::vector<admin::ListenerInfo> Management::stopped_listeners() const {
 }
 
 Result<void> Management::start_listener(std::string_view id) {
-  Door* door = find(id);
+  HttpListener* door = find(id);
   if (door == nullptr) return fail(Errc::not_found, "no such listener");
   if (door->server) return fail(Errc::already_exists, "it runs already");
   return open(*door);
 }
 
 Result<void> Management::stop_listener(std::string_view id) {
-  Door* door = find(id);
+  HttpListener* door = find(id);
   if (door == nullptr || !door->server) return fail(Errc::not_found, "no such listener");
   door->server.reset();
   return {};
@@ -296,7 +296,7 @@ Result<void> Management::stop_listener(std::string_view id) {
 
 std::vector<std::pair<std::string, std::uint16_t>> Management::ports() const {
   std::vector<std::pair<std::string, std::uint16_t>> result;
-  for (const Door& door : doors_) {
+  for (const HttpListener& door : doors_) {
     if (door.server) result.emplace_back(door.key, door.port);
   }
   return result;

@@ -1,5 +1,5 @@
 #pragma once
-// The management API's doors: HTTP and HTTPS listeners in front of rest::Office, the dashboard and its feed.
+// The management API's doors: HTTP and HTTPS listeners in front of rest::ApiServer, the dashboard and its feed.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -12,13 +12,13 @@
 #include <utility>
 #include <vector>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "base/log.hpp"
 #include "config/config.hpp"
 #include "http/server.hpp"
 #include "net/tls/tls_listener.hpp"
+#include "rest/api_server.hpp"
 #include "rest/feed.hpp"
-#include "rest/office.hpp"
 #include "server/wiring/dashboard_pages.hpp"
 
 namespace meshmq::server {
@@ -31,8 +31,8 @@ class Management {
 
   /// `config` must outlive it.
   Management(boost::asio::io_context& io, const config::Config& config, Logger log);
-  /// Before anything else; `desk` must outlive it.
-  void attach(admin::Desk& desk, Event event);
+  /// Before anything else; `context` must outlive it.
+  void attach(admin::Context& context, Event event);
 
   /// What may change while it runs.
   void reconfigure(const config::Config& config);
@@ -42,7 +42,7 @@ class Management {
   /// another node of this machine has the port.
   Result<void> start(const std::function<void(const std::string&)>& say, bool dashboard_asked);
   void stop();
-  rest::Office& office() { return *office_; }
+  rest::ApiServer& api() { return *api_; }
 
   // --- one listener, named http:dashboard, https:dashboard or :management; as admin::Host has it
   static bool is_one(std::string_view id) { return id.starts_with("http:") || id.starts_with("https:"); }
@@ -56,7 +56,7 @@ class Management {
   void for_each_tls(const std::function<void(const std::string& id, net::TlsListener&)>& act) const;
 
  private:
-  struct Door {
+  struct HttpListener {
     std::string id;
     std::string key;
     const config::HttpListener& config;
@@ -69,26 +69,26 @@ class Management {
   /// Reads the file, or makes it.
   Result<void> read_secret(const std::function<void(const std::string&)>& say);
   void add_door(std::string_view name, const config::HttpListener& listener, bool tls);
-  Result<void> open(Door& door);
-  Result<void> read_certificates(Door& door);
-  void handle(const Door& door, const http::Request& request, http::Respond respond);
+  Result<void> open(HttpListener& door);
+  Result<void> read_certificates(HttpListener& door);
+  void handle(const HttpListener& door, const http::Request& request, http::Respond respond);
   http::WebSocketOpened upgrade(const http::Request& request);
   void arm_feed();
   void arm_history();
-  Door* find(std::string_view id);
+  HttpListener* find(std::string_view id);
 
   boost::asio::io_context& io_;
   const config::Config& config_;
   const Logger log_;
   Event event_;
   DashboardPages pages_;
-  std::unique_ptr<rest::Office> office_;
+  std::unique_ptr<rest::ApiServer> api_;
   std::unique_ptr<rest::Feed> feed_;
   boost::asio::steady_timer feed_timer_;
   bool feeding_ = false;
   boost::asio::steady_timer history_timer_;
-  std::string made_secret_;  ///< of management.default_application.secret_file
-  std::deque<Door> doors_;   ///< do not move: their requests know them
+  std::string made_secret_;         ///< of management.default_application.secret_file
+  std::deque<HttpListener> doors_;  ///< do not move: their requests know them
 };
 
 }  // namespace meshmq::server

@@ -191,7 +191,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::unique_ptr<discovery::Provider> provider_;
   std::unique_ptr<NodeStore> store_;
   std::unique_ptr<node::Control> control_;
-  std::unique_ptr<admin::Desk> desk_;
+  std::unique_ptr<admin::Context> context_;
   std::unique_ptr<admin::CommandTable> commands_;
   std::unique_ptr<admin::SysTopics> sys_topics_;
   std::unique_ptr<admin::OsMonitor> os_monitor_;
@@ -255,7 +255,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto written = write_ports(); !written) return written;
   arm_sample();
   arm_certificates();
-  statsd_.start(*desk_);
+  statsd_.start(*context_);
   await_hangup();
   options_.say(fmt::format("MeshMQ Broker {} is running now!", host_.version()));
   service_.ready(service_status());
@@ -296,37 +296,37 @@ Result<void> NodeProcess::Impl::start_control() {
   if (auto loaded = store_->load(*control_); !loaded) return loaded;
   if (!former_.name().empty()) membership_.remove(former_.name());
   store_->begin(config_);
-  desk_ = std::make_unique<admin::Desk>(config_.node.name, *control_, host_, now);
-  desk_->audit.configure(audit_settings(config_));
-  commands_ = std::make_unique<admin::CommandTable>(*desk_);
-  sys_topics_ = std::make_unique<admin::SysTopics>(*desk_, sys_intervals(config_));
+  context_ = std::make_unique<admin::Context>(config_.node.name, *control_, host_, now);
+  context_->audit.configure(audit_settings(config_));
+  commands_ = std::make_unique<admin::CommandTable>(*context_);
+  sys_topics_ = std::make_unique<admin::SysTopics>(*context_, sys_intervals(config_));
   os_monitor_ = std::make_unique<admin::OsMonitor>(host_, control_->alarms(), os_monitor_settings(config_));
-  remote_calls_ = std::make_unique<RemoteCalls>(*commands_, *control_, desk_->audit);
+  remote_calls_ = std::make_unique<RemoteCalls>(*commands_, *control_, context_->audit);
   management_.attach(
-      *desk_, [this](const std::function<void()>& run) { shell_.event([&](node::Control&) { run(); }); });
+      *context_, [this](const std::function<void()>& run) { shell_.event([&](node::Control&) { run(); }); });
   host_.attach(management_);
-  desk_->configuration = &conf_;
-  desk_->backups = &backups_;
+  context_->configuration = &conf_;
+  context_->backups = &backups_;
   conf_.on_change = [this](const SettingChange& change) {
-    audit_setting(desk_->audit, author_of(change), change, net::read_clock());
+    audit_setting(context_->audit, author_of(change), change, net::read_clock());
   };
   shell_.on_settings_changed = [this] { take_cluster_settings(); };
   shell_.on_operation_done = [this](node::OperationId operation, Result<void> result) {
-    desk_->operation_done(operation, std::move(result));
+    context_->operation_done(operation, std::move(result));
   };
   shell_.on_peer_answered = [this](node::OperationId operation, const Result<std::string>& answer) {
-    desk_->peer_answered(operation, answer);
+    context_->peer_answered(operation, answer);
   };
   shell_.on_peer_asks = [this](const node::PeerCall& call, const std::string& question) {
     const auto answered = [this, call](const std::string& answer) { control_->calls().answer(call, answer); };
-    if (rest::is_question(question)) return management_.office().serve(question, net::read_clock(), answered);
+    if (rest::is_question(question)) return management_.api().serve(question, net::read_clock(), answered);
     commands_->serve(question, net::read_clock(), answered);
   };
   shell_.on_query_done = [this](node::OperationId operation, std::vector<node::QueryReply> replies) {
-    desk_->query_done(operation, std::move(replies));
+    context_->query_done(operation, std::move(replies));
   };
   shell_.on_verified = [this](node::OperationId operation, const cluster::VerifyReport& report) {
-    desk_->verified(operation, report);
+    context_->verified(operation, report);
   };
   return {};
 }
@@ -396,7 +396,7 @@ void NodeProcess::Impl::reconfigure(const ConfKeeper::Applied& applied) {
   os_monitor_->reconfigure(os_monitor_settings(config));
   management_.reconfigure(config);
   host_.reconfigure(config.listeners);
-  desk_->audit.configure(audit_settings(config));
+  context_->audit.configure(audit_settings(config));
   statsd_.reconfigure(config);
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);
@@ -411,13 +411,13 @@ void NodeProcess::Impl::take_cluster_settings() {
   node::SharedSettings& settings = control_->shared_settings();
   admin::ConfigValues values;
   for (const std::string& key : settings.take_changed()) values.emplace_back(key, settings.value(key));
-  const admin::Audit::Acting acting(desk_->audit, {});
+  const admin::Audit::Acting acting(context_->audit, {});
   conf_.cluster_changed(values);
 }
 
 /// Nobody acts here: it was set for all nodes.
 admin::Author NodeProcess::Impl::author_of(const SettingChange& change) const {
-  const admin::Author& acting = desk_->audit.author();
+  const admin::Author& acting = context_->audit.author();
   if (!acting.who.empty()) return acting;
   return author_here(control_->shared_settings().author(change.key), config_.node.name);
 }
@@ -454,7 +454,7 @@ void NodeProcess::Impl::arm_tick() {
       os_monitor_->tick(now);
     });
     let_clients_in_late();
-    former_.tick(*desk_);
+    former_.tick(*context_);
     arm_tick();
   });
 }
@@ -463,7 +463,7 @@ void NodeProcess::Impl::arm_sample() {
   sample_timer_.expires_after(sample_interval);
   sample_timer_.async_wait([this](error_code error) {
     if (error) return;
-    shell_.event([this](node::Control&) { admin::sample(*desk_, net::read_clock()); });
+    shell_.event([this](node::Control&) { admin::sample(*context_, net::read_clock()); });
     log_output_.tell_repeats();
     if (!stopping_) service_.status(service_status());
     arm_sample();
@@ -489,7 +489,7 @@ void NodeProcess::Impl::await_hangup() {
     }
     service_.reloading();
     {
-      const admin::Audit::Acting acting(desk_->audit, {"signal", "SIGHUP"});
+      const admin::Audit::Acting acting(context_->audit, {"signal", "SIGHUP"});
       conf_.reload();
     }
     host_.reload_certificates();

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/host.hpp"
+#include "admin/context/host.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
 #include "net/listeners/listener.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
-#include "admin/desk/audit.hpp"
+#include "admin/context/audit.hpp"
 #include "base/time.hpp"
 #include "erldist/services.hpp"
 #include "erldist/term.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/desk/desk_harness.hpp"
+#include "admin/context/context_harness.hpp"
 #include "cluster/route_table.hpp"
 
 namespace meshmq::server {
@@ -19,9 +19,9 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
   RemoteCallsTest() {
     config_.name = "a@h";
     control_.emplace(config_, "", 1, routes_, *this, Logger(), 5, now_);
-    desk_.emplace(config_.name, *control_, *this, now_);
-    commands_.emplace(*desk_);
-    calls_.emplace(*commands_, *control_, desk_->audit);
+    context_.emplace(config_.name, *control_, *this, now_);
+    commands_.emplace(*context_);
+    calls_.emplace(*commands_, *control_, context_->audit);
   }
   RemoteAnswer call(const std::string& module, const std::string& function, std::vector<Term> arguments) {
     std::optional<RemoteAnswer> answer;
@@ -31,7 +31,8 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
       (void)control_->end_of_turn(now_);
       if (std::exchange(writing_, false)) control_->stored({}, now_);
     }
-    for (const node::OperationId operation : std::exchange(done_, {})) desk_->operation_done(operation, {});
+    for (const node::OperationId operation : std::exchange(done_, {}))
+      context_->operation_done(operation, {});
     return answer.value();
   }
   static Term words(const std::vector<std::string>& list) {
@@ -40,7 +41,7 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
     return Term::list(std::move(items));
   }
 
-  std::string last_author() const { return desk_->audit.entries().front().who; }
+  std::string last_author() const { return context_->audit.entries().front().who; }
 
   std::vector<mqtt::MessagePtr> published_;
 
@@ -82,7 +83,7 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
   cluster::RouteTable routes_;
   Now now_{TimePoint(Duration(10'000)), 1'700'000'000'000};
   std::optional<node::Control> control_;
-  std::optional<admin::Desk> desk_;
+  std::optional<admin::Context> context_;
   std::optional<admin::CommandTable> commands_;
   std::optional<RemoteCalls> calls_;
 };

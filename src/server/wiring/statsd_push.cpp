@@ -21,8 +21,8 @@ StatsdPush::StatsdPush(asio::io_context& io, const config::Config& config, Logge
       resolver_(io),
       socket_(io) {}
 
-void StatsdPush::start(admin::Desk& desk) {
-  desk_ = &desk;
+void StatsdPush::start(admin::Context& context) {
+  context_ = &context;
   arm();
 }
 
@@ -37,7 +37,7 @@ void StatsdPush::reconfigure(const config::Config& config) {
   // Counters begin anew under another name: what was counted before is in the first push.
   lines_ = admin::StatsdLines(settings_.prefix, node_, settings_.tags);
   timer_.cancel();
-  if (desk_ != nullptr) arm();
+  if (context_ != nullptr) arm();
 }
 
 void StatsdPush::arm() {
@@ -45,10 +45,10 @@ void StatsdPush::arm() {
   timer_.expires_after(settings_.interval);
   timer_.async_wait([this](error_code error) {
     if (error) return;
-    desk_->query(node::QueryKind::stats, {}, net::read_clock(),
-                 [this](const std::vector<node::QueryReply>& replies) {
-                   push(lines_.datagrams(admin::metrics_of(replies), admin::stats_of(*desk_, replies)));
-                 });
+    context_->query(node::QueryKind::stats, {}, net::read_clock(),
+                    [this](const std::vector<node::QueryReply>& replies) {
+                      push(lines_.datagrams(admin::metrics_of(replies), admin::stats_of(*context_, replies)));
+                    });
     arm();
   });
 }

@@ -5,7 +5,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "admin/desk/desk.hpp"
+#include "admin/context/context.hpp"
 #include "admin/monitor/statsd.hpp"
 #include "base/log.hpp"
 #include "config/config.hpp"
@@ -18,8 +18,8 @@ class StatsdPush {
  public:
   StatsdPush(boost::asio::io_context& io, const config::Config& config, Logger log);
 
-  /// `desk` must outlive the last event of the loop.
-  void start(admin::Desk& desk);
+  /// `context` must outlive the last event of the loop.
+  void start(admin::Context& context);
   void stop();
   /// Other settings: from the next push on.
   void reconfigure(const config::Config& config);
@@ -32,7 +32,7 @@ class StatsdPush {
   const std::string node_;
   const Logger log_;
   admin::StatsdLines lines_;
-  admin::Desk* desk_ = nullptr;
+  admin::Context* context_ = nullptr;
   boost::asio::steady_timer timer_;
   boost::asio::ip::udp::resolver resolver_;
   boost::asio::ip::udp::socket socket_;

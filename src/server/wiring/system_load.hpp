@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "admin/desk/host.hpp"
+#include "admin/context/host.hpp"
 #include "base/time.hpp"
 #include "node/contract/memory_reading.hpp"
 

@@ -1,0 +1,60 @@
+#pragma once
+// Who comes in at a port between nodes. Includes Asio: for this folder's own files.
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "base/fair_slots.hpp"
+#include "base/log.hpp"
+
+namespace meshmq::mesh {
+
+/// Accepts callers and never stops doing so: if more come than there are places, or few descriptors are left,
+/// whoever says nothing makes room, the address with most of them first. So strangers without the cookie
+/// cannot keep out operators and members. Thread rule: the loop's thread.
+class Acceptor : public std::enable_shared_from_this<Acceptor> {
+ public:
+  using Caller = std::uint64_t;
+  struct Events {
+    std::function<void(Caller, boost::asio::ip::tcp::socket)> comes;
+    /// Its place is taken.
+    std::function<void(Caller)> goes;
+  };
+  /// `name` is for the log. A descriptor of number `scarce_from` or above is one of the last.
+  Acceptor(boost::asio::io_context& io, std::string name, std::size_t places, int scarce_from, Logger log)
+      : name_(std::move(name)),
+        scarce_from_(scarce_from),
+        log_(log),
+        acceptor_(io),
+        pause_(io),
+        slots_(places) {}
+
+  /// To be bound and told to listen by its owner.
+  boost::asio::ip::tcp::acceptor& socket() { return acceptor_; }
+  void open(Events events);
+  void close();
+  /// The caller is gone, or no stranger any more.
+  void leave(Caller caller) { slots_.leave(caller); }
+
+ private:
+  void accept();
+  void admit(boost::asio::ip::tcp::socket socket);
+  void accept_later(const std::string& reason);
+
+  const std::string name_;
+  const int scarce_from_;
+  const Logger log_;
+  boost::asio::ip::tcp::acceptor acceptor_;
+  boost::asio::steady_timer pause_;
+  FairSlots<Caller> slots_;
+  Events events_;
+  Caller last_ = 0;
+  bool told_ = false;  ///< that nobody can be accepted
+};
+
+}  // namespace meshmq::mesh

@@ -1,0 +1,104 @@
+#include "node/sessions/clean_stop.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace meshmq::node {
+
+void CleanStop::begin(Now now) {
+  if (begun()) return;
+  moves_.close();
+  cluster_.announce_end();
+  for (std::uint16_t i = 0; i < config_.workers; ++i) {
+    waiting_for_.insert(i);
+    ports_.to_worker(WorkerIndex(i), ShutDown{});
+  }
+  enter(Stage::clients, now);
+}
+
+void CleanStop::enter(Stage stage, Now now) {
+  stage_ = stage;
+  since_ = now.mono;
+}
+
+void CleanStop::handle(const SessionsRested& m, Now) {
+  if (stage_ != Stage::sessions || m.worker.value != resting_) return;
+  asked_ = false;
+  if (m.sessions.empty()) ++resting_;
+  handed_ += m.sessions.size();
+  for (const broker::RestingSession& session : m.sessions) keeper_.keep(session);
+}
+
+bool CleanStop::links_are_down() const {
+  const auto others = cluster_.membership().others();
+  return std::none_of(others.begin(), others.end(),
+                      [this](const std::string& node) { return cluster_.running(node); });
+}
+
+bool CleanStop::ask_for_sessions(Now now) {
+  if (resting_ == config_.workers) return true;
+  if (since_ + (asked_ ? worker_wait : disk_patience()) <= now.mono) return true;
+  if (store_.idle()) kept_ += std::exchange(handed_, 0);
+  // One batch at a time: the next one when the disk has this one.
+  if (asked_ || !store_.idle()) return false;
+  asked_ = true;
+  since_ = now.mono;
+  ports_.to_worker(WorkerIndex(resting_), SessionsRest{sessions_per_batch});
+  return false;
+}
+
+bool CleanStop::disk_is_done(Now now) const {
+  return (store_.idle() && journal_.writer().idle()) || since_ + disk_patience() <= now.mono;
+}
+
+void CleanStop::conclude() {
+  if (store_.idle()) kept_ += std::exchange(handed_, 0);
+  kept_ += journal_.size();
+  if (kept_ > 0) log_.info("{} sessions are written down", kept_);
+  const std::size_t held = moves_.client_ids().size();
+  if (held > kept_) {
+    const std::string why = disk_.trouble().empty() ? "there was no time" : disk_.trouble();
+    lost_ = fmt::format("{} sessions are not written down: {}", held - kept_, why);
+  } else if (!store_.idle()) {
+    lost_ = fmt::format("The last changes are not on disk: {}", disk_.trouble());
+  } else if (!journal_.writer().idle()) {
+    lost_ = fmt::format("The last changes of sessions are not on disk: {}", journal_.disk().trouble());
+  }
+  if (!lost_.empty()) log_.critical("{}", lost_);
+}
+
+void CleanStop::write_rows(Now now) {
+  if (!begun()) return;
+  advance(now);
+  if (!lost_.empty()) alarms_.set("changes_lost", lost_, now);
+}
+
+void CleanStop::advance(Now now) {
+  if (stage_ == Stage::clients && (waiting_for_.empty() || since_ + worker_wait <= now.mono)) {
+    enter(Stage::handover, now);
+    handover_.begin(config_.handover_wait, now);
+  }
+  if (stage_ == Stage::handover && handover_.advance(now)) {
+    enter(Stage::links, now);
+    cluster_.shut_down();
+  }
+  if (stage_ == Stage::links && (links_are_down() || since_ + link_wait <= now.mono)) {
+    moves_.take_back_all();
+    enter(Stage::sessions, now);
+  }
+  if (stage_ == Stage::sessions && ask_for_sessions(now)) {
+    // Whoever has been waited for in vain is not waited for twice.
+    const bool refuses = store_.failing() && since_ + disk_wait <= now.mono;
+    stage_ = Stage::disk;
+    journal_.note_stop();
+    if (!refuses) since_ = now.mono;
+  }
+  if (stage_ == Stage::disk && disk_is_done(now)) {
+    conclude();
+    enter(Stage::over, now);
+  }
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,94 @@
+#pragma once
+// How a node ends, so that what it has promised is kept.
+
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/log.hpp"
+#include "base/time.hpp"
+#include "cluster/cluster.hpp"
+#include "node/contract/alarms.hpp"
+#include "node/contract/config.hpp"
+#include "node/contract/control_part.hpp"
+#include "node/contract/ports.hpp"
+#include "node/sessions/journal_store.hpp"
+#include "node/sessions/session_handover.hpp"
+#include "node/sessions/sessions.hpp"
+#include "node/tables/disk_watch.hpp"
+#include "node/tables/store_writer.hpp"
+
+namespace meshmq::node {
+
+/// Clients are sent away, sessions are handed over to running members, links are hung up, the sessions that
+/// are left are written down, and the disk has everything. No stage waits for ever. Thread rule: one owner.
+///
+///     clients -> handover -> links -> sessions -> disk -> over
+class CleanStop final : public ControlPart {
+ public:
+  static constexpr Duration worker_wait = std::chrono::seconds(5);
+  static constexpr Duration link_wait = std::chrono::seconds(2);
+  /// For a disk that refuses; a slow one has longer.
+  static constexpr Duration disk_wait = std::chrono::seconds(5);
+  static constexpr Duration slow_disk_wait = std::chrono::seconds(30);
+  static constexpr std::size_t sessions_per_batch = 1000;
+
+  CleanStop(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Sessions& sessions,
+            JournalStore& journal, StoreWriter& store, const DiskWatch& disk, Alarms& alarms, Logger log)
+      : config_(config),
+        ports_(ports),
+        cluster_(cluster),
+        moves_(sessions.moves()),
+        keeper_(sessions.keeper()),
+        journal_(journal),
+        store_(store),
+        disk_(disk),
+        alarms_(alarms),
+        log_(log),
+        handover_(config, cluster, moves_, log) {}
+
+  void begin(Now now);
+  bool begun() const { return stage_ != Stage::none; }
+  bool over() const { return stage_ == Stage::over; }
+  /// A worker's clients are gone.
+  void handle(const ClientsGone& m, Now) { waiting_for_.erase(m.worker.value); }
+  void handle(const SessionsRested& m, Now now);
+  void write_rows(Now now) override;
+
+ private:
+  enum class Stage : std::uint8_t { none, clients, handover, links, sessions, disk, over };
+
+  void advance(Now now);
+  void enter(Stage stage, Now now);
+  bool links_are_down() const;
+  /// True: all sessions are with the disk, or it is of no use.
+  bool ask_for_sessions(Now now);
+  bool disk_is_done(Now now) const;
+  void conclude();
+  Duration disk_patience() const {
+    return store_.failing() || journal_.writer().failing() ? disk_wait : slow_disk_wait;
+  }
+
+  const Config& config_;
+  ControlPorts& ports_;
+  cluster::Cluster& cluster_;
+  SessionMoves& moves_;
+  SessionKeeper& keeper_;
+  JournalStore& journal_;
+  StoreWriter& store_;
+  const DiskWatch& disk_;
+  Alarms& alarms_;
+  Logger log_;
+  SessionHandover handover_;
+  Stage stage_ = Stage::none;
+  TimePoint since_{};                    ///< this stage
+  std::set<std::uint16_t> waiting_for_;  ///< workers
+  std::uint16_t resting_ = 0;            ///< the worker that is asked for its sessions
+  bool asked_ = false;
+  std::size_t handed_ = 0;  ///< sessions of the batch that the disk may not have yet
+  std::size_t kept_ = 0;
+  std::string lost_;  ///< what is not on disk although it should be
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,89 @@
+// What the API says of itself, and what load balancers ask.
+
+#include <fmt/format.h>
+
+#include "rest/api_server.hpp"
+#include "rest/openapi.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+void list_all_routes(ApiServer&, const Call& call) {
+  call.ok(Json::array(all_endpoints(), [](const Endpoint* route) {
+    return Json::object({{"name", route->name},
+                         {"method", route->method},
+                         {"path", full_path(*route)},
+                         {"descr", route->help}});
+  }));
+}
+
+void document(ApiServer& api, const Call& call) {
+  call.raw(openapi(api.context().host.version()));
+}
+
+/// As EMQ X 4.3 has it: its health check looks for the words.
+void status(ApiServer& api, const Call& call) {
+  const admin::Context& context = api.context();
+  const bool ready = !context.host.stopping() && context.control.hindrance().empty();
+  call.raw(fmt::format("Node {} is {}\nmeshmq is {}", context.name, ready ? "started" : "stopping",
+                       ready ? "running" : "not_running"),
+           ready ? 200 : 503);
+}
+
+void alive(ApiServer& api, const Call& call) {
+  call.ok(Json::object({{"node", api.context().name}, {"status", "ok"}}));
+}
+
+void ready(ApiServer& api, const Call& call) {
+  admin::Context& context = api.context();
+  const std::string reason = context.hindrance();
+  if (!reason.empty()) return call.fail(Code::unknown, reason, 503);
+  call.ok(Json::object({{"node", context.name}, {"status", "ready"}}));
+}
+
+constexpr Endpoint about_rows[] = {
+    {.method = "GET",
+     .path = "/",
+     .name = "list_endpoints",
+     .help = "What can be asked",
+     .run = list_all_routes,
+     .data = "[Endpoint]"},
+    {.method = "GET",
+     .path = "/openapi.json",
+     .name = "openapi",
+     .help = "This API as an OpenAPI 3.1 document",
+     .run = document,
+     .credentials = Credentials::none,
+     .media = "application/json"},
+    {.method = "GET",
+     .path = "/status",
+     .name = "status",
+     .help = "In words, for load balancers: status 503 while the node starts, ends or sends its clients away",
+     .run = status,
+     .credentials = Credentials::none,
+     .media = "text/plain",
+     .outside = true},
+    {.method = "GET",
+     .path = "/healthz",
+     .name = "healthz",
+     .help = "Whether the node answers at all",
+     .run = alive,
+     .data = "Health",
+     .credentials = Credentials::none},
+    {.method = "GET",
+     .path = "/readyz",
+     .name = "readyz",
+     .help = "Whether clients are to be sent here: if not, status 503 and the reason",
+     .run = ready,
+     .data = "Health",
+     .credentials = Credentials::none},
+};
+
+}  // namespace
+
+std::span<const Endpoint> about_endpoints() {
+  return about_rows;
+}
+
+}  // namespace meshmq::rest
