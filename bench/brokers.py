@@ -94,9 +94,10 @@ class Broker:
 
 
 class Mosquitto(Broker):
-    """Debian's mosquitto without limits and without a disk."""
+    """Debian's mosquitto without limits and, unless `persistence` says otherwise, without a disk."""
 
     name = "mosquitto"
+    persistence = "persistence false"
 
     @staticmethod
     def program():
@@ -114,7 +115,7 @@ class Mosquitto(Broker):
         # As root it would change to a user who may not read our certificate.
         config.write_text(
             f"user root\nlistener {self.port} 127.0.0.1\n"
-            "allow_anonymous true\npersistence false\nset_tcp_nodelay true\n"
+            f"allow_anonymous true\n{self.persistence}\nset_tcp_nodelay true\n"
             "max_inflight_messages 0\nmax_queued_messages 0\n" + self._tls_config()
             + f"listener {self.ws_port} 127.0.0.1\nprotocol websockets\n"
         )

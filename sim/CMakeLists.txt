@@ -34,7 +34,8 @@ set_tests_properties(sim.restarts PROPERTIES LABELS sim TIMEOUT 300)
 
 # Durable sessions on nodes that crash.
 add_test(NAME sim.crashes COMMAND meshmq_sim --crashes --seeds ${MESHMQ_SIM_RESTART_SEEDS})
-set_tests_properties(sim.crashes PROPERTIES LABELS sim TIMEOUT 300)
+add_test(NAME sim.crashes_fixed_seeds COMMAND meshmq_sim --crashes --seed 60 94)
+set_tests_properties(sim.crashes sim.crashes_fixed_seeds PROPERTIES LABELS sim TIMEOUT 300)
 
 # Nodes that die, and the wills of their clients.
 math(EXPR MESHMQ_SIM_MOURNING_SEEDS "${MESHMQ_SIM_SEEDS} / 2")
@@ -67,7 +68,8 @@ set_tests_properties(sim.hanging PROPERTIES LABELS sim TIMEOUT 300)
 # Clients that come to nodes as soon as they are open.
 math(EXPR MESHMQ_SIM_OPENINGS_SEEDS "${MESHMQ_SIM_SEEDS} / 5")
 add_test(NAME sim.openings COMMAND meshmq_sim --openings --seeds ${MESHMQ_SIM_OPENINGS_SEEDS})
-set_tests_properties(sim.openings PROPERTIES LABELS sim TIMEOUT 300)
+add_test(NAME sim.openings_fixed_seeds COMMAND meshmq_sim --openings --seed 90)
+set_tests_properties(sim.openings sim.openings_fixed_seeds PROPERTIES LABELS sim TIMEOUT 300)
 
 # Rows that are deleted while nodes are away, and old disks that come back.
 math(EXPR MESHMQ_SIM_DELETION_SEEDS "${MESHMQ_SIM_SEEDS} / 5")

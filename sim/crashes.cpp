@@ -40,7 +40,9 @@ void Crashes::add_user() {
       [this, id] { wandering_ ? note(id + " begins anew") : violated(id + " lost its session"); },
       [this, id](const std::string& what) { violated(id + " " + what); }};
   const auto version = random_.percent(50) ? mqtt::Version::v5 : mqtt::Version::v3_1_1;
-  user.device = std::make_shared<Device>(id, version, fmt::format("t/{}", random_.below(2)), listener);
+  const std::string filter = fmt::format("t/{}", random_.below(2));
+  user.in_group = names_.size() == 1 && random_.percent(30);
+  user.device = std::make_shared<Device>(id, version, user.in_group ? "$share/g/t/+" : filter, listener);
 }
 
 // ---------------------------------------------------------------- nodes
@@ -115,6 +117,7 @@ void Crashes::publish(User& user) {
   Sent sent{static_cast<mqtt::QoS>(1 + random_.below(2))};
   for (const User& reader : users_) {
     if (reader.device->subscribed() && reader.device->filter() == topic) sent.readers.push_back(&reader);
+    if (reader.device->subscribed() && reader.in_group) sent.owed_to_group = true;
   }
   ++outcome_.published;
   note(fmt::format("{}@{} publishes {} at QoS {}", user.device->id(), user.home, sent_.size(),
@@ -126,6 +129,10 @@ void Crashes::publish(User& user) {
 void Crashes::received(User& user, MessageId message) {
   ++outcome_.delivered;
   note(fmt::format("{}@{} gets {}", user.device->id(), user.home, message));
+  if (user.in_group) {
+    sent_[message].owed_to_group = false;
+    return;
+  }
   const bool again = !user.got.insert(message).second;
   if (again && !wandering_ && sent_[message].qos == mqtt::QoS::exactly_once)
     violated(fmt::format("{} gets {} twice at QoS 2", user.device->id(), message));
@@ -136,6 +143,7 @@ void Crashes::received(User& user, MessageId message) {
 void Crashes::check_messages() {
   for (MessageId message = 0; message < sent_.size(); ++message) {
     if (!sent_[message].acknowledged) continue;
+    if (sent_[message].owed_to_group) violated(fmt::format("the group never gets {}", message));
     for (const User* reader : sent_[message].readers) {
       ++outcome_.promises;
       if (!reader->got.contains(message))

@@ -17,6 +17,7 @@ namespace meshmq::sim {
 /// Nodes crash, one or all, also while they start; disks are slow, or full for a while. Must hold:
 /// - A message that was acknowledged reaches every session that had its SUBACK when it was published.
 /// - A client that comes back to its node finds its session, and gets a message of QoS 2 once.
+/// - On a single node it reaches a member of a shared group, too.
 /// - When all is delivered, the disks hold the sessions and nothing else.
 /// In some runs clients wander to other nodes, also while theirs is down. One node fails at a time there.
 class Crashes final : public Scenario {
@@ -32,11 +33,13 @@ class Crashes final : public Scenario {
     std::shared_ptr<Device> device;
     std::string home;
     std::set<MessageId> got{};
+    bool in_group = false;
   };
   struct Sent {
     mqtt::QoS qos{};
     std::vector<const User*> readers{};
     bool acknowledged = false;
+    bool owed_to_group = false;
   };
 
   void add_user();

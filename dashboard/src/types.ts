@@ -26,6 +26,8 @@ export interface Client {
   mqueue_len: number;
   max_mqueue: number;
   mqueue_dropped: number;
+  /** Absent on nodes of a version without durable sessions. */
+  kept?: "disk" | "memory";
 }
 
 export interface Subscription {

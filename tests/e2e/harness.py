@@ -147,6 +147,10 @@ class Node:
         line = re.compile(f"^.*(?:{pattern}).*$", re.MULTILINE)
         return eventually(lambda: line.search(self.log()), f"{self.name} logs {pattern!r}", seconds).group(0)
 
+    def wait_text(self, text):
+        """The log has a thread of its own: a line may come later than what it speaks of."""
+        self.wait_log(re.escape(text))
+
     def kill(self):
         self.process.kill()
         self.process.wait()

@@ -88,7 +88,11 @@ class Host:
     def connect(self, address, port, timeout=10):
         connection = self.socket()
         connection.settimeout(timeout)
-        connection.connect((address, port))
+        try:
+            connection.connect((address, port))
+        except OSError:
+            connection.close()
+            raise
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         return connection
 

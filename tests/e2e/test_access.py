@@ -90,7 +90,7 @@ class Defaults(SceneTest):
     def test_leave_it_to_the_nodes_to_tell_of_themselves(self):
         node = self.scene.node(settings={"listener.tcp.local": "127.0.0.1:0"}).start()
         self.assertIn("Warning: anonymous clients come in from other machines", node.ctl("status").out)
-        self.assertIn("!!!! anonymous clients", node.log())
+        node.wait_text("!!!! anonymous clients")
         client = node.client("stranger", version=5)
         self.assertEqual(client.puback_code("$SYS/brokers", "x"), NOT_AUTHORIZED)
         words = ["-h", "127.0.0.1", "-p", node.ports["listener.tcp.local"], "-V", "5", "-q", "1", "-m", "x"]

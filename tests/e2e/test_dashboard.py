@@ -74,14 +74,14 @@ class Dashboard(SceneTest):
 
     def in_a_browser(self):
         node1, node2, node3 = self.nodes
-        far = node2.client("far", version=5, username="joe")
+        far = node2.client("far", version=5, username="joe", keepalive=0)
         far.subscribe("sensors/#", qos=1)
         away = node3.client("away", clean=False)
         away.subscribe("sensors/+/temperature", qos=1)
         away.drop()
-        node3.client("member").subscribe("$share/workers/sensors/#")
-        victim = node3.client("victim")
-        speaker = node1.client("speaker")
+        node3.client("member", keepalive=0).subscribe("$share/workers/sensors/#")
+        victim = node3.client("victim", keepalive=0)
+        speaker = node1.client("speaker", keepalive=0)
         speaker.publish("rooms/1", b'{"light": "on"}', qos=1, retain=True)
         speaker.publish("$delayed/3600/late/1", b"x", qos=1)
         own = {"dashboard.default_user.password": "fourth-password"}
@@ -113,7 +113,7 @@ class Traffic:
     """A sensor that publishes on a node."""
 
     def __init__(self, node):
-        self.sensor = node.client("sensor")
+        self.sensor = node.client("sensor", keepalive=0)
         self.over = threading.Event()
 
     def run(self):

@@ -88,7 +88,7 @@ class Extensions(SceneTest):
             self.assertEqual(self.mosquitto_pub(self.node1, "$delayed/600/t", "-m", "x").returncode, 0)
         refused = self.mosquitto_pub(self.node1, "$delayed/600/t", "-m", "x", "-V", "5", "-d")
         self.assertIn("Quota exceeded", refused.stdout + refused.stderr)
-        self.assertIn("module.delayed.max_delayed_messages is 3", self.node1.log())
+        self.node1.wait_text("module.delayed.max_delayed_messages is 3")
         nonsense = self.mosquitto_pub(self.node1, "$delayed/soon/t", "-m", "x", "-V", "5", "-d")
         self.assertIn("RC:144", nonsense.stdout + nonsense.stderr)
 

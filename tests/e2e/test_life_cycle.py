@@ -126,7 +126,7 @@ class LifeCycle(SceneTest):
         self.assertLess(time.monotonic() - began, 4)
         self.assertEqual(modern.wait_closed(), 0x8B)
         self.assertIsNone(older.wait_closed())
-        self.assertIn("Stop mqtt:tcp:external listener", node.log())
+        node.wait_text("Stop mqtt:tcp:external listener")
 
     def test_a_second_signal_ends_it_at_once(self):
         node = self.scene.node(self.host).start()

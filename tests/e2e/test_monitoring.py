@@ -170,7 +170,7 @@ class Monitoring(SceneTest):
         self.assertTrue(re.match(rf"Alarm\({name}, activated=false, .*message=System memory", over), over)
         self.assertEqual(json.loads(self.node1.ctl("--json", "alarms", "list", "deactivated").out)[0]["name"], name)
         self.assertEqual(self.node1.ctl("alarms", "clear").out, "Cleared 1 alarms\n")
-        self.assertIn(f"Alarm {name} is activated", self.node1.log())
+        self.node1.wait_text(f"Alarm {name} is activated")
 
 
 if __name__ == "__main__":

@@ -206,7 +206,7 @@ class Log(SceneTest):
         node.wait_log(r"client 'x+' \(.*\) is refused: .*max_clientid_len")
         self.assertEqual(len(self.lines(node, "inverter-7")), 1)
         node.stop()
-        self.assertIn("4 more like this were left out", node.log())
+        node.wait_text("4 more like this were left out")
 
     def test_a_flood_of_long_names_leaves_the_log_as_it_is(self):
         node = self.scene.node(settings={**DEFAULT_LOG, "allow_anonymous": "false"}).start()

@@ -52,7 +52,7 @@ class Overload(SceneTest):
             self.assertEqual(witness.receive().payload, b"x")
             self.assertLess(sent, 20_000, "nobody slows the publisher")
         self.assertEqual(reader.wait_closed(), QUOTA_EXCEEDED)
-        self.assertIn("zone.*.slow_client_wait", node2.log())
+        node2.wait_text("zone.*.slow_client_wait")
         self.assertEqual(node2.metric("delivery.dropped"), 0)
         reader = node2.client("stuck", version=5, clean=False, properties={"session_expiry": 600})
         self.assertTrue(reader.session_present)

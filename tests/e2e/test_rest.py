@@ -437,7 +437,7 @@ class Doors(SceneTest):
 
     def test_accounts_are_warned_about_and_kept(self):
         node = self.scene.node(settings={"dashboard.listener.http": "0"}).start()
-        self.assertIn("!!!! management.default_application.secret", node.log())
+        node.wait_text("!!!! management.default_application.secret")
         secret = node.ctl("mgmt", "insert", "ops", "Operators").out.removeprefix("AppSecret: ").strip()
         node.ctl("mgmt", "update", "admin", "false")
         node.ctl("admins", "add", "eve", "secret")

@@ -227,8 +227,9 @@ class FullDisk(SceneTest):
             node.client(f"sleeper{number}", clean=False).subscribe("q", qos=1)
         self.fill_up()
         publisher = node.client("publisher")
-        for number in range(150):
-            publisher.start_publish(f"t/{number}", os.urandom(50_000).hex(), qos=1, retain=True)
+        # More than the database can free by compressing what it has.
+        for number in range(90):
+            publisher.start_publish(f"t/{number}", os.urandom(500_000), qos=1, retain=True)
         eventually(lambda: "store_failing" in node.ctl("alarms", "list", "activated").out, "an alarm")
         refused = node.ctl("user", "add", "ann", "secret", code=1)
         self.assertIn("its disk does not take it", refused.out + refused.err)
@@ -396,8 +397,8 @@ class TwoNodes(SceneTest):
         self.assertTrue(reader.session_present)
         self.assertEqual(reader.receive_payloads(50), expected)
 
-        # A crash costs a session that was nowhere else: what was kept for it is counted where it ends.
-        node2.client("lost", clean=False).subscribe("lost", qos=1)
+        # A crash costs a session without an expiry: what was kept for it is counted where it ends.
+        node2.client("lost").subscribe("lost", qos=1)
         node2.kill()
         eventually_equal(node1.status, ([node1.name], [node2.name]), "status")
         publisher.publish_all("lost", expected)
@@ -448,7 +449,7 @@ class TwoNodes(SceneTest):
         self.assertEqual(node1.process.wait(60), 0, node1.log())
         thread.join(120)
         self.assertEqual(failures, [])
-        self.assertIn("sessions were handed over, 0 stay here", node1.log())
+        node1.wait_text("sessions were handed over, 0 stay here")
         for index in range(10, 20):
             readers[index] = resume(
                 node2, readers[index].client_id, version=5, properties={"session_expiry": 600}

@@ -205,6 +205,10 @@ export function ClientDetail({ id }: { id: string }) {
                     [t("clients.expiry"), `${count(client.expiry_interval)} s`],
                     [t("clients.clean"), t(client.clean_start ? "common.yes" : "common.no")],
                     [t("clients.queueDropped"), count(client.mqueue_dropped)],
+                    [
+                      t("clients.kept"),
+                      t(client.kept === "disk" ? "clients.keptDisk" : "clients.keptMemory"),
+                    ],
                   ]}
                 />
               </div>

@@ -121,7 +121,7 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
   // Who is there shall have what was never sent to him who has gone; what was sent waits for his return.
   if (session.queue) {
     const std::vector<Outgoing> unsent = session.queue->take_if(is_shared);
-    for (const Outgoing& outgoing : unsent) world_.journal.drop(session, outgoing);
+    for (const Outgoing& outgoing : unsent) world_.journal.give_back(session, outgoing, now);
     give_back(unsent);
   }
   if (session.will && session.will->delay_s == 0) publish_will(session, now);

@@ -237,6 +237,12 @@ JournalBatch SessionJournal::take_batch(Now now) {
   return batch;
 }
 
+JournalBatch SessionJournal::take_last_batch(Now now) {
+  for (GivenBack& message : given_back_) message.arrived = now.mono;
+  tick(now);
+  return take_batch(now);
+}
+
 void SessionJournal::confirm(BatchNumber batch) {
   written_ = batch;
   stuck_ = false;
@@ -250,6 +256,10 @@ void SessionJournal::confirm(BatchNumber batch) {
 
 void SessionJournal::tick(Now now) {
   stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= patience;
+  for (; !given_back_.empty() && given_back_.front().arrived <= now.mono; given_back_.pop_front()) {
+    if (Session* session = find(given_back_.front().session))
+      finish(*session, given_back_.front().row, false);
+  }
   for (const RowNumber number : std::exchange(lazy_sessions_, {})) {
     Session* session = find(number);
     if (session == nullptr) continue;

@@ -71,6 +71,10 @@ class SessionJournal {
   void drop(Session& session, const Outgoing& outgoing) {
     if (session.journal) finish(session, outgoing.row, false);
   }
+  /// The message goes to another member of its group, and stays on disk while it is on its way.
+  void give_back(Session& session, const Outgoing& outgoing, Now now) {
+    if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
+  }
 
   // --- rows that belong to no session
   RowNumber write(RowKind kind, std::string value);
@@ -103,8 +107,16 @@ class SessionJournal {
   BatchNumber written() const { return written_; }
   /// Lazy changes become urgent.
   void tick(Now now);
+  /// All that is left, whether a batch is under way or not.
+  JournalBatch take_last_batch(Now now);
 
  private:
+  static constexpr Duration transit = std::chrono::seconds(1);
+  struct GivenBack {
+    RowNumber session = 0;
+    RowNumber row = 0;
+    TimePoint arrived{};
+  };
   /// A message that the disk has not confirmed.
   struct Unwritten {
     RowNumber row = 0;
@@ -138,6 +150,8 @@ class SessionJournal {
   std::size_t owed_rows_ = 0;
   RowNumber last_owed_ = 0;
   std::string taken_;  ///< ids of the next batch's messages of QoS 2
+
+  std::deque<GivenBack> given_back_;
 
   JournalBatch next_;
   bool urgent_ = false;

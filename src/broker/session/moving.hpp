@@ -90,15 +90,15 @@ class RecentMessages {
   static constexpr std::size_t capacity = 4096;
 
   void add(const mqtt::Message& message, WallMillis now) {
-    ring_[next_++ % capacity] = {message.id(), now, message.created_at()};
+    ring_[next_++ % capacity] = {message.id(), now, message.created_at(), message.qos()};
   }
   /// No message so far has been dispatched at this time, or later.
   WallMillis end() const { return ring_[(next_ - 1) % capacity].at + 1; }
-  /// Calls visit(id) for those since then, but for what was accepted before `accepted_from`.
+  /// Calls visit(id, qos) for those since then, but for what was accepted before `accepted_from`.
   template <class Visit>
   void since(WallMillis oldest, WallMillis accepted_from, Visit&& visit) const {
     for (const Entry& entry : ring_) {
-      if (entry.id != 0 && entry.at >= oldest && entry.accepted >= accepted_from) visit(entry.id);
+      if (entry.id != 0 && entry.at >= oldest && entry.accepted >= accepted_from) visit(entry.id, entry.qos);
     }
   }
 
@@ -107,6 +107,7 @@ class RecentMessages {
     std::uint64_t id = 0;
     WallMillis at = 0;
     WallMillis accepted = 0;
+    mqtt::QoS qos{};
   };
   std::array<Entry, capacity> ring_{};
   std::size_t next_ = 0;

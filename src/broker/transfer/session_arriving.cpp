@@ -34,6 +34,7 @@ Session& SessionTransfer::settle_in(const std::string& client_id, std::unique_pt
   }
   session.moving = Moving::arriving;
   remember_waiting(session);
+  session.subscribed_at = world_.dispatcher.recent().end();
   // Where a stub stands, what was meant for the session never stopped coming.
   const auto stub = leaving_.find(client_id);
   session.arrived_at = stub == leaving_.end() ? now.wall : stub->second.stub->arrived_at;
@@ -79,7 +80,8 @@ void SessionTransfer::take_in(Session& session, Session& other,
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {
   world_.dispatcher.recent().since(std::max({session.created_at, session.arrived_at, session.subscribed_at}),
-                                   session.arrived_at, [&](std::uint64_t id) { delivered.ids.insert(id); });
+                                   session.arrived_at,
+                                   [&](std::uint64_t id, mqtt::QoS) { delivered.ids.insert(id); });
   delivered.filters.clear();
   for (const SubscriptionRef& ref : session.subscriptions) {
     delivered.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));

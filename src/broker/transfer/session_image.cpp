@@ -108,6 +108,21 @@ std::vector<ImagedSubscription> shared_subscriptions(const Session& session) {
 
 namespace {
 
+/// Ids of messages that the session is not to get at its new home.
+std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages* recent, Now now) {
+  std::vector<std::uint64_t> seen;
+  // What has passed it by here may wait in an older session that is out of reach.
+  const bool incomplete = session.arrival && session.arrival->remember;
+  if (recent != nullptr) {
+    const WallMillis oldest = std::max(now.wall - transit_max_ms, session.subscribed_at);
+    recent->since(oldest, session.arrived_at, [&](std::uint64_t id, mqtt::QoS qos) {
+      if (!incomplete || qos == mqtt::QoS::at_most_once) seen.push_back(id);
+    });
+  }
+  if (session.arrival) seen.insert(seen.end(), session.arrival->seen.begin(), session.arrival->seen.end());
+  return seen;
+}
+
 void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, Now now) {
   w.bytes16(session.client_id);
   w.bytes16(session.username);
@@ -134,11 +149,7 @@ void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, 
   write_messages(w, session.queue.get());
   if (session.retained_backlog) session.retained_backlog->compact();
   write_messages(w, session.retained_backlog.get());
-  std::vector<std::uint64_t> seen;
-  if (recent != nullptr)
-    recent->since(std::max({now.wall - transit_max_ms, session.arrived_at, session.subscribed_at}),
-                  session.arrived_at, [&](std::uint64_t id) { seen.push_back(id); });
-  if (session.arrival) seen.insert(seen.end(), session.arrival->seen.begin(), session.arrival->seen.end());
+  const std::vector<std::uint64_t> seen = seen_by(session, recent, now);
   w.varint(seen.size());
   for (const std::uint64_t id : seen) w.u64(id);
 }

@@ -116,10 +116,8 @@ void WorkerSessions::say_goodbye() {
 void WorkerSessions::handle(const SessionsRest& m, Now now) {
   at_rest_ = true;
   SessionsRested rested{worker_.self, worker_.broker.transfer().rest(m.count, now)};
-  if (rested.sessions.empty() && worker_.broker.journal().begun()) {
-    worker_.broker.journal().tick(now);
-    send_batch(now);
-  }
+  if (rested.sessions.empty() && worker_.broker.journal().begun())
+    send_batch(worker_.broker.journal().take_last_batch(now));
   worker_.ports.to_control(std::move(rested));
 }
 
@@ -166,12 +164,12 @@ void WorkerSessions::handle(const SessionKeptElsewhere& m, Now) {
 }
 
 void WorkerSessions::end_of_turn(Now now) {
-  if (worker_.broker.journal().batch_is_due()) send_batch(now);
+  if (worker_.broker.journal().batch_is_due()) send_batch(worker_.broker.journal().take_batch(now));
 }
 
-void WorkerSessions::send_batch(Now now) {
-  worker_.ports.to_control(JournalChanges{
-      worker_.self, std::make_shared<broker::JournalBatch>(worker_.broker.journal().take_batch(now))});
+void WorkerSessions::send_batch(broker::JournalBatch batch) {
+  worker_.ports.to_control(
+      JournalChanges{worker_.self, std::make_shared<broker::JournalBatch>(std::move(batch))});
 }
 
 }  // namespace meshmq::node

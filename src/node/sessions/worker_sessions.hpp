@@ -57,7 +57,7 @@ class WorkerSessions final : public broker::SessionPort {
   void say_goodbye();
 
  private:
-  void send_batch(Now now);
+  void send_batch(broker::JournalBatch batch);
 
   const WorkerContext worker_;
   bool alone_ = true;  ///< there are no other nodes: nobody else can have a session
