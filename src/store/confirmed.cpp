@@ -51,6 +51,10 @@ std::uint64_t size_of(int fd) {
 }  // namespace
 
 Confirmed::~Confirmed() {
+  close();
+}
+
+void Confirmed::close() const {
   if (fd_ >= 0) ::close(fd_);
   if (manifest_ >= 0) ::close(manifest_);
 }
@@ -67,6 +71,7 @@ std::optional<Confirmed::Found> Confirmed::read(const std::string& path) {
 }
 
 void Confirmed::begin(const std::string& path, std::uint64_t change) {
+  close();
   const Session session = session_of(path);
   session_ = session.id;
   manifest_ = ::open(session.manifest.c_str(), O_RDONLY | O_CLOEXEC);

@@ -30,6 +30,8 @@ class Confirmed {
   void note(std::uint64_t change);
 
  private:
+  void close() const;
+
   int fd_ = -1;
   int manifest_ = -1;
   std::uint64_t session_ = 0;

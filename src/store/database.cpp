@@ -56,7 +56,7 @@ rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
 
 }  // namespace
 
-Database::Database(std::unique_ptr<Rocks> rocks) : rocks_(std::move(rocks)) {}
+Database::Database(std::unique_ptr<Rocks> rocks) : path_(rocks->path), rocks_(std::move(rocks)) {}
 Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
@@ -98,12 +98,12 @@ Result<void> Database::check(const std::string& node) {
     if (auto begun = write({&batch, 1}, Sync::no); !begun) return begun;
     return set_owner(node);
   }
-  if (!status.ok()) return failure(status, rocks_->path);
+  if (!status.ok()) return failure(status, path_);
   int number = 0;
   std::from_chars(found.data(), found.data() + found.size(), number);
-  if (number > format) return too_new(rocks_->path, "format " + found);
+  if (number > format) return too_new(path_, "format " + found);
   const auto got = rocks_->db->Get({}, node_key, &owner_);
-  return got.ok() ? Result<void>() : failure(got, rocks_->path);
+  return got.ok() ? Result<void>() : failure(got, path_);
 }
 
 Result<void> Database::set_owner(const std::string& node) {
@@ -114,6 +114,7 @@ Result<void> Database::set_owner(const std::string& node) {
 }
 
 Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::string_view after) const {
+  if (!rocks_) return fail(Errc::io, "the disk refuses writes");
   rocksdb::ReadOptions options;
   options.fill_cache = false;
   options.readahead_size = 2 * 1024 * 1024;
@@ -123,17 +124,30 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   for (; it->Valid(); it->Next()) {
     visit({it->key().data(), it->key().size()}, {it->value().data(), it->value().size()});
   }
-  return it->status().ok() ? Result<void>() : failure(it->status(), rocks_->path);
+  return it->status().ok() ? Result<void>() : failure(it->status(), path_);
+}
+
+/// RocksDB's own way on after an error, Resume(), may keep the log that has failed: the next write to it ends
+/// the process by an assertion.
+Result<void> Database::reopen() {
+  rocks_.reset();
+  rocksdb::DBOptions options = database_options();
+  options.create_if_missing = false;
+  options.wal_recovery_mode = recovery_mode(true);
+  auto rocks = Rocks::open(path_, options);
+  if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
+  rocks_ = std::move(*rocks);
+  confirmed_.begin(path_, rocks_->db->GetLatestSequenceNumber());
+  return {};
 }
 
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
+  if (auto usable = refused_ ? reopen() : Result<void>(); !usable) return usable;
   rocksdb::WriteBatch pending;
   const auto flush = [&](bool last) {
     rocksdb::WriteOptions options;
     options.sync = last && sync == Sync::yes;
     rocksdb::Status status = rocks_->db->Write(options, &pending);
-    // After an error of the disk RocksDB refuses until it is told that the disk is well again.
-    if (!status.ok() && rocks_->db->Resume().ok()) status = rocks_->db->Write(options, &pending);
     pending.Clear();
     refused_ = !status.ok();
     return status;
@@ -148,11 +162,11 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
       }
       // Rows of the journal count together: a message, and the id by which it is known when it comes again.
       if (pending.GetDataSize() < write_bytes_max || change.area == node::StoreArea::journal) continue;
-      if (const auto status = flush(false); !status.ok()) return failure(status, rocks_->path);
+      if (const auto status = flush(false); !status.ok()) return failure(status, path_);
     }
   }
   const auto status = flush(true);
-  if (!status.ok()) return failure(status, rocks_->path);
+  if (!status.ok()) return failure(status, path_);
   if (sync == Sync::yes) confirm();
   return {};
 }
@@ -165,7 +179,8 @@ Result<void> Database::sync() {
   // An assertion of RocksDB ends the process that syncs a log behind a write that failed.
   if (refused_) return fail(Errc::io, "the disk refuses writes");
   const rocksdb::Status status = rocks_->db->SyncWAL();
-  if (!status.ok()) return failure(status, rocks_->path);
+  refused_ = !status.ok();
+  if (!status.ok()) return failure(status, path_);
   confirm();
   return {};
 }

@@ -47,9 +47,11 @@ class Database {
  private:
   explicit Database(std::unique_ptr<Rocks> rocks);
   Result<void> check(const std::string& node);
+  Result<void> reopen();
   void confirm();
 
-  std::unique_ptr<Rocks> rocks_;
+  std::string path_;
+  std::unique_ptr<Rocks> rocks_;  ///< absent while it cannot be opened again
   std::string owner_;
   Confirmed confirmed_;
   bool refused_ = false;  ///< the last write: its log takes nothing more

@@ -4,6 +4,7 @@
 #include <rocksdb/cache.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 
 #include <cstdarg>
@@ -19,6 +20,14 @@ class Silence final : public rocksdb::Logger {
   Silence() : Logger(rocksdb::FATAL_LEVEL) {}
   using Logger::Logv;
   void Logv(const char*, va_list) override {}
+};
+
+/// A database that has failed is opened anew (Database::reopen()): no thread of RocksDB's is to resume it.
+class NoRecovery final : public rocksdb::EventListener {
+ public:
+  void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status, bool* automatic) override {
+    *automatic = false;
+  }
 };
 
 rocksdb::ColumnFamilyOptions family_options() {
@@ -45,6 +54,8 @@ rocksdb::DBOptions database_options() {
   options.max_total_wal_size = 64 * 1024 * 1024;
   options.max_open_files = 256;
   options.info_log = std::make_shared<Silence>();
+  options.listeners.push_back(std::make_shared<NoRecovery>());
+  options.max_bgerror_resume_count = 0;
   options.bytes_per_sync = 1024 * 1024;
   return options;
 }
