@@ -152,8 +152,8 @@ export const zhRefusals: Record<string, string> = {
   "the disk does not end a write that is under way": "磁盘迟迟没有完成写入",
   "the store {path} is damaged: {why}": "数据库 {path} 已损坏：{why}",
   "the store {path} is missing, although {node} has been here": "{node} 曾在此运行，但数据库 {path} 不见了",
-  "{count} rows of users, rules, bans, accounts or settings on disk are of a later version and cannot be read":
-    "磁盘上有 {count} 行用户、规则、黑名单、账户或设置由更高版本写入，无法读取",
+  "{count} rows of users, rules, bans, accounts, settings or sessions on disk are of a later version and cannot be read":
+    "磁盘上有 {count} 行用户、规则、黑名单、账户、设置或会话由更高版本写入，无法读取",
   "it holds now, but is lost if this node ends: its disk does not take it (alarm store_failing)":
     "现已生效，但磁盘没有写入：节点一旦停止就会丢失（告警 store_failing）",
   "System memory usage is higher than {limit}%": "系统内存使用率高于 {limit}%",

@@ -44,7 +44,7 @@ class Restoring final : public ControlPart {
   void loaded(bool complete, Now now);
   void handle(const SessionsRestored& m, Now now);
   bool answer_waiting(Now now) override;
-  /// Events of links wait until over(): a peer that met this node sooner would drop the routes of its sessions.
+  /// Events of links wait until over(): a peer that met this node sooner would drop its sessions' routes.
   void defer(std::function<void(Now)> event) { deferred_.push_back(std::move(event)); }
   bool over() const { return workers_.empty() && !routes_due_; }
 

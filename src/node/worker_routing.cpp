@@ -276,7 +276,19 @@ void WorkerRouting::handle(SubscribeDone& m, Now now) {
   worker_.broker.subscribe_done(broker::SubscribeToken(m.token), std::move(m.retained), now, m.refused);
 }
 
+void WorkerRouting::handle(JournalOpened& m, Now now) {
+  outbox_.restore(std::move(m.outbox), now);
+  if (m.restoring) too_early_.emplace();
+}
+
+void WorkerRouting::handle(const RoutesRestored&, Now now) {
+  const auto requests = std::exchange(too_early_, std::nullopt);
+  if (!requests) return;
+  for (const PublishRequest& request : *requests) handle(request, now);
+}
+
 void WorkerRouting::handle(const PublishRequest& m, Now now) {
+  if (too_early_) return too_early_->push_back(m);
   broker::Publishing& publishing = worker_.broker.publishing();
   m.system ? publishing.publish_system(m.message, now) : publishing.submit(m.message->parts(), now);
 }

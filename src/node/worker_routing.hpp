@@ -2,6 +2,7 @@
 // Messages of one worker on their way: to its own clients, to the other workers, to other nodes.
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -46,7 +47,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void handle(const PeerDown& m, Now now);
   void handle(const PeerGone& m, Now now);
   void handle(const SendFence& m, Now now);
-  void handle(JournalOpened& m, Now now) { outbox_.restore(std::move(m.outbox), now); }
+  void handle(JournalOpened& m, Now now);
+  void handle(const RoutesRestored& m, Now now);
   void handle(UnmetMembers& m, Now) { outbox_.set_unmet(std::move(m.nodes)); }
   void handle(const AskForReceipts& m, Now now);
 
@@ -104,6 +106,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   std::vector<Parcel> received_;
   std::vector<HandedBack> handed_back_;
   std::vector<Token> confirmed_;
+  /// Delayed messages that fall due while sessions come back from the disk; absent when these are there.
+  std::optional<std::vector<PublishRequest>> too_early_;
   FenceCount fences_;
   std::uint64_t unclaimed_ = 0;     ///< messages of other nodes for which nobody is here
   bool complete_ = true;            ///< all other nodes are reachable

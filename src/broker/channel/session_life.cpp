@@ -73,8 +73,10 @@ void SessionLife::update_journal(Session& session) {
   SessionJournal& journal = world_.journal;
   if (session.expiry_s == 0 || !session.zone->durable_sessions || !journal.begun())
     return close_journal(session);
-  if (session.journal) return journal.change_head(session);
-  journal.open(session);
+  const bool is_new = !session.journal;
+  is_new ? journal.open(session) : journal.change_head(session);
+  session.journal->zone = static_cast<std::uint16_t>(world_.zones.index_of(*session.zone));
+  if (!is_new) return;
   for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions options) {
     journal.subscribe(session, filter, options.packed());
   });

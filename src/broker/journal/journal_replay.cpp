@@ -64,7 +64,7 @@ void JournalReplay::discard(std::string_view client_id) {
 
 bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   ReplayedSession replayed;
-  if (sessions_.contains(number) || !read_head(r, *replayed.session)) return false;
+  if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
   replayed.session->arrival = std::make_unique<Arrival>();
   replayed.state->number = number;
   replayed.stamp = r.rest();

@@ -42,6 +42,7 @@ std::string head_value(const Session& session) {
                                  bit_if(session.bridge, head_bridge) |
                                  bit_if(session.will != nullptr, head_will)));
   w.u8(static_cast<std::uint8_t>(session.version));
+  w.u16(session.journal->zone);
   w.u32(session.expiry_s);
   w.u64(static_cast<std::uint64_t>(session.created_at));
   w.u64(static_cast<std::uint64_t>(session.disconnected_at));
@@ -55,13 +56,14 @@ std::string head_value(const Session& session) {
   return value;
 }
 
-bool read_head(ByteReader& r, Session& session) {
+bool read_head(ByteReader& r, Session& session, JournalState& state) {
   session.client_id = r.bytes16();
   session.username = r.bytes16();
   const unsigned flags = r.u8();
   session.clean_start = (flags & head_clean_start) != 0;
   session.bridge = (flags & head_bridge) != 0;
   session.version = static_cast<mqtt::Version>(r.u8());
+  state.zone = r.u16();
   session.expiry_s = r.u32();
   session.created_at = static_cast<WallMillis>(r.u64());
   session.disconnected_at = static_cast<WallMillis>(r.u64());

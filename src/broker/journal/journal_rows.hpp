@@ -57,7 +57,7 @@ struct JournalBatch {
 };
 
 std::string head_value(const Session& session);
-[[nodiscard]] bool read_head(ByteReader& r, Session& session);
+[[nodiscard]] bool read_head(ByteReader& r, Session& session, JournalState& state);
 
 /// How far a session has come with its messages, and the packet ids of both directions.
 struct JournalWindow {

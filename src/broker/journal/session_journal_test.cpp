@@ -155,6 +155,18 @@ TEST_F(Journal, WhatAFullQueueDropsGoesFromTheDisk) {
   EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=1 payload='two'"));
 }
 
+TEST_F(Journal, AQueueHasTheLimitsOfItsZoneAfterACrash) {
+  const Config config{.queue_messages_max = 1, .more_zones = {Config{}}};
+  crash(config);
+  Peer peer{.name = "127.0.0.1:1"};
+  peer.zone = 1;
+  h->open(peer).sends(durable("a")).subscribes("t", 1).vanishes();
+  write();
+  crash(config);
+  for (const char* payload : {"one", "two"}) comes(payload, 1);
+  EXPECT_NE(waits_for("a").find("'one'"), std::string::npos);
+}
+
 TEST_F(Journal, AtQos2PublishAndPubrelWaitAndAMessageThatComesAgainIsKnown) {
   TestClient& a = reader("a");
   comes("one", 2);

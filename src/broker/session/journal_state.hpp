@@ -30,6 +30,7 @@ struct JournalState {
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
   std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet
+  std::uint16_t zone = 0;          ///< whose limits its queue has after a start
   bool head_changed = false;
   bool window_changed = false;
   bool listed_urgent = false;

@@ -58,6 +58,7 @@ void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now
   for (auto& [filter, options] : replayed.subscriptions)
     subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
   Session& session = wake(std::move(replayed.session), subscriptions, grace, now);
+  session.zone = &world_.zones.zone(replayed.state->zone);
   world_.journal.reopen(session, std::move(replayed.state));
   if (replayed.head_changed) world_.journal.change_head(session);
 }

@@ -17,7 +17,7 @@
 namespace meshmq::node {
 
 /// A publisher may be answered for a node that is away once its own node's journal has the message. The rows
-/// mirror what ForwardLinks keeps, and have its limits. A process does not know the routes of a member that it
+/// mirror what ForwardLinks keeps, and have its limits. A process does not know the routes of a member it
 /// has not met: that one is kept everything. Functions that return true have written what is to be waited
 /// for. Thread rule: one owner.
 class Outbox {

@@ -46,7 +46,7 @@ class DeadWillsPorts {
   virtual void send(const std::string& node, const std::string& bytes) = 0;
 };
 
-/// A node that was lost without its goodbye leaves a DeadNode: the wills of its clients. It is opened when the
+/// A node that is lost without a goodbye leaves a DeadNode: the wills of its clients. It is opened when the
 /// node is certainly dead (it closed its link and cannot be dialled, it was started again, it was removed)
 /// or has been silent for cluster.dead_node_wills and no running node sees it. Who opens a DeadNode says so
 /// (Heir). Of the heirs, those who have come farthest with the dead node's log know its clients best; of

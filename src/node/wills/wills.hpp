@@ -85,7 +85,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
     RowStamp crashed{};  ///< when the life before this one was
   };
   std::map<std::string, PeerLife, std::less<>> peers_;
-  /// Sessions that came back from a disk, and when their node crashed. A hand-over leaves them older than that.
+  /// Sessions that came back from a disk, and when their node crashed. A hand-over leaves them older.
   std::unordered_map<ClientKey, RowStamp> restored_;
   std::size_t own_bytes_ = 0;
   bool full_ = false;  ///< said in the log

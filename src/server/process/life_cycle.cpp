@@ -36,7 +36,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr int success = 0;
-constexpr int failure = 1;
+constexpr int exit_failure = 1;
 constexpr auto start_wait = 60s;
 /// Beyond cluster.handover_wait.
 constexpr auto stop_wait = 60s;
@@ -49,7 +49,7 @@ void print(const std::string& line) {
 
 int complain(const std::string& line) {
   std::fprintf(stderr, "%s\n", line.c_str());
-  return failure;
+  return exit_failure;
 }
 
 /// What the node is started with, and where it came from.
@@ -133,7 +133,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
   raise_descriptor_limit(lines);
   const auto fail_with = [&](const std::string& why) {
     failed(why);
-    return failure;
+    return exit_failure;
   };
   const auto data = DataDir::open(loaded.config.data_dir);
   if (!data) return fail_with(data.error().message);
@@ -168,7 +168,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
   if (!lost.empty()) data->leave_word(lost);
   data->remove(config::RunFile::name);
   if (!pid_file.empty()) ::unlink(pid_file.c_str());
-  return lost.empty() ? success : failure;
+  return lost.empty() ? success : exit_failure;
 }
 
 /// Loads the configuration or prints every mistake in it.
@@ -177,7 +177,7 @@ int with_config(const Options& options, Then&& then) {
   Configured configured = load(options);
   if (configured.loaded.errors.empty()) return then(std::move(configured));
   for (const std::string& error : configured.loaded.errors) complain(error);
-  return failure;
+  return exit_failure;
 }
 
 /// For those who ask after a node that runs: mistakes that have been made in its configuration since then
@@ -189,14 +189,14 @@ int with_directory(const Options& options, Then&& then) {
                     !loaded.merged.settings.contains("node.data_dir");
   if (!lost) return then(loaded.config);
   for (const std::string& error : loaded.errors) complain(error);
-  return failure;
+  return exit_failure;
 }
 
 int foreground(const Options& options) {
   Configured configured = load(options);
   const OwnLines lines(configured.loaded.config);
   for (const std::string& error : configured.loaded.errors) lines.complain(error);
-  if (!configured.loaded.errors.empty()) return failure;
+  if (!configured.loaded.errors.empty()) return exit_failure;
   return run_node(
       options, std::move(configured), true, [] {}, [&](const std::string& why) { lines.complain(why); });
 }
@@ -277,7 +277,7 @@ int restart_as_it_runs(long pid, const Options& given) {
   std::vector<const char*> arguments;
   for (const std::string& word : words) arguments.push_back(word.c_str());
   const auto options = parse_options(static_cast<int>(arguments.size()), arguments.data());
-  if (std::holds_alternative<ExitStatus>(options)) return failure;
+  if (std::holds_alternative<ExitStatus>(options)) return exit_failure;
   return with_config(std::get<Options>(options), [&](const Configured& configured) {
     const std::string why = end_before_start(configured.loaded.config);
     if (!why.empty()) return complain(why);
@@ -373,7 +373,7 @@ int check_config(const Options& options) {
   check_files(loaded);
   for (const std::string& error : loaded.errors) complain(error);
   for (const std::string& warning : loaded.warnings) complain("warning: " + warning);
-  if (!loaded.errors.empty()) return failure;
+  if (!loaded.errors.empty()) return exit_failure;
   print(options.config_file.value_or("The built-in configuration") + " is ok");
   return success;
 }
@@ -414,7 +414,7 @@ int run(const Options& options) {
     case Action::check_config:
       return options.from_emqx || options.from_mosquitto ? translate_config(options) : check_config(options);
   }
-  return failure;
+  return exit_failure;
 }
 
 }  // namespace meshmq::server

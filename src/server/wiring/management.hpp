@@ -1,5 +1,5 @@
 #pragma once
-// The management API's doors: HTTP and HTTPS listeners in front of rest::ApiServer, the dashboard and its feed.
+// HTTP and HTTPS listeners in front of rest::ApiServer, the dashboard and its feed.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
