@@ -413,5 +413,17 @@ TEST(Clients, AreListedInOrderWithWhatIsKnown) {
   EXPECT_EQ(subscriptions[1].filter, "b");
 }
 
+TEST(Strangers, ShareOneLimitForTheirUnfinishedPackets) {
+  Harness h;
+  // CONNECT of 1,000,000 bytes, without its last ones.
+  const std::string begun = "\x10\xC0\x84\x3D" + std::string(999'000, 'x');
+  TestClient& first = h.open().sends_bytes(begun);
+  for (int i = 1; i < 16; ++i) EXPECT_FALSE(h.open().sends_bytes(begun).closed());
+  EXPECT_TRUE(h.open().sends_bytes(begun).closed());
+  EXPECT_FALSE(h.connect("ordinary").closed());
+  first.vanishes();
+  EXPECT_FALSE(h.open().sends_bytes(begun).closed());
+}
+
 }  // namespace
 }  // namespace meshmq::broker::testing

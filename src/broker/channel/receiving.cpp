@@ -19,7 +19,10 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
       handle_broken(*channel, result, now);
       break;
     }
-    if (result.status == mqtt::DecodeStatus::need_more) break;
+    if (result.status == mqtt::DecodeStatus::need_more) {
+      if (channel->session == nullptr) limit_strangers(*channel, bytes.size() - taken, now);
+      break;
+    }
     // A subscription to a topic finds what is published behind it; one to a group is not there before SUBACK.
     if (result.type == PacketType::publish && to_.subscribing.awaits_group(*channel)) {
       world_.sender.pause(*channel, PauseReason::group);
@@ -46,6 +49,25 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
   if (taken > 0) channel->last_received = now.mono;
   world_.metrics.bytes_received += taken;
   return taken;
+}
+
+/// Packets of ordinary size are not counted: whoever sends those comes in, whatever strangers do.
+void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now) {
+  constexpr std::size_t ordinary_bytes = 16 * 1024;
+  constexpr std::uint32_t together_bytes = 16 * 1024 * 1024;
+  if (unfinished_bytes <= ordinary_bytes) return;
+  std::erase_if(unfinished_, [&](const Unfinished& packet) {
+    const Channel* other = world_.channels.find(packet.conn, packet.generation);
+    return other == nullptr || other == &channel || other->session != nullptr ||
+           other->state == ChannelState::closed;
+  });
+  unfinished_.push_back({channel.conn, channel.generation, unfinished_bytes});
+  std::size_t sum = 0;
+  for (const Unfinished& packet : unfinished_) sum += packet.bytes;
+  if (sum <= std::max(together_bytes, channel.zone->packet_bytes_max)) return;
+  constexpr std::string_view text =
+      "unfinished packets before CONNACK take more than 16 MB, and than mqtt.max_packet_size";
+  to_.closing.fail(channel, {ReasonCode::server_busy, text, CloseReason::limit}, now);
 }
 
 /// Messages of QoS 2 are routed when the disk has them. Nothing that their client says later overtakes them,

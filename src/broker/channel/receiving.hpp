@@ -34,6 +34,14 @@ class Receiving {
   std::size_t handle(ConnId conn, std::string_view bytes, Now now);
 
  private:
+  /// A large packet that somebody without a session has begun.
+  struct Unfinished {
+    ConnId conn;
+    std::uint32_t generation = 0;
+    std::size_t bytes = 0;
+  };
+
+  void limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now);
   bool awaits_disk(const Channel& channel, mqtt::PacketType type);
   void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
   Verdict handle_packet(Channel& channel, mqtt::PacketType type, Now now);
@@ -42,6 +50,7 @@ class Receiving {
   World& world_;
   const Handlers to_;
   mqtt::Decoder decoder_;
+  std::vector<Unfinished> unfinished_;
 };
 
 }  // namespace meshmq::broker
