@@ -123,11 +123,11 @@ class AfterAKill(SceneTest):
         sleeper(node)
         node.client("publisher").publish_all("q", [f"{n:0500}" for n in range(500)])
         node.kill()
-        log = max((node.directory / "data" / "sessions").glob("*.log"))
+        log = max((node.directory / "data" / "sessions" / "store").glob("*.log"))
         content = bytearray(log.read_bytes())
         content[len(content) // 2] ^= 0xFF
         log.write_bytes(content)
-        node.start().wait_log("No client may come in: the store .*sessions is damaged")
+        node.start().wait_log("No client may come in: the store .*sessions/store is damaged")
         self.assertEqual(node.mqtt_port, 0)
         node.ctl("alarms", "deactivate", "store_damaged")
         eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")

@@ -35,7 +35,7 @@ Result<void> SessionDatabase::load(node::Control& control, const NoteDamage& not
 }
 
 void SessionDatabase::begin(store::CommitOptions options) {
-  options.reserve = path_ + ".reserve";
+  options.reserve = reserve_;
   thread_ = std::make_unique<store::CommitThread>(std::move(database_), std::move(options), log_);
 }
 

@@ -19,8 +19,8 @@ class SessionDatabase {
   /// Makes a damage known for good: no client comes in before it has been looked at.
   using NoteDamage = std::function<Result<void>(const std::string& damage)>;
 
-  SessionDatabase(std::string path, std::string node, Logger log)
-      : path_(std::move(path)), node_(std::move(node)), log_(log) {}
+  SessionDatabase(const std::string& directory, std::string node, Logger log)
+      : path_(directory + "/store"), reserve_(directory + "/reserve"), node_(std::move(node)), log_(log) {}
 
   /// Opens it, and gives all rows to the core: of a damaged one those that can be had.
   Result<void> load(node::Control& control, const NoteDamage& note);
@@ -38,6 +38,7 @@ class SessionDatabase {
   Result<void> read(node::Control& control, std::string& last);
 
   std::string path_;
+  std::string reserve_;
   std::string node_;
   Logger log_;
   std::unique_ptr<store::Database> database_;
