@@ -21,7 +21,7 @@ help:
 	@echo "make chaos     five nodes under load while links and nodes fail: what is lost, how fast it heals"
 	@echo "make fuzz      every fuzzer for SECONDS=60 seconds"
 	@echo "make bench     MeshMQ and mosquitto under the same load"
-	@echo "make format    clang-format, biome;  make lint: these, clang-tidy and tsc as checks"
+	@echo "make format    clang-format, biome;  make lint: these, clang-tidy, tsc, pyflakes and mypy as checks"
 	@echo "make deps      Debian packages (tools/deps.txt) and npm packages of the tests"
 
 deps:
@@ -52,19 +52,18 @@ cluster: build
 check: deps
 	@cmake --preset release >/dev/null
 	@cmake --build --preset release --target checks
-	@cd build/release && $(CTEST) -j$(JOBS) -L "unit|tidy"
+	@cd build/release && $(CTEST) -j$(TEST_JOBS) -L "unit|tidy"
 
-# Sanitizers first: what they find explains what the others would only show.
+# End-to-end tests mostly wait: the next tree is built meanwhile, with the time that they leave.
 test: deps
 	@cmake --preset asan >/dev/null
 	@cmake --build --preset asan
 	@cmake --preset tsan >/dev/null
+	@nice -n 19 cmake --build --preset tsan --target threaded_tests -j1 >build/tsan/build.log 2>&1 & \
+	  (cd build/asan && $(CTEST) -j$(TEST_JOBS)); status=$$?; wait; exit $$status
 	@cmake --build --preset tsan --target threaded_tests
-	@cmake --preset release >/dev/null
-	@cmake --build --preset release --target meshmq_sim
-	@$(BIN)/meshmq_sim --seeds $(SEEDS)
+	@$(MAKE) --no-print-directory sim
 	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
-	@cd build/asan && $(CTEST) -j$(TEST_JOBS)
 
 sim: deps
 	@cmake --preset release >/dev/null

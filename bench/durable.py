@@ -25,7 +25,8 @@ RESTORED_SESSIONS = 100_000
 
 
 @contextlib.contextmanager
-def started(kind: str, programs: pathlib.Path) -> Iterator[Broker]:
+def started(kind: str, programs: pathlib.Path) -> Iterator[MeshNode | Mosquitto]:
+    broker: MeshNode | Mosquitto
     with tempfile.TemporaryDirectory(prefix="meshmq-durable-") as name:
         directory = pathlib.Path(name) / kind
         if kind == "mosquitto":

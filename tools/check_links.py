@@ -7,6 +7,7 @@ usage: check_links.py [--self-test]
 import os
 import re
 import sys
+from collections.abc import Callable, Iterator
 
 from sources import ROOT, files
 
@@ -15,13 +16,13 @@ NAMED = re.compile(r"\b(docs/[a-z0-9/._-]*\w\.md)\b")
 CODE = re.compile(r"^(?: {4}|```).*$|`[^`]*`", re.MULTILINE)
 
 
-def anchors(text):
+def anchors(text: str) -> Iterator[str]:
     """GitHub's names of headings: small letters, no punctuation, hyphens for blanks."""
     for heading in re.findall(r"^#+ +(.+)$", text, re.MULTILINE):
         yield re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
 
 
-def broken(page, text, read):
+def broken(page: str, text: str, read: Callable[[str], str | None]) -> Iterator[str]:
     """Links of a page that lead nowhere. `read` gives a path's text, None if there is no such path."""
     for target, anchor, picture in LINK.findall(CODE.sub("", text)):
         path = os.path.normpath(os.path.join(os.path.dirname(page), target or picture)) if target or picture else page
@@ -32,14 +33,14 @@ def broken(page, text, read):
             yield f"{page}: {path} has no heading #{anchor}"
 
 
-def read(path):
+def read(path: str | os.PathLike) -> str | None:
     there = ROOT / path
     if there.is_dir():
         return ""
     return there.read_text(errors="replace") if there.is_file() else None
 
 
-def self_test():
+def self_test() -> int:
     tree = {"one/a.md": "# One, two\n", "b.md": ""}
     assert not list(broken("one/a.md", "[x](../b.md) [x](#one-two) `[x](no.md)` [x](https://c.d/e)", tree.get))
     for bad in ["[x](b.md)", "[x](a.md#two)", "![x](no.png)"]:
@@ -48,10 +49,10 @@ def self_test():
     return 0
 
 
-def main():
+def main() -> int:
     if "--self-test" in sys.argv:
         return self_test()
-    problems = []
+    problems: list[str] = []
     for path in files():
         text = read(path) or ""
         if path.suffix == ".md":

@@ -15,22 +15,22 @@ LISTS = {
 }
 
 
-def numbers_in_code(header, name):
-    body = re.search(rf"enum class {name}\b[^{{]*{{(.*?)}}", (ROOT / header).read_text(), re.DOTALL).group(1)
+def numbers_in_code(header: str, name: str) -> set[int]:
+    body = re.findall(rf"enum class {name}\b[^{{]*{{(.*?)}}", (ROOT / header).read_text(), re.DOTALL)[0]
     return {int(number) for number in re.findall(r"^\s*\w+ = (\d+),", body, re.MULTILINE)}
 
 
-def numbers_on_page(text, headline):
+def numbers_on_page(text: str, headline: str) -> set[int]:
     """Those in the first column of the first table below this headline: `8 delayed`, `32, 33`, `0 to 10`."""
     section = text.split(f"\n## {headline}\n", 1)[-1].split("\n## ", 1)[0]
-    found = set()
+    found: set[int] = set()
     for cell in re.findall(r"^\| ([^|]*\d[^|]*) \|", section, re.MULTILINE):
         for first, last in re.findall(r"\b(\d+)(?: to (\d+))?\b", cell):
             found.update(range(int(first), int(last or first) + 1))
     return found
 
 
-def main():
+def main() -> int:
     text = (ROOT / PAGE).read_text()
     problems = []
     for headline, (header, name) in LISTS.items():

@@ -19,13 +19,13 @@ NEEDED = re.compile(r"\(NEEDED\).*\[(.+)\]")
 OF_THE_COMPILER = {"libc", "libm", "libstdc++", "libgcc_s"}
 
 
-def needed(library):
+def needed(library: str) -> list[str]:
     """The shared libraries that this one asks for, where it lies."""
     listing = subprocess.run(["readelf", "-d", library], capture_output=True, text=True, check=True).stdout
     return [str(pathlib.Path(library).with_name(name)) for name in NEEDED.findall(listing)]
 
 
-def archives_for(libraries):
+def archives_for(libraries: list[str]) -> list[str]:
     """Of all of them and of what they need, each once."""
     found, seen, todo = [], set(), list(libraries)
     while todo:
@@ -40,7 +40,7 @@ def archives_for(libraries):
     return found
 
 
-def main():
+def main() -> int:
     shared = [word for word in sys.argv[1:] if SHARED.fullmatch(word)]
     command = [word for word in sys.argv[1:] if word not in shared]
     command += ["-Wl,--trace", "-Wl,--start-group", *archives_for(shared), "-Wl,--end-group"]

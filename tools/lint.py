@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""clang-format as a check on every file, then clang-tidy on every source file of the product.
+"""clang-format as a check on every file, then clang-tidy on the product and on new tests; pyflakes and mypy.
 
 usage: lint.py --build DIR [--jobs N] [FILE...]
 
 Without FILEs the files of a room are looked at a few at a time, as one, which reads what they all include once; files
 with SKIP_UNITY_BUILD_INCLUSION one by one. What was clean is tidied
-again only if it, a header of ours or .clang-tidy changed since (DIR/lint/).
+again only if it, a header of ours or .clang-tidy changed since (DIR/lint/). New is what the last release does not have.
 """
 
 import argparse
@@ -22,6 +22,7 @@ import time
 
 from sources import ROOT, files
 
+RELEASED = "bbfccc8"
 FILES_AT_ONCE = 36
 ALONE = re.compile(r"set_source_files_properties\(([^)]*) PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON\)")
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
@@ -30,6 +31,23 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 def check_format(paths):
     outcome = subprocess.run(["clang-format", "--dry-run", "-Werror", *map(str, paths)], cwd=ROOT)
     return outcome.returncode == 0
+
+
+def new_files(suffix: str) -> list[pathlib.Path]:
+    command = ["git", "diff", "--name-only", "--diff-filter=A", "-M30%", "-l0", RELEASED, "--", f"*{suffix}"]
+    listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    if listed.returncode != 0:
+        print(f"New {suffix} files are not told from old ones: the history lacks {RELEASED} (git fetch --unshallow)")
+    return [pathlib.Path(line) for line in listed.stdout.splitlines()]
+
+
+def check_python(build: pathlib.Path) -> bool:
+    """New files are linted; those that are no tests have their types checked."""
+    new = new_files(".py")
+    typed = [path for path in new if not {"test", "tests"} & set(path.parts)]
+    mypy = ["mypy", "--disallow-untyped-defs", "--follow-imports=silent", f"--cache-dir={build / 'mypy'}"]
+    checks = ((["pyflakes3"], new), (mypy, typed))
+    return all([subprocess.run([*tool, *paths], cwd=ROOT).returncode == 0 for tool, paths in checks if paths])
 
 
 def own_includes(path, seen):
@@ -56,7 +74,7 @@ def fingerprint(paths):
 
 def pieces(paths):
     """Lists of files that are compiled as one."""
-    for room, members in itertools.groupby(paths, key=lambda path: pathlib.Path(*path.parts[:2])):
+    for room, members in itertools.groupby(paths, key=lambda path: pathlib.Path(*path.parent.parts[:2])):
         text = (ROOT / room / "CMakeLists.txt").read_text()
         alone = {ROOT / room / name for name in " ".join(ALONE.findall(text)).split()}
         members = list(members)
@@ -103,7 +121,9 @@ def main():
     build = ROOT / options.build
     (build / "lint").mkdir(parents=True, exist_ok=True)
     commands = {entry["file"]: entry for entry in json.loads((build / "compile_commands.json").read_text())}
-    parts = [[path] for path in options.paths] or list(pieces(sources))
+    tests = [path for path in new_files(".cpp") if path.stem.endswith("_test") or path.parts[0] == "sim"]
+    parts = [[path] for path in options.paths] or [*pieces(sources), *pieces(tests)]
+    clean = check_python(build) and clean
     entries = [whole(part, build, commands) for part in parts]
     (build / "lint" / "compile_commands.json").write_text(json.dumps(entries))
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
@@ -111,7 +131,7 @@ def main():
             if complaints:
                 clean = False
                 print(complaints, end="", flush=True)
-    print(f"{len(sources)} files {'are clean' if clean else 'looked at'}, {time.monotonic() - start:.0f} s")
+    print(f"{sum(map(len, parts))} files {'are clean' if clean else 'looked at'}, {time.monotonic() - start:.0f} s")
     return 0 if clean else 1
 
 
