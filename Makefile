@@ -59,11 +59,13 @@ test: deps
 	@cmake --preset asan >/dev/null
 	@cmake --build --preset asan
 	@cmake --preset tsan >/dev/null
-	@nice -n 19 cmake --build --preset tsan --target threaded_tests -j1 >build/tsan/build.log 2>&1 & \
+	@nice -n 19 cmake --build --preset tsan --target threaded_tests -j$(JOBS) >build/tsan/build.log 2>&1 & \
 	  (cd build/asan && $(CTEST) -j$(TEST_JOBS)); status=$$?; wait; exit $$status
 	@cmake --build --preset tsan --target threaded_tests
-	@$(MAKE) --no-print-directory sim
 	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
+	@cmake --preset release >/dev/null
+	@cmake --build --preset release --target meshmq_sim
+	@cd build/release && $(CTEST) -j$(JOBS) -L sim
 
 sim: deps
 	@cmake --preset release >/dev/null

@@ -85,6 +85,7 @@ class Node:
         self.ports_path = self.directory / "ports.json"
         self.ports = {}
         self.process = None
+        self.programs = BIN
         self.directory.mkdir()
 
     @property
@@ -99,7 +100,7 @@ class Node:
             "log.level": "info",
             **self.settings,
         }
-        command = [BIN / "meshmq", "foreground", "--data-dir", self.directory / "data"]
+        command = [self.programs / "meshmq", "foreground", "--data-dir", self.directory / "data"]
         for key, value in settings.items():
             command += ["--set", f"{key}={value}"]
         return command + ["--ports-file", self.ports_path]

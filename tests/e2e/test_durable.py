@@ -1,12 +1,16 @@
-"""Durable sessions: what was acknowledged outlives a kill. MESHMQ_KILLS=200 makes the loops longer."""
+"""Durable sessions: what was acknowledged outlives a kill.
+
+MESHMQ_KILLS=200 makes the loops longer. MESHMQ_EARLIER_BIN names the programs that the rolling restart begins with.
+"""
 
 import json
 import os
+import pathlib
 import random
 import time
 
 from device import Device
-from harness import SceneTest, eventually, main, wait_running
+from harness import BIN, SceneTest, eventually, main, wait_running
 from mqtt_client import Message
 
 KILLS = int(os.environ.get("MESHMQ_KILLS", "3"))
@@ -76,6 +80,24 @@ class UnderLoad(SceneTest):
 
     def test_kills_of_members(self):
         self.kills(self.scene.cluster(3, settings=LONG_QUEUES))
+
+    def test_a_rolling_restart(self):
+        nodes = [self.scene.node(settings=LONG_QUEUES) for _ in range(3)]
+        for node in nodes:
+            node.programs = pathlib.Path(os.environ.get("MESHMQ_EARLIER_BIN", BIN))
+            node.start()
+        for node in nodes[1:]:
+            node.ctl("cluster", "join", nodes[0].name)
+        wait_running(nodes)
+
+        def restart(number):
+            nodes[number].stop()
+            nodes[number].programs = BIN
+            nodes[number].start()
+
+        devices = [Device(nodes[n % 3 :] + nodes[: n % 3], f"d{n}", 1 + n % 2) for n in range(4)]
+        self.load(devices, restart, len(nodes))
+        self.assert_once(devices)
 
 
 class AfterAKill(SceneTest):
