@@ -6,7 +6,7 @@ namespace meshmq::sim {
 
 namespace {
 
-constexpr std::uint64_t hangs = 4;
+constexpr std::uint64_t hanging_rounds = 4;
 /// Longer than cluster.suback_wait, shorter than the silence after which a node counts as gone.
 constexpr Micros standstill = 6'500_ms;
 /// A SUBACK that has waited for nobody comes within this time.
@@ -72,7 +72,7 @@ void Hanging::check_promise(const std::string& hangs) {
 
 Outcome Hanging::run() {
   build();
-  for (std::uint64_t i = 0; i < hangs; ++i) {
+  for (std::uint64_t i = 0; i < hanging_rounds; ++i) {
     const std::string hangs = names_[random_.below(names_.size())];
     note(hangs + " stands still");
     ++outcome_.faults;
