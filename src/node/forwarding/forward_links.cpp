@@ -18,7 +18,7 @@ constexpr WallMillis clock_step = 5000;
 
 /// Leaves of a parcel what has not come from this sender before. False: that is nothing.
 bool take_once(ForwardOrigin& origin, Parcel& parcel) {
-  const bool once = parcel.message->qos() == mqtt::QoS::exactly_once && parcel.ordinary();
+  const bool once = parcel.message->qos() != mqtt::QoS::at_most_once && parcel.ordinary();
   if (!once || origin.take_id(parcel.message->id())) return true;
   // Members of groups were picked anew, and nobody knows whether the first ones have it.
   if (parcel.picks) parcel.picks = std::make_shared<const broker::PickList>(false, parcel.picks->picks());

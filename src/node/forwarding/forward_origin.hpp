@@ -14,7 +14,7 @@ namespace meshmq::node {
 /// owner.
 class ForwardOrigin {
  public:
-  /// Ids of so many messages of QoS 2 are remembered.
+  /// Ids of so many messages of QoS 1 and 2 are remembered.
   static constexpr std::size_t remembered_max = 65536;
 
   void greet(std::uint64_t incarnation) {
@@ -32,7 +32,7 @@ class ForwardOrigin {
     last_seq_ = seq;
     return true;
   }
-  /// Of a message of QoS 2. False: the sender has crashed since it first came, and sends it from its disk.
+  /// False: the sender has crashed since it first came, and sends it from its disk.
   [[nodiscard]] bool take_id(std::uint64_t id) {
     if (id == 0) return true;
     if (!of_earlier_lives_.empty() && of_earlier_lives_.contains(id)) return false;
