@@ -2,7 +2,8 @@
 
 SEEDS ?= 1000
 BIN = build/release/bin
-CTEST = ctest --output-on-failure --no-tests=error
+TRIES ?= 1
+CTEST = ctest --output-on-failure --no-tests=error --repeat until-pass:$(TRIES)
 JOBS ?= $(shell nproc)
 # End-to-end tests wait more than they work.
 TEST_JOBS ?= $(shell expr $(JOBS) \* 2)

@@ -222,6 +222,7 @@ struct Received final : ForwardSocketEvents {
 };
 
 TEST_F(MeshTest, ForwardingLinksCarryMoreThanASocketTakes) {
+  const std::string frame(200'000, 'x');
   const auto a = start("a@127.0.0.1");
   const auto b = start("b@127.0.0.1");
   std::unique_ptr<ForwardSocket> out;
@@ -238,7 +239,7 @@ TEST_F(MeshTest, ForwardingLinksCarryMoreThanASocketTakes) {
   in->start(received);
   out->start(acknowledged);
   std::size_t queued = 0;
-  for (int i = 0; i < 100; ++i) queued = out->send(std::string(200'000, 'x'));
+  for (int i = 0; i < 100; ++i) queued = out->send(frame);
   EXPECT_GT(queued, 0U);
   ASSERT_TRUE(until([&] { return received.frames == 100; }));
   EXPECT_EQ(received.bytes, 20'000'000U);

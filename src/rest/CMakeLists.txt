@@ -3,6 +3,7 @@ find_library(RE2_LIBRARY re2 REQUIRED)
 meshmq_module(
   NAME rest
   LAYER 6
+  UNTHREADED
   DEPS admin http
   LIBS meshmq_boost_json ${RE2_LIBRARY})
 # Its rows are named as what they describe, as the functions of the others are.
