@@ -221,32 +221,44 @@ struct Received final : ForwardSocketEvents {
   bool gone = false;
 };
 
-TEST_F(MeshTest, ForwardingLinksCarryMoreThanASocketTakes) {
-  const std::string frame(200'000, 'x');
-  const auto a = start("a@127.0.0.1");
-  const auto b = start("b@127.0.0.1");
-  std::unique_ptr<ForwardSocket> out;
-  a->mesh->dial_forward(3, "b@127.0.0.1", [&](tl::expected<AdoptedSocket, DialError> socket) {
-    ASSERT_TRUE(socket.has_value());
-    out = std::move(*ForwardSocket::make(io, std::move(*socket), a->name, std::chrono::seconds(2), 1 << 30));
-  });
-  ASSERT_TRUE(until([&] { return out != nullptr && b->accepted != nullptr; }));
-  EXPECT_TRUE(has(b->events, "forward:a@127.0.0.1:3"));
-  auto in =
-      std::move(*ForwardSocket::make(io, std::move(*b->accepted), b->name, std::chrono::seconds(2), 1 << 30));
+class ForwardingLink : public MeshTest {
+ protected:
+  void open(Duration tick_time) {
+    a->mesh->dial_forward(3, b->name, [this, tick_time](tl::expected<AdoptedSocket, DialError> socket) {
+      ASSERT_TRUE(socket.has_value());
+      out = std::move(*ForwardSocket::make(io, std::move(*socket), a->name, tick_time, 1 << 30));
+    });
+    ASSERT_TRUE(until([&] { return out != nullptr && b->accepted != nullptr; }));
+    EXPECT_TRUE(has(b->events, "forward:a@127.0.0.1:3"));
+    in = std::move(*ForwardSocket::make(io, std::move(*b->accepted), b->name, tick_time, 1 << 30));
+    in->start(received);
+    out->start(acknowledged);
+  }
+
+  std::unique_ptr<TestNode> a = start("a@127.0.0.1");
+  std::unique_ptr<TestNode> b = start("b@127.0.0.1");
   Received received;
   Received acknowledged;
-  in->start(received);
-  out->start(acknowledged);
+  std::unique_ptr<ForwardSocket> out;
+  std::unique_ptr<ForwardSocket> in;
+};
+
+TEST_F(ForwardingLink, CarriesMoreThanASocketTakes) {
+  // Ticks rest while the queue is filled, which takes seconds under a sanitizer.
+  ASSERT_NO_FATAL_FAILURE(open(std::chrono::seconds(60)));
+  const std::string frame(200'000, 'x');
   std::size_t queued = 0;
   for (int i = 0; i < 100; ++i) queued = out->send(frame);
   EXPECT_GT(queued, 0U);
-  ASSERT_TRUE(until([&] { return received.frames == 100; }));
+  ASSERT_TRUE(until([&] { return received.frames == 100; }, std::chrono::seconds(40)));
   EXPECT_EQ(received.bytes, 20'000'000U);
   in->send("ack");
-  ASSERT_TRUE(until([&] { return acknowledged.frames == 1; }));
-  until([] { return false; }, std::chrono::seconds(4));
-  EXPECT_FALSE(received.gone) << "ticks keep an idle link alive";
+  EXPECT_TRUE(until([&] { return acknowledged.frames == 1; }));
+}
+
+TEST_F(ForwardingLink, LivesOnTicksUntilItIsClosed) {
+  ASSERT_NO_FATAL_FAILURE(open(std::chrono::seconds(2)));
+  EXPECT_FALSE(until([&] { return received.gone; }, std::chrono::seconds(4)));
   in->close();
   EXPECT_TRUE(until([&] { return received.gone && acknowledged.gone; }));
 }
