@@ -52,7 +52,7 @@ class PacketSender {
   /// `packet` with its reason string, if that may be sent.
   template <class Packet>
   void explained(Channel& channel, Packet packet, mqtt::Version version, std::string_view text);
-  /// True: the packet waits for the disk.
+  /// Packets that have to wait for the disk are taken: true.
   bool defer(Channel& channel, std::string_view packet);
   void small(Channel& channel, std::string_view packet);
   void large(Channel& channel, std::string_view packet);

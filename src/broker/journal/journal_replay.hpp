@@ -68,7 +68,7 @@ class JournalReplay {
   bool load_message(RowNumber row, ByteReader& r);
   bool load_intake(RowNumber row, ByteReader& r);
   bool load_outbox(RowNumber row, ByteReader& r);
-  /// False: the session is over, or done with the message.
+  /// Sessions that are over, or done with the message, get nothing: false.
   bool give(JournalReceiver receiver);
   static void complete(Loading& loaded, Now now);
 

@@ -15,7 +15,7 @@ class MessageReaders {
   void set(RowNumber message, std::uint32_t readers) {
     if (readers > 1) several_[message] = readers;
   }
-  /// True: that was the last reader.
+  /// Readers leave one by one: true for the last.
   [[nodiscard]] bool release(RowNumber message) {
     const auto it = several_.find(message);
     if (it == several_.end()) return true;

@@ -89,7 +89,7 @@ struct Session {
   WallMillis connected_at = 0;
   WallMillis disconnected_at = 0;
   WallMillis arrived_at = 0;  ///< from another node; 0: made here
-  /// Its newest subscription began before this: what was dispatched earlier may have passed it by.
+  /// Subscriptions all began before this: what was dispatched earlier may have passed the newest by.
   WallMillis subscribed_at = 0;
   TimePoint detached_at{};  ///< valid while offline
   TimePoint deadline{};     ///< where the registry has filed it; TimePoint{}: nowhere

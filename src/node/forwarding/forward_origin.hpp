@@ -26,13 +26,13 @@ class ForwardOrigin {
     recent_.for_each([this](std::uint64_t id) { of_earlier_lives_.insert(id); });
   }
   std::uint64_t last_seq() const { return last_seq_; }
-  /// False: it was resent, because the acknowledgement was lost with a link.
+  /// Numbers come again when their acknowledgement was lost with a link: false then.
   [[nodiscard]] bool take_number(std::uint64_t seq) {
     if (seq <= last_seq_) return false;
     last_seq_ = seq;
     return true;
   }
-  /// False: the sender has crashed since it first came, and sends it from its disk.
+  /// Ids come again when the sender has crashed and sends from its disk: false then.
   [[nodiscard]] bool take_id(std::uint64_t id) {
     if (id == 0) return true;
     if (!of_earlier_lives_.empty() && of_earlier_lives_.contains(id)) return false;
@@ -45,7 +45,7 @@ class ForwardOrigin {
   void await_disk(std::uint64_t frame, std::uint64_t seq_before) {
     ++unkept_.try_emplace(frame, Unkept{seq_before, 0}).first->second.messages;
   }
-  /// False: the frame is another sender's.
+  /// Frames of another sender are left alone: false.
   bool kept(std::uint64_t frame) {
     const auto it = unkept_.find(frame);
     if (it == unkept_.end()) return false;

@@ -43,7 +43,7 @@ class Receipts {
     if (!asking_ || sender_.kind == Sender::Kind::nobody) return {};
     return {expect(), worker_.self.value};
   }
-  /// True: the sender has to wait.
+  /// Senders have to wait if this is true.
   bool end();
 
   static bool are_in(const Parcel& parcel) {
