@@ -1,13 +1,14 @@
 #pragma once
-// Backends of authentication that need the outside. Each is one source file that defines its MakeBackend.
+// Backends of authentication that need the outside. Each has a MakeBackend and a row in backends.cpp.
 
 #include <functional>
 #include <memory>
-#include <vector>
+#include <span>
+#include <string_view>
 
+#include "access/backend_settings.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
-#include "config/access_options.hpp"
 #include "node/access/auth_backend.hpp"
 
 namespace boost::asio {
@@ -19,23 +20,21 @@ namespace meshmq::access {
 /// What a backend is made from; it may keep a copy.
 struct BackendContext {
   boost::asio::io_context& io;  ///< the control thread's loop; it outlives the backend
-  config::Access options;
-  /// The way of an answer that AuthBackend::ask() has put off. Called from the loop, not from a destructor.
+  BackendSettings settings;
+  /// The way of an answer that ask() has put off. Called from the loop, never from within ask(), cancel() or
+  /// a destructor. The next ask() may come from within this call.
   std::function<void(node::AuthQuestionId, node::AuthAnswer)> answer;
   Logger log;
 };
 
-/// A backend, or nullptr if the options do not ask for it. An error ends the start of the node.
+/// A backend, or nullptr if the settings do not ask for it. An error ends the start of the node.
 using MakeBackend = Result<std::unique_ptr<node::AuthBackend>>(const BackendContext&);
 
-#define MESHMQ_DECLARE(name) MakeBackend make_##name##_backend;
-MESHMQ_AUTH_BACKENDS(MESHMQ_DECLARE)
-#undef MESHMQ_DECLARE
-
-inline std::vector<MakeBackend*> backend_makers() {
-#define MESHMQ_ROW(name) make_##name##_backend,
-  return {MESHMQ_AUTH_BACKENDS(MESHMQ_ROW)};
-#undef MESHMQ_ROW
-}
+struct BackendKind {
+  std::string_view name;
+  MakeBackend* make;
+};
+/// All kinds, in the order in which they are asked where auth_order and acl_order are silent.
+std::span<const BackendKind> backend_kinds();
 
 }  // namespace meshmq::access

@@ -28,10 +28,12 @@ struct Broker::Parts {
   Subscribing subscribing{world, closing};
   Authenticating authenticating{world, closing};
   Timekeeping timekeeping{world, closing};
+  Authorizing authorizing{world, closing, life, timekeeping};
   Connecting connecting{world, subscribing, life, closing, authenticating, presence, timekeeping};
   SessionTransfer transfer{world, life, closing, subscribing};
   Clients clients{world, life, closing, subscribing};
-  Receiving receiving{world, {connecting, authenticating, publishing, acknowledging, subscribing, closing}};
+  Receiving receiving{
+      world, {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing}};
 };
 
 Broker::Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,
@@ -107,6 +109,9 @@ SessionLife& Broker::life() {
 Access& Broker::access() {
   return parts_->world.access;
 }
+Authorizing& Broker::authorizing() {
+  return parts_->authorizing;
+}
 Clients& Broker::clients() {
   return parts_->clients;
 }
@@ -148,6 +153,7 @@ bool Broker::has_work() const {
 
 void Broker::tick(Now now) {
   parts_->timekeeping.tick(now);
+  parts_->authorizing.tick(now);
   parts_->world.flapping.tick(now.mono);
   parts_->pacing.tick(now);
   parts_->life.tick(now);

@@ -25,6 +25,7 @@
 namespace meshmq::broker {
 
 class Access;
+class Authorizing;
 class Clients;
 class Connecting;
 class Dispatcher;
@@ -75,6 +76,7 @@ class Broker {
   SessionJournal& journal();    ///< changes of durable sessions
   SessionLife& life();          ///< what follows when the disk has them
   Access& access();             ///< rules of who may do what
+  Authorizing& authorizing();   ///< answers of backends about clients that are connected
   Clients& clients();           ///< lists, and what operators do with clients
   Observation& observation();   ///< what operators look at
   Explaining explaining();      ///< why a message would reach a client, or not

@@ -63,7 +63,7 @@ std::vector<ExplainStep> Explaining::delivery(const ExplainQuestion& question, N
   const Matched matched = match(*session, question);
   if (!say_subscriptions(*session, question, matched)) return std::move(steps_);
   say_groups(matched);
-  say_access(*session, matched);
+  say_access(*session, matched, now);
   const mqtt::QoS granted = world_.delivery.qos_for(*session, question.qos, matched.qos);
   add("qos", true,
       fmt::format("published at QoS {}, subscribed at QoS {}: delivered at QoS {}{}", number(question.qos),
@@ -146,17 +146,21 @@ void Explaining::say_groups(const Matched& matched) {
   }
 }
 
-void Explaining::say_access(Session& session, const Matched& matched) {
+void Explaining::say_access(Session& session, const Matched& matched, Now now) {
   Channel* channel = session.online ? world_.channels.find(session.conn) : nullptr;
   if (channel == nullptr) return;
   for (const std::string& filter : matched.filters) {
     const auto shared = topic::parse_shared(filter);
-    if (world_.access.would_subscribe(*channel, shared ? shared->filter : filter)) continue;
+    std::string_view own = shared ? shared->filter : filter;
+    if (session.view && own.starts_with(session.view->mountpoint))
+      own.remove_prefix(session.view->mountpoint.size());
+    const auto [allowed, why] = world_.access.explain(*channel, AclAction::subscribe, own, now);
+    if (allowed && !why.empty()) add("access", true, fmt::format("it may subscribe to '{}' ({})", own, why));
+    if (allowed) continue;
     // [MQTT5 3.8.4] Rules are asked when a client subscribes, not for every message.
     add("access", true,
-        fmt::format("it might not subscribe to '{}' today, but has (acl_file, acl rules): the subscription "
-                    "stands",
-                    filter));
+        fmt::format("it might not subscribe to '{}' today, but has ({}): the subscription stands", filter,
+                    why.empty() ? "acl_file, acl rules" : why));
   }
 }
 

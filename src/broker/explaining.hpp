@@ -36,7 +36,7 @@ class Explaining {
   void say_session(const Session& session, Now now);
   bool say_subscriptions(Session& session, const ExplainQuestion& question, const Matched& matched);
   void say_groups(const Matched& matched);
-  void say_access(Session& session, const Matched& matched);
+  void say_access(Session& session, const Matched& matched, Now now);
   void say_way_out(const Session& session, std::string_view topic, mqtt::QoS qos);
 
   World& world_;

@@ -1,6 +1,7 @@
 // Keys of who may come in and do what: for all zones, then for one.
 
 #include "config/assign.hpp"
+#include "config/chain_order.hpp"
 #include "config/schema.hpp"
 #include "sasl/password_hash.hpp"
 #include "sasl/scram.hpp"
@@ -30,7 +31,23 @@ template <auto Field>
 void user(Target& t, const Value& v) {
   assign(t.user->*Field, v);
 }
+template <auto Field>
+void answer_cache(Target& t, const Value& v) {
+  assign(t.config.node.auth_cache.*Field, v);
+}
+template <auto Field>
+void worker_access(Target& t, const Value& v) {
+  assign(t.config.node.broker.*Field, v);
+}
+template <auto Field>
+void chain_order(Target& t, const Value& v) {
+  t.zone->*Field = parse_chain_order(v.text);
+}
 
+void allow_anonymous(Target& t, const Value& v) {
+  t.zone->allow_anonymous = v.text == "true";
+  t.zone->quick_deny = v.text == "false_quick_deny";
+}
 void argon2_memory(Target& t, const Value& v) {
   t.config.node.password_hashing.memory_kib = static_cast<std::uint32_t>(v.number / 1024);
 }
@@ -48,12 +65,21 @@ using B = broker::Config;
 using N = node::Config;
 using H = sasl::PasswordHashing;
 using U = node::ConfiguredUser;
+using Cached = node::AuthCacheSettings;
+constexpr Range up_to_a_year = {0, 31'536'000'000};
+constexpr std::string_view anonymous_words = "true false false_quick_deny";
 constexpr std::string_view nomatch_words = "allow deny";
 constexpr std::string_view deny_words = "ignore disconnect";
 
 constexpr Key access_table[] = {
-    {"allow_anonymous", Type::boolean, new_clients, "true",
-     "Whether clients come in that no other way of authentication knows", zone_access<&B::allow_anonymous>},
+    {"allow_anonymous",
+     Type::word,
+     new_clients,
+     "true",
+     "Whether clients come in that no other way of authentication knows",
+     allow_anonymous,
+     {},
+     anonymous_words},
     {"acl_nomatch",
      Type::word,
      new_clients,
@@ -125,8 +151,52 @@ constexpr Key access_table[] = {
      "Longest time for a check, and for a client to answer in enhanced authentication",
      node_access<&N::auth_timeout>,
      {1, INT64_MAX}},
-    {"zone.*.allow_anonymous", Type::boolean, new_clients, "", "As allow_anonymous, for this zone",
-     zone_access<&B::allow_anonymous>},
+    {"auth_order", Type::text, at_once, "none",
+     "Backends that are asked first who a client is, such as `jwt, mnesia`; `-http` leaves one out",
+     chain_order<&B::auth_order>},
+    {"acl_order", Type::text, new_clients, "none",
+     "Backends whose rules come first; `-http` leaves one out. acl_file is always last",
+     chain_order<&B::acl_order>},
+    {"auth.cache.ttl", Type::duration_or_integer, at_once, "1m",
+     "How long a backend's answer about a known client is kept; 0: not at all", answer_cache<&Cached::ttl>,
+     up_to_a_year},
+    {"auth.cache.negative_ttl", Type::duration_or_integer, at_once, "5s",
+     "How long a backend's answer about an unknown or refused client is kept",
+     answer_cache<&Cached::negative_ttl>, up_to_a_year},
+    {"auth.cache.max_entries",
+     Type::integer,
+     at_once,
+     "100000",
+     "Answers that a node keeps of each backend",
+     answer_cache<&Cached::entries_max>,
+     {0, UINT32_MAX}},
+    {"auth.stale_max", Type::duration_or_integer, at_once, "10m",
+     "How long beyond acl_cache_ttl connected clients keep their rules while a backend fails",
+     worker_access<&B::auth_stale_max>, up_to_a_year},
+    {"enable_acl_cache", Type::flag, at_once, "on",
+     "Whether answers of backends about rules and topics are kept", answer_cache<&Cached::rules>},
+    {"acl_cache_ttl", Type::duration_or_integer, at_once, "1m",
+     "How long answers of backends about rules and topics are kept", answer_cache<&Cached::rules_ttl>,
+     up_to_a_year},
+    {"acl_cache_max_size",
+     Type::integer,
+     at_once,
+     "32",
+     "Answers of auth.http.acl_req that a connection keeps, for publishing and for subscribing",
+     worker_access<&B::acl_cache_max>,
+     {0, UINT32_MAX}},
+    {"zone.*.auth_order", Type::text, at_once, "", "As auth_order, for this zone",
+     chain_order<&B::auth_order>},
+    {"zone.*.acl_order", Type::text, new_clients, "", "As acl_order, for this zone",
+     chain_order<&B::acl_order>},
+    {"zone.*.allow_anonymous",
+     Type::word,
+     new_clients,
+     "",
+     "As allow_anonymous, for this zone",
+     allow_anonymous,
+     {},
+     anonymous_words},
     {"zone.*.enable_ban", Type::flag, new_clients, "on", "Whether bans hold for the clients of this zone",
      zone_access<&B::enable_ban>},
     {"flapping_detect_policy", Type::flapping, at_once, "30, 1m, 5m",

@@ -25,7 +25,10 @@ Effect effect_of(std::string_view key) {
 
 bool is_secret(std::string_view key) {
   const std::string_view last = key.substr(key.rfind('.') + 1);
-  return last == "cookie" || last == "password" || last == "key_password" || last == "secret";
+  // Headers carry the keys of services.
+  if (matches("auth.http.*.headers.*", key)) return last != "content_type" && last != "content-type";
+  return last == "cookie" || last == "password" || last == "key_password" || last == "bind_password" ||
+         last == "secret";
 }
 
 std::string_view scope_of(std::string_view key) {

@@ -46,9 +46,8 @@ constexpr ForeignKey foreign_table[] = {
     {"log.error_logger", R::not_here},
 
     // ---- who may do what: nothing is silently left open
-    {"enable_acl_cache", R::not_here, "on"},
-    {"acl_cache_max_size", R::not_here, "32"},
-    {"acl_cache_ttl", R::not_here, "1m"},
+    {"auth.http.enable_pipelining", R::not_here, "false"},
+    {"auth.jwt.signature_format", R::not_here, "raw"},
 
     // ---- zone
     {"zone.*.enable_stats", R::not_here},

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "config/anonymous.hpp"
+#include "config/chain_order.hpp"
 #include "config/nearest.hpp"
 #include "config/schema.hpp"
 #include "config/source.hpp"
@@ -28,7 +29,8 @@ auto find_pattern(const Table& table, std::string_view key) -> decltype(table.da
 
 /// Whether a key without name of a zone counts in all of them.
 bool counts_in_zones(std::string_view key) {
-  constexpr std::string_view keys_of_access[] = {"allow_anonymous", "acl_nomatch", "acl_deny_action"};
+  constexpr std::string_view keys_of_access[] = {"allow_anonymous", "acl_nomatch", "acl_deny_action",
+                                                 "auth_order", "acl_order"};
   return key.starts_with("zone.") || key.starts_with("mqtt.") ||
          std::find(std::begin(keys_of_access), std::end(keys_of_access), key) != std::end(keys_of_access);
 }
@@ -228,7 +230,7 @@ class Loader {
     for (const Key& key : keys()) {
       if (counts_in_zones(key.key)) {
         apply_to_zones(key);
-      } else if (key.key.find('*') != std::string_view::npos && key.key.starts_with("auth.")) {
+      } else if (key.key.starts_with("auth.user.") || key.key.starts_with("auth.client.")) {
         apply_to_users(key);
       } else if (key.key.starts_with("listener.")) {
         for (Listener& listener : result_.config.listeners) {
@@ -275,6 +277,7 @@ class Loader {
                                   setting == settings_.end() ? "default" : setting->second.origin, &key});
     if (text.empty()) return;
     const auto value = parse(key, text, setting == settings_.end() ? nullptr : &setting->second);
+    target.key = instance;
     if (value) key.apply(target, *value);
   }
 
@@ -396,6 +399,10 @@ class Loader {
     if (config.node.redial_min > config.node.redial_max) {
       error_at(settings_.contains("cluster.redial_max") ? "cluster.redial_max" : "cluster.redial_min",
                "cluster.redial_min is greater than cluster.redial_max");
+    }
+    for (const auto& [key, setting] : settings_) {
+      if (const std::string error = chain_order_error(key, setting.value); !error.empty())
+        error_at(key, error);
     }
     warn_of_default_secret(config.management);
     const std::string& name = config.node.name;

@@ -24,6 +24,7 @@ struct Target {
   HttpListener* https = nullptr;         ///< of dashboard.listener.https, management.listener.https
   std::string_view name =
       {};  ///< of `module.subscription.<name>`: what the `*` of a key of modules stands for
+  std::string_view key = {};  ///< as the user writes it
 };
 
 /// The kinds of listeners, as their keys have them.
@@ -65,6 +66,9 @@ std::span<const Key> keys();
 std::span<const Key> zone_keys();
 /// Who may come in and do what; those without a dot count in every zone.
 std::span<const Key> access_keys();
+/// Those of backends of authentication, whose Key::apply is backend_setting().
+std::span<const Key> backend_keys();
+void backend_setting(Target& t, const Value& v);
 /// Whose `.listener.https` the key belongs to; nullptr: it is another one.
 HttpListener* https_listener_of(Management& management, std::string_view key);
 /// Those of listeners, `{...}` not expanded; part of keys().

@@ -36,7 +36,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
                           std::string bytes) { return cluster.send_message(node, std::move(bytes)); }),
       settings(tables, writer, ports),
       operator_writes(config, ports, cluster, writer, store, disk),
-      access(config, tables, writer, ports, log, hash_mix(seed, 3)),
+      access(config, tables, writer, ports, alarms, log, hash_mix(seed, 3)),
       admissions(config, access, ports, hash_mix(seed, 2)),
       watches(config, tables, writer, ports),
       wills(config, incarnation, ports, cluster, sessions.moves(), log),

@@ -46,14 +46,23 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
                             std::string_view topic) {
   if (!channel.zone->enable_acl) return !topic::is_system(topic);
   ++metrics_.client_check_acl;
-  const std::string address = address_of(channel.peer->name);
-  return count(make(*channel.zone, {client_id, username, address})->may_publish(topic));
+  const std::string address =
+      address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername);
+  const AclClient client{client_id, username, address};
+  Standing* standing = standing_of(channel);
+  if (standing == nullptr) return count(make(*channel.zone, client)->may_publish(topic));
+  if (const auto said = verdict_on(*standing, AclAction::publish, topic)) return count(*said);
+  return count(make(*channel.zone, client, standing->rights, /*superuser=*/false)->may_publish(topic));
 }
 
 void Access::renew(Channel& channel) {
   const Session& session = *channel.session;
   const std::string address = address_of(session.peername);
-  channel.acl = make(*channel.zone, {session.client_id, session.username, address});
+  const AclClient client{session.client_id, session.username, address};
+  const Standing* standing = standing_of(channel);
+  channel.acl = standing == nullptr
+                    ? make(*channel.zone, client)
+                    : make(*channel.zone, client, standing->rights, standing->rights.superuser);
   channel.acl_generation = generation_;
 }
 

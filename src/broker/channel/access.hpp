@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "broker/channel/channel.hpp"
@@ -35,23 +36,42 @@ class Access {
   bool may_publish(Channel& channel, std::string_view topic) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     ++metrics_.client_check_acl;
-    return count(acl_of(channel).may_publish(topic));
+    return count(would_publish(channel, topic));
   }
   bool may_subscribe(Channel& channel, std::string_view filter) {
     if (!channel.zone->enable_acl) return true;
     ++metrics_.client_check_acl;
-    return count(acl_of(channel).may_subscribe(filter));
+    return count(would_subscribe(channel, filter));
   }
   // --- the same for operators: not counted
   bool would_publish(Channel& channel, std::string_view topic) {
-    return channel.zone->enable_acl ? acl_of(channel).may_publish(topic) : !topic::is_system(topic);
+    if (!channel.zone->enable_acl) return !topic::is_system(topic);
+    if (channel.auth) [[unlikely]] {
+      if (const auto said = overruled(channel, AclAction::publish, topic)) return *said;
+    }
+    return acl_of(channel).may_publish(topic);
   }
   bool would_subscribe(Channel& channel, std::string_view filter) {
-    return !channel.zone->enable_acl || acl_of(channel).may_subscribe(filter);
+    if (!channel.zone->enable_acl) return true;
+    return overruled(channel, AclAction::subscribe, filter).value_or(acl_of(channel).may_subscribe(filter));
   }
-  /// Of a client that connects.
+  struct Explanation {
+    bool allowed = false;
+    std::string why;  ///< the backend, question and row that decide; empty: no backend has a say
+  };
+  Explanation explain(Channel& channel, AclAction action, std::string_view topic, Now now);
+  /// Also of a client that is not connected yet.
   bool may_leave_will(const Channel& channel, std::string_view client_id, std::string_view username,
                       std::string_view topic);
+
+  // --- topics that a backend is asked about
+  /// Whether a rule decides that comes before that backend.
+  bool decides_unasked(const Standing& standing, const AclClient& client, AclAction action,
+                       std::string_view topic) const;
+  void learn(Standing& standing, const AclClient& client, std::vector<JudgedTopic> topics) const;
+  void drop_outdated_topics(Standing& standing) const {
+    if (std::exchange(standing.topics_generation, generation_) != generation_) standing.forget_topics();
+  }
 
  private:
   /// Rules of which all clients that they speak of can share the outcome.
@@ -73,6 +93,11 @@ class Access {
   using RulesByName = std::map<std::string, AclRulesPtr, std::less<>>;
   static AclRulesPtr find(const RulesByName& rules, std::string_view name);
   ClientAclPtr make(const Config& zone, const AclClient& client);
+  ClientAclPtr make(const Config& zone, const AclClient& client, const Rights& rights, bool superuser);
+  void add_rules(const RuleLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
+  /// What holds whatever the client's ClientAcl says.
+  static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic);
+  static std::optional<bool> verdict_on(Standing& standing, AclAction action, std::string_view topic);
   /// Which rules speak of the client, as a key; empty if one of them is personal.
   std::string share_key(const Config& zone, const AclClient& client) const;
 

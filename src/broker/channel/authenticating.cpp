@@ -3,6 +3,10 @@
 #include <memory>
 #include <utility>
 
+#include "topic/delayed_topic.hpp"
+#include "topic/placeholders.hpp"
+#include "topic/shared_filter.hpp"
+
 namespace meshmq::broker {
 
 using mqtt::ReasonCode;
@@ -25,8 +29,11 @@ std::string text(const std::optional<std::string_view>& value) {
 }  // namespace
 
 const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect& packet,
-                                           std::string_view bytes) {
-  if (channel.auth && channel.auth->admission) return &*channel.auth->admission;
+                                           std::string_view client_id, std::string_view bytes) {
+  if (channel.auth && channel.auth->admission) {
+    if (channel.auth->standing) complete_standing(channel, packet, client_id);
+    return channel.auth->admission.get();
+  }
   ++world_.metrics.client_authenticate;
   if (!packet.authentication_method && !world_.access.asks()) {
     const Admission& admission = channel.zone->allow_anonymous ? anonymous : stranger;
@@ -34,13 +41,8 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
     return &admission;
   }
   channel.auth = std::make_unique<Authentication>();
-  AdmissionRequest request{.client_id = std::string(packet.client_id),
-                           .username = text(packet.username),
-                           .peername = channel.peer->name,
-                           .zone = channel.peer->zone,
-                           .method = text(packet.authentication_method),
-                           .data = text(packet.authentication_data)};
-  if (packet.password) request.password = std::string(*packet.password);
+  if (packet.client_id.empty()) channel.auth->assigned_id = client_id;
+  AdmissionRequest request = request_of(channel, packet, client_id);
   if (packet.authentication_method) {
     channel.auth->method = request.method;
     channel.auth->connect = bytes;
@@ -54,12 +56,53 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   return nullptr;
 }
 
+AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::Connect& packet,
+                                            std::string_view client_id) const {
+  const std::string_view username = packet.username.value_or("");
+  AdmissionRequest request{
+      .client_id = std::string(client_id),
+      .username = std::string(username),
+      .peername = channel.peer->name,
+      .zone = channel.peer->zone,
+      .method = text(packet.authentication_method),
+      .data = text(packet.authentication_data),
+      .port = channel.listener_port,
+      .cn = channel.peer->cn,
+      .dn = channel.peer->dn,
+      .mountpoint = expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or("")};
+  if (packet.password) request.password = std::string(*packet.password);
+  if (packet.will) request.topics.push_back({.topic = will_topic(*packet.will)});
+  for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
+    const auto filter = topic::put_names(wanted.filter, {client_id, username});
+    if (!filter) continue;
+    const auto shared = topic::parse_shared(*filter);
+    request.topics.push_back({.subscribe = true, .topic = shared ? std::string(shared->filter) : *filter});
+  }
+  return request;
+}
+
+std::string Authenticating::will_topic(const mqtt::Will& will) const {
+  return std::string(world_.config.delayed ? topic::final_topic(will.topic) : will.topic);
+}
+
+void Authenticating::complete_standing(Channel& channel, const mqtt::Connect& packet,
+                                       std::string_view client_id) const {
+  Standing& standing = *channel.auth->standing;
+  standing.zone = channel.peer->zone;
+  if (packet.password && standing.rights.accepted_by) standing.password = std::string(*packet.password);
+  if (packet.will) standing.will_topic = will_topic(*packet.will);
+  standing.rights.topics = std::vector<JudgedTopic>();
+  const std::string address = address_of(channel.peer->name);
+  world_.access.learn(standing, {client_id, packet.username.value_or(""), address},
+                      channel.auth->admission->rights->topics);
+}
+
 void Authenticating::admitted(Channel& channel) {
   if (!channel.auth) return;
   channel.auth->username = std::move(channel.auth->admission->username);
   channel.auth->admission.reset();
   channel.auth->connect = std::string();
-  if (channel.auth->method.empty()) channel.auth = nullptr;
+  if (channel.auth->method.empty() && !channel.auth->standing) channel.auth = nullptr;
 }
 
 void Authenticating::ask(Channel& channel, AdmissionRequest request) {
@@ -70,7 +113,7 @@ void Authenticating::ask(Channel& channel, AdmissionRequest request) {
 Verdict Authenticating::handle(Channel& channel, const mqtt::Auth& packet) {
   ++world_.metrics.packets_auth_received;
   // [MQTT-4.12.0-6]
-  if (!channel.auth)
+  if (!channel.auth || channel.auth->method.empty())
     return Fatal{ReasonCode::protocol_error, "AUTH without an authentication method in CONNECT"};
   if (channel.session == nullptr) ++channel.auth->traffic.packets_received;
   // [MQTT-4.12.0-5]
@@ -116,7 +159,8 @@ Channel* Authenticating::answered(AdmissionToken token, Admission admission, Now
     return nullptr;
   }
   if (over) {
-    channel->auth->admission = std::move(admission);
+    if (admission.rights) channel->auth->standing = std::make_unique<Standing>(Standing{*admission.rights});
+    channel->auth->admission = std::make_unique<Admission>(std::move(admission));
     return channel;
   }
   channel->auth->clients_turn = true;

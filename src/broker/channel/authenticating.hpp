@@ -18,7 +18,8 @@ class Authenticating {
 
   /// What is known about the client of this CONNECT. nullptr: the channel waits, or has been closed; `bytes`
   /// are the packet as it came.
-  const Admission* admission(Channel& channel, const mqtt::Connect& packet, std::string_view bytes);
+  const Admission* admission(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
+                             std::string_view bytes);
   /// The client is connected.
   static void admitted(Channel& channel);
   /// [MQTT5 3.15]
@@ -31,6 +32,11 @@ class Authenticating {
                const Admission& admission);
 
  private:
+  AdmissionRequest request_of(const Channel& channel, const mqtt::Connect& packet,
+                              std::string_view client_id) const;
+  std::string will_topic(const mqtt::Will& will) const;
+  /// What the channel's Standing needs of CONNECT.
+  void complete_standing(Channel& channel, const mqtt::Connect& packet, std::string_view client_id) const;
   void ask(Channel& channel, AdmissionRequest request);
   Verdict begin_again(Channel& channel, const mqtt::Auth& packet);
   Verdict go_on(Channel& channel, const mqtt::Auth& packet);

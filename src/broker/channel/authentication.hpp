@@ -1,26 +1,30 @@
 #pragma once
 // How far a client has come in proving who it is.
 
-#include <optional>
+#include <memory>
 #include <string>
 
+#include "broker/channel/standing.hpp"
 #include "broker/contract/admission.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/traffic.hpp"
 
 namespace meshmq::broker {
 
-/// Of a channel that has asked the node; while it is connected, of one that may prove itself again.
+/// Of a channel that has asked the node; while it is connected, of one that may prove itself again or
+/// has a Standing.
 struct Authentication {
   AdmissionToken exchange;    ///< of AdmissionPort::ask(), until it is over; 0: none
   bool clients_turn = false;  ///< in the exchange, AUTH is due
   /// The answer; from then until the client is connected.
-  std::optional<Admission> admission;
+  std::unique_ptr<Admission> admission;
   std::string method;    ///< empty: a password, or nothing
   std::string username;  ///< proven by the method
   /// CONNECT as it came, until the client is connected. Only with a method: AUTH comes behind it.
   std::string connect;
-  Traffic traffic{};  ///< AUTH, until the client is connected
+  Traffic traffic{};        ///< AUTH, until the client is connected
+  std::string assigned_id;  ///< of a client that brought none, until it is connected
+  std::unique_ptr<Standing> standing;
 };
 
 }  // namespace meshmq::broker

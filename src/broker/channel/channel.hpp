@@ -40,7 +40,7 @@ inline bool is_open(ChannelState state) {
 }
 
 /// Why a client is not being read. It is read again when no reason is left.
-enum class PauseReason : std::uint8_t {
+enum class PauseReason : std::uint16_t {
   route = 1,       ///< Router::route() said congested
   acks = 2,        ///< its Receive Maximum of publishes wait to be settled, or it waits for the disk
   output = 4,      ///< it does not read what it asks for
@@ -49,6 +49,7 @@ enum class PauseReason : std::uint8_t {
   known = 32,      ///< CONNACK waits until others know of the session
   group = 64,      ///< a PUBLISH is next, and the groups that its client has just joined are not known
   pace = 128,      ///< it publishes faster than others read, or than memory allows: see Pacing
+  access = 256,    ///< its next packet waits for a backend: see Authorizing
 };
 inline constexpr std::uint16_t pending_subscribes_max = 64;
 
@@ -61,10 +62,10 @@ struct Channel {
   const Config* zone = nullptr;  ///< whose limits it keeps to
   ChannelState state = ChannelState::connecting;
   mqtt::Version version = mqtt::Version::v3_1_1;
-  std::uint8_t paused = 0;           ///< PauseReasons
-  bool claimed = false;              ///< no other node has the session
+  std::uint16_t paused = 0;          ///< PauseReasons
   std::uint32_t acl_generation = 0;  ///< of `acl`
   SessionToken claim;                ///< of SessionPort::claim(), until it is connected
+  bool claimed = false;              ///< no other node has the session
   bool left_behind = false;          ///< an older session of this client is out of reach
   /// [MQTT-3.1.2-29] Whether reason strings may be sent; not before CONNECT has said so.
   bool problem_information = false;
@@ -83,5 +84,9 @@ struct Channel {
 };
 // Allocations grow by 16 bytes.
 static_assert(sizeof(Channel) <= 136);
+
+inline Standing* standing_of(const Channel& channel) {
+  return channel.auth ? channel.auth->standing.get() : nullptr;
+}
 
 }  // namespace meshmq::broker

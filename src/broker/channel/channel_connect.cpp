@@ -70,7 +70,8 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
     world_.output.move(channel.conn, home_of(packet.client_id));
     return;
   }
-  const std::string assigned = packet.client_id.empty() ? assign_client_id() : std::string();
+  std::string assigned = channel.auth ? channel.auth->assigned_id : std::string();
+  if (packet.client_id.empty() && assigned.empty()) assigned = assign_client_id();
   const std::string_view client_id = packet.client_id.empty() ? std::string_view(assigned) : packet.client_id;
   const mqtt::Connack connack =
       make_connack(*channel.zone, packet, nameless ? client_id : std::string_view());
@@ -226,7 +227,7 @@ void Connecting::trace_connected(const Session& session, const mqtt::Connect& pa
 
 bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                        std::string_view bytes, Now now) {
-  const Admission* admission = authenticating_.admission(channel, packet, bytes);
+  const Admission* admission = authenticating_.admission(channel, packet, client_id, bytes);
   if (admission == nullptr) return false;
   const std::string_view username = packet.username.value_or("");
   if (admission->reason != ReasonCode::success) {
@@ -379,7 +380,7 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   session.packet_bytes_max = channel.packet_bytes_max;
   session.inflight.set_window(
       std::min(packet.receive_maximum, std::max<std::uint16_t>(config.inflight_max, 1)));
-  session.view = make_view(config, session, packet.topic_alias_max);
+  session.view = make_view(channel, session, packet.topic_alias_max);
   if (packet.will) keep_will(session, channel, *packet.will, now);
 }
 
@@ -407,14 +408,18 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   session.will = std::make_unique<PendingWill>(PendingWill{std::move(message), will.delay_s});
 }
 
-std::unique_ptr<TopicView> Connecting::make_view(const Config& config, const Session& session,
+std::unique_ptr<TopicView> Connecting::make_view(const Channel& channel, const Session& session,
                                                  std::uint16_t topic_alias_max) {
+  const Config& config = *channel.zone;
+  const Standing* standing = standing_of(channel);
+  const auto given = standing == nullptr ? std::nullopt : standing->rights.mountpoint;
   // [MQTT-3.1.2-26], [MQTT-3.1.2-27]
   const std::uint16_t aliases = std::min(topic_alias_max, config.topic_alias_max_out);
-  if (aliases == 0 && config.mountpoint.empty()) return nullptr;
+  if (aliases == 0 && config.mountpoint.empty() && !given) return nullptr;
   auto view = std::make_unique<TopicView>();
   if (aliases != 0) view->aliases.emplace(aliases, world_.random.next());
-  view->mountpoint = expand_mountpoint(config.mountpoint, session.client_id, session.username).value_or("");
+  view->mountpoint =
+      given ? *given : expand_mountpoint(config.mountpoint, session.client_id, session.username).value_or("");
   return view;
 }
 

@@ -70,7 +70,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
 }
 
 void Publishing::pause_if_congested(Channel& channel, const RouteResult& result) {
-  if (!result.congested || (channel.paused & static_cast<std::uint8_t>(PauseReason::route)) != 0) return;
+  if (!result.congested || (channel.paused & static_cast<std::uint16_t>(PauseReason::route)) != 0) return;
   world_.sender.pause(channel, PauseReason::route);
   paused_.push_back({channel.conn, channel.generation});
 }

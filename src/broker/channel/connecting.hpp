@@ -90,7 +90,7 @@ class Connecting {
   /// Where what is published to `topic` arrives, later perhaps.
   std::string_view end_of(std::string_view topic) const;
   /// Nothing if topics are for this client what they are.
-  std::unique_ptr<TopicView> make_view(const Config& config, const Session& session,
+  std::unique_ptr<TopicView> make_view(const Channel& channel, const Session& session,
                                        std::uint16_t topic_alias_max);
   /// All but whether the session was there. `assigned_client_id`: empty if the client brought one.
   static mqtt::Connack make_connack(const Config& config, const mqtt::Connect& packet,

@@ -11,7 +11,8 @@ void Pacing::slow_down(std::string_view client_id, Now now) {
 }
 
 void Pacing::pause(Channel& channel, Now now) {
-  if (!is_open(channel.state) || (channel.paused & static_cast<std::uint8_t>(PauseReason::pace)) != 0) return;
+  if (!is_open(channel.state) || (channel.paused & static_cast<std::uint16_t>(PauseReason::pace)) != 0)
+    return;
   world_.sender.pause(channel, PauseReason::pace);
   paused_.push_back({channel.conn, channel.generation, now.mono + pause_time});
 }

@@ -119,13 +119,13 @@ void PacketSender::explained(Channel& channel, Packet packet, Version version, s
 
 void PacketSender::pause(Channel& channel, PauseReason reason) {
   if (channel.paused == 0) output_.pause_reading(channel.conn);
-  channel.paused |= static_cast<std::uint8_t>(reason);
+  channel.paused |= static_cast<std::uint16_t>(reason);
 }
 
 void PacketSender::resume(Channel& channel, PauseReason reason) {
-  const auto bit = static_cast<std::uint8_t>(reason);
+  const auto bit = static_cast<std::uint16_t>(reason);
   if ((channel.paused & bit) == 0) return;
-  channel.paused = static_cast<std::uint8_t>(channel.paused & ~bit);
+  channel.paused = static_cast<std::uint16_t>(channel.paused & ~bit);
   if (channel.paused == 0 && is_open(channel.state)) output_.resume_reading(channel.conn);
 }
 

@@ -90,13 +90,18 @@ bool PublishRules::is_allowed(Way& way) {
                       fmt::format("'{}' is not connected here: its rules are not asked", client_id));
     return true;
   }
-  const bool allowed = may_publish(way, way.target.topic);
+  const bool allowed = way.listener == nullptr ? may_publish(way, way.target.topic) : explain_access(way);
   if (!allowed) way.target.refusal = ReasonCode::not_authorized;
-  if (way.listener != nullptr) {
-    (*way.listener)("access", allowed,
-                    fmt::format("'{}' {} publish to '{}' (acl_file, acl rules, zone.*.acl_nomatch)",
-                                client_id, allowed ? "may" : "may not", way.target.topic));
-  }
+  return allowed;
+}
+
+bool PublishRules::explain_access(const Way& way) {
+  const auto [allowed, why] =
+      world_.access.explain(*way.publisher.channel, AclAction::publish, way.target.topic, way.now);
+  (*way.listener)(
+      "access", allowed,
+      fmt::format("'{}' {} publish to '{}' ({})", way.publisher.names.client_id, allowed ? "may" : "may not",
+                  way.target.topic, why.empty() ? "acl_file, acl rules, zone.*.acl_nomatch" : why));
   return allowed;
 }
 

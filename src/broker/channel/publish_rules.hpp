@@ -65,6 +65,7 @@ class PublishRules {
   bool is_allowed(Way& way);
   bool is_rewritten_well(Way& way);
   bool is_mounted_well(Way& way);
+  bool explain_access(const Way& way);
   bool may_publish(const Way& way, std::string_view topic);
 
   World& world_;

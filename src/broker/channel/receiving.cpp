@@ -32,6 +32,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
       world_.sender.pause(*channel, PauseReason::acks);
       break;
     }
+    if (channel->auth && to_.authorizing.holds_back(*channel, result.type, decoder_, now)) break;
     if (channel->state == ChannelState::connecting) {
       to_.connecting.handle(*channel, *std::get_if<mqtt::Connect>(&decoder_.packet()),
                             bytes.substr(taken, result.size), now);

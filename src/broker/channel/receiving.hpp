@@ -6,6 +6,7 @@
 
 #include "broker/channel/acknowledging.hpp"
 #include "broker/channel/authenticating.hpp"
+#include "broker/channel/authorizing.hpp"
 #include "broker/channel/closing.hpp"
 #include "broker/channel/connecting.hpp"
 #include "broker/channel/publishing.hpp"
@@ -22,6 +23,7 @@ class Receiving {
   struct Handlers {
     Connecting& connecting;
     Authenticating& authenticating;
+    Authorizing& authorizing;
     Publishing& publishing;
     Acknowledging& acknowledging;
     Subscribing& subscribing;

@@ -38,7 +38,20 @@ void Timekeeping::watch(Channel& channel, Now now) {
     // What could not be repeated now, because the connection is full, is not tried in every bucket.
     next = std::min(next, std::max(retry, now.mono + std::chrono::seconds(1)));
   }
+  const Standing* standing = standing_of(channel);
+  if (standing != nullptr && standing->rights.until && !standing->expired)
+    next = std::min(next, now.mono + Duration(*standing->rights.until - now.wall));
   world_.timers.arm(channel.conn, next, now.mono);
+}
+
+bool Timekeeping::ends_expired(Channel& channel, Now now) {
+  Standing* standing = standing_of(channel);
+  if (standing == nullptr || !standing->rights.until || now.wall < *standing->rights.until) return false;
+  standing->expired = true;
+  if (standing->rights.stays_after) return false;
+  closing_.fail(channel, {ReasonCode::not_authorized, "its token has expired", CloseReason::not_authorized},
+                now);
+  return true;
 }
 
 void Timekeeping::visit(Channel& channel, Now now) {
@@ -51,6 +64,7 @@ void Timekeeping::visit(Channel& channel, Now now) {
 }
 
 void Timekeeping::visit_connected(Channel& channel, Now now) {
+  if (ends_expired(channel, now)) return;
   Session& session = *channel.session;
   // Whom we do not read cannot be heard.
   if (channel.paused != 0) channel.last_received = now.mono;

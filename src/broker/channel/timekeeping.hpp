@@ -20,6 +20,8 @@ class Timekeeping {
   void end_slow_clients(Now now);
   /// After CONNECT: from now on keep-alive counts.
   void watch(Channel& channel, Now now);
+  /// Notices that a client's token has expired. Returns whether its connection has ended for that.
+  bool ends_expired(Channel& channel, Now now);
 
  private:
   void visit(Channel& channel, Now now);

@@ -60,12 +60,17 @@ struct Config {
   bool queue_store_qos0 = true;                              ///< zone.*.mqueue_store_qos0
   bool durable_sessions = true;                              ///< zone.*.session_store is disk
   bool allow_anonymous = true;                               ///< zone.*.allow_anonymous
+  bool quick_deny = false;                                   ///< the same is false_quick_deny
   bool enable_ban = true;                                    ///< zone.*.enable_ban
   bool enable_flapping_detect = false;                       ///< zone.*.enable_flapping_detect
   bool bypass_auth = false;                                  ///< zone.*.bypass_auth_plugins
   bool enable_acl = true;                                    ///< zone.*.enable_acl
   bool acl_nomatch_allow = true;                             ///< zone.*.acl_nomatch
   bool acl_deny_disconnect = false;                          ///< zone.*.acl_deny_action
+  std::vector<std::string> auth_order = {};                  ///< zone.*.auth_order
+  std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
+  Duration auth_stale_max = std::chrono::minutes(10);        ///< node: auth.stale_max
+  std::size_t acl_cache_max = 32;                            ///< node: acl_cache_max_size
   QueuePriorities queue_priorities = {};                     ///< zone.*.mqueue_priorities
   std::string mountpoint = {};                 ///< zone.*.mountpoint; %c client id, %u user name
   std::size_t output_bytes_max = 1024 * 1024;  ///< node: listener.*.high_watermark, waiting for a slow client

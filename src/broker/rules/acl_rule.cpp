@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/rules/message_filter.hpp"
+
 namespace meshmq::broker {
 
 bool AclWho::means(const AclClient& client) const {
@@ -25,6 +27,18 @@ bool AclWho::means(const AclClient& client) const {
       return std::any_of(parts.begin(), parts.end(), meant);
   }
   return false;
+}
+
+std::string to_string(const AclRule& rule) {
+  std::string text = rule.allow ? "allow" : "deny";
+  if (rule.action != AclAction::pubsub) text += rule.action == AclAction::publish ? " publish" : " subscribe";
+  if (rule.everywhere) return text + " everything else";
+  for (const AclTopic& topic : rule.topics) {
+    text.append(topic.exact ? " eq '" : " '")
+        .append(topic.filter, is_of_messages(topic.filter) ? 1 : 0)
+        .append("'");
+  }
+  return text;
 }
 
 }  // namespace meshmq::broker

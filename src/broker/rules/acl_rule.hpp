@@ -51,7 +51,8 @@ struct AclWho {
 /// Where a rule holds. `%c` and `%u` as whole levels stand for the client's id and username.
 struct AclTopic {
   std::string filter;
-  bool exact = false;  ///< {eq, Filter}: these very characters, not what they match
+  bool exact = false;          ///< {eq, Filter}: these very characters, not what they match
+  bool within_levels = false;  ///< `%c` and `%u` count as parts of a level too: `x-%u`
 };
 
 struct AclRule {
@@ -60,11 +61,17 @@ struct AclRule {
   AclAction action = AclAction::pubsub;
   bool everywhere = false;  ///< `{allow, all}.`: whatever the topic
   std::vector<AclTopic> topics{};
+  std::uint32_t row = 0;  ///< of a backend's answer, from 1, for `trace explain`; 0: not told
 
+  /// The end of a whitelist.
+  static AclRule deny_the_rest() { return {.everywhere = true}; }
   bool speaks_of(AclAction what) const {
     return (static_cast<unsigned>(action) & static_cast<unsigned>(what)) != 0;
   }
 };
+
+/// For people: `allow publish 'a/#'`.
+std::string to_string(const AclRule& rule);
 
 /// In order: the first rule that speaks of client, action and topic decides. Immutable, shared by all
 /// workers.

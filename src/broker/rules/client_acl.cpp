@@ -67,6 +67,12 @@ bool messages_take(std::string_view filter, std::string_view topic, bool allow) 
 std::optional<std::string> filter_for(const AclTopic& topic, const AclClient& client) {
   if (!has_placeholder(topic)) return topic.filter;
   if (is_of_messages(topic.filter)) return with_names(topic.filter, client);
+  if (topic.within_levels) {
+    for (const std::string_view mark : {"%c", "%u"}) {
+      if (topic.filter.find(mark) != std::string::npos && !meaning_of(mark, client)) return std::nullopt;
+    }
+    return with_names(topic.filter, client);
+  }
   std::string result;
   std::string_view rest = topic.filter;
   bool more = true;
@@ -87,7 +93,7 @@ std::optional<std::string> filter_for(const AclTopic& topic, const AclClient& cl
 
 bool has_placeholder(const AclTopic& topic) {
   if (topic.exact || topic.filter.starts_with(message_filter)) return false;
-  if (topic.filter.starts_with(message_pattern))
+  if (topic.within_levels || topic.filter.starts_with(message_pattern))
     return topic.filter.find("%c") != std::string::npos || topic.filter.find("%u") != std::string::npos;
   std::string_view rest = topic.filter;
   bool more = true;

@@ -12,8 +12,29 @@ void AccessAdmin::set_file_rules(broker::AclRulesPtr rules) {
   policy_changed_ = true;
 }
 
-void AccessAdmin::add_backend(std::unique_ptr<AuthBackend> backend) {
-  chain_.add(*backends_.emplace_back(std::move(backend)));
+void AccessAdmin::add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error) {
+  const AuthTraits traits = backend->traits();
+  log_.info("clients are checked by {} ({})", traits.name, traits.server);
+  const bool is_open = config_.broker.in_any_zone(
+      [](const broker::Config& zone) { return zone.allow_anonymous && !zone.bypass_auth; });
+  if (is_open && traits.questions.contains(AuthQuestion::About::connect))
+    log_.warning("clients that {} does not know come in: set allow_anonymous = false", traits.name);
+  chain_.add(std::move(backend), on_error);
+}
+
+void AccessAdmin::forget(const broker::Forgetting& what, Now now) {
+  if (!chain_.has_backends()) return;
+  tell_workers(ports_, config_.workers, AnswersForgotten{what});
+  chain_.forget(what, now);
+}
+
+void AccessAdmin::tick(Now now) {
+  for (const AuthMember& member : chain_.members()) {
+    if (!member.gate) continue;
+    const std::string trouble = member.gate->trouble();
+    alarms_.set("auth_backend_down/" + member.name,
+                trouble.empty() ? trouble : member.name + " fails: " + trouble, now);
+  }
 }
 
 std::string AccessAdmin::salt() {
@@ -43,7 +64,7 @@ void AccessAdmin::write_rows(Now now) {
     }
     tell_workers(ports_, config_.workers, whom);
   }
-  const bool ask = tables_.anybody() || !config_.users.empty() || !backends_.empty();
+  const bool ask = tables_.anybody() || !config_.users.empty() || chain_.has_backends();
   policy_changed_ = policy_changed_ || ask != policy_.ask;
   if (!std::exchange(policy_changed_, false)) return;
   policy_.ask = ask;

@@ -24,13 +24,14 @@ class AccessAdmin final : public ControlPart {
  public:
   /// `seed` is a secret.
   AccessAdmin(const Config& config, SharedTables& shared, SharedWriter& writer, ControlPorts& ports,
-              Logger log, std::uint64_t seed)
+              Alarms& alarms, Logger log, std::uint64_t seed)
       : config_(config),
         ports_(ports),
+        alarms_(alarms),
         log_(log),
         tables_(shared, writer),
         accounts_(shared, writer),
-        chain_(config,
+        chain_(config, ~seed,
                [&ports](const AuthChain::Asker& asker, broker::Admission admission) {
                  ports.to_worker(asker.first, Admitted{asker.second, std::move(admission)});
                }),
@@ -38,8 +39,10 @@ class AccessAdmin final : public ControlPart {
 
   /// Rules of acl_file, of this node only.
   void set_file_rules(broker::AclRulesPtr rules);
-  /// `backend` is asked behind the built-in users and the backends that were added before it.
-  void add_backend(std::unique_ptr<AuthBackend> backend);
+  /// See AuthChain::add().
+  void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
+  /// This node drops what backends have said of these clients, and asks again about those that are connected.
+  void forget(const broker::Forgetting& what, Now now);
   AuthChain& chain() { return chain_; }
   AccessTables& tables() { return tables_; }
   const AccessTables& tables() const { return tables_; }
@@ -50,6 +53,7 @@ class AccessAdmin final : public ControlPart {
   std::string salt();
   /// Bans a client that comes and goes all the time.
   void handle(const ClientFlapping& m, Now now);
+  void tick(Now now) override;
   void write_rows(Now now) override;
 
  private:
@@ -57,11 +61,11 @@ class AccessAdmin final : public ControlPart {
 
   const Config& config_;
   ControlPorts& ports_;
+  Alarms& alarms_;
   const Logger log_;
   AccessTables tables_;
   ApiAccounts accounts_;
   AuthChain chain_;
-  std::vector<std::unique_ptr<AuthBackend>> backends_;
   broker::AccessPolicy policy_;
   bool policy_changed_ = false;
   const std::uint64_t seed_;

@@ -31,18 +31,19 @@ Admission busy() {
 
 Admissions::Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, std::uint64_t seed)
     : config_(config), tables_(access.tables()), chain_(access.chain()), ports_(ports), seed_(seed) {
-  chain_.add(configured_users_);
-  chain_.add(stored_users_);
-  chain_.add(scram_names_);
+  chain_.add_built_in(configured_users_);
+  chain_.add_built_in(stored_users_);
+  chain_.add_built_in(scram_names_);
 }
 
 void Admissions::handle(AdmitRequest& m, Now now) {
   const Asker asker{m.worker, m.token};
-  if (config_.broker.zone(m.request.zone).enable_ban && !m.request.again) {
+  const bool is_new = m.request.purpose == broker::AdmissionPurpose::connect && !m.request.again;
+  if (config_.broker.zone(m.request.zone).enable_ban && is_new) {
     if (auto ban = banned(m.request, now)) return answer(asker, *std::move(ban));
   }
   if (!m.request.method.empty()) return answer(asker, begin_exchange(asker, m.request, now));
-  chain_.ask(asker, std::move(m.request), now);
+  chain_.ask(asker, {std::move(m.request)}, now);
 }
 
 // ---------------------------------------------------------------- bans
@@ -79,7 +80,7 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
   // Those who dawdle keep out neither who comes with a password nor who goes on.
   exchange_slots_.set_places(config_.auth_pending_max);
   exchange_slots_.leave(asker);
-  const auto slot = exchange_slots_.take(asker, share_of_peer(exchange.request.peername));
+  const auto slot = exchange_slots_.take(asker, share_of_address(host_of(exchange.request.peername)));
   if (slot.leaves) {
     exchanges_.erase(*slot.leaves);
     answer(*slot.leaves, busy());
@@ -102,7 +103,11 @@ void Admissions::handle(AdmitMore& m, Now now) {
   exchange_slots_.leave(asker);
   // Its time was over: the answer is on its way.
   if (!exchange) return;
-  answer(asker, finish_exchange(exchange.mapped(), m.data, now));
+  Admission admission = finish_exchange(exchange.mapped(), m.data, now);
+  AdmissionRequest& request = exchange.mapped().request;
+  if (request.again || admission.reason != ReasonCode::success) return answer(asker, std::move(admission));
+  request.username = admission.username;
+  chain_.ask(asker, {std::move(request), std::move(admission)}, now);
 }
 
 Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view message, Now now) const {

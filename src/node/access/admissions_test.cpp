@@ -158,8 +158,10 @@ TEST_F(AdmissionsTest, AUserOfConfigurationAndTablesMayBringEitherPassword) {
 
 TEST_F(AdmissionsTest, ABackendMakesWorkersAskAndComesBehindTheBuiltInUsers) {
   struct Down final : AuthBackend {
-    std::string_view name() const override { return "directory"; }
-    std::optional<AuthAnswer> ask(AuthQuestionId, const AdmissionRequest&) override {
+    AuthTraits traits() const override {
+      return {.name = "directory", .questions = {{AuthQuestion::About::connect, {}}}};
+    }
+    std::optional<AuthAnswer> ask(AuthQuestionId, const AuthQuestion&) override {
       return AuthAnswer::failed("no route");
     }
   };

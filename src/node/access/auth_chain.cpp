@@ -1,89 +1,143 @@
 #include "node/access/auth_chain.hpp"
 
-#include <fmt/format.h>
-
 namespace meshmq::node {
 
-using mqtt::ReasonCode;
-
-void AuthChain::ask(const Asker& asker, broker::AdmissionRequest request, Now now) {
-  Client client{asker, std::move(request), now.mono + config_.auth_timeout};
-  if (config_.broker.zone(client.request.zone).bypass_auth) return decide_unknown(client);
-  ask_members(std::move(client));
+AuthChain::AuthChain(const Config& config, std::uint64_t seed, Decided decided)
+    : context_{config, std::to_string(seed)}, decided_(std::move(decided)) {
+  members_.push_back({.name = std::string(built_in_member)});
 }
 
-void AuthChain::ask_members(Client client) {
-  for (; client.member < members_.size(); ++client.member) {
-    Member& member = members_[client.member];
-    if (member.open >= config_.auth_pending_max && !member.backend->limits_itself())
-      return decide(client, AuthAnswer::busy());
-    // Ids differ from member to member, so that one that answers twice does not speak for the next.
-    const AuthQuestionId id(++last_question_);
-    auto answer = member.backend->ask(id, client.request);
+void AuthChain::add(std::unique_ptr<AuthBackend> backend, OnError on_error) {
+  backend->start();
+  AuthMember member{.name = backend->traits().name,
+                    .number = static_cast<std::uint8_t>(members_.size()),
+                    .on_error = on_error};
+  member.gate = std::make_unique<BackendGate>(context_, std::move(backend));
+  if (member.is_asked(AuthQuestion::About::connect)) member.sources.push_back(member.gate.get());
+  members_.push_back(std::move(member));
+}
+
+void AuthChain::set_offload(AuthOffload offload) {
+  hashes_ = std::make_unique<BackendGate>(
+      context_, std::make_unique<SlowHashes>(std::move(offload), context_.config.workers));
+}
+
+std::unique_ptr<AuthWalk> AuthChain::make_walk(AuthWalk::Plan plan) {
+  return std::make_unique<AuthWalk>(context_, members_, hashes_.get(), std::move(plan));
+}
+
+void AuthChain::ask(const Asker& asker, AuthWalk::Plan plan, Now now) {
+  context_.now = now;
+  go_on({asker, make_walk(std::move(plan)), now.mono});
+  take_answers();
+}
+
+void AuthChain::try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried) {
+  context_.now = now;
+  go_on({Asker(), make_walk({.request = std::move(request), .trial = true, .only = std::move(only)}),
+         now.mono, std::move(tried)});
+  take_answers();
+}
+
+void AuthChain::go_on(Client client) {
+  while (AuthSource* source = client.walk->source()) {
+    // Ids differ from step to step, so that a source that answers twice does not speak for the next.
+    const AuthQuestionId id(++context_.last_id);
+    auto answer = source->ask(id, client.walk->question());
     if (!answer) {
-      ++member.open;
+      if (!client.tried) question_of_[client.asker] = id;
       waiting_.emplace(id, std::move(client));
       return;
     }
-    if (answer->says != AuthAnswer::Says::unknown) return decide(client, *std::move(answer));
+    client.walk->take(*std::move(answer));
   }
-  decide_unknown(client);
+  if (client.tried) return client.tried(client.walk->finish(), context_.now.mono - client.since);
+  decided_(client.asker, client.walk->finish().admission);
 }
 
 void AuthChain::answered(AuthQuestionId id, AuthAnswer answer) {
-  const auto question = waiting_.extract(id);
-  if (!question) return;
-  Client& client = question.mapped();
-  --members_[client.member].open;
-  if (answer.says != AuthAnswer::Says::unknown) return decide(client, std::move(answer));
-  ++client.member;
-  ask_members(std::move(client));
+  context_.answers.emplace_back(id, std::move(answer));
+  take_answers();
 }
 
-void AuthChain::decide(const Client& client, AuthAnswer answer) {
-  if (answer.says == AuthAnswer::Says::allow) return decided_(client.asker, {});
-  if (answer.says == AuthAnswer::Says::failed) {
-    answer.reason = ReasonCode::server_unavailable;
-    answer.why = fmt::format("{} has failed: {}", members_[client.member].backend->name(), answer.why);
+void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, Now now) {
+  context_.now = now;
+  for_each_gate([&](BackendGate& gate) { gate.answered(id, answer); });
+  take_answers();
+}
+
+void AuthChain::take_answers() {
+  // A built-in source may answer one client while it is asked about another.
+  if (std::exchange(takes_answers_, true)) return;
+  while (!context_.answers.empty()) {
+    auto [id, answer] = std::move(context_.answers.front());
+    context_.answers.pop_front();
+    if (!waiting_.contains(id)) continue;
+    Client client = take_waiting(id);
+    client.walk->take(std::move(answer));
+    go_on(std::move(client));
   }
-  // Workers go by the code alone: a denial with a harmless one would let the client in.
-  if (!mqtt::is_error(answer.reason)) answer.reason = ReasonCode::not_authorized;
-  decided_(client.asker, {.reason = answer.reason, .why = std::move(answer.why)});
+  takes_answers_ = false;
 }
 
-void AuthChain::decide_unknown(const Client& client) {
-  if (config_.broker.zone(client.request.zone).allow_anonymous)
-    return decided_(client.asker, {.anonymous = true});
-  decided_(client.asker,
-           {.reason = ReasonCode::not_authorized, .why = "nobody knows it, and allow_anonymous is false"});
+AuthChain::Client AuthChain::take_waiting(AuthQuestionId id) {
+  Client client = std::move(waiting_.extract(id).mapped());
+  if (!client.tried) question_of_.erase(client.asker);
+  return client;
 }
 
 void AuthChain::withdraw(const Asker& asker) {
-  cancel_if([&](const Client& client) { return client.asker == asker; });
+  const auto found = question_of_.find(asker);
+  if (found == question_of_.end()) return;
+  const AuthQuestionId id = found->second;
+  take_waiting(id).walk->source()->cancel(id);
+}
+
+void AuthChain::forget(const broker::Forgetting& what, Now now) {
+  context_.now = now;
+  for (const AuthMember& member : members_) {
+    if (member.gate) member.gate->forget(what);
+  }
+  const auto is_meant = [&](const Client& client) {
+    const broker::AdmissionRequest& request = client.walk->plan().request;
+    return what.means(request.client_id, request.username);
+  };
+  for (Client& client : cancel_if(is_meant)) {
+    client.walk = make_walk(client.walk->plan());
+    go_on(std::move(client));
+  }
+  take_answers();
 }
 
 void AuthChain::tick(Now now) {
-  for (const Asker& asker : cancel_if([&](const Client& client) { return client.deadline <= now.mono; })) {
-    decided_(asker, {.reason = ReasonCode::server_unavailable,
-                     .why = "its password was not checked within auth.timeout"});
+  context_.now = now;
+  for_each_gate([](BackendGate& gate) { gate.tick(); });
+  take_answers();
+  const Duration limit = context_.config.auth_timeout;
+  for (Client& client : cancel_if([&](const Client& one) { return now.mono - one.since >= limit; })) {
+    client.walk->give_up();
+    go_on(std::move(client));
   }
 }
 
-std::vector<AuthChain::Asker> AuthChain::cancel_if(const std::function<bool(const Client&)>& is_over) {
-  // Questions leave the table before backends hear of it, because a backend may answer from within cancel().
-  std::vector<decltype(waiting_)::node_type> over;
-  for (auto next = waiting_.begin(); next != waiting_.end();) {
-    const auto question = next++;
-    if (is_over(question->second)) over.push_back(waiting_.extract(question));
+std::vector<AuthChain::Client> AuthChain::cancel_if(const std::function<bool(const Client&)>& is_over) {
+  std::vector<AuthQuestionId> ids;
+  for (const auto& [id, client] : waiting_) {
+    if (is_over(client)) ids.push_back(id);
   }
-  std::vector<Asker> askers;
-  for (const auto& question : over) {
-    Member& member = members_[question.mapped().member];
-    --member.open;
-    member.backend->cancel(question.key());
-    askers.push_back(question.mapped().asker);
+  // Questions leave the table before sources hear of it, because a source may answer from within cancel().
+  std::vector<Client> over;
+  over.reserve(ids.size());
+  for (const AuthQuestionId id : ids) over.push_back(take_waiting(id));
+  for (std::size_t i = 0; i < ids.size(); ++i) over[i].walk->source()->cancel(ids[i]);
+  return over;
+}
+
+void AuthChain::for_each_gate(const std::function<void(BackendGate&)>& visit) {
+  for (const AuthMember& member : members_) {
+    if (member.gate) visit(*member.gate);
   }
-  return askers;
+  if (hashes_) visit(*hashes_);
 }
 
 }  // namespace meshmq::node

@@ -1,63 +1,78 @@
 #pragma once
 // Backends of authentication, asked one after the other until one knows the client.
 
-#include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
+#include <memory>
+#include <string>
 #include <utility>
-#include <vector>
 
 #include "base/time.hpp"
-#include "node/access/auth_backend.hpp"
+#include "node/access/auth_walk.hpp"
+#include "node/access/slow_hashes.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/messages.hpp"
 
 namespace meshmq::node {
 
-/// The first answer other than `unknown` decides; without one, allow_anonymous does. Limits:
-/// Config::auth_timeout for the whole chain, Config::auth_pending_max open questions for each backend. Thread
-/// rule: one owner.
+/// Carries questions and answers between the walks of clients and the members. Limit: Config::auth_timeout
+/// for a whole walk. Thread rule: one owner.
 class AuthChain {
  public:
   using Asker = std::pair<WorkerIndex, Token>;
   /// The receiver of decisions; it does not call back.
   using Decided = std::function<void(const Asker&, broker::Admission)>;
+  using Tried = std::function<void(const AuthOutcome&, Duration took)>;
 
-  AuthChain(const Config& config, Decided decided) : config_(config), decided_(std::move(decided)) {}
+  /// `seed` is a secret.
+  AuthChain(const Config& config, std::uint64_t seed, Decided decided);
 
-  /// `backend` becomes the last one, and must outlive the last event.
-  void add(AuthBackend& backend) { members_.push_back({&backend}); }
+  /// `source` becomes the last part of the built-in member, and must outlive the last event.
+  void add_built_in(AuthSource& source) { members_.front().sources.push_back(&source); }
+  /// `backend` is started, and asked last where the order does not name it.
+  void add(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
+  void set_offload(AuthOffload offload);
+  std::deque<AuthMember>& members() { return members_; }
+  bool has_backends() const { return members_.size() > 1; }
+
   /// One decision follows, at once or later, unless the question is withdrawn.
-  void ask(const Asker& asker, broker::AdmissionRequest request, Now now);
-  /// The answer that AuthBackend::ask() has put off.
-  void answered(AuthQuestionId id, AuthAnswer answer);
+  void ask(const Asker& asker, AuthWalk::Plan plan, Now now);
+  /// What the chain, or its member `only`, would say of a client.
+  void try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried);
   void withdraw(const Asker& asker);
+  /// The answer that a built-in source has put off.
+  void answered(AuthQuestionId id, AuthAnswer answer);
+  /// The answer that a backend has put off.
+  void backend_answered(AuthQuestionId id, const AuthAnswer& answer, Now now);
+  /// No decision from now on rests on what a backend was asked about these clients before.
+  void forget(const broker::Forgetting& what, Now now);
   void tick(Now now);
 
  private:
-  struct Member {
-    AuthBackend* backend = nullptr;
-    std::size_t open = 0;  ///< questions
-  };
   struct Client {
     Asker asker;
-    broker::AdmissionRequest request;
-    TimePoint deadline;
-    std::size_t member = 0;  ///< whose turn it is
+    std::unique_ptr<AuthWalk> walk;
+    TimePoint since;
+    Tried tried{};
   };
 
-  void ask_members(Client client);
-  void decide(const Client& client, AuthAnswer answer);
-  void decide_unknown(const Client& client);
-  /// The askers whose questions were cancelled.
-  std::vector<Asker> cancel_if(const std::function<bool(const Client&)>& is_over);
+  std::unique_ptr<AuthWalk> make_walk(AuthWalk::Plan plan);
+  void go_on(Client client);
+  void take_answers();
+  Client take_waiting(AuthQuestionId id);
+  /// The clients whose questions were cancelled.
+  std::vector<Client> cancel_if(const std::function<bool(const Client&)>& is_over);
+  void for_each_gate(const std::function<void(BackendGate&)>& visit);
 
-  const Config& config_;
+  GateContext context_;
   const Decided decided_;
-  std::vector<Member> members_;
+  std::deque<AuthMember> members_;
+  std::unique_ptr<BackendGate> hashes_;
   std::map<AuthQuestionId, Client> waiting_;
-  std::uint64_t last_question_ = 0;
+  std::map<Asker, AuthQuestionId> question_of_;
+  bool takes_answers_ = false;
 };
 
 }  // namespace meshmq::node

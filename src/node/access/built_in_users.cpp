@@ -6,12 +6,9 @@
 
 #include "base/fair_slots.hpp"
 #include "front/peer_address.hpp"
-#include "node/access/turning_out.hpp"
 #include "sasl/same_secret.hpp"
 
 namespace meshmq::node {
-
-using broker::AdmissionRequest;
 
 namespace {
 
@@ -20,10 +17,10 @@ AuthAnswer bad_password(bool brought_one) {
                           brought_one ? "wrong password" : "it brought no password");
 }
 
-std::vector<std::string> stored_hashes(const AccessTables& tables, const AdmissionRequest& request) {
+std::vector<std::string> stored_hashes(const AccessTables& tables, const AuthQuestion& question) {
   std::vector<std::string> hashes;
-  for (const Subject& subject : {Subject{SubjectKind::client_id, request.client_id},
-                                 Subject{SubjectKind::username, request.username}}) {
+  for (const Subject& subject : {Subject{SubjectKind::client_id, question.client_id},
+                                 Subject{SubjectKind::username, question.username}}) {
     if (subject.name.empty()) continue;
     if (auto user = tables.user(subject)) hashes.push_back(std::move(user->hash));
   }
@@ -32,33 +29,33 @@ std::vector<std::string> stored_hashes(const AccessTables& tables, const Admissi
 
 }  // namespace
 
-std::string share_of_peer(std::string_view peername) {
-  const auto raw = front::parse_address(host_of(peername));
+std::string share_of_address(std::string_view address) {
+  const auto raw = front::parse_address(address);
   return raw ? std::string(share_of(*raw)) : std::string();
 }
 
-std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AdmissionRequest& request) {
+std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AuthQuestion& question) {
   bool known = false;
   for (const ConfiguredUser& user : config_.users) {
-    const std::string& who = user.by_client_id ? request.client_id : request.username;
+    const std::string& who = user.by_client_id ? question.client_id : question.username;
     if (who.empty() || user.name != who) continue;
-    if (request.password && sasl::same_secret(*request.password, user.password)) return AuthAnswer::allow();
+    if (question.password && sasl::same_secret(*question.password, user.password)) return AuthAnswer::allow();
     known = true;
   }
-  if (!known || !stored_hashes(tables_, request).empty()) return AuthAnswer::unknown();
-  return bad_password(request.password.has_value());
+  if (!known || !stored_hashes(tables_, question).empty()) return AuthAnswer::unknown();
+  return bad_password(question.password.has_value());
 }
 
-std::optional<AuthAnswer> StoredUsers::ask(AuthQuestionId id, const AdmissionRequest& request) {
-  std::vector<std::string> hashes = stored_hashes(tables_, request);
+std::optional<AuthAnswer> StoredUsers::ask(AuthQuestionId id, const AuthQuestion& question) {
+  std::vector<std::string> hashes = stored_hashes(tables_, question);
   if (hashes.empty()) return AuthAnswer::unknown();
-  if (!request.password) return bad_password(/*brought_one=*/false);
+  if (!question.password) return bad_password(/*brought_one=*/false);
   const PasswordCheckId check(id.value);
-  const std::string from = share_of_peer(request.peername);
-  const std::string& who = request.username.empty() ? request.client_id : request.username;
+  const std::string from = share_of_address(question.address);
+  const std::string& who = question.username.empty() ? question.client_id : question.username;
   checks_[check] = {from, who};
   waiting_.add(
-      {.id = check, .from = from, .name = who, .password = *request.password, .hashes = std::move(hashes)});
+      {.id = check, .from = from, .name = who, .password = *question.password, .hashes = std::move(hashes)});
   check_next();
   if (checks_.size() <= config_.auth_pending_max) return std::nullopt;
   const auto dropped = waiting_.drop_one(from);
@@ -96,8 +93,8 @@ void StoredUsers::password_checked(PasswordCheckId id, bool fits) {
   check_next();
 }
 
-std::optional<AuthAnswer> ScramNames::ask(AuthQuestionId, const AdmissionRequest& request) {
-  if (request.username.empty() || !tables_.is_scram_user(request.username)) return AuthAnswer::unknown();
+std::optional<AuthAnswer> ScramNames::ask(AuthQuestionId, const AuthQuestion& question) {
+  if (question.username.empty() || !tables_.is_scram_user(question.username)) return AuthAnswer::unknown();
   return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password,
                           "its user name is one that is proven by SCRAM");
 }

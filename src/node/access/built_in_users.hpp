@@ -16,14 +16,13 @@
 namespace meshmq::node {
 
 /// The share of auth.max_pending that a client counts for: share_of() its address.
-std::string share_of_peer(std::string_view peername);
+std::string share_of_address(std::string_view address);
 
 /// Users of auth.user.* and auth.client.*. One whom the tables know too may bring either password.
-class ConfiguredUsers final : public AuthBackend {
+class ConfiguredUsers final : public AuthSource {
  public:
   ConfiguredUsers(const Config& config, const AccessTables& tables) : config_(config), tables_(tables) {}
-  std::string_view name() const override { return "configuration"; }
-  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
 
  private:
   const Config& config_;
@@ -31,14 +30,12 @@ class ConfiguredUsers final : public AuthBackend {
 };
 
 /// Users of the tables. Their hashes are slow, so other threads check them, in the order of PasswordQueue.
-class StoredUsers final : public AuthBackend {
+class StoredUsers final : public AuthSource {
  public:
   StoredUsers(const Config& config, const AccessTables& tables, ControlPorts& ports, AuthChain& chain)
       : config_(config), tables_(tables), ports_(ports), chain_(chain) {}
-  std::string_view name() const override { return "mnesia"; }
-  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
   void cancel(AuthQuestionId id) override;
-  bool limits_itself() const override { return true; }
   /// Answer to ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits);
 
@@ -60,11 +57,10 @@ class StoredUsers final : public AuthBackend {
 };
 
 /// Names that SCRAM proves. Rules go by user names, so nobody takes one without its proof.
-class ScramNames final : public AuthBackend {
+class ScramNames final : public AuthSource {
  public:
   explicit ScramNames(const AccessTables& tables) : tables_(tables) {}
-  std::string_view name() const override { return "scram"; }
-  std::optional<AuthAnswer> ask(AuthQuestionId id, const broker::AdmissionRequest& request) override;
+  std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
 
  private:
   const AccessTables& tables_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/channel/access.hpp"
+#include "broker/channel/authorizing.hpp"
 #include "broker/channel/connecting.hpp"
 #include "broker/contract/admission_port.hpp"
 #include "node/access/turning_out.hpp"
@@ -30,8 +31,12 @@ class WorkerAccess final : public broker::AdmissionPort {
   }
 
   void handle(Admitted& m, Now now) {
-    worker_.broker.connecting().admission_done(broker::AdmissionToken(m.token), std::move(m.admission), now);
+    const broker::AdmissionToken token(m.token);
+    if (broker::Authorizing::owns(token))
+      return worker_.broker.authorizing().answered(token, m.admission, now);
+    worker_.broker.connecting().admission_done(token, std::move(m.admission), now);
   }
+  void handle(const AnswersForgotten& m, Now now) { worker_.broker.authorizing().forget(m.what, now); }
   void handle(AccessChanged& m, Now) { worker_.broker.access().set(std::move(m.policy)); }
   void handle(RulesChanged& m, Now) {
     for (auto& [whom, name, rules] : m.changes)

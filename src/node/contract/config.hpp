@@ -24,6 +24,15 @@ struct ConfiguredUser {
   friend bool operator==(const ConfiguredUser&, const ConfiguredUser&) = default;
 };
 
+/// How long answers of backends are kept.
+struct AuthCacheSettings {
+  Duration ttl = std::chrono::minutes(1);           ///< auth.cache.ttl
+  Duration negative_ttl = std::chrono::seconds(5);  ///< auth.cache.negative_ttl
+  std::size_t entries_max = 100'000;                ///< auth.cache.max_entries
+  bool rules = true;                                ///< enable_acl_cache
+  Duration rules_ttl = std::chrono::minutes(1);     ///< acl_cache_ttl
+};
+
 struct Config {
   std::string name = "meshmq@127.0.0.1";  ///< node.name
   std::uint16_t workers = 1;              ///< node.workers
@@ -71,6 +80,7 @@ struct Config {
   std::size_t auth_pending_max = 1000;               ///< auth.max_pending: clients that wait for an answer
   Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: for each of them
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
+  AuthCacheSettings auth_cache;
 };
 
 }  // namespace meshmq::node

@@ -285,6 +285,9 @@ struct ClientsUnwelcome {
   Names usernames{};
   Names hosts{};
 };
+struct AnswersForgotten {
+  broker::Forgetting what;
+};
 struct Admitted {
   Token token = 0;
   broker::Admission admission;
@@ -397,8 +400,8 @@ struct RestoreEnd {};
 using ToWorker =
     std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
                  MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, RulesChanged,
-                 ClientsUnwelcome, Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone,
-                 SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
+                 ClientsUnwelcome, AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway,
+                 ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
                  SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
                  SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
                  JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere>;

@@ -1,25 +1,37 @@
 #pragma once
 // Backends of src/access, joined to the chain of the control thread.
 
+#include <memory>
 #include <utility>
 
 #include "access/backends.hpp"
+#include "net/io/clock.hpp"
 #include "node/access/access_admin.hpp"
 #include "server/wiring/control_shell.hpp"
+#include "server/wiring/work_pool.hpp"
 
 namespace meshmq::server {
 
 /// Backends that the options ask for join the chain; the first that cannot be made is the error.
 inline Result<void> add_auth_backends(boost::asio::io_context& io, const config::Access& options,
-                                      ControlShell& shell, Logger log) {
-  const auto answer = [&shell](node::AuthQuestionId id, node::AuthAnswer said) {
-    shell.event([&](node::Control& control) { control.access().chain().answered(id, std::move(said)); });
+                                      ControlShell& shell, WorkPool& pool, Logger log) {
+  const auto answer = [&shell](node::AuthQuestionId id, const node::AuthAnswer& said) {
+    shell.event([&](node::Control& control) {
+      control.access().chain().backend_answered(id, said, net::read_clock());
+    });
   };
-  for (access::MakeBackend* make : access::backend_makers()) {
-    auto backend = make({io, options, answer, log});
+  const auto offload = [&pool, answer](node::AuthQuestionId id, std::function<node::AuthAnswer()> work) {
+    const auto said = std::make_shared<node::AuthAnswer>();
+    pool.run([said, work = std::move(work)] { *said = work(); }, [said, id, answer] { answer(id, *said); });
+  };
+  shell.event([&](node::Control& control) { control.access().chain().set_offload(offload); });
+  for (const access::BackendKind& kind : access::backend_kinds()) {
+    const access::BackendSettings settings(options, kind.name);
+    auto backend = kind.make({io, settings, answer, log});
     if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
     if (!*backend) continue;
-    shell.event([&](node::Control& control) { control.access().add_backend(std::move(*backend)); });
+    const auto on_error = settings.text("on_error") == "ignore" ? node::OnError::ignore : node::OnError::deny;
+    shell.event([&](node::Control& control) { control.access().add_backend(std::move(*backend), on_error); });
   }
   return {};
 }

@@ -237,7 +237,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = mesh_.start(); !started) return started;
   if (auto started = start_discovery(); !started) return started;
   if (auto started = start_control(); !started) return started;
-  if (auto added = add_auth_backends(io_, config_.access, shell_, log_); !added) return added;
+  if (auto added = add_auth_backends(io_, config_.access, shell_, pool_, log_); !added) return added;
   for (const auto& worker : workers_) {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }

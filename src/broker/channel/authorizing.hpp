@@ -1,0 +1,64 @@
+#pragma once
+// What backends have said of connected clients, kept fresh.
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "broker/channel/closing.hpp"
+#include "broker/channel/session_life.hpp"
+#include "broker/channel/timekeeping.hpp"
+#include "broker/channel/world.hpp"
+#include "mqtt/decoder.hpp"
+
+namespace meshmq::broker {
+
+/// Rules are asked for again when they are used and old, so a silent client costs its backend nothing. A
+/// packet that needs an answer stays unread until it has come. Thread rule: one owner.
+class Authorizing {
+ public:
+  Authorizing(World& world, Closing& closing, SessionLife& life, Timekeeping& timekeeping)
+      : world_(world), closing_(closing), life_(life), timekeeping_(timekeeping) {}
+
+  /// Whether the packet in `decoder` cannot be handled now. The channel is paused or closed then.
+  bool holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now);
+  /// Whether an answer of AdmissionPort is for answered().
+  static bool owns(AdmissionToken token) { return (token.value & own_token) != 0; }
+  void answered(AdmissionToken token, const Admission& admission, Now now);
+  /// The clients that are meant are asked about again, and closed if they may not stay.
+  void forget(const Forgetting& what, Now now);
+  void tick(Now now);
+
+ private:
+  /// A bit that no ConnId has.
+  static constexpr Token own_token = Token{1} << 31;
+  /// Questions for which no packet waits, at a time: they leave room for clients that connect.
+  static constexpr std::size_t background_max = 32;
+
+  static AdmissionToken token_for(const Channel& channel);
+  Channel* channel_of(AdmissionToken token) const;
+  bool awaits_rules(Channel& channel, AclAction action, Now now);
+  bool awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics, Now now);
+  /// The topic as PublishRules will ask about it; empty if it does not get that far.
+  std::string_view topic_of(const Channel& channel, const mqtt::Publish& packet, Now now) const;
+  void make_room(Standing::Topics& known, std::span<const std::string_view> needed) const;
+  bool is_too_old(TimePoint fresh_until, Now now) const;
+  void ask(Channel& channel, AdmissionPurpose purpose, std::vector<TopicUse> topics);
+  void ask_for_rights(Channel& channel);
+  void enqueue(Channel& channel, TimePoint at);
+  void take_rights(Channel& channel, AdmissionPurpose purpose, const Rights& rights, Now now);
+  void take_refusal(Channel& channel, const Admission& admission, Now now);
+  void learn(Channel& channel, std::vector<JudgedTopic> topics) const;
+
+  World& world_;
+  Closing& closing_;
+  SessionLife& life_;
+  Timekeeping& timekeeping_;
+  std::multimap<TimePoint, AdmissionToken> queue_;
+  std::set<AdmissionToken> background_;
+};
+
+}  // namespace meshmq::broker

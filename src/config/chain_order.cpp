@@ -1,0 +1,43 @@
+#include "config/chain_order.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "config/schema.hpp"
+
+namespace meshmq::config {
+
+std::vector<std::string> parse_chain_order(std::string_view text) {
+  std::string list(text);
+  std::replace(list.begin(), list.end(), ' ', ',');
+  std::vector<std::string> names;
+  for (const std::string& word : split_list(list)) {
+    const std::string sign = word.starts_with('-') ? "-" : "";
+    std::string name = word.substr(sign.size());
+    if (name == "postgres") name = "pgsql";
+    if (name == "mongodb") name = "mongo";
+    if (name == "internal") name = "file";
+    if (name != "none") names.push_back(sign + name);
+  }
+  return names;
+}
+
+std::string chain_order_error(std::string_view key, std::string_view text) {
+  const bool of_rules = key == "acl_order" || matches("zone.*.acl_order", key);
+  if (!of_rules && key != "auth_order" && !matches("zone.*.auth_order", key)) return {};
+  std::vector<std::string> known = {"mnesia", of_rules ? "file" : "-mnesia"};
+  for (const Key& row : keys()) {
+    if (!matches("auth.*.on_error", row.key)) continue;
+    const std::string name(name_in("auth.*.on_error", row.key));
+    known.insert(known.end(), {name, "-" + name});
+  }
+  for (const std::string& name : parse_chain_order(text)) {
+    if (std::find(known.begin(), known.end(), name) == known.end())
+      return fmt::format("'{}' is none of {}", name, fmt::join(known, ", "));
+  }
+  return {};
+}
+
+}  // namespace meshmq::config

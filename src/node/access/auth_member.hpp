@@ -1,0 +1,43 @@
+#pragma once
+// One name of auth_order and acl_order.
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/access/backend_gate.hpp"
+
+namespace meshmq::node {
+
+/// EMQ X's name for the users and rules that the node knows by itself.
+inline constexpr std::string_view built_in_member = "mnesia";
+
+/// auth.<backend>.on_error
+enum class OnError : std::uint8_t { deny, ignore };
+
+struct AuthMember {
+  /// What it has said to CONNECT.
+  struct Verdicts {
+    std::uint64_t allow = 0;
+    std::uint64_t deny = 0;
+    std::uint64_t unknown = 0;
+    std::uint64_t failed = 0;
+  };
+
+  std::string name;
+  std::uint8_t number = 0;
+  std::vector<AuthSource*> sources{};   ///< those that are asked about CONNECT
+  std::unique_ptr<BackendGate> gate{};  ///< nullptr: the built-in member
+  OnError on_error = OnError::deny;
+  Verdicts verdicts{};
+
+  bool is_asked(AuthQuestion::About about) const { return gate && gate->traits().questions.contains(about); }
+};
+
+/// Members that `order` names come first; `-name` leaves one out.
+std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order);
+
+}  // namespace meshmq::node

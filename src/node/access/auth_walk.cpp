@@ -1,0 +1,280 @@
+#include "node/access/auth_walk.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "node/access/turning_out.hpp"
+
+namespace meshmq::node {
+
+using About = AuthQuestion::About;
+using Says = AuthAnswer::Says;
+using broker::AdmissionPurpose;
+using broker::RuleLayer;
+using mqtt::ReasonCode;
+
+namespace {
+
+AuthQuestion question_of(const broker::AdmissionRequest& request) {
+  std::string address = host_of(request.peername);
+  if (address.starts_with('[')) address = address.substr(1, address.size() - 2);
+  return {.client_id = request.client_id,
+          .username = request.username,
+          .password = request.password,
+          .address = std::move(address),
+          .cn = request.cn,
+          .dn = request.dn,
+          .mountpoint = request.mountpoint,
+          .port = request.port};
+}
+
+/// A full queue is no failure of the backend: on_error = ignore must not let a flood open the door.
+bool is_busy(const AuthAnswer& answer) {
+  return answer.says == Says::deny && answer.reason == ReasonCode::server_busy;
+}
+
+}  // namespace
+
+std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order) {
+  const auto place = [&](const std::string& name) { return std::find(order.begin(), order.end(), name); };
+  std::vector<AuthMember*> chosen;
+  for (AuthMember& member : members) {
+    if (place("-" + member.name) == order.end()) chosen.push_back(&member);
+  }
+  std::sort(chosen.begin(), chosen.end(), [&](const AuthMember* a, const AuthMember* b) {
+    return std::pair(place(a->name), a->number) < std::pair(place(b->name), b->number);
+  });
+  return chosen;
+}
+
+AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, AuthSource* hashes, Plan plan)
+    : context_(context),
+      members_(all),
+      hashes_(hashes),
+      plan_(std::move(plan)),
+      question_(question_of(plan_.request)) {
+  question_.since = context.now.mono;
+  const AdmissionPurpose purpose = plan_.request.purpose;
+  if (purpose == AdmissionPurpose::topics) {
+    plan_topics(members(zone().acl_order));
+  } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
+    outcome_.admission = plan_.proven.value_or(broker::Admission());
+    plan_rules();
+  } else if (zone().quick_deny && question_.username.empty()) {
+    outcome_.admission = {.reason = ReasonCode::not_authorized,
+                          .why = "it has no user name, and allow_anonymous is false_quick_deny"};
+  } else {
+    for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
+      for (AuthSource* one : member->sources) steps_.push_back({About::connect, member, one});
+    }
+    if (steps_.empty()) decide_unknown();
+  }
+}
+
+std::vector<AuthMember*> AuthWalk::members(const std::vector<std::string>& order) const {
+  std::vector<AuthMember*> chosen = in_order(members_, order);
+  std::erase_if(chosen,
+                [&](const AuthMember* one) { return !plan_.only.empty() && one->name != plan_.only; });
+  return chosen;
+}
+
+const AuthQuestion& AuthWalk::question() {
+  const Step& step = steps_.front();
+  question_.about = step.about;
+  question_.uncached = step.uncached || plan_.trial;
+  question_.stored = step.source == hashes_ ? outcome_.answer.password : StoredPassword();
+  if (step.about == About::topic) {
+    question_.action = rights_.topics[step.index].action;
+    question_.topic = rights_.topics[step.index].topic;
+  }
+  return question_;
+}
+
+void AuthWalk::take(AuthAnswer answer) {
+  const Step step = steps_.front();
+  steps_.pop_front();
+  if (step.about != About::connect) return take_rights(step, answer);
+  if (step.source == hashes_ && !is_busy(answer)) return take_comparison(step, answer.says == Says::allow);
+  if (answer.says == Says::check) return take_row(step, std::move(answer));
+  take_verdict(step, std::move(answer));
+}
+
+// ---------------------------------------------------------------- who the client is
+
+void AuthWalk::take_row(const Step& step, AuthAnswer row) {
+  if (!question_.password) {
+    row.says = Says::deny;
+    row.why = "it brought no password";
+    return take_verdict(step, std::move(row));
+  }
+  outcome_.answer = std::move(row);
+  const StoredPassword& stored = outcome_.answer.password;
+  if (!stored.slow || hashes_ == nullptr) return take_comparison(step, stored.fits(*question_.password));
+  steps_.push_front(step);
+  steps_.front().source = hashes_;
+}
+
+void AuthWalk::take_comparison(const Step& step, bool fits) {
+  AuthAnswer row = outcome_.answer;
+  // The password may have been changed since the row was cached.
+  const bool is_old = question_.since - row.origin->at > context_.config.auth_cache.negative_ttl;
+  if (!fits && is_old && !step.uncached) {
+    return steps_.push_front({.about = About::connect,
+                              .member = step.member,
+                              .source = step.member->gate.get(),
+                              .uncached = true});
+  }
+  row.says = fits ? Says::allow : Says::deny;
+  if (!fits) row.why = "wrong password";
+  take_verdict(step, std::move(row));
+}
+
+void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
+  if (answer.says == Says::allow && answer.until && *answer.until <= context_.now.wall) {
+    answer.says = Says::deny;
+    answer.why = "its rights have expired";
+  }
+  const Says says = answer.says;
+  count(step, is_busy(answer) ? Says::failed : says);
+  outcome_.answer = std::move(answer);
+  if (says == Says::allow) return accept(*step.member);
+  const bool goes_on =
+      says == Says::unknown || (says == Says::failed && step.member->on_error == OnError::ignore);
+  if (!goes_on) return refuse(*step.member, outcome_.answer);
+  if (steps_.empty()) decide_unknown();
+}
+
+void AuthWalk::count(const Step& step, Says says) const {
+  if (plan_.trial) return;
+  AuthMember::Verdicts& verdicts = step.member->verdicts;
+  if (says == Says::allow) ++verdicts.allow;
+  if (says == Says::deny) ++verdicts.deny;
+  if (says == Says::failed) ++verdicts.failed;
+  if (says == Says::unknown && step.source == step.member->sources.back()) ++verdicts.unknown;
+}
+
+void AuthWalk::accept(AuthMember& member) {
+  const AuthAnswer& answer = outcome_.answer;
+  steps_.clear();
+  outcome_.member = member.name;
+  rights_ = {.accepted_by = answer.origin,
+             .superuser = answer.superuser.value_or(false),
+             .stays_after = answer.stays_after,
+             .until = answer.until,
+             .mountpoint = answer.mountpoint};
+  if (answer.mountpoint) question_.mountpoint = *answer.mountpoint;
+  if (answer.superuser || !member.is_asked(About::superuser) || !zone().enable_acl) return plan_rules();
+  steps_.push_back({About::superuser, &member, member.gate.get()});
+}
+
+void AuthWalk::decide_unknown() {
+  if (!zone().allow_anonymous && plan_.only.empty()) {
+    outcome_.admission = {.reason = ReasonCode::not_authorized,
+                          .why = "nobody knows it, and allow_anonymous is false"};
+    return;
+  }
+  outcome_.admission.anonymous = true;
+  plan_rules();
+}
+
+// ---------------------------------------------------------------- what the client may do
+
+void AuthWalk::plan_rules() {
+  // A superuser's will is checked like any other.
+  const bool needs_rules = zone().enable_acl && (!rights_.superuser || !plan_.request.topics.empty());
+  if (!needs_rules) return rights_.layers.push_back({});
+  const std::vector<AuthMember*> order = members(zone().acl_order);
+  for (AuthMember* member : order) {
+    if (!member->gate) rights_.layers.push_back({});
+    if (member->name == outcome_.member && outcome_.answer.rules)
+      rights_.layers.push_back(
+          {RuleLayer::Kind::given, member->number, outcome_.answer.rules, outcome_.answer.origin});
+    if (member->is_asked(About::rules)) {
+      steps_.push_back({About::rules, member, member->gate.get(), rights_.layers.size()});
+      rights_.layers.push_back({RuleLayer::Kind::fetched, member->number});
+    }
+    if (member->is_asked(About::topic)) {
+      rights_.layers.push_back(
+          {RuleLayer::Kind::asked, member->number, nullptr,
+           std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member->name, {}})});
+    }
+  }
+  plan_topics(order);
+}
+
+void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
+  for (const broker::TopicUse& use : plan_.request.topics) {
+    for (AuthMember* member : order) {
+      if (member->is_asked(About::topic))
+        steps_.push_back({About::topic, member, member->gate.get(), rights_.topics.size()});
+    }
+    rights_.topics.push_back({use.subscribe ? broker::AclAction::subscribe : broker::AclAction::publish,
+                              use.topic,
+                              {.fresh_until = TimePoint::max()}});
+  }
+}
+
+void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
+  const bool failed = answer.says == Says::failed;
+  const bool denies_all = answer.says == Says::deny && step.about == About::rules;
+  if (is_busy(answer) || denies_all || (failed && step.member->on_error == OnError::deny))
+    return refuse(*step.member, answer);
+  // An answer that no query has brought, because the client lacks a value, never changes.
+  const TimePoint good_until = answer.origin ? answer.fresh_until : TimePoint::max();
+  const TimePoint fresh_until = failed ? context_.now.mono + std::chrono::seconds(1) : good_until;
+  if (step.about == About::superuser) {
+    rights_.superuser = answer.says == Says::allow;
+    plan_rules();
+  } else if (step.about == About::rules) {
+    rights_.layers[step.index].rules = answer.rules;
+    rights_.layers[step.index].origin = answer.origin;
+    if (!rights_.superuser) rights_.fresh_until = std::min(rights_.fresh_until, fresh_until);
+  } else {
+    broker::TopicVerdict& verdict = rights_.topics[step.index].verdict;
+    verdict.fresh_until = std::min(verdict.fresh_until, fresh_until);
+    if (failed || answer.says == Says::unknown) return;
+    verdict.allow = answer.says == Says::allow;
+    verdict.origin = answer.origin;
+    while (!steps_.empty() && steps_.front().index == step.index) steps_.pop_front();
+  }
+}
+
+// ---------------------------------------------------------------- ends
+
+void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
+  steps_.clear();
+  outcome_.member = member.name;
+  broker::Admission& admission = outcome_.admission;
+  if (answer.says == Says::failed) {
+    admission = {
+        .reason = answer.reason == ReasonCode::server_busy ? answer.reason : ReasonCode::server_unavailable,
+        .why = fmt::format("{} has failed: {}", member.name, answer.why)};
+    return;
+  }
+  // Workers go by the code alone: a denial with a harmless one would let the client in.
+  admission = {.reason = mqtt::is_error(answer.reason) ? answer.reason : ReasonCode::not_authorized,
+               .why = member.gate ? fmt::format("{}: {}", member.name, answer.why) : answer.why};
+}
+
+void AuthWalk::give_up() {
+  const Step step = steps_.front();
+  if (step.about == About::connect) count(step, Says::failed);
+  outcome_.answer = AuthAnswer::failed("no answer within auth.timeout");
+  refuse(*step.member, outcome_.answer);
+  if (!step.member->gate) outcome_.admission.why = "its password was not checked within auth.timeout";
+}
+
+AuthOutcome AuthWalk::finish() {
+  const bool backends_speak =
+      rights_.accepted_by ||
+      std::any_of(rights_.layers.begin(), rights_.layers.end(),
+                  [](const RuleLayer& layer) { return layer.kind != RuleLayer::Kind::tables; });
+  const bool is_wanted = backends_speak || plan_.request.purpose != AdmissionPurpose::connect;
+  if (is_wanted && outcome_.admission.reason == ReasonCode::success)
+    outcome_.admission.rights = std::make_shared<const broker::Rights>(std::move(rights_));
+  return std::move(outcome_);
+}
+
+}  // namespace meshmq::node

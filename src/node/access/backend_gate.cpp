@@ -1,0 +1,177 @@
+#include "node/access/backend_gate.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "node/access/auth_placeholders.hpp"
+#include "node/access/built_in_users.hpp"
+#include "sasl/digest.hpp"
+
+namespace meshmq::node {
+
+using About = AuthQuestion::About;
+using Says = AuthAnswer::Says;
+
+std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion& question) {
+  const auto key = key_of(question);
+  if (!key) return AuthAnswer::unknown("the client lacks a value that the question needs");
+  const AuthAnswer* kept = cache_.find(*key, context_.now.mono);
+  if (kept != nullptr && !question.uncached) {
+    ++stats_.cache_hits;
+    return *kept;
+  }
+  const auto [entry, is_new] = query_by_key_.try_emplace(*key, AuthQuestionId(++context_.last_id));
+  const AuthQuestionId query = entry->second;
+  query_by_asker_[id] = query;
+  if (!is_new) {
+    ++stats_.coalesced;
+    queries_.at(query).askers.insert(id);
+    return std::nullopt;
+  }
+  queries_.emplace(query, Query{*key, question, {id}});
+  queue_.emplace(question.since, query);
+  places_.set_places(context_.config.auth_pending_max);
+  const auto place = places_.take(query, share_of_address(question.address));
+  places_.set_served(query, true);
+  if (place.leaves) finish(*place.leaves, AuthAnswer::busy());
+  if (!place.admitted) finish(query, AuthAnswer::busy());
+  run_queued();
+  return std::nullopt;
+}
+
+/// A query that runs goes on: its answer serves the client's next attempt.
+void BackendGate::cancel(AuthQuestionId id) {
+  const auto asker = query_by_asker_.extract(id);
+  if (!asker) return;
+  std::set<AuthQuestionId>& askers = queries_.at(asker.mapped()).askers;
+  askers.erase(id);
+  if (askers.empty() && !running_.contains(asker.mapped())) finish(asker.mapped(), {});
+}
+
+void BackendGate::answered(AuthQuestionId query, const AuthAnswer& answer) {
+  if (!running_.contains(query)) return;
+  settle(query, answer);
+  run_queued();
+}
+
+void BackendGate::forget(const broker::Forgetting& what) {
+  cache_.forget(what);
+  for (const auto& [id, since] : running_) {
+    Query& query = queries_.at(id);
+    if (scope_of(query.question).is_meant_by(what)) query_by_key_.erase(std::exchange(query.key, {}));
+  }
+}
+
+void BackendGate::tick() {
+  cache_.trim(context_.config.auth_cache.entries_max, context_.now.mono);
+  std::vector<AuthQuestionId> late;
+  for (const auto& [id, since] : running_) {
+    if (context_.now.mono - since >= traits_.timeout) late.push_back(id);
+  }
+  for (const AuthQuestionId id : late) {
+    ++stats_.timeouts;
+    settle(id, AuthAnswer::failed(fmt::format("no answer within {} ms", traits_.timeout.count())));
+    backend_->cancel(id);
+  }
+  run_queued();
+}
+
+void BackendGate::run_queued() {
+  while (!queue_.empty()) {
+    const AuthQuestionId id = queue_.begin()->second;
+    const bool has_room = running_.size() < traits_.parallel;
+    if (!has_room && !breaker_.is_open()) return;
+    if (!has_room || !breaker_.lets_pass(context_.now.mono)) {
+      finish(id, AuthAnswer::failed(stats_.last_error + " (not asked again yet)"));
+      continue;
+    }
+    queue_.erase(queue_.begin());
+    places_.leave(id);
+    running_[id] = context_.now.mono;
+    ++stats_.queries;
+    if (auto answer = backend_->ask(id, queries_.at(id).question)) settle(id, *std::move(answer));
+  }
+}
+
+void BackendGate::settle(AuthQuestionId id, AuthAnswer answer) {
+  const Now now = context_.now;
+  const Query& query = queries_.at(id);
+  stats_.query_ms += static_cast<std::uint64_t>((now.mono - running_.extract(id).mapped()).count());
+  answer.origin = std::make_shared<const broker::AnswerOrigin>(
+      broker::AnswerOrigin{traits_.name, describe(query.question), now.mono});
+  answer.password.serial = id.value;
+  answer.fresh_until = now.mono;
+  const bool failed = answer.says == Says::failed;
+  failed && !answer.reached ? breaker_.failed(now.mono) : breaker_.succeeded();
+  if (failed) {
+    ++stats_.errors;
+    stats_.last_error = answer.why;
+    stats_.last_error_at = now.wall;
+  } else if (!query.key.empty()) {
+    answer.fresh_until += lifetime(query, answer);
+    cache_.put(query.key, scope_of(query.question), answer);
+    cache_.trim(context_.config.auth_cache.entries_max, now.mono);
+  }
+  finish(id, answer);
+}
+
+void BackendGate::finish(AuthQuestionId id, const AuthAnswer& answer) {
+  const auto ended = queries_.extract(id);
+  const Query& query = ended.mapped();
+  queue_.erase({query.question.since, id});
+  places_.leave(id);
+  query_by_key_.erase(query.key);
+  for (const AuthQuestionId asker : query.askers) {
+    query_by_asker_.erase(asker);
+    context_.answers.emplace_back(asker, answer);
+  }
+}
+
+Duration BackendGate::lifetime(const Query& query, const AuthAnswer& answer) const {
+  const AuthCacheSettings& cache = context_.config.auth_cache;
+  Duration time = cache.ttl;
+  if (scope_of(query.question).of_rules) {
+    time = cache.rules ? cache.rules_ttl : Duration();
+  } else if (query.question.about == About::connect &&
+             (answer.says == Says::deny || answer.says == Says::unknown)) {
+    time = std::min(cache.ttl, cache.negative_ttl);
+  }
+  time = answer.keep.value_or(time);
+  if (answer.until) time = std::min(time, Duration(*answer.until - context_.now.wall));
+  // Up to an eighth less, so that the answers of one storm do not expire together.
+  return time - time * static_cast<unsigned char>(query.key.front()) / 2048;
+}
+
+std::optional<std::string> BackendGate::key_of(const AuthQuestion& question) const {
+  std::string values = fmt::format("{} {} ", static_cast<int>(question.about), question.stored.serial);
+  for (const char letter : traits_.questions.at(question.about).placeholders) {
+    const auto value = placeholder_value(letter, question);
+    if (!value && !traits_.takes_missing_values) return std::nullopt;
+    values += value ? fmt::format("{}:{}", value->size(), *value) : "-";
+  }
+  return sasl::hmac(sasl::Digest::sha256, context_.secret, values);
+}
+
+AnswerScope BackendGate::scope_of(const AuthQuestion& question) const {
+  const std::string& letters = traits_.questions.at(question.about).placeholders;
+  AnswerScope scope{.of_rules = question.about == About::rules || question.about == About::topic};
+  if (letters.find('c') != std::string::npos) scope.client_id = AnswerScope::hash(question.client_id);
+  if (letters.find('u') != std::string::npos) scope.username = AnswerScope::hash(question.username);
+  return scope;
+}
+
+std::string BackendGate::describe(const AuthQuestion& question) const {
+  const AuthTemplate& asked = traits_.questions.at(question.about);
+  std::string text = asked.text;
+  std::string_view joint = " with";
+  for (const char letter : asked.placeholders) {
+    const auto value = placeholder_value(letter, question);
+    if (!value || traits_.secrets.find(letter) != std::string::npos) continue;
+    text += fmt::format("{} %{} = '{:.100}'", std::exchange(joint, ","), letter, *value);
+  }
+  return text;
+}
+
+}  // namespace meshmq::node
