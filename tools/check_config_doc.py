@@ -5,6 +5,7 @@ usage: check_config_doc.py CONFIG_KEYS_PROGRAM [--update]
 
 --update writes the page anew, and puts each new key with its meaning and default into etc/, behind the key that stands
 before it in the schema. Keys with a name in them (`zone.*.`, `listener.tcp.*.`) need an example, written by hand.
+Keys of backends of authentication have their examples in docs/ instead.
 """
 
 import re
@@ -20,9 +21,11 @@ MAIN_FILE = ROOT / "etc/meshmq.conf"
 
 def plain_keys(program):
     """Key, default and meaning of the keys without a name in them, in the order of the schema."""
-    for row in subprocess.run([program], capture_output=True, text=True, check=True).stdout.splitlines()[2:]:
+    table = subprocess.run([program], capture_output=True, text=True, check=True).stdout
+    backends = tuple(f"`auth.{name}." for name in re.search(r"auth\.\{(.*?)\}\.on_error", table)[1].split(","))
+    for row in table.splitlines()[2:]:
         key, default, _, _, meaning = row[2:-2].split(" | ")
-        if re.fullmatch(r"`[\w.]+`", key):
+        if re.fullmatch(r"`[\w.]+`", key) and not key.startswith(backends):
             yield key.strip("`"), default.strip("`"), meaning
 
 

@@ -183,8 +183,7 @@ export const zhRefusals: Record<string, string> = {
   "topic with more levels than mqtt.max_topic_levels": "主题层数超过 mqtt.max_topic_levels",
   "topic below zone.*.mountpoint is too long": "加上 zone.*.mountpoint 后主题过长",
   "QoS above mqtt.max_qos_allowed": "QoS 高于 mqtt.max_qos_allowed",
-  "'{client}' {text} publish to '{topic}' (acl_file, acl rules, zone.*.acl_nomatch)":
-    "'{client}' {text}发布到 '{topic}'（acl_file、acl 规则、zone.*.acl_nomatch）",
+  "'{client}' {text} publish to '{topic}' ({why})": "'{client}' {text}发布到 '{topic}'（{why}）",
   may: "可以",
   "may not": "不可以",
   "'{client}' is not connected here: its rules are not asked": "'{client}' 没有连接到此节点：不检查其规则",
@@ -226,8 +225,9 @@ export const zhRefusals: Record<string, string> = {
     "它就是发布者，且已要求不接收自己的消息（No Local；桥接，或 mqtt.ignore_loop_deliver）",
   "one member of '{group}' gets it, perhaps another one: {online} of {members} on this worker are online (broker.shared_subscription_strategy)":
     "由 '{group}' 的一个成员接收，也可能是另一个：此工作线程上 {members} 个成员中 {online} 个在线（broker.shared_subscription_strategy）",
-  "it might not subscribe to '{filter}' today, but has (acl_file, acl rules): the subscription stands":
-    "按现在的规则它不能订阅 '{filter}'，但已订阅（acl_file、acl 规则）：该订阅继续有效",
+  "it may subscribe to '{filter}' ({why})": "它可以订阅 '{filter}'（{why}）",
+  "it might not subscribe to '{filter}' today, but has ({why}): the subscription stands":
+    "按现在的规则它不能订阅 '{filter}'，但已订阅（{why}）：该订阅继续有效",
   "the client takes packets of up to {bytes} bytes: larger ones are dropped (Maximum Packet Size)":
     "客户端最大接收 {bytes} 字节的报文：更大的会被丢弃（Maximum Packet Size）",
   "it does not read fast enough: more than {bytes} bytes wait for its connection, and messages of QoS 0 are dropped (listener.*.high_watermark)":

@@ -295,39 +295,52 @@ export const zhSettings: Record<string, string> = {
     "访问控制规则文件，也可使用 mosquitto 的格式；未设置：使用自带的 etc/acl.conf 中的规则",
   "User name of a client that comes in with auth.user.*.password":
     "使用 auth.user.*.password 接入的客户端的用户名",
-  "What holds while the backend fails: clients are told to try again, or the next in the chain is asked": "后端故障期间的处理方式：让客户端稍后重试，或询问认证链中的下一个后端",
-  "Authorities that vouch for the backend's server; not set: those that this machine trusts": "用于校验后端服务器的 CA；未设置：使用本机信任的 CA",
+  "What holds while the backend fails: clients are told to try again, or the next in the chain is asked":
+    "后端故障期间的处理方式：让客户端稍后重试，或询问认证链中的下一个后端",
+  "Authorities that vouch for the backend's server; not set: those that this machine trusts":
+    "用于校验后端服务器的 CA；未设置：使用本机信任的 CA",
   "Certificate that the node shows to the backend": "节点向后端出示的证书",
   "Private key of the certificate for the backend": "向后端出示的证书的私钥",
   "Whether the certificate of the backend's server is verified": "是否校验后端服务器的证书",
-  "Name that the server's certificate must have instead of its host; `disable`: any name": "服务器证书必须包含的名称，用于代替主机名；`disable`：不校验名称",
+  "Name that the server's certificate must have instead of its host; `disable`: any name":
+    "服务器证书必须包含的名称，用于代替主机名；`disable`：不校验名称",
   "Key of tokens that are signed with HMAC": "HMAC 签名令牌的密钥",
   "PEM file with the public key or certificate of who signs tokens": "包含令牌签发方公钥或证书的 PEM 文件",
   "URL of the key set of who signs tokens": "令牌签发方密钥集（JWKS）的 URL",
   "How often the key set is fetched": "获取密钥集的间隔",
   "Field of CONNECT that holds the token": "CONNECT 中携带令牌的字段",
   "Whether auth.jwt.verify_claims.* count": "auth.jwt.verify_claims.* 是否生效",
-  "Value that this claim must have; `%u`: the user name, `%c`: the client id": "该声明必须具有的值；`%u`：用户名，`%c`：客户端 ID",
+  "Value that this claim must have; `%u`: the user name, `%c`: the client id":
+    "该声明必须具有的值；`%u`：用户名，`%c`：客户端 ID",
   "Claim that lists the client's topics": "列出客户端可用主题的声明",
-  "Whether a client is disconnected when its token expires; otherwise it may no longer publish or subscribe": "令牌过期时是否断开客户端；不断开时，客户端不能再发布或订阅",
+  "Whether a client is disconnected when its token expires; otherwise it may no longer publish or subscribe":
+    "令牌过期时是否断开客户端；不断开时，客户端不能再发布或订阅",
   "URL that is asked whether a client may come in": "用于询问客户端能否接入的 URL",
-  "URL that is asked whether an accepted client is a superuser": "用于询问已通过认证的客户端是否为超级用户的 URL",
+  "URL that is asked whether an accepted client is a superuser":
+    "用于询问已通过认证的客户端是否为超级用户的 URL",
   "URL that is asked whether a client may use a topic": "用于询问客户端能否使用某主题的 URL",
   "Method of the request": "请求方法",
   "Parameters of the request": "请求参数",
-  "Header of the request; `content_type = application/json` sends JSON instead of a form": "请求头；`content_type = application/json` 时发送 JSON 而非表单",
+  "Header of the request; `content_type = application/json` sends JSON instead of a form":
+    "请求头；`content_type = application/json` 时发送 JSON 而非表单",
   "Longest time for one request": "单个请求的最长时间",
   "Longest time for connecting to the service": "连接服务的最长时间",
   "Connections to the service, each with one request at a time": "到服务的连接数，每个连接同时只处理一个请求",
-  "Backends that are asked first who a client is, such as `jwt, mnesia`; `-http` leaves one out": "认证时优先询问的后端，例如 `jwt, mnesia`；`-http` 表示排除该后端",
-  "Backends whose rules come first; `-http` leaves one out. acl_file is always last": "规则优先生效的后端；`-http` 表示排除该后端。acl_file 始终排在最后",
-  "How long a backend's answer about a known client is kept; 0: not at all": "后端对已知客户端的应答的缓存时长；0：不缓存",
-  "How long a backend's answer about an unknown or refused client is kept": "后端对未知或被拒绝客户端的应答的缓存时长",
+  "Backends that are asked first who a client is, such as `jwt, mnesia`; `-http` leaves one out":
+    "认证时优先询问的后端，例如 `jwt, mnesia`；`-http` 表示排除该后端",
+  "Backends whose rules come first; `-http` leaves one out. acl_file is always last":
+    "规则优先生效的后端；`-http` 表示排除该后端。acl_file 始终排在最后",
+  "How long a backend's answer about a known client is kept; 0: not at all":
+    "后端对已知客户端的应答的缓存时长；0：不缓存",
+  "How long a backend's answer about an unknown or refused client is kept":
+    "后端对未知或被拒绝客户端的应答的缓存时长",
   "Answers that a node keeps of each backend": "节点为每个后端缓存的应答数",
-  "How long beyond acl_cache_ttl connected clients keep their rules while a backend fails": "后端故障期间，已连接客户端的规则在 acl_cache_ttl 之后还可沿用多久",
+  "How long beyond acl_cache_ttl connected clients keep their rules while a backend fails":
+    "后端故障期间，已连接客户端的规则在 acl_cache_ttl 之后还可沿用多久",
   "Whether answers of backends about rules and topics are kept": "是否缓存后端关于规则和主题的应答",
   "How long answers of backends about rules and topics are kept": "后端关于规则和主题的应答的缓存时长",
-  "Answers of auth.http.acl_req that a connection keeps, for publishing and for subscribing": "每个连接为发布和订阅各自缓存的 auth.http.acl_req 应答数",
+  "Answers of auth.http.acl_req that a connection keeps, for publishing and for subscribing":
+    "每个连接为发布和订阅各自缓存的 auth.http.acl_req 应答数",
   "Id of a client that comes in with auth.client.*.password":
     "使用 auth.client.*.password 接入的客户端的客户端 ID",
   "How new passwords of `user` and `clientid` are kept; EMQ X's plain, md5, sha, sha256 and sha512 are quick to guess":
@@ -445,6 +458,10 @@ export const zhSettings: Record<string, string> = {
   "a duration with unit, such as 500ms, 30s, 1m30s or 2h of at least {min}":
     "不小于 {min} 的带单位的时长，例如 500ms、30s、1m30s 或 2h",
   "a duration with unit, such as 500ms, 30s, 1m30s or 2h": "带单位的时长，例如 500ms、30s、1m30s 或 2h",
+  "a duration with unit, such as 500ms, 30s, 1m30s or 2h from {min} to {max}":
+    "{min} 到 {max} 之间的带单位的时长，例如 500ms、30s、1m30s 或 2h",
+  "0 or a duration with unit, such as 30s or 1m30s from {min} to {max}":
+    "{min} 到 {max} 之间的时长，例如 30s 或 1m30s",
   "0 or a duration with unit, such as 30s or 1m30s": "0 或带单位的时长，例如 30s 或 1m30s",
   "a size, such as 512KB or 1MB from {min} bytes to {max} bytes":
     "{min} 到 {max} 字节之间的大小，例如 512KB 或 1MB",

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -58,6 +59,10 @@ class BackendSettings {
     const std::string name = text("ssl.server_name_indication");
     if (name == "disable") return {};
     return name.empty() ? host : name;
+  }
+  /// The same for any host; not set: the host's own name.
+  std::optional<std::string> other_tls_name() const {
+    return has("ssl.server_name_indication") ? std::optional(tls_name({})) : std::nullopt;
   }
   /// `server` and how safe the way to it is, for AuthTraits::server.
   std::string describe_server(const std::string& server, bool with_tls) const {

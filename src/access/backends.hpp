@@ -4,7 +4,9 @@
 #include <functional>
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "access/backend_settings.hpp"
 #include "base/log.hpp"
@@ -36,5 +38,7 @@ struct BackendKind {
 };
 /// All kinds, in the order in which they are asked where auth_order and acl_order are silent.
 std::span<const BackendKind> backend_kinds();
+/// What would keep these backends from being made. No server is asked.
+std::vector<std::string> backend_errors(const config::Access& options);
 
 }  // namespace meshmq::access

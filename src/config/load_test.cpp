@@ -560,7 +560,7 @@ TEST(Users, PasswordsAreKeptAsTheConfigurationSays) {
 }
 
 /// The shipped files say what the defaults are, as set lines or as comments `#key = value`, and name every
-/// key.
+/// key but those of backends.
 TEST(ShippedFiles, AgreeWithTheSchema) {
   const Loaded shipped =
       load({.file = std::string(MESHMQ_SOURCE_DIR) + "/etc/meshmq.conf", .environment = {}, .arguments = {}});
@@ -571,7 +571,7 @@ TEST(ShippedFiles, AgreeWithTheSchema) {
     text += read(std::string("etc/plugins/meshmq_") + plugin + ".conf");
   }
   for (const Key& key : keys()) {
-    if (is_as_for_another_kind(key.key)) continue;
+    if (is_as_for_another_kind(key.key) || key.apply == backend_setting) continue;
     const bool numbered = key.key.starts_with("auth.") || key.key.starts_with("module.");
     const std::string line =
         "\n" + instance_of(instance_of(key.key, numbered ? "1" : "external"), "1") + " = ";

@@ -192,7 +192,9 @@ class Client::Exchange : public std::enable_shared_from_this<Exchange> {
   void connect(std::size_t index) {
     if (is_done()) return;
     socket_.close();
-    socket_.expires_after(connections_->options.timeout / static_cast<int>(addresses_.size()));
+    const ClientOptions& options = connections_->options;
+    socket_.expires_after(options.connect_timeout.value_or(options.timeout) /
+                          static_cast<int>(addresses_.size()));
     socket_.async_connect(addresses_[index], [self = shared_from_this(), index](error_code error) {
       if (error && index + 1 < self->addresses_.size()) return self->connect(index + 1);
       if (error) return self->fail_with(error);
@@ -202,6 +204,8 @@ class Client::Exchange : public std::enable_shared_from_this<Exchange> {
 
   void secure() {
     if (is_done()) return;
+    error_code ignored;
+    socket_.socket().set_option(tcp::no_delay(true), ignored);
     if (!server_.tls) {
       stream_ = std::make_unique<Stream>(socket_.release_socket());
       return send();
@@ -209,7 +213,7 @@ class Client::Exchange : public std::enable_shared_from_this<Exchange> {
     step_ = "TLS";
     const auto context = connections_->certificates();
     if (!context) return finish(tl::unexpected(context.error()));
-    tls::SslPtr ssl = (*context)->make_ssl(server_.host);
+    tls::SslPtr ssl = (*context)->make_ssl(connections_->options.tls_name.value_or(server_.host));
     if (!ssl) return fail_with(asio::error::no_memory);
     stream_ = std::make_unique<Stream>(socket_.release_socket(), TlsSession{ssl.release(), *context});
     stream_->shake_hands(boost::beast::role_type::client,
@@ -256,7 +260,8 @@ class Client::Exchange : public std::enable_shared_from_this<Exchange> {
 
   /// `error`: of the stream, and then of what it brought.
   void parse(error_code& error) {
-    if (error == asio::error::eof) {
+    // Beast would take an end without a single byte for an empty answer with status 200.
+    if (error == asio::error::eof && parser_->is_header_done()) {
       error = {};
       return parser_->put_eof(error);
     }
@@ -301,7 +306,8 @@ class Client::Exchange : public std::enable_shared_from_this<Exchange> {
   /// The server may have closed a kept connection just now. Whatever may be done twice is sent again.
   void lose(error_code error) {
     const bool heard = parser_ && parser_->got_some();
-    const bool repeatable = message_.method() != bhttp::verb::post && message_.method() != bhttp::verb::patch;
+    const bool repeatable = (message_.method() != bhttp::verb::post || connections_->options.repeats_posts) &&
+                            message_.method() != bhttp::verb::patch;
     if (is_done() || heard || !repeatable || !std::exchange(is_reused_, false)) return fail_with(error);
     stream_.reset();
     buffer_.clear();

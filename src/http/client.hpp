@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/result.hpp"
@@ -22,6 +24,10 @@ struct ClientOptions {
   std::size_t connections_max = 64;             ///< at a time; further requests wait for their turn
   std::size_t kept_max = 8;                     ///< connections that wait for their next request
   Duration kept_for = std::chrono::seconds(30);
+  std::optional<Duration> connect_timeout{};  ///< not set: `timeout`
+  /// The name that certificates must have instead of the host; empty: any.
+  std::optional<std::string> tls_name{};
+  bool repeats_posts = false;  ///< a POST changes nothing, so it is sent again if a kept connection breaks
 };
 
 /// Hears the answer, whatever its status, or why there is none: `https://host:443: connect: Connection

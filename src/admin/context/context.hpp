@@ -30,6 +30,7 @@ struct Defaults {
   Pair user{};         ///< dashboard.default_user.*
   /// By what strangers come in, as config::anonymous_access() says it; empty: by nothing.
   std::string anonymous_access{};
+  std::vector<std::string> zone_names = {"external"};  ///< by number
 };
 
 /// Answers of node::Control find back to who asked by OperationId: operations are numbered here and nowhere

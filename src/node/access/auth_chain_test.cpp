@@ -35,8 +35,10 @@ class AuthChainTest : public ::testing::Test {
     chain.add(std::move(made), on_error);
     return backend;
   }
-  void ask(const std::string& name = "ann", std::optional<std::string> password = "pass", const std::string& peer = "10.0.0.1:1") {
-    chain.ask({WorkerIndex(0), ++token}, {{.client_id = "c", .username = name, .password = std::move(password), .peername = peer}}, now);
+  void ask(const std::string& name = "ann", std::optional<std::string> password = "pass",
+           const std::string& peer = "10.0.0.1:1") {
+    chain.ask({WorkerIndex(0), ++token},
+              {{.client_id = "c", .username = name, .password = std::move(password), .peername = peer}}, now);
   }
   void answer(const Backend& backend, std::size_t query, const AuthAnswer& said) {
     chain.backend_answered(backend.asked.at(query), said, now);
@@ -115,7 +117,10 @@ TEST_F(AuthChainTest, OneRowServesAllWhoAskForItAndEachPasswordIsCompared) {
   answer(db, 0, row("pass"));
   ask("ann", std::nullopt);
   ask("ann", "pass");
-  EXPECT_EQ(codes, (Codes{{1, ReasonCode::success}, {2, ReasonCode::not_authorized}, {3, ReasonCode::not_authorized}, {4, ReasonCode::success}}));
+  EXPECT_EQ(codes, (Codes{{1, ReasonCode::success},
+                          {2, ReasonCode::not_authorized},
+                          {3, ReasonCode::not_authorized},
+                          {4, ReasonCode::success}}));
   EXPECT_EQ(db.asked.size(), 1U);
   pass(6);
   ask("ann", "new");
@@ -138,7 +143,8 @@ TEST_F(AuthChainTest, SlowHashesRunElsewhereOnceForEachRowAndPassword) {
   ask("bob");
   ASSERT_EQ(work.size(), 2U);
   for (const auto& [id, said] : work) chain.backend_answered(id, said, now);
-  EXPECT_EQ(codes, (Codes{{1, ReasonCode::success}, {2, ReasonCode::success}, {3, ReasonCode::not_authorized}}));
+  EXPECT_EQ(codes,
+            (Codes{{1, ReasonCode::success}, {2, ReasonCode::success}, {3, ReasonCode::not_authorized}}));
 }
 
 TEST_F(AuthChainTest, AFullQueueRefusesTheAddressThatFillsItAlsoWhereErrorsAreIgnored) {
@@ -182,7 +188,10 @@ TEST_F(AuthChainTest, ForgettingAlsoDropsAnAnswerThatIsUnderWay) {
   ask("ann");
   answer(db, 2, AuthAnswer::deny(ReasonCode::banned, "no"));
   ask("bob");
-  EXPECT_EQ(codes, (Codes{{1, ReasonCode::success}, {2, ReasonCode::banned}, {3, ReasonCode::banned}, {4, ReasonCode::success}}));
+  EXPECT_EQ(codes, (Codes{{1, ReasonCode::success},
+                          {2, ReasonCode::banned},
+                          {3, ReasonCode::banned},
+                          {4, ReasonCode::success}}));
 }
 
 TEST_F(AuthChainTest, RulesAreNeededForAllButSuperusers) {

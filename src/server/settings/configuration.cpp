@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "access/backends.hpp"
 #include "base/hash.hpp"
 #include "config/source.hpp"
 #include "net/tls/dist_tls.hpp"
@@ -58,6 +59,8 @@ void check_files(config::Loaded& loaded) {
     if (auto tls = net::DistTls::open(file, loaded.warnings); !tls)
       loaded.errors.push_back(std::move(tls.error().message));
   }
+  for (std::string& error : access::backend_errors(loaded.config.access))
+    loaded.errors.push_back(std::move(error));
   for (std::string& error : read_acl(loaded.config.access.acl_file).errors)
     loaded.errors.push_back(std::move(error));
 }

@@ -112,7 +112,8 @@ admin::Defaults Management::defaults_of(const config::Config& config) const {
   const bool has_own = made_secret_.empty() || from.application_secret != config::default_application_secret;
   return {.application = {from.application_id, has_own ? from.application_secret : made_secret_},
           .user = {from.default_user, from.default_password},
-          .anonymous_access = config::anonymous_access(config)};
+          .anonymous_access = config::anonymous_access(config),
+          .zone_names = config.zone_names};
 }
 
 Result<void> Management::read_secret(const std::function<void(const std::string&)>& say) {

@@ -1,0 +1,103 @@
+// Clients that an HTTP service knows: the keys auth.http.* of EMQ X 4.3.
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
+#include "access/backends.hpp"
+#include "access/http_exchange.hpp"
+#include "http/client.hpp"
+
+namespace meshmq::access {
+
+namespace {
+
+class HttpBackend final : public node::AuthBackend {
+ public:
+  using Questions = std::map<node::AuthQuestion::About, HttpQuestion>;
+
+  HttpBackend(const BackendContext& context, Questions questions)
+      : context_(context),
+        questions_(std::move(questions)),
+        client_(context.io, options_of(context.settings)) {}
+  ~HttpBackend() override {
+    for (const auto& [id, end] : open_) end();
+  }
+
+  Result<void> read_certificates() {
+    for (const auto& [about, question] : questions_) {
+      if (question.server().tls) return client_.read_certificates();
+    }
+    return {};
+  }
+
+  node::AuthTraits traits() const override {
+    const BackendSettings& settings = context_.settings;
+    node::AuthTraits own{.name = "http",
+                         .parallel = static_cast<std::size_t>(settings.number("pool_size")),
+                         .timeout = settings.duration("timeout"),
+                         .takes_missing_values = true};
+    std::set<std::string> servers;
+    for (const auto& [about, question] : questions_) {
+      own.questions[about] = question.described();
+      servers.insert(settings.describe_server(question.server().authority(), question.server().tls));
+    }
+    own.server = fmt::format("{}", fmt::join(servers, "; "));
+    return own;
+  }
+
+  std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
+    const HttpQuestion& form = questions_.at(question.about);
+    const auto answered = [this, id, about = question.about](const Result<http::Response>& response) {
+      open_.erase(id);
+      context_.answer(id, response ? read_http_answer(about, *response)
+                                   : node::AuthAnswer::failed(response.error().message));
+    };
+    open_[id] = client_.send(form.server(), form.request(question), answered);
+    return std::nullopt;
+  }
+
+  void cancel(node::AuthQuestionId id) override {
+    if (const auto request = open_.extract(id)) request.mapped()();
+  }
+
+ private:
+  static http::ClientOptions options_of(const BackendSettings& settings) {
+    const auto pool = static_cast<std::size_t>(settings.number("pool_size"));
+    // The chain keeps the time limit, and counts it as such.
+    return {.tls = settings.tls(),
+            .timeout = settings.duration("timeout") + std::chrono::seconds(1),
+            .connections_max = pool,
+            .kept_max = pool,
+            .connect_timeout = std::min(settings.duration("connect_timeout"), settings.duration("timeout")),
+            .tls_name = settings.other_tls_name(),
+            .repeats_posts = true};
+  }
+
+  const BackendContext context_;
+  const Questions questions_;
+  http::Client client_;
+  std::map<node::AuthQuestionId, http::Cancel> open_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<node::AuthBackend>> make_http_backend(const BackendContext& context) {
+  using About = node::AuthQuestion::About;
+  const std::pair<About, std::string> names[] = {
+      {About::connect, "auth_req"}, {About::superuser, "super_req"}, {About::topic, "acl_req"}};
+  HttpBackend::Questions questions;
+  for (const auto& [about, name] : names) {
+    if (!context.settings.has(name + ".url")) continue;
+    auto question = HttpQuestion::read(context.settings, name);
+    if (!question) return tl::unexpected(question.error());
+    questions.emplace(about, *std::move(question));
+  }
+  if (questions.empty()) return nullptr;
+  auto backend = std::make_unique<HttpBackend>(context, std::move(questions));
+  if (auto read = backend->read_certificates(); !read) return tl::unexpected(read.error());
+  return backend;
+}
+
+}  // namespace meshmq::access

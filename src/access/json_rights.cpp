@@ -1,0 +1,112 @@
+#include "access/json_rights.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <charconv>
+#include <cmath>
+
+#include "topic/filter.hpp"
+
+namespace meshmq::access {
+
+namespace {
+
+std::optional<broker::AclAction> json_action(std::string_view word) {
+  if (word == "pub" || word == "publish") return broker::AclAction::publish;
+  if (word == "sub" || word == "subscribe") return broker::AclAction::subscribe;
+  if (word == "all") return broker::AclAction::pubsub;
+  return std::nullopt;
+}
+
+/// Also with the placeholders of EMQX 5: a denial that names one must not come to nothing.
+std::optional<broker::AclTopic> json_topic(const boost::json::value* value) {
+  if (value == nullptr || !value->is_string()) return std::nullopt;
+  broker::AclTopic where{std::string(value->get_string())};
+  if (where.filter.starts_with("eq ")) return broker::AclTopic{where.filter.substr(3), true};
+  using Names = std::pair<std::string_view, std::string_view>;
+  for (const auto& [theirs, ours] : {Names("${clientid}", "%c"), Names("${username}", "%u")}) {
+    for (std::size_t at = 0; (at = where.filter.find(theirs, at)) != std::string::npos;) {
+      where.filter.replace(at, theirs.size(), ours);
+      where.within_levels = true;
+    }
+  }
+  if (!topic::is_valid_filter(where.filter) || where.filter.find("${") != std::string::npos)
+    return std::nullopt;
+  return where;
+}
+
+Result<broker::AclRules> json_whitelist(const boost::json::object& lists) {
+  broker::AclRules rules;
+  for (const auto& member : lists) {
+    const std::string_view name = member.key();
+    const auto action = json_action(name);
+    if (!action || member.value().is_null()) continue;
+    if (!member.value().is_array()) return fail(Errc::malformed, fmt::format("'{}' is no list", name));
+    for (const boost::json::value& filter : member.value().get_array()) {
+      const auto where = json_topic(&filter);
+      if (!where) return fail(Errc::malformed, fmt::format("'{}' holds what is no topic filter", name));
+      rules.push_back({.allow = true, .action = *action, .topics = {*where}});
+    }
+  }
+  rules.push_back(broker::AclRule::deny_the_rest());
+  return rules;
+}
+
+/// A rule with further conditions (`qos`, `retain`) is refused: without them it would allow too much.
+std::optional<broker::AclRule> json_rule(const boost::json::object* rule) {
+  if (rule == nullptr || rule->size() != 3) return std::nullopt;
+  const std::string permission = json_text(*rule, "permission");
+  const auto action = json_action(json_text(*rule, "action"));
+  const auto where = json_topic(rule->if_contains("topic"));
+  if (!action || !where || (permission != "allow" && permission != "deny")) return std::nullopt;
+  return broker::AclRule{.allow = permission == "allow", .action = *action, .topics = {*where}};
+}
+
+Result<broker::AclRules> json_rule_list(const boost::json::array& list) {
+  broker::AclRules rules;
+  for (const boost::json::value& item : list) {
+    auto rule = json_rule(item.if_object());
+    if (!rule)
+      return fail(Errc::malformed,
+                  fmt::format("rule {} needs permission, action, topic and nothing else", rules.size() + 1));
+    rules.push_back(*std::move(rule));
+  }
+  return rules;
+}
+
+}  // namespace
+
+std::optional<boost::json::object> parse_json_object(std::string_view text) {
+  boost::system::error_code error;
+  boost::json::value value = boost::json::parse(text, error);
+  if (error || !value.is_object()) return std::nullopt;
+  return std::move(value.get_object());
+}
+
+std::string json_text(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+std::optional<WallMillis> json_time(const boost::json::value& value) {
+  constexpr double seconds_max = 1e12;  // leaves room for sums of milliseconds
+  double seconds = NAN;
+  if (value.is_number()) seconds = value.to_number<double>();
+  const auto* text = value.if_string();
+  if (text != nullptr && std::from_chars(text->begin(), text->end(), seconds).ptr != text->end())
+    return std::nullopt;
+  if (!std::isfinite(seconds)) return std::nullopt;
+  return static_cast<WallMillis>(std::clamp(seconds, 0.0, seconds_max) * 1000);
+}
+
+Result<broker::AclRulesPtr> json_rules(const boost::json::value& value) {
+  if (!value.is_structured()) return fail(Errc::malformed, "expected an object or a list");
+  const auto rules =
+      value.is_object() ? json_whitelist(value.get_object()) : json_rule_list(value.get_array());
+  if (!rules) return tl::unexpected(rules.error());
+  return std::make_shared<const broker::AclRules>(*rules);
+}
+
+}  // namespace meshmq::access

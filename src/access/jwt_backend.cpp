@@ -1,0 +1,206 @@
+// Clients that bring a signed token: the keys auth.jwt.* of EMQ X 4.3.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <map>
+
+#include "access/backends.hpp"
+#include "access/jwt_token.hpp"
+#include "access/web_address.hpp"
+#include "http/client.hpp"
+#include "tls/files.hpp"
+
+namespace meshmq::access {
+
+namespace {
+
+/// The keys at auth.jwt.jwks. Those of the last good answer stay while the server fails.
+class RemoteKeySet {
+ public:
+  static constexpr Duration fetch_timeout = std::chrono::seconds(5);
+
+  RemoteKeySet(const BackendContext& context, WebAddress address, std::function<void()> fetched)
+      : address_(std::move(address)),
+        interval_(context.settings.duration("jwks.refresh_interval")),
+        fetched_(std::move(fetched)),
+        client_(context.io, {.tls = context.settings.tls(),
+                             .timeout = fetch_timeout,
+                             .tls_name = context.settings.other_tls_name()}),
+        timer_(context.io) {}
+  ~RemoteKeySet() {
+    if (request_) request_();
+  }
+
+  Result<void> read_certificates() {
+    return address_.server.tls ? client_.read_certificates() : Result<void>();
+  }
+  void fetch() {
+    if (request_) return;
+    request_ =
+        client_.send(address_.server, {"GET", address_.target, {{"accept", "application/json"}}, {}, {}},
+                     [this](const Result<http::Response>& response) { take(response); });
+  }
+  /// Whether newer keys are on their way. Anybody can invent a key id, so that fetches once in ten seconds.
+  bool fetch_early() {
+    if (!error_.empty()) return false;
+    const auto now = std::chrono::steady_clock::now();
+    if (!request_ && now >= next_early_) {
+      next_early_ = now + std::chrono::seconds(10);
+      fetch();
+    }
+    return request_ != nullptr;
+  }
+  const std::vector<JwtKey>& keys() const { return keys_; }
+  /// Of the last fetch; empty: none.
+  const std::string& error() const { return error_; }
+
+ private:
+  static Result<std::vector<JwtKey>> keys_of(const http::Response& response) {
+    if (response.status != 200) return fail(Errc::refused, fmt::format("status {}", response.status));
+    return read_key_set(response.body);
+  }
+  void take(const Result<http::Response>& response) {
+    request_ = nullptr;
+    const auto found = response.and_then(keys_of);
+    if (found) keys_ = *found;
+    error_ = found ? std::string() : "auth.jwt.jwks: " + found.error().message;
+    retry_ = found ? Duration()
+                   : std::clamp<Duration>(2 * retry_, std::chrono::seconds(1), std::chrono::seconds(30));
+    timer_.expires_after(found ? interval_ : std::min(interval_, retry_));
+    timer_.async_wait([this](boost::system::error_code cancelled) {
+      if (!cancelled) fetch();
+    });
+    fetched_();
+  }
+
+  const WebAddress address_;
+  const Duration interval_;
+  const std::function<void()> fetched_;
+  http::Client client_;
+  boost::asio::steady_timer timer_;
+  http::Cancel request_;
+  std::vector<JwtKey> keys_;
+  std::string error_;
+  Duration retry_{};
+  std::chrono::steady_clock::time_point next_early_;
+};
+
+class JwtBackend final : public node::AuthBackend {
+ public:
+  explicit JwtBackend(const BackendContext& context)
+      : context_(context),
+        from_username_(context.settings.text("from") == "username"),
+        policy_{.rules_claim = context.settings.text("acl_claim_name"),
+                .disconnects = context.settings.flag("disconnect_after_expire")} {
+    if (context.settings.flag("verify_claims")) policy_.expected = context.settings.below("verify_claims");
+  }
+
+  Result<void> read_keys() {
+    const BackendSettings& settings = context_.settings;
+    if (settings.has("secret")) {
+      own_keys_.push_back({.secret = settings.text("secret")});
+      sources_.push_back(settings.key("secret"));
+    }
+    if (settings.has("pubkey")) {
+      const auto pem = tls::read_text({settings.key("pubkey"), settings.text("pubkey")});
+      if (!pem) return tl::unexpected(pem.error());
+      const auto key = read_pem_key(*pem);
+      if (!key) return settings.wrong("pubkey", "expected a public key or a certificate in PEM");
+      own_keys_.push_back(*key);
+      sources_.push_back(settings.text("pubkey"));
+    }
+    if (!settings.has("jwks")) return {};
+    const auto address = WebAddress::read(settings, "jwks");
+    if (!address) return tl::unexpected(address.error());
+    sources_.push_back(settings.describe_server(address->shown(), address->server.tls));
+    return remote_.emplace(context_, *address, [this] { answer_waiting(); }).read_certificates();
+  }
+
+  node::AuthTraits traits() const override {
+    // Tokens that wait for the key set must not keep others from being checked.
+    return {.name = "jwt",
+            .server = fmt::format("{}", fmt::join(sources_, "; ")),
+            .questions = {{node::AuthQuestion::About::connect, {"the token", "ucP"}}},
+            .parallel = waiting_max + 1,
+            .timeout = 2 * RemoteKeySet::fetch_timeout,
+            .takes_missing_values = true,
+            .secrets = from_username_ ? "uP" : "P"};
+  }
+  void start() override {
+    if (context_.settings.text("secret") == "emqxsecret")
+      context_.log.warning("auth.jwt.secret is the one that EMQ X ships: everybody can sign tokens with it");
+    if (remote_) remote_->fetch();
+  }
+  std::string trouble() const override { return remote_ ? remote_->error() : std::string(); }
+
+  std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
+    Checked checked = check(question);
+    if (!checked.lacks_key || !remote_->fetch_early()) return uncached(std::move(checked.answer));
+    if (waiting_.size() >= waiting_max)
+      return uncached(
+          node::AuthAnswer::deny(mqtt::ReasonCode::server_busy, "too many wait for auth.jwt.jwks"));
+    waiting_.emplace(id, question);
+    return std::nullopt;
+  }
+  void cancel(node::AuthQuestionId id) override { waiting_.erase(id); }
+
+ private:
+  static constexpr std::size_t waiting_max = 1000;
+
+  struct Checked {
+    node::AuthAnswer answer;
+    bool lacks_key = false;  ///< a newer key set might change the answer
+  };
+
+  /// A key that is withdrawn stops counting at once.
+  static node::AuthAnswer uncached(node::AuthAnswer answer) {
+    answer.keep = Duration();
+    return answer;
+  }
+
+  Checked check(const node::AuthQuestion& question) const {
+    const auto token = JwtToken::parse(from_username_ ? question.username : question.password.value_or(""));
+    if (!token) return {node::AuthAnswer::unknown("it brought no token")};
+    std::vector<JwtKey> keys = remote_ ? remote_->keys() : std::vector<JwtKey>();
+    std::erase_if(keys, [&](const JwtKey& key) { return !token->key_id.empty() && key.id != token->key_id; });
+    const bool lacks_key = remote_ && (keys.empty() || token->key_id.empty());
+    keys.insert(keys.end(), own_keys_.begin(), own_keys_.end());
+    if (std::any_of(keys.begin(), keys.end(), [&](const JwtKey& key) { return token->is_signed_by(key); })) {
+      const auto now =
+          std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch());
+      return {policy_.judge(token->claims, question, now.count())};
+    }
+    if (lacks_key && !remote_->error().empty()) return {node::AuthAnswer::unusable(remote_->error())};
+    if (keys.empty()) return {node::AuthAnswer::unknown("auth.jwt.jwks lacks the token's key"), lacks_key};
+    return {node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "the token's signature is wrong"),
+            lacks_key};
+  }
+
+  void answer_waiting() {
+    for (const auto& [id, question] : std::exchange(waiting_, {}))
+      context_.answer(id, uncached(check(question).answer));
+  }
+
+  const BackendContext context_;
+  const bool from_username_;
+  JwtPolicy policy_;
+  std::vector<JwtKey> own_keys_;
+  std::vector<std::string> sources_;  ///< of keys, for operators
+  std::optional<RemoteKeySet> remote_;
+  std::map<node::AuthQuestionId, node::AuthQuestion> waiting_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<node::AuthBackend>> make_jwt_backend(const BackendContext& context) {
+  const BackendSettings& settings = context.settings;
+  if (!settings.has("secret") && !settings.has("pubkey") && !settings.has("jwks")) return nullptr;
+  auto backend = std::make_unique<JwtBackend>(context);
+  if (auto read = backend->read_keys(); !read) return tl::unexpected(read.error());
+  return backend;
+}
+
+}  // namespace meshmq::access
