@@ -225,6 +225,10 @@ export const zhRefusals: Record<string, string> = {
     "它就是发布者，且已要求不接收自己的消息（No Local；桥接，或 mqtt.ignore_loop_deliver）",
   "one member of '{group}' gets it, perhaps another one: {online} of {members} on this worker are online (broker.shared_subscription_strategy)":
     "由 '{group}' 的一个成员接收，也可能是另一个：此工作线程上 {members} 个成员中 {online} 个在线（broker.shared_subscription_strategy）",
+  "expected one of username, clientid and all": "需要且只能提供 username、clientid、all 之一",
+  "these nodes have not answered and may remember: {nodes}": "以下节点没有应答，可能仍保留缓存：{nodes}",
+  "no listener has the zone '{zone}'": "没有监听器使用区域 '{zone}'",
+  "peerhost is no IP address": "peerhost 不是 IP 地址",
   "it may subscribe to '{filter}' ({why})": "它可以订阅 '{filter}'（{why}）",
   "it might not subscribe to '{filter}' today, but has ({why}): the subscription stands":
     "按现在的规则它不能订阅 '{filter}'，但已订阅（{why}）：该订阅继续有效",

@@ -210,6 +210,7 @@ std::optional<std::int64_t> parse_number(Type type, std::string_view text) {
       return parse_duration(text, 1000);
     case Type::duration_or_integer:
       if (const auto number = parse_integer(text)) return number;
+      if (text == "0ms" || text == "0s" || text == "0m" || text == "0h") return 0;
       return parse_duration(text, 1);
     case Type::bytes:
       return parse_bytes(text);

@@ -77,6 +77,7 @@ TEST(Value, DurationsThatAreNone) {
 
 TEST(Value, SomeDurationsMayBeBareNumbers) {
   EXPECT_EQ(number(Type::duration_or_integer, "0"), 0);
+  EXPECT_EQ(number(Type::duration_or_integer, "0s"), 0);
   EXPECT_EQ(number(Type::duration_or_integer, "240"), 240);
   EXPECT_EQ(number(Type::duration_or_integer, "1s"), 1000);
   EXPECT_EQ(number(Type::duration_or_integer, "x"), std::nullopt);

@@ -14,7 +14,7 @@ namespace meshmq::rest {
 namespace {
 
 constexpr std::size_t detail_bytes_max = 1024;
-constexpr std::string_view secrets[] = {"password", "pwd", "secret", "cookie", "token"};
+constexpr std::string_view secrets[] = {"password", "pwd", "secret", "cookie", "token", ".headers."};
 
 bool is_secret(std::string_view name) {
   return std::any_of(std::begin(secrets), std::end(secrets),

@@ -123,7 +123,7 @@ void kick(ApiServer& api, const Call& call) {
                       });
 }
 
-/// Decisions are not cached here: every publish asks the rules themselves.
+/// Clients keep rules, not decisions: `trace explain` tells what holds for a topic.
 void show_acl_cache(ApiServer& api, const Call& call) {
   api.ask_all(clients_like(call), call.now, [call](const Gathered& gathered) {
     const bool found = std::any_of(gathered.reports.begin(), gathered.reports.end(),
@@ -131,8 +131,11 @@ void show_acl_cache(ApiServer& api, const Call& call) {
     found ? call.ok(Json::array({}), gathered.notes()) : call.fail(Code::not_online, "not_found");
   });
 }
-void clean_acl_cache(ApiServer&, const Call& call) {
-  call.ok();
+void clean_acl_cache(ApiServer& api, const Call& call) {
+  const std::string client_id(call.get("clientid"));
+  std::vector<std::string> words = {"acl", "cache-clean", client_id.empty() ? "all" : client_id};
+  if (!call.get("node").empty()) words = {"acl", "cache-clean", "node", std::string(call.get("node"))};
+  answer_command(api, call, api.context().name, std::move(words));
 }
 
 constexpr Parameter client_list_parameters[] = {
@@ -211,23 +214,23 @@ constexpr Endpoint client_rows[] = {
     {.method = "GET",
      .path = "/clients/:clientid/acl_cache",
      .name = "list_client_acl_cache",
-     .help = "Always empty: decisions are not cached",
+     .help = "Always empty: `trace explain` tells what holds for a topic",
      .run = show_acl_cache,
      .data = "[any]"},
     {.method = "DELETE",
      .path = "/clients/:clientid/acl_cache",
      .name = "clean_client_acl_cache",
-     .help = "Nothing to do: decisions are not cached",
+     .help = "Asks backends again for the client's rules",
      .run = clean_acl_cache},
     {.method = "DELETE",
      .path = "/acl-cache",
      .name = "clean_acl_cache_all",
-     .help = "The same",
+     .help = "The same for all clients",
      .run = clean_acl_cache},
     {.method = "DELETE",
      .path = "/nodes/:node/acl-cache",
      .name = "clean_acl_cache_node",
-     .help = "The same",
+     .help = "The same for the clients of one node",
      .run = clean_acl_cache},
 };
 

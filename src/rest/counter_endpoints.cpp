@@ -15,7 +15,7 @@ void report_counters(ApiServer& api, const Question& question, Now now, const Re
                 [&context, question, done](const std::vector<node::QueryReply>& replies) {
                   const bool stats = question.name == "stats";
                   const Json counters = admin::counters_json(stats ? admin::stats_of(context, replies)
-                                                                   : admin::metrics_of(replies));
+                                                                   : admin::metrics_of(context, replies));
                   if (question.params.contains("_bare")) return done(Report::one(counters));
                   done(Report::one(Json::object({{"node", context.name}, {question.name, counters}})));
                 });
@@ -52,7 +52,7 @@ void expose(ApiServer& api, const Call& call, PrometheusNames names) {
                   const admin::SystemLoad system = context.host.system_load();
                   call.raw(exposition({.node = context.name,
                                        .version = std::string(context.host.version()),
-                                       .counters = admin::metrics_of(replies),
+                                       .counters = admin::metrics_of(context, replies),
                                        .sizes = admin::stats_of(context, replies),
                                        .control = context.control.stats(),
                                        .cluster = context.control.status(),

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "broker/contract/traffic.hpp"
+#include "rest/chain_shapes.hpp"
 #include "rest/schema.hpp"
 
 namespace meshmq::rest {
@@ -395,6 +396,13 @@ constexpr Field data_import[] = {
 };
 
 constexpr Shape table[] = {
+    {"AccessBackend", "A member of the chain of access", access_backend},
+    {"AccessChain", "The chain of access of a node", access_chain},
+    {"AccessClient", "A client that is tried", access_client},
+    {"AccessForget", "Whom to ask about again: one of the three", access_forget},
+    {"AccessOpinion", "What one backend says of a client", access_opinion},
+    {"AccessTrial", "What the chain says of a client", access_trial},
+    {"AccessZone", "The order of backends in a zone", access_zone},
     {"Administrator", "Somebody who may log in", administrator},
     {"AdministratorChange", "What is to be another", administrator_change},
     {"Alarm", "Something that an operator should know", alarm},

@@ -155,6 +155,10 @@ class RestApi(SceneTest):
         self.assertEqual(api.call("list_client_acl_cache", clientid="nobody")["code"], 112)
         api.data("clean_client_acl_cache", clientid="far")
         api.data("clean_acl_cache_all")
+        self.assertEqual([chain["zones"][0]["auth_order"] for chain in api.data("list_access_chain")], [["mnesia"]] * 2)
+        self.assertEqual(api.data("try_access", body={"username": "nobody"})["result"], "anonymous")
+        api.data("forget_access", body={"all": True})
+        self.assertEqual(api.call("forget_access", body={})["code"], 108)
         api.data("clean_acl_cache_node", node=there)
 
     def traffic(self):

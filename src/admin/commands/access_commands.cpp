@@ -3,6 +3,7 @@
 #include <charconv>
 #include <optional>
 
+#include "admin/commands/auth_commands.hpp"
 #include "admin/commands/command.hpp"
 #include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
@@ -60,13 +61,15 @@ void reload_acl(Context& context, const Call& call) {
   call.answer(fmt::format("{} rules hold now\n", *loaded), Json::object({{"rules", *loaded}}));
 }
 
-/// There is no cache: rules hold at once. The words of EMQ X's scripts are answered as there.
-bool clean_cache(const Call& call) {
+/// Rules of backends are asked for again. The answers have the words that EMQ X's scripts know.
+bool clean_cache(Context& context, const Call& call) {
   if (call.is("cache-clean", 1)) {
     const bool all = call.words[1] == "all";
-    call.answer(all ? "Started ACL cache drain in all nodes\n" : "", Json("ok"));
+    forget_answers(context, call, {.client_id = all ? "" : call.words[1], .rules_only = true}, {},
+                   all ? "Started ACL cache drain in all nodes\n" : "");
   } else if (call.is("cache-clean", 2) && call.words[1] == "node") {
-    call.answer(fmt::format("ACL cache drain started on node {}.\n", call.words[2]), Json("ok"));
+    forget_answers(context, call, {.rules_only = true}, call.words[2],
+                   fmt::format("ACL cache drain started on node {}.\n", call.words[2]));
   } else {
     return false;
   }
@@ -162,11 +165,11 @@ bool run_acl(Context& context, const Call& call) {
   }
   if (call.is("list", 0)) return list_rules(context, call);
   const auto kind = call.words.size() < 2 ? std::nullopt : kind_of(call.words[1]);
-  if (!kind || kind == SubjectKind::peerhost) return clean_cache(call);
+  if (!kind || kind == SubjectKind::peerhost) return clean_cache(context, call);
   if (call.is("list", 1)) return list_rules(context, call);
   if (call.is("show", 2) && kind != SubjectKind::everybody) return show_rules(context, call, *kind);
   if (call.words[0] == "add" || call.words[0] == "del") return change_rule(context, call, *kind);
-  return clean_cache(call);
+  return clean_cache(context, call);
 }
 
 // ---------------------------------------------------------------- banned

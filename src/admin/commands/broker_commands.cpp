@@ -82,10 +82,11 @@ bool run_broker(Context& context, const Call& call) {
                     call.answer(format_counters(counters), counters_json(counters));
                   });
   } else if (call.is("metrics", 0)) {
-    context.query(node::QueryKind::stats, {}, call.now, [call](const std::vector<node::QueryReply>& replies) {
-      const Counters counters = metrics_of(replies);
-      call.answer(format_counters(counters), counters_json(counters));
-    });
+    context.query(node::QueryKind::stats, {}, call.now,
+                  [&context, call](const std::vector<node::QueryReply>& replies) {
+                    const Counters counters = metrics_of(context, replies);
+                    call.answer(format_counters(counters), counters_json(counters));
+                  });
   } else {
     return false;
   }

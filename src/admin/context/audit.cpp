@@ -15,7 +15,8 @@ constexpr std::array<std::string_view, 19> reading = {
 /// Commands whose third word and what follows may be a password.
 constexpr std::array<std::string_view, 5> with_passwords = {"admins", "user", "clientid", "mgmt", "sasl"};
 /// Parts of names of keys whose values are secrets.
-constexpr std::array<std::string_view, 4> secret_keys = {"password", "secret", "cookie", "token"};
+constexpr std::array<std::string_view, 5> secret_keys = {"password", "secret", "cookie", "token",
+                                                         ".headers."};
 
 template <class Items>
 bool has(const Items& items, std::string_view item) {

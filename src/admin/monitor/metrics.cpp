@@ -1,5 +1,8 @@
 #include "admin/monitor/metrics.hpp"
 
+#include "admin/monitor/backend_metrics.hpp"
+#include "node/access/access_admin.hpp"
+
 namespace meshmq::admin {
 
 namespace {
@@ -111,6 +114,16 @@ Counters metrics_of(const std::vector<node::QueryReply>& replies) {
     std::uint64_t sum = 0;
     for (const node::QueryReply& reply : replies) sum += reply.metrics.*named.field;
     counters.emplace_back(named.name, sum);
+  }
+  return counters;
+}
+
+Counters metrics_of(Context& context, const std::vector<node::QueryReply>& replies) {
+  Counters counters = metrics_of(replies);
+  for (const node::AuthMember& member : context.control.access().chain().members()) {
+    if (!member.gate) continue;
+    for (const auto& [name, value] : counters_of(member))
+      counters.emplace_back("auth." + member.name + "." + name, value);
   }
   return counters;
 }

@@ -11,6 +11,8 @@ namespace meshmq::admin {
 
 /// All counters, added over the workers.
 Counters metrics_of(const std::vector<node::QueryReply>& replies);
+/// The same and `auth.<backend>.*`, for each backend of access.
+Counters metrics_of(Context& context, const std::vector<node::QueryReply>& replies);
 /// Sizes: `.count` of now, `.max` the largest that was seen.
 Counters stats_of(Context& context, const std::vector<node::QueryReply>& replies);
 /// Notes the sizes of now for later `.max`. Call now and then.

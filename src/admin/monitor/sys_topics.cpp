@@ -54,7 +54,7 @@ void SysTopics::say_counters(Now now) {
     for (const auto& [name, value] : stats_of(context_, replies)) {
       say(broker::system_topic(context_.name, "stats/" + name), std::to_string(value), false, now);
     }
-    for (const auto& [name, value] : metrics_of(replies)) {
+    for (const auto& [name, value] : metrics_of(context_, replies)) {
       std::string levels = "metrics/" + name;
       std::replace(levels.begin(), levels.end(), '.', '/');
       say(broker::system_topic(context_.name, levels), std::to_string(value), false, now);

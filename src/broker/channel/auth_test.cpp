@@ -112,7 +112,7 @@ Auth client_says(std::string_view data, ReasonCode reason = ReasonCode::continue
   return {.reason = reason, .authentication_method = "M", .authentication_data = data};
 }
 
-constexpr Admission challenge() {
+Admission challenge() {
   return {.reason = ReasonCode::continue_authentication, .data = "two"};
 }
 

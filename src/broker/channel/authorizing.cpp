@@ -17,7 +17,7 @@ constexpr Duration ask_again_after = std::chrono::seconds(1);
 
 // A denial would make MQTT 3 acknowledge a message and drop it. DISCONNECT has no 0x88.
 constexpr Fatal backend_away{ReasonCode::server_busy,
-                             "a backend of access fails, and there is no answer within auth.stale_max",
+                             "a backend of access fails or is overloaded (auth.stale_max, auth.max_pending)",
                              CloseReason::limit};
 constexpr Fatal other_mountpoint{ReasonCode::administrative_action, "its backend names another mountpoint",
                                  CloseReason::kicked};
@@ -73,6 +73,8 @@ bool Authorizing::is_too_old(TimePoint fresh_until, Now now) const {
 bool Authorizing::awaits_rules(Channel& channel, AclAction action, Now now) {
   const Standing& standing = *standing_of(channel);
   if (now.mono < standing.rights.fresh_until || now.mono < standing.retry_at) return false;
+  // A packet that has waited for its topics does not begin anew: with a slow backend it would never end.
+  if (standing.heard != Standing::Heard::nothing && !standing.forgotten) return false;
   // A subscription outlasts the rules that allowed it, so it is worth the wait.
   const bool urgent = !standing.failing && (standing.forgotten || action == AclAction::subscribe);
   if (!urgent && !is_too_old(standing.rights.fresh_until, now)) {

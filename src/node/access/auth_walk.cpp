@@ -253,8 +253,11 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
         .why = fmt::format("{} has failed: {}", member.name, answer.why)};
     return;
   }
-  // Workers go by the code alone: a denial with a harmless one would let the client in.
-  admission = {.reason = mqtt::is_error(answer.reason) ? answer.reason : ReasonCode::not_authorized,
+  // Workers go by the code alone: a denial with a harmless one would let the client in, and one with
+  // "try again" would let it stay.
+  const bool keeps_code =
+      plan_.request.purpose == AdmissionPurpose::connect ? mqtt::is_error(answer.reason) : is_busy(answer);
+  admission = {.reason = keeps_code ? answer.reason : ReasonCode::not_authorized,
                .why = member.gate ? fmt::format("{}: {}", member.name, answer.why) : answer.why};
 }
 

@@ -45,10 +45,10 @@ void StatsdPush::arm() {
   timer_.expires_after(settings_.interval);
   timer_.async_wait([this](error_code error) {
     if (error) return;
-    context_->query(node::QueryKind::stats, {}, net::read_clock(),
-                    [this](const std::vector<node::QueryReply>& replies) {
-                      push(lines_.datagrams(admin::metrics_of(replies), admin::stats_of(*context_, replies)));
-                    });
+    context_->query(
+        node::QueryKind::stats, {}, net::read_clock(), [this](const std::vector<node::QueryReply>& replies) {
+          push(lines_.datagrams(admin::metrics_of(*context_, replies), admin::stats_of(*context_, replies)));
+        });
     arm();
   });
 }

@@ -1,0 +1,19 @@
+#pragma once
+// The chain of access for operators: its state, a trial, forgetting.
+
+#include <string>
+
+#include "admin/commands/command.hpp"
+#include "broker/contract/admission.hpp"
+
+namespace meshmq::admin {
+
+/// Zones and backends of this node.
+Json chain_json(Context& context);
+/// `auth try <Key>=<Value> ...`; false: the words are no form of it.
+bool try_access(Context& context, const Call& call);
+/// The running node `only`, or all if it is empty, forgets; then `call` is answered with `text`.
+void forget_answers(Context& context, const Call& call, const broker::Forgetting& what,
+                    const std::string& only, const std::string& text);
+
+}  // namespace meshmq::admin
