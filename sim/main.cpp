@@ -7,6 +7,7 @@
 #include <numeric>
 #include <vector>
 
+#include "sim/backends.hpp"
 #include "sim/balance.hpp"
 #include "sim/crashes.hpp"
 #include "sim/deletions.hpp"
@@ -32,6 +33,7 @@ struct Scenarios {
   bool openings = false;
   bool deletions = false;
   bool hanging = false;
+  bool backends = false;
   bool crashes = false;
 };
 using Options = meshmq::sim::Simulation::Options;
@@ -46,6 +48,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
   if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run();
+  if (scenarios.backends) return run_backends(seed, options.verbose);
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -76,6 +79,7 @@ int main(int argc, char** argv) {
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--crashes", scenarios.crashes, "nodes crash under clients with durable sessions");
+  app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
   if (chosen.empty()) {
