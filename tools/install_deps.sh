@@ -18,8 +18,11 @@ wanted() {
 # Units of the packages that were installed just now; those of others are somebody's. Without a running systemd, as in a
 # container, there is nothing to disable, and that is no error.
 disable_services() {
+  local script units
+  for script in $(dpkg -L "$@" 2>/dev/null | sed -nE 's#^/etc/init.d/(.+)$#\1#p'); do
+    as_root update-rc.d "$script" disable 2>/dev/null || true
+  done
   command -v systemctl >/dev/null || return 0
-  local units
   units=$(dpkg -L "$@" 2>/dev/null | sed -nE 's#^(/usr)?/lib/systemd/system/([^/@]+\.(service|socket|timer))$#\2#p')
   # shellcheck disable=SC2086
   [ -z "$units" ] || as_root systemctl --quiet disable $units 2>/dev/null || true

@@ -32,6 +32,7 @@ LICENCES = {
     "glibc": "LGPL-2.1-or-later",
     "googletest": "BSD-3-Clause",
     "libidn": "LGPL-3.0-or-later",
+    "libxcrypt": "LGPL-2.1-or-later",
     "libzstd": "BSD-3-Clause",
     "lz4": "BSD-2-Clause",
     "openssl": "Apache-2.0",

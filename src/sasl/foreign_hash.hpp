@@ -1,0 +1,29 @@
+#pragma once
+// Passwords as the databases and directories of EMQ X 4.3's users keep them.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+
+namespace meshmq::sasl {
+
+/// Whether `scheme` is a value of `password_hash`: `sha256`, `salt,md5`, `pbkdf2,sha256,1000,20`, `bcrypt`.
+/// Fails with what was expected.
+Result<void> check_foreign_scheme(std::string_view scheme);
+
+/// A stored password. Thread rule: any.
+struct ForeignHash {
+  std::function<bool(std::string_view password)> fits;
+  bool slow = false;  ///< a check may take seconds
+};
+
+/// Fails if the scheme wants a salt and the row has none.
+Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& stored,
+                                 const std::optional<std::string>& salt);
+/// LDAP's userPassword: `{SSHA}...`, `{CRYPT}...`. Fails for plain text and unknown schemes.
+Result<ForeignHash> directory_hash(std::string_view stored);
+
+}  // namespace meshmq::sasl
