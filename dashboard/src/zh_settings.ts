@@ -353,6 +353,56 @@ export const zhSettings: Record<string, string> = {
     "同时进行密码校验的客户端数，SCRAM 另计同样数量；超出的客户端会被告知服务器繁忙",
   "Longest time for a check, and for a client to answer in enhanced authentication":
     "一次认证的最长时间，也是增强认证中客户端应答的最长时间",
+  "Servers as host:port, with commas": "服务器（主机:端口），以逗号分隔",
+  "Name with which the node logs in to the database": "节点登录数据库的用户名",
+  "Password with which the node logs in to the database": "节点登录数据库的密码",
+  "Database that holds users and rules": "存放用户和规则的数据库",
+  "Connections to the database, each with one question at a time":
+    "到数据库的连接数，每个连接一次处理一个查询",
+  "Longest time for one question, connecting included": "一次查询的最长时间，包括建立连接",
+  "Whether the database is reached by TLS, and never without": "是否只通过 TLS 连接数据库",
+  "Versions of TLS towards the database; not set: tlsv1.3,tlsv1.2":
+    "连接数据库所用的 TLS 版本；未设置：tlsv1.3,tlsv1.2",
+  "How passwords are stored: plain, md5, sha, sha256, sha512, bcrypt, `salt,sha256`, `sha256,salt`, `pbkdf2,sha256,1000,20`":
+    "密码的存储方式：plain、md5、sha、sha256、sha512、bcrypt、`salt,sha256`、`sha256,salt`、`pbkdf2,sha256,1000,20`",
+  "Statement that selects a client's password, then its salt": "查询客户端密码及盐值的语句",
+  "Statement that selects whether a client is a superuser": "查询客户端是否为超级用户的语句",
+  "Statement that selects allow, ipaddr, username, clientid, access and topic of rules":
+    "查询规则的 allow、ipaddr、username、clientid、access 和 topic 的语句",
+  "How the servers work together": "服务器的部署方式",
+  "Name of the master; if set, the servers are Sentinels": "主节点的名称；设置后，所列服务器为哨兵",
+  "Command that returns a client's password, then its salt": "返回客户端密码及盐值的命令",
+  "Command that returns 1 for a superuser": "对超级用户返回 1 的命令",
+  "Command that returns a client's topic filters, each with its access":
+    "返回客户端的主题过滤器及其权限的命令",
+  "Port of servers that name none": "未指定端口的服务器所用的端口",
+  "Entry as which the node searches": "节点搜索时绑定的条目",
+  "Password of auth.ldap.bind_dn": "auth.ldap.bind_dn 的密码",
+  "Entry below which the users are": "用户所在的上级条目",
+  "Where the search for a user begins": "搜索用户的起点",
+  "Object class of users, if there are no filters": "没有过滤条件时用户的对象类",
+  "Attribute that holds the user name": "存放用户名的属性",
+  "Attribute that holds the password's hash": "存放密码散列的属性",
+  "Whether the directory checks the password, by a bind as the user":
+    "是否以用户身份绑定，由目录服务校验密码",
+  "Attribute that the search compares": "搜索时比较的属性",
+  "Value that the attribute must have": "该属性必须具有的值",
+  "How the next filter is joined to those before it": "下一个过滤条件与之前条件的连接方式",
+  "Name of the replica set": "副本集的名称",
+  "Database that knows the node's login": "保存节点登录账号的数据库",
+  "Whether secondaries are read too": "是否也从从节点读取",
+  "Milliseconds for connecting to one server": "连接一台服务器的毫秒数",
+  "Milliseconds after which the servers are asked for their roles again": "再次询问各服务器角色的间隔毫秒数",
+  "Milliseconds by which a server that is read may be slower than the fastest":
+    "被读取的服务器可比最快的服务器慢的毫秒数",
+  "Collection that is searched": "被查询的集合",
+  "Fields that a document must have, as `username=%u`; not set: no question":
+    "文档必须匹配的字段，如 `username=%u`；未设置：不查询",
+  "One more selector, whose documents count too": "另一个选择器，其文档同样有效",
+  "Field of the password, or `password,salt`": "密码字段，或 `password,salt`",
+  "Field that is true for a superuser": "超级用户为 true 的字段",
+  "Older spelling of auth.mongo.username": "auth.mongo.username 的旧写法",
+  "Older spelling of the key below `ssl.`": "`ssl.` 下相应配置项的旧写法",
   "Whether bans hold for the clients of this zone": "黑名单是否对本区域的客户端生效",
   "Of zones that detect it: a client whose connections end so often within that time is banned for the other":
     "用于启用了抖动检测的区域：次数、时间窗口、封禁时间；在时间窗口内断开次数达到该值的客户端会被封禁",

@@ -19,12 +19,14 @@ namespace meshmq::access {
 class BackendSettings {
  public:
   BackendSettings(const config::Access& options, std::string_view backend)
-      : prefix_("auth." + std::string(backend) + ".") {
+      : prefix_("auth." + std::string(backend) + "."), named_(options.named_backends.contains(backend)) {
     for (const auto& [name, value] : options.backends) {
       if (name.starts_with(prefix_)) values_.emplace(name.substr(prefix_.size()), value);
     }
   }
 
+  /// Whether any key is set.
+  bool named() const { return named_; }
   bool has(std::string_view last) const { return values_.contains(last); }
   std::string text(std::string_view last) const { return value(last).text; }
   std::int64_t number(std::string_view last) const { return value(last).number; }
@@ -78,6 +80,7 @@ class BackendSettings {
   }
 
   std::string prefix_;
+  bool named_;
   std::map<std::string, config::Value, std::less<>> values_;
 };
 

@@ -3,6 +3,8 @@
 #include <boost/asio/io_context.hpp>
 #include <vector>
 
+#include "access/database_backend.hpp"
+
 namespace meshmq::access {
 
 MakeBackend make_jwt_backend;
@@ -10,8 +12,9 @@ MakeBackend make_http_backend;
 
 std::span<const BackendKind> backend_kinds() {
   static const std::vector<BackendKind> kinds = {
-      {"jwt", make_jwt_backend},
-      {"http", make_http_backend},
+      {"jwt", make_jwt_backend},     {"http", make_http_backend},   {"pgsql", make_pgsql_backend},
+      {"mysql", make_mysql_backend}, {"redis", make_redis_backend}, {"ldap", make_ldap_backend},
+      {"mongo", make_mongo_backend},
   };
   return kinds;
 }

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 
 #include "config/value.hpp"
@@ -13,6 +14,7 @@ struct Access {
   std::string acl_file;  ///< empty: the default rules
   /// Keys of backends (backend_schema.cpp) that are set or have a default, by their whole names.
   std::map<std::string, Value, std::less<>> backends;
+  std::set<std::string, std::less<>> named_backends;  ///< those of which a key is set
 };
 
 }  // namespace meshmq::config

@@ -6,6 +6,7 @@ namespace meshmq::config {
 
 void backend_setting(Target& t, const Value& v) {
   t.config.access.backends.insert_or_assign(std::string(t.key), v);
+  if (t.is_set) t.config.access.named_backends.emplace(name_in("auth.*", t.key));
 }
 
 namespace {
@@ -13,7 +14,7 @@ namespace {
 constexpr Range backend_time = {1, 300'000};
 
 constexpr Key backend_table[] = {
-    {"auth.{jwt,http}.on_error",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.on_error",
      Type::word,
      restart,
      "deny",
@@ -21,14 +22,14 @@ constexpr Key backend_table[] = {
      backend_setting,
      {},
      "deny ignore"},
-    {"auth.{jwt,http}.ssl.cacertfile", Type::text, restart, "",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.ssl.cacertfile", Type::text, restart, "",
      "Authorities that vouch for the backend's server; not set: those that this machine trusts",
      backend_setting},
-    {"auth.{jwt,http}.ssl.certfile", Type::text, restart, "",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.ssl.certfile", Type::text, restart, "",
      "Certificate that the node shows to the backend", backend_setting},
-    {"auth.{jwt,http}.ssl.keyfile", Type::text, restart, "", "Private key of the certificate for the backend",
-     backend_setting},
-    {"auth.{jwt,http}.ssl.verify",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.ssl.keyfile", Type::text, restart, "",
+     "Private key of the certificate for the backend", backend_setting},
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.ssl.verify",
      Type::word,
      restart,
      "true",
@@ -36,7 +37,7 @@ constexpr Key backend_table[] = {
      backend_setting,
      {},
      "true false verify_peer verify_none"},
-    {"auth.{jwt,http}.ssl.server_name_indication", Type::text, restart, "",
+    {"auth.{jwt,http,pgsql,mysql,redis,ldap,mongo}.ssl.server_name_indication", Type::text, restart, "",
      "Name that the server's certificate must have instead of its host; `disable`: any name",
      backend_setting},
 

@@ -47,6 +47,13 @@ constexpr ForeignKey foreign_table[] = {
 
     // ---- who may do what: nothing is silently left open
     {"auth.http.enable_pipelining", R::not_here, "false"},
+    {"auth.pgsql.encoding", R::not_here, "utf8"},
+    {"auth.pgsql.pbkdf2_{macfun,iterations,dklen}", R::not_here},
+    {"auth.mongo.{super_query,acl_query}", R::not_here, "on"},
+    {"auth.mongo.w_mode", R::not_here},
+    {"auth.mongo.topology.{pool_size,max_overflow,overflow_ttl,overflow_check_period}", R::not_here},
+    {"auth.mongo.topology.{socket,server_selection,wait_queue}_timeout_ms", R::not_here},
+    {"auth.mongo.topology.min_heartbeat_frequency_ms", R::not_here},
     {"auth.jwt.signature_format", R::not_here, "raw"},
 
     // ---- zone

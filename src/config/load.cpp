@@ -278,6 +278,7 @@ class Loader {
     if (text.empty()) return;
     const auto value = parse(key, text, setting == settings_.end() ? nullptr : &setting->second);
     target.key = instance;
+    target.is_set = setting != settings_.end();
     if (value) key.apply(target, *value);
   }
 

@@ -370,7 +370,7 @@ constexpr Key node_table[] = {
 std::span<const Key> keys() {
   static const ExpandedTable<Key> all({node_table, module_keys(), monitoring_keys(), observation_keys(),
                                        management_keys(), discovery_keys(), zone_keys(), access_keys(),
-                                       backend_keys(), listener_keys(), websocket_keys()});
+                                       backend_keys(), database_keys(), listener_keys(), websocket_keys()});
   return all.keys();
 }
 
@@ -447,6 +447,7 @@ std::string describe_keys() {
   for (const Key& key : zone_keys()) describe(key);
   for (const Key& key : access_keys()) describe(key);
   for (const Key& key : backend_keys()) describe(key);
+  for (const Key& key : database_keys()) describe(key);
   for (const Key& key : listener_keys()) describe(key);
   for (const Key& key : websocket_keys()) describe(key);
   return text;

@@ -25,6 +25,7 @@ struct Target {
   std::string_view name =
       {};  ///< of `module.subscription.<name>`: what the `*` of a key of modules stands for
   std::string_view key = {};  ///< as the user writes it
+  bool is_set = false;        ///< by somebody, not by its default
 };
 
 /// The kinds of listeners, as their keys have them.
@@ -68,6 +69,7 @@ std::span<const Key> zone_keys();
 std::span<const Key> access_keys();
 /// Those of backends of authentication, whose Key::apply is backend_setting().
 std::span<const Key> backend_keys();
+std::span<const Key> database_keys();
 void backend_setting(Target& t, const Value& v);
 /// Whose `.listener.https` the key belongs to; nullptr: it is another one.
 HttpListener* https_listener_of(Management& management, std::string_view key);

@@ -16,7 +16,8 @@ STAND_INS = {
     "id": "echo 1000",
     "sudo": 'echo "$*" >>"$HOME/asked"; [ "$1" != tee ] || cat >/dev/null',
     "dpkg-query": "exit 1",
-    "dpkg": 'for p; do case $p in mosquitto|etcd-server|prometheus) echo /lib/systemd/system/$p.service; esac; done',
+    "dpkg": 'for p; do case $p in mosquitto|etcd-server|prometheus) echo /lib/systemd/system/$p.service;;'
+    ' slapd) echo /etc/init.d/$p; esac; done',
     "systemctl": "exit 1",
     "install_npm.sh": "",
 }
@@ -41,12 +42,13 @@ class Installing(SceneTest):
             subprocess.run(command, env={"PATH": tools, "HOME": home}, check=True, stdout=subprocess.DEVNULL)
             return (home / "asked").read_text()
 
-        heavy = {"mosquitto", "etcd-server", "prometheus", "chromium", "erlang-base", "clang-14"}
+        heavy = {"mosquitto", "etcd-server", "prometheus", "chromium", "erlang-base", "clang-14", "slapd"}
         words = set(asked("node").split())
         self.assertLessEqual({"g++", "librocksdb-dev", "--no-install-recommends"}, words)
         self.assertEqual(words & heavy, set())
         everything = asked()
         self.assertLessEqual(heavy, set(everything.split()))
+        self.assertIn("update-rc.d slapd disable", everything)
         disabled = re.search(r"systemctl --quiet disable (.*)", everything).group(1).split()
         self.assertCountEqual(disabled, ["mosquitto.service", "etcd-server.service", "prometheus.service"])
 
@@ -63,6 +65,8 @@ class Installing(SceneTest):
         self.assertEqual(rules.read_text(), "{allow, all}.\n")
         staged.rename(prefix)
         self.assertEqual([path for path in stage.rglob("*") if not path.is_dir()], [])
+        with_driver = [prefix / "bin/meshmq", "check-config", "--set", "auth.ldap.servers=127.0.0.1"]
+        host.run(with_driver, env=environment, cwd=stage)
         node = self.scene.spawn(host, [prefix / "bin/meshmq", "foreground"], cwd=stage)
         ask = [prefix / "bin/meshmq_ctl", "status", "ready"]
         eventually(lambda: host.run(ask, env=environment, cwd=stage), "the programs find each other")

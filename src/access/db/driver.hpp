@@ -1,0 +1,137 @@
+#pragma once
+// The boundary between a node and the driver of a database, which may be a library of its own.
+//
+// A driver is written as if it blocked, but waits only through its Network. So each wait ends at the query's
+// deadline, or at once when the node stops. A driver links nothing of the node.
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "access/db/options.hpp"
+#include "base/result.hpp"
+
+namespace meshmq::access::db {
+
+/// Values of clients stand in `arguments` and are never read as the database's language.
+///
+///              text                 arguments            names            fields
+///   SQL        the statement        its parameters
+///   Redis                           the command's words
+///   MongoDB    the collection       values to select by  of those fields  what to return
+///   LDAP       the base, escaped    the filter, escaped                   what to return, behind the DN
+struct Query {
+  std::string text{};
+  std::vector<std::optional<std::string>> arguments{};  ///< nullopt: SQL's NULL
+  std::vector<std::string> names{};
+  std::vector<std::string> fields{};
+};
+
+/// No value is NULL; arrays and attributes have several.
+using Cell = std::vector<std::string>;
+using Row = std::vector<Cell>;
+using Rows = std::vector<Row>;
+/// MongoDB's boolean, which no text of a document equals.
+inline constexpr std::string_view bson_true = "\xFFtrue";
+
+/// A TCP connection, with TLS if the options ask for it.
+class Stream {
+ public:
+  virtual ~Stream() = default;
+  /// At least one byte; the end of the connection is an error.
+  virtual Result<std::size_t> read(std::span<char> into) = 0;
+  virtual Result<void> write(std::string_view bytes) = 0;
+  virtual int descriptor() const = 0;
+};
+
+/// What the node does for a driver. Thread rule: the thread of the Connection, which it outlives.
+class Network {
+ public:
+  using Step = std::function<Result<void>()>;
+  using Attempt = std::function<Result<void>(const Server&, const std::string& address)>;
+
+  virtual ~Network() = default;
+  /// Waits for poll()'s `events`. Fails with Errc::timed_out.
+  virtual Result<void> wait(int descriptor, short events) = 0;
+  virtual Duration time_left() const = 0;
+  /// Runs `step` with an earlier deadline.
+  virtual Result<void> within(Duration limit, const Step& step) = 0;
+  /// Tries the addresses of the servers in order until one succeeds, each with its share of the time.
+  virtual Result<void> first_of(std::span<const Server> servers, const Attempt& attempt) = 0;
+  virtual Result<std::unique_ptr<Stream>> dial(const Server& server, const std::string& address) = 0;
+  /// For a library that blocks by itself: while the result lives, the socket is shut down when a wait()
+  /// would fail. Costs a thread.
+  [[nodiscard]] virtual std::shared_ptr<void> watch(int descriptor) = 0;
+  /// Keeps a socket that a library has opened from dying unnoticed.
+  virtual void keep_alive(int descriptor) = 0;
+};
+
+/// Errc::invalid_argument says that this client's values do not fit the query, and the database is well.
+/// After any other error the connection is destroyed.
+class Connection {
+ public:
+  Connection(const Options& options, Network& network) : options_(options), network_(network) {}
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+  virtual ~Connection() = default;
+
+  /// Connects and logs in; called once.
+  virtual Result<void> open() = 0;
+  virtual Result<Rows> run(const Query& query) = 0;
+  /// Whether a directory accepts this password for the entry.
+  virtual Result<bool> accepts(const std::string& /*dn*/, const std::string& /*password*/) { return false; }
+
+ protected:
+  const Options& options() const { return options_; }
+  Network& network() const { return network_; }
+
+ private:
+  const Options& options_;
+  Network& network_;
+};
+
+/// Changes with the text of this file and of the options (src/access/CMakeLists.txt).
+inline constexpr const char* boundary_version = MESHMQ_DRIVER_BOUNDARY;
+
+/// What a library's function `meshmq_driver` returns.
+struct Driver {
+  const char* version;
+  std::unique_ptr<Connection> (*make)(const Options&, Network&);
+};
+
+template <class Kind>
+inline constexpr Driver driver_of{
+    boundary_version, [](const Options& options, Network& network) -> std::unique_ptr<Connection> {
+      return std::make_unique<Kind>(options, network);
+    }};
+
+/// The error of one Result as that of another.
+template <class T>
+tl::unexpected<Error> error_of(const Result<T>& result) {
+  return tl::unexpected<Error>(result.error());
+}
+
+/// Whether an SQLSTATE is about the values of one client: two rows in a subquery, a name that is no number
+/// as its column is, an exception of a procedure.
+inline bool blames_values(std::string_view state) {
+  return state.starts_with("21") || state.starts_with("22") || state.starts_with("45") ||
+         state.starts_with("P0");
+}
+
+/// Ownership of a C library's object.
+template <auto Free>
+struct FreeWith {
+  void operator()(auto* object) const { Free(object); }
+};
+template <class Object, auto Free>
+using Owned = std::unique_ptr<Object, FreeWith<Free>>;
+
+/// Prepares the client library. Called before any thread uses it.
+extern "C" [[gnu::visibility("default")]] const Driver* meshmq_driver();
+
+}  // namespace meshmq::access::db

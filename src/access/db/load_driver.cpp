@@ -1,0 +1,48 @@
+#include "access/db/load_driver.hpp"
+
+#include <dlfcn.h>
+#include <fmt/format.h>
+#include <sys/auxv.h>
+
+#include <filesystem>
+
+#include "access/db/redis.hpp"
+
+namespace meshmq::access::db {
+
+namespace {
+
+std::string_view development_package(std::string_view name) {
+  if (name == "pgsql") return "libpq-dev";
+  if (name == "mysql") return "libmariadb-dev";
+  return name == "ldap" ? "libldap-dev" : "libmongoc-dev";
+}
+
+Result<const Driver*> open_library(const std::string& name) {
+  // A program without a dynamic linker has its own C library, and a driver would bring a second one.
+  if (::getauxval(AT_BASE) == 0) return fail(Errc::unsupported, "the portable archive has no drivers");
+  std::error_code ignored;
+  const auto prefix = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
+  const std::string path = "/" / prefix / "lib/meshmq" / (name + ".so");
+  void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
+  void* entry = library == nullptr ? nullptr : ::dlsym(library, "meshmq_driver");
+  if (entry == nullptr) return fail(Errc::not_found, ::dlerror());
+  const Driver* driver = reinterpret_cast<decltype(&meshmq_driver)>(entry)();
+  if (std::string_view(driver->version) != boundary_version)
+    return fail(Errc::unsupported, path + " belongs to another version of MeshMQ");
+  return driver;
+}
+
+}  // namespace
+
+Result<const Driver*> load_driver(const std::string& name) {
+  if (name == "redis") return &redis_driver();
+  auto driver = open_library(name);
+  if (driver) return driver;
+  return fail(driver.error().code,
+              fmt::format("auth.{0} needs its driver: {1}. Install the package meshmq-{0}, or build MeshMQ "
+                          "with {2} installed",
+                          name, driver.error().message, development_package(name)));
+}
+
+}  // namespace meshmq::access::db

@@ -1,0 +1,59 @@
+#pragma once
+// How a driver reaches its database.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace meshmq::access::db {
+
+struct Server {
+  std::string host;
+  std::uint16_t port = 0;
+
+  std::string text() const {
+    return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + std::to_string(port);
+  }
+};
+
+struct TlsOptions {
+  bool on = false;
+  bool verify = false;
+  std::string cacertfile;
+  std::string certfile;
+  std::string keyfile;
+  std::string server_name;  ///< .server_name_indication
+  std::string versions;
+
+  bool checks_name() const { return verify && server_name != "disable"; }
+  /// The name that the server's certificate must have.
+  const std::string& name_of(const Server& server) const {
+    return server_name.empty() || server_name == "disable" ? server.host : server_name;
+  }
+};
+
+struct MongoOptions {
+  std::string auth_source;
+  bool secondary_ok = false;
+  Duration connect_timeout{};
+  Duration heartbeat{};
+  Duration local_threshold{};
+};
+
+struct Options {
+  std::string name;  ///< as the keys have it: `pgsql`
+  std::vector<Server> servers;
+  std::string type;   ///< of Redis and MongoDB
+  std::string group;  ///< Sentinel's master, MongoDB's replica set
+  std::string username;
+  std::string password;
+  std::string database;
+  std::size_t pool = 1;
+  Duration timeout{};
+  TlsOptions tls;
+  MongoOptions mongo;
+};
+
+}  // namespace meshmq::access::db

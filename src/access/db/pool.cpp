@@ -1,0 +1,75 @@
+#include "access/db/pool.hpp"
+
+#include <pthread.h>
+
+#include <csignal>
+
+namespace meshmq::access::db {
+
+Pool::~Pool() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  stop_.raise();
+  for (std::thread& thread : threads_) thread.join();
+}
+
+void Pool::submit(std::uint64_t id, Job job) {
+  const std::lock_guard lock(mutex_);
+  queue_.emplace(id, std::move(job));
+  if (queue_.size() > idle_ && threads_.size() < options_.pool) threads_.emplace_back([this] { serve(); });
+  changed_.notify_one();
+}
+
+void Pool::cancel(std::uint64_t id) {
+  const std::lock_guard lock(mutex_);
+  queue_.erase(id);
+}
+
+std::optional<Pool::Job> Pool::next_job() {
+  std::unique_lock lock(mutex_);
+  ++idle_;
+  changed_.wait(lock, [this] { return stopping_ || !queue_.empty(); });
+  --idle_;
+  if (stopping_) return std::nullopt;
+  return std::move(queue_.extract(queue_.begin()).mapped());
+}
+
+void Pool::serve() {
+  sigset_t signals;
+  sigfillset(&signals);
+  pthread_sigmask(SIG_SETMASK, &signals, nullptr);
+  pthread_setname_np(pthread_self(), ("auth-" + options_.name).c_str());
+  Sockets sockets(options_.tls, tls_.get(), stop_);
+  Kept kept;
+  while (const auto job = next_job()) {
+    // A library's farewell to the server gets no time.
+    sockets.set_deadline({});
+    if (kept.generation != generation_) kept.connection.reset();
+    sockets.set_deadline(Sockets::Clock::now() + options_.timeout);
+    const bool reused = kept.connection != nullptr;
+    auto result = perform(*job, kept, sockets);
+    if (reused && !kept.connection && sockets.time_left() > Duration(0))
+      result = perform(*job, kept, sockets);
+    if (!result && sockets.time_left() == Duration(0)) {
+      ++generation_;
+      result.error().code = Errc::timed_out;
+    }
+    job->done(result);
+  }
+}
+
+Result<void> Pool::perform(const Job& job, Kept& kept, Sockets& sockets) {
+  Result<void> result;
+  if (!kept.connection) {
+    kept = {driver_.make(options_, sockets), generation_};
+    result = kept.connection->open();
+  }
+  if (result) result = job.work(*kept.connection);
+  if (!result && result.error().code != Errc::invalid_argument) kept.connection.reset();
+  return result;
+}
+
+}  // namespace meshmq::access::db

@@ -1,0 +1,42 @@
+#pragma once
+// Redis's protocol RESP2 on one connection.
+
+#include <cstdint>
+
+#include "access/db/driver.hpp"
+
+namespace meshmq::access::db {
+
+struct Reply {
+  enum class Kind : std::uint8_t { nil, text, error, array };
+  Kind kind = Kind::nil;
+  std::string text{};  ///< integers too
+  std::vector<Reply> items{};
+
+  bool is_error(std::string_view word = {}) const { return kind == Kind::error && text.starts_with(word); }
+};
+
+class RespClient {
+ public:
+  using Command = std::vector<std::string>;
+
+  explicit RespClient(std::unique_ptr<Stream> stream) : stream_(std::move(stream)) {}
+
+  /// An error that the server replies with is a Reply.
+  Result<Reply> call(const Command& command);
+  /// As call(), but such a reply fails too.
+  Result<Reply> demand(const Command& command);
+
+ private:
+  Result<Reply> read_reply(int depth);
+  Result<Reply> read_bulk(std::size_t size);
+  Result<Reply> read_array(std::size_t size, int depth);
+  Result<std::string> read_line();
+  Result<void> read_more();
+
+  std::unique_ptr<Stream> stream_;
+  std::string input_;  ///< of the current reply
+  std::size_t taken_ = 0;
+};
+
+}  // namespace meshmq::access::db

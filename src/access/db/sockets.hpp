@@ -1,0 +1,61 @@
+#pragma once
+// The Network of drivers: names, sockets and TLS under a deadline.
+
+#include <chrono>
+#include <memory>
+
+#include "access/db/driver.hpp"
+
+namespace meshmq::tls {
+class Context;
+}
+
+namespace meshmq::access::db {
+
+/// A flag that poll() can wait for. Thread rule: any.
+class Event {
+ public:
+  Event();
+  Event(const Event&) = delete;
+  Event& operator=(const Event&) = delete;
+  ~Event();
+
+  void raise() const;
+  /// Negative if the process has no descriptor left.
+  int descriptor() const { return descriptor_; }
+
+ private:
+  int descriptor_;
+};
+
+class Sockets final : public Network {
+ public:
+  using Clock = std::chrono::steady_clock;
+
+  /// `tls` is nullptr for plain connections. All three outlive this.
+  Sockets(const TlsOptions& options, const tls::Context* tls, const Event& stop)
+      : options_(options), tls_(tls), stop_(stop) {}
+
+  void set_deadline(Clock::time_point deadline) { deadline_ = deadline; }
+
+  Result<void> wait(int descriptor, short events) override;
+  Duration time_left() const override;
+  Result<void> within(Duration limit, const Step& step) override;
+  Result<void> first_of(std::span<const Server> servers, const Attempt& attempt) override;
+  Result<std::unique_ptr<Stream>> dial(const Server& server, const std::string& address) override;
+  std::shared_ptr<void> watch(int descriptor) override;
+  void keep_alive(int descriptor) override;
+
+ private:
+  Result<std::vector<std::string>> resolve(const std::string& host);
+  Result<void> try_addresses(const Server& server, const Attempt& attempt);
+  Duration share(std::size_t candidates) const;
+
+  const TlsOptions& options_;
+  const tls::Context* tls_;
+  const Event& stop_;
+  Clock::time_point deadline_;
+  bool stopped_ = false;
+};
+
+}  // namespace meshmq::access::db

@@ -1,0 +1,133 @@
+// MongoDB: selectors `field=value` whose values are sent as BSON strings.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "access/database_backend.hpp"
+#include "access/database_rows.hpp"
+#include "base/text.hpp"
+#include "node/access/auth_placeholders.hpp"
+
+namespace meshmq::access {
+
+namespace {
+
+constexpr std::string_view mongo_letters = "ucCd";
+
+/// A field without a value is compared with the username. Operators are refused, because `$where=%u` would
+/// run a client's name.
+std::optional<db::Query> with_selector(db::Query query, std::string_view selector) {
+  for (const std::string& part : split_list(selector)) {
+    const std::size_t equals = part.find('=');
+    const std::string& name = query.names.emplace_back(trim(part.substr(0, equals)));
+    if (name.empty() || name.starts_with('$')) return std::nullopt;
+    query.arguments.emplace_back(equals == std::string::npos ? "%u" : trim(part.substr(equals + 1)));
+  }
+  return query.names.empty() ? std::nullopt : std::optional(query);
+}
+
+/// A selector that needs a value which the client lacks finds nothing.
+Result<db::Rows> find_documents(db::Connection& connection, std::vector<db::Query> queries,
+                                const node::AuthQuestion& question) {
+  db::Rows documents;
+  for (db::Query& query : queries) {
+    for (auto& value : query.arguments) {
+      if (const auto letter = node::whole_placeholder(*value, mongo_letters))
+        value = node::placeholder_value(*letter, question);
+    }
+    if (std::count(query.arguments.begin(), query.arguments.end(), std::nullopt) > 0) continue;
+    auto found = connection.run(query);
+    if (!found) return found;
+    documents.insert(documents.end(), found->begin(), found->end());
+  }
+  return documents;
+}
+
+std::string letters_of(const std::vector<db::Query>& queries) {
+  std::string letters;
+  for (const db::Query& query : queries) {
+    for (const auto& value : query.arguments) {
+      if (const auto letter = node::whole_placeholder(*value, mongo_letters)) letters += *letter;
+    }
+  }
+  return letters;
+}
+
+struct MongoQuestion {
+  node::AuthQuestion::About about;
+  std::string key;  ///< `auth_query`
+  std::vector<std::string> fields;
+  std::function<node::AuthAnswer(const db::Rows&)> read;
+};
+
+/// Adds nothing without a selector.
+Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuestion& asked, Lookups& lookups) {
+  const std::string key = asked.key + ".selector";
+  auto selectors = settings.below(key);
+  if (settings.has(key)) selectors[""] = settings.text(key);
+  if (selectors.empty()) return {};
+  const db::Query all{.text = settings.text(asked.key + ".collection"), .fields = asked.fields};
+  std::vector<db::Query> queries;
+  std::string text;
+  for (const auto& [number, selector] : selectors) {
+    auto query = with_selector(all, selector);
+    if (!query) return settings.wrong(key, "expected field=value, several with commas, not " + selector);
+    queries.push_back(std::move(*query));
+    text += fmt::format("{}{}.find({})", text.empty() ? "" : ", ", all.text, selector);
+  }
+  const auto run = [queries, read = asked.read](db::Connection& connection,
+                                                const node::AuthQuestion& question) {
+    return find_documents(connection, queries, question).map(read);
+  };
+  const std::string letters = letters_of(queries);
+  lookups[asked.about] = {{text, letters}, queries.size() == 1 ? letters : "", run};
+  return {};
+}
+
+Result<Lookups> mongo_lookups(const BackendSettings& settings) {
+  using About = node::AuthQuestion::About;
+  std::vector<MongoQuestion> questions{
+      {About::rules, "acl_query", {"publish", "subscribe", "pubsub"}, mongo_rules_answer}};
+  if (settings.has("auth_query.selector")) {
+    const auto scheme = read_password_scheme(settings, "auth_query.password_hash");
+    if (!scheme) return db::error_of(scheme);
+    const auto read_user = [how = *scheme](const db::Rows& found) {
+      return found.empty() ? node::AuthAnswer::unknown() : password_answer(how, found.front());
+    };
+    const auto read_superuser = [](const db::Rows& found) { return superuser_answer(found, db::bson_true); };
+    questions.push_back(
+        {About::connect, "auth_query", split_list(settings.text("auth_query.password_field")), read_user});
+    questions.push_back(
+        {About::superuser, "super_query", {settings.text("super_query.super_field")}, read_superuser});
+  } else if (settings.has("auth_query.password_hash")) {
+    return settings.wrong("auth_query.selector", "needed with password_hash, for instance username=%u");
+  }
+  Lookups lookups;
+  for (const MongoQuestion& question : questions) {
+    if (const auto added = add_mongo_lookup(settings, question, lookups); !added) return db::error_of(added);
+  }
+  if (lookups.empty()) return settings.wrong("auth_query.selector", "needed, or acl_query.selector");
+  return lookups;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<node::AuthBackend>> make_mongo_backend(const BackendContext& context) {
+  const BackendSettings& settings = context.settings;
+  if (!settings.named()) return nullptr;
+  auto options = read_database_options(settings, "mongo", 27017);
+  if (!options) return db::error_of(options);
+  if (options->username.empty()) options->username = settings.text("login");
+  options->group = settings.text("rs_set_name");
+  options->mongo = {.auth_source = settings.text("auth_source"),
+                    .secondary_ok = settings.text("r_mode") == "slave_ok",
+                    .connect_timeout = settings.duration("topology.connect_timeout_ms"),
+                    .heartbeat = settings.duration("topology.heartbeat_frequency_ms"),
+                    .local_threshold = settings.duration("topology.local_threshold_ms")};
+  auto lookups = mongo_lookups(settings);
+  if (!lookups) return db::error_of(lookups);
+  return make_database_backend(context, std::move(*options), std::move(*lookups));
+}
+
+}  // namespace meshmq::access

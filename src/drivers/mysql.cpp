@@ -1,0 +1,191 @@
+// The driver of MySQL and MariaDB, on MariaDB's Connector/C.
+
+#include <mysql.h>
+#include <mysqld_error.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <map>
+
+#include "access/db/driver.hpp"
+
+/// The library exports this for plugins that watch its traffic, and installs no header for it.
+extern "C" int ma_pvio_register_callback(my_bool add, void (*)(int, MYSQL*, const unsigned char*, size_t));
+
+namespace meshmq::access::db {
+
+namespace {
+
+/// The library's callbacks have no argument of ours.
+thread_local Network* thread_network = nullptr;
+thread_local const std::function<void()>* on_greeting = nullptr;
+
+int wait_for_socket(my_socket socket, my_bool reading, int /*timeout*/) {
+  if (thread_network->wait(socket, reading != 0 ? POLLIN : POLLOUT)) return 1;
+  errno = ETIMEDOUT;
+  return 0;
+}
+
+/// The library notes the host after the server's greeting. The bytes that follow ask for TLS.
+void see_traffic(int /*direction*/, MYSQL* handle, const unsigned char* /*bytes*/, size_t /*size*/) {
+  if (on_greeting != nullptr && handle->host != nullptr) (*std::exchange(on_greeting, nullptr))();
+}
+
+/// A name with characters that its column cannot hold is the client's fault.
+tl::unexpected<Error> statement_error(MYSQL_STMT* statement) {
+  constexpr unsigned impossible_conversion = 3988;  // MySQL 8
+  const unsigned code = mysql_stmt_errno(statement);
+  const bool of_values = code == ER_CANT_AGGREGATE_2COLLATIONS || code == ER_CANT_AGGREGATE_3COLLATIONS ||
+                         code == ER_CANT_AGGREGATE_NCOLLATIONS || code == ER_INVALID_CHARACTER_STRING ||
+                         code == impossible_conversion || blames_values(mysql_stmt_sqlstate(statement));
+  return fail(of_values ? Errc::invalid_argument : Errc::refused, mysql_stmt_error(statement));
+}
+
+void close_without_waiting(MYSQL* handle) {
+  ::shutdown(mysql_get_socket(handle), SHUT_RD);
+  mysql_close(handle);
+}
+
+MYSQL_BIND bound_to(std::string& text) {
+  MYSQL_BIND bind{};
+  bind.buffer_type = MYSQL_TYPE_STRING;
+  bind.buffer = text.data();
+  bind.buffer_length = text.size();
+  return bind;
+}
+
+/// Numbers come as text too.
+Result<Rows> fetch_rows(MYSQL_STMT* statement) {
+  constexpr std::size_t number_bytes_max = 512;
+  if (mysql_stmt_store_result(statement) != 0) return statement_error(statement);
+  const Owned<MYSQL_RES, mysql_free_result> columns(mysql_stmt_result_metadata(statement));
+  if (!columns) return fail(Errc::refused, "the statement returned no table");
+  std::vector<std::string> buffers(mysql_num_fields(columns.get()));
+  std::vector<MYSQL_BIND> binds(buffers.size());
+  for (unsigned i = 0; i < binds.size(); ++i) {
+    buffers[i].resize(mysql_fetch_field_direct(columns.get(), i)->max_length + number_bytes_max);
+    binds[i] = bound_to(buffers[i]);
+    binds[i].length = &binds[i].length_value;
+    binds[i].is_null = &binds[i].is_null_value;
+  }
+  if (mysql_stmt_bind_result(statement, binds.data()) != 0) return statement_error(statement);
+  Rows rows;
+  for (int code = mysql_stmt_fetch(statement); code != MYSQL_NO_DATA; code = mysql_stmt_fetch(statement)) {
+    if (code != 0) return statement_error(statement);
+    Row& row = rows.emplace_back();
+    for (std::size_t i = 0; i < binds.size(); ++i)
+      row.push_back(*binds[i].is_null != 0 ? Cell{} : Cell{buffers[i].substr(0, *binds[i].length)});
+  }
+  return rows;
+}
+
+class MysqlConnection final : public Connection {
+ public:
+  using Connection::Connection;
+
+  Result<void> open() override {
+    thread_network = &network();
+    return network().first_of(options().servers, std::bind_front(&MysqlConnection::connect, this));
+  }
+
+  Result<Rows> run(const Query& query) override {
+    const auto watch = watch_tls();
+    const auto statement = prepared(query.text);
+    if (!statement) return error_of(statement);
+    auto values = query.arguments;
+    if (mysql_stmt_param_count(*statement) != values.size())
+      return fail(Errc::refused, "the statement has a ? of its own, or a placeholder in a comment");
+    std::vector<MYSQL_BIND> binds(values.size());
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      binds[i].buffer_type = MYSQL_TYPE_NULL;
+      if (values[i]) binds[i] = bound_to(*values[i]);
+    }
+    if (mysql_stmt_bind_param(*statement, binds.data()) != 0 || mysql_stmt_execute(*statement) != 0)
+      return statement_error(*statement);
+    auto rows = fetch_rows(*statement);
+    // A CALL brings one more result.
+    while (rows && mysql_stmt_more_results(*statement) != 0) {
+      mysql_stmt_free_result(*statement);
+      if (mysql_stmt_next_result(*statement) > 0) return statement_error(*statement);
+    }
+    return rows;
+  }
+
+ private:
+  void set(mysql_option option, const void* value) { mysql_options(handle_.get(), option, value); }
+
+  void set_tls(const TlsOptions& tls) {
+    const auto on = static_cast<my_bool>(tls.on);
+    const auto checks_name = static_cast<my_bool>(tls.on && tls.checks_name());
+    set(MYSQL_OPT_SSL_ENFORCE, &on);
+    set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
+    if (!tls.on) return;
+    if (tls.verify) set(MYSQL_OPT_SSL_CA, tls.cacertfile.c_str());
+    if (!tls.certfile.empty()) set(MYSQL_OPT_SSL_CERT, tls.certfile.c_str());
+    if (!tls.keyfile.empty()) set(MYSQL_OPT_SSL_KEY, tls.keyfile.c_str());
+  }
+
+  /// Under TLS the library blocks, whatever wait_for_socket() is.
+  std::shared_ptr<void> watch_tls() const {
+    return options().tls.on ? network().watch(mysql_get_socket(handle_.get())) : nullptr;
+  }
+
+  bool log_in(const Server& server, const std::string& address) {
+    std::shared_ptr<void> watch;
+    const std::function<void()> greeted = [&] {
+      // The library has one name for dialling, which was the address, and for the certificate.
+      std::free(std::exchange(handle_->host, ::strdup(options().tls.name_of(server).c_str())));
+      watch = watch_tls();
+    };
+    on_greeting = &greeted;
+    const MYSQL* done = mysql_real_connect(handle_.get(), address.c_str(), options().username.c_str(),
+                                           options().password.c_str(), options().database.c_str(),
+                                           server.port, nullptr, CLIENT_MULTI_RESULTS);
+    on_greeting = nullptr;
+    return done != nullptr;
+  }
+
+  Result<void> connect(const Server& server, const std::string& address) {
+    handle_.reset(mysql_init(nullptr));
+    // With time limits the library calls wait_for_socket() instead of blocking.
+    const unsigned seconds = 3600;
+    for (const auto option : {MYSQL_OPT_CONNECT_TIMEOUT, MYSQL_OPT_READ_TIMEOUT, MYSQL_OPT_WRITE_TIMEOUT})
+      set(option, &seconds);
+    set(MARIADB_OPT_IO_WAIT, reinterpret_cast<void*>(&wait_for_socket));
+    const unsigned off = 0;
+    set(MYSQL_OPT_LOCAL_INFILE, &off);
+    set(MYSQL_SET_CHARSET_NAME, "utf8mb4");
+    set_tls(options().tls);
+    if (!log_in(server, address)) return fail(Errc::unreachable, mysql_error(handle_.get()));
+    if (options().tls.on && mysql_get_ssl_cipher(handle_.get()) == nullptr)
+      return fail(Errc::refused, "the server has no TLS, which auth.mysql.ssl asks for");
+    network().keep_alive(mysql_get_socket(handle_.get()));
+    return {};
+  }
+
+  Result<MYSQL_STMT*> prepared(const std::string& text) {
+    if (const auto known = statements_.find(text); known != statements_.end()) return known->second.get();
+    Owned<MYSQL_STMT, mysql_stmt_close> statement(mysql_stmt_init(handle_.get()));
+    const my_bool on = 1;
+    mysql_stmt_attr_set(statement.get(), STMT_ATTR_UPDATE_MAX_LENGTH, &on);
+    if (mysql_stmt_prepare(statement.get(), text.data(), text.size()) != 0)
+      return fail(Errc::refused, mysql_stmt_error(statement.get()));
+    return statements_.emplace(text, std::move(statement)).first->second.get();
+  }
+
+  std::map<std::string, Owned<MYSQL_STMT, mysql_stmt_close>> statements_;
+  Owned<MYSQL, close_without_waiting> handle_;  ///< closed first, so that statements end without the server
+};
+
+}  // namespace
+
+extern "C" const Driver* meshmq_driver() {
+  [[maybe_unused]] static const bool prepared =
+      mysql_library_init(0, nullptr, nullptr) == 0 && ma_pvio_register_callback(1, see_traffic) == 0;
+  return &driver_of<MysqlConnection>;
+}
+
+}  // namespace meshmq::access::db
