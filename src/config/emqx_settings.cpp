@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "config/emqx_backends.hpp"
 #include "config/schema.hpp"
 #include "config/value.hpp"
 
@@ -19,23 +20,11 @@ namespace {
 
 /// Keys of the plugins that 4.3 ships, by their beginning.
 constexpr std::pair<std::string_view, std::string_view> keys_of_plugins[] = {
-    {"auth.http.", "emqx_auth_http"},
-    {"auth.jwt.", "emqx_auth_jwt"},
-    {"auth.ldap.", "emqx_auth_ldap"},
-    {"auth.mongo.", "emqx_auth_mongo"},
-    {"auth.mysql.", "emqx_auth_mysql"},
-    {"auth.pgsql.", "emqx_auth_pgsql"},
-    {"auth.redis.", "emqx_auth_redis"},
-    {"bridge.", "emqx_bridge_mqtt"},
-    {"coap.", "emqx_coap"},
-    {"lwm2m.", "emqx_lwm2m"},
-    {"mqtt.sn.", "emqx_sn"},
-    {"exhook.", "emqx_exhook"},
-    {"exproto.", "emqx_exproto"},
-    {"stomp.", "emqx_stomp"},
-    {"web.hook.", "emqx_web_hook"},
-    {"lua_hook.", "emqx_lua_hook"},
-    {"rule_engine.", "emqx_rule_engine"},
+    {"bridge.", "emqx_bridge_mqtt"}, {"coap.", "emqx_coap"},
+    {"lwm2m.", "emqx_lwm2m"},        {"mqtt.sn.", "emqx_sn"},
+    {"exhook.", "emqx_exhook"},      {"exproto.", "emqx_exproto"},
+    {"stomp.", "emqx_stomp"},        {"web.hook.", "emqx_web_hook"},
+    {"lua_hook.", "emqx_lua_hook"},  {"rule_engine.", "emqx_rule_engine"},
     {"psk.file.", "emqx_psk_file"},
 };
 
@@ -110,10 +99,17 @@ class Taking {
 
   EmqxSettings finish(std::span<const std::string> plugins) {
     for (const std::string& plugin : plugins) {
-      if (std::find(std::begin(plugins_without_say), std::end(plugins_without_say), plugin) ==
-          std::end(plugins_without_say))
+      if (const std::string_view backend = backend_of_plugin(plugin); !backend.empty()) {
+        backends_.insert(backend);
+      } else if (std::count(std::begin(plugins_without_say), std::end(plugins_without_say), plugin) == 0) {
         deciding_.insert(plugin);
+      }
     }
+    for (const std::string_view backend : backends_) {
+      if (!sets_up(result_.taken, backend))
+        deciding_.insert(fmt::format("emqx_auth_{} (whose settings were not found)", backend));
+    }
+    add_plugin_order(result_.taken, plugins);
     shut_for_plugins();
     take_psk();
     for (const std::string& zone : zones_to_shut_) shut_zone(zone);
@@ -128,6 +124,8 @@ class Taking {
   static constexpr std::string_view nothing_here = "means nothing here";
 
   void take(const Setting& setting) {
+    if (const std::string_view backend = backend_of_key(setting.key); !backend.empty())
+      backends_.insert(backend);
     if (const Key* key = find_key(setting.key)) return take(*key, setting);
     const auto foreign = row_of(foreign_keys(), setting.key);
     if (foreign != foreign_keys().end()) return leave_out(*foreign, setting);
@@ -138,17 +136,14 @@ class Taking {
       return left_out(setting, "is no key of EMQ X 4.3 that MeshMQ knows");
     }
     if (plugin->second == "emqx_psk_file") return;
-    if (plugin->second.starts_with("emqx_auth_") || plugin->second == "emqx_exhook")
-      deciding_.emplace(plugin->second);
+    if (plugin->second == "emqx_exhook") deciding_.emplace(plugin->second);
     left_out(setting, fmt::format("belongs to the plugin {}, which has no counterpart", plugin->second));
   }
 
   void take(const Key& key, Setting setting) {
-    // There it is a `false` that does not even ask for the password.
-    if (setting.key.ends_with("allow_anonymous") && setting.value == "false_quick_deny")
-      setting.value = "false";
     const auto value = parse_value(key.type, setting.value, key.range, key.words);
     if (value) return result_.taken.push_back(std::move(setting));
+    if (!backend_of_key(setting.key).empty()) return keep_wrong(std::move(setting), value.error().message);
     const auto* const door = row_of(guarding_keys, setting.key);
     if (door == std::end(guarding_keys))
       return left_out(setting, "is left out: expected " + value.error().message);
@@ -162,6 +157,14 @@ class Taking {
     result_.shut.push_back(
         fmt::format("{}; nobody comes in by {} until then", expected, owner_of(setting.key)));
     (setting.key.starts_with("zone.") ? zones_to_shut_ : listeners_to_shut_).insert(owner_of(setting.key));
+  }
+
+  /// Without the key a backend might be asked less, or without TLS.
+  void keep_wrong(Setting setting, std::string_view expected) {
+    if (setting.value.empty()) return;
+    result_.shut.push_back(fmt::format("{}: {} = {}: expected {}; the node does not start until then",
+                                       setting.origin, setting.key, setting.value, expected));
+    result_.taken.push_back(std::move(setting));
   }
 
   void leave_out(const ForeignKey& key, const Setting& setting) {
@@ -238,6 +241,7 @@ class Taking {
   EmqxSettings result_;
   std::map<std::string, const Setting*> there_;
   std::set<std::string> deciding_;  ///< plugins
+  std::set<std::string_view> backends_;
   std::set<std::string> zones_to_shut_;
   std::set<std::string> listeners_to_shut_;
 };
@@ -247,6 +251,15 @@ struct Image {
   std::string name;
   std::string host;
   std::vector<std::string> plugins;
+  std::set<std::string> emptied;  ///< keys whose variables take the image's value away
+
+  std::vector<Setting> fallbacks(std::span<const Setting> settings) const {
+    std::vector<Setting> all = implied_backend_settings(settings);
+    for (Setting& shipped : shipped_backend_settings(settings)) {
+      if (!emptied.contains(shipped.key)) all.push_back(std::move(shipped));
+    }
+    return all;
+  }
 };
 
 /// `emqx_recon,emqx_auth_http`, with any separators.
@@ -303,9 +316,10 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
   std::vector<Setting> settings;
   Image image;
   for (const auto& [name, value] : variables) {
-    if (!name.starts_with(prefix) || value.empty()) continue;
+    if (!name.starts_with(prefix)) continue;
     const std::string_view words = std::string_view(name).substr(prefix.size());
-    if (take_image_word(words, value, image)) continue;
+    if (value.empty()) image.emptied.insert(key_of_words(words));
+    if (value.empty() || take_image_word(words, value, image)) continue;
     std::string key = words == "NODE_NAME"     ? "node.name"
                       : words == "NODE_COOKIE" ? "node.cookie"
                                                : key_of_words(words);
@@ -319,6 +333,7 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
   EmqxSettings found = take_emqx_settings(settings, image.plugins);
   Source source;
   source.settings = std::move(found.taken);
+  source.backend_fallbacks = image.fallbacks(source.settings);
   for (Setting& setting : source.settings) setting.explicit_one = true;
   for (std::string& line : found.shut)
     source.warnings.push_back("!!!! environment EMQX_...: " + std::move(line));

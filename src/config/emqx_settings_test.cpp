@@ -63,7 +63,7 @@ TEST(EmqxEnvironmentTest, WhatHasNoEffectIsOneLine) {
 
 TEST(EmqxEnvironmentTest, PluginsThatDecidedLeaveTheDoorShut) {
   for (const auto& variable : Variables{{"EMQX_LOADED_PLUGINS", "emqx_management,emqx_auth_http"},
-                                        {"EMQX_AUTH__PGSQL__SERVER", "10.0.0.9:5432"},
+                                        {"EMQX_AUTH__JWT__FROM", "username"},
                                         {"EMQX_AUTHENTICATION__1__BACKEND", "http"}}) {
     const Loaded loaded = load_with({{"EMQX_ALLOW_ANONYMOUS", "true"}, variable});
     EXPECT_FALSE(anonymous_comes_in(loaded)) << variable.first;
@@ -72,6 +72,21 @@ TEST(EmqxEnvironmentTest, PluginsThatDecidedLeaveTheDoorShut) {
     EXPECT_TRUE(anonymous_comes_in(load_with({variable, {"MESHMQ_ALLOW_ANONYMOUS", "true"}})))
         << "who says it to MeshMQ means it";
   }
+}
+
+TEST(EmqxEnvironmentTest, ADatabaseHasTheQueriesOfTheImageUnlessTheFileSetsItUp) {
+  Layers layers;
+  layers.environment = read_environment(Variables{{"EMQX_LOADED_PLUGINS", "emqx_auth_pgsql"},
+                                                  {"EMQX_AUTH__PGSQL__PASSWORD_HASH", "md5"},
+                                                  {"EMQX_AUTH__PGSQL__ACL_QUERY", ""}});
+  const Merged merged = merge(layers);
+  EXPECT_EQ(merged.warnings, std::vector<std::string>());
+  EXPECT_EQ(merged.settings.at("auth.pgsql.password_hash").value, "md5");
+  EXPECT_TRUE(merged.settings.contains("auth.pgsql.super_query"));
+  EXPECT_FALSE(merged.settings.contains("auth.pgsql.acl_query"));
+  EXPECT_FALSE(merged.settings.contains("auth.mysql.super_query"));
+  layers.file = parse_file("auth.pgsql.auth_query = select 1", "meshmq.conf");
+  EXPECT_FALSE(merge(layers).settings.contains("auth.pgsql.super_query"));
 }
 
 TEST(EmqxEnvironmentTest, AValueThatIsNotUnderstoodShuts) {

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "config/emqx_backends.hpp"
 #include "config/schema.hpp"
 
 namespace meshmq::config {
@@ -16,6 +17,14 @@ bool names_listener(std::string_view key) {
     if (matches(pattern, key)) return true;
   }
   return false;
+}
+
+void add_fallbacks(Merged& merged, std::vector<Setting> fallbacks) {
+  for (const auto& said : merged.settings) {
+    std::erase_if(fallbacks,
+                  [&](const Setting& one) { return backend_of_key(one.key) == backend_of_key(said.first); });
+  }
+  for (const Setting& setting : fallbacks) merged.settings[setting.key] = setting;
 }
 
 void add(Merged& merged, const Source& source) {
@@ -98,6 +107,7 @@ bool can_be_saved(std::string_view key, std::string_view value) {
 Merged merge(const Layers& layers) {
   Merged merged;
   add(merged, layers.file);
+  add_fallbacks(merged, layers.environment.backend_fallbacks);
   add(merged, source_of(layers.saved.cluster, "conf set --cluster"));
   add(merged, source_of(layers.saved.node, "conf set"));
   add(merged, layers.environment);

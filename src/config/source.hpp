@@ -25,6 +25,8 @@ struct Source {
   std::vector<Setting> settings;
   std::vector<std::string> errors;
   std::vector<std::string> warnings = {};
+  /// Of the environment: settings that take the place of the file for a backend of which the file is silent.
+  std::vector<Setting> backend_fallbacks = {};
 };
 
 /// Without blanks at both ends.

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "config/effect.hpp"
+#include "config/emqx_backends.hpp"
 #include "config/emqx_settings.hpp"
 #include "config/source.hpp"
 #include "config/translation.hpp"
@@ -96,14 +97,16 @@ class EmqxTranslator {
 
   /// Each plugin that is loaded has a file of its own, which counts as the others do.
   void plugin_files(const std::string& path, const std::vector<std::string>& plugins) {
-    if (!last_.contains("plugins.etc_dir")) return;
-    const std::string directory = without_places(last_.at("plugins.etc_dir")->value);
+    const bool named = last_.contains("plugins.etc_dir");
+    const std::string directory = named ? without_places(last_.at("plugins.etc_dir")->value) : "etc/plugins";
     for (const std::string& plugin : plugins) {
+      const bool is_backend = !backend_of_plugin(plugin).empty();
+      if (!named && !is_backend) continue;
       const std::filesystem::path name = std::filesystem::path(directory) / (plugin + ".conf");
       const auto place = readable(path, name);
       if (place) {
         file(*place, 0);
-      } else if (is_default(plugin)) {
+      } else if (is_default(plugin) || is_backend) {
         result_.notes.push_back(
             fmt::format("{}: cannot read {}, which may say more", path, name.lexically_normal().string()));
       }
@@ -149,7 +152,8 @@ class EmqxTranslator {
   /// Its files are found from wherever the node starts.
   Setting located(const std::string& path, Setting setting) const {
     setting.value = without_places(std::move(setting.value));
-    const bool names_file = setting.key.ends_with("file") || setting.key == "psk.file.path";
+    const bool names_file =
+        setting.key.ends_with("file") || setting.key == "psk.file.path" || setting.key == "auth.jwt.pubkey";
     if (!names_file || setting.key.starts_with("log.")) return setting;
     if (const auto place = readable(path, setting.value))
       setting.value = std::filesystem::absolute(*place).string();
@@ -202,6 +206,12 @@ class EmqxTranslator {
     for (const auto& [key, value] : other_defaults) {
       const auto is_key = [key = key](const Setting& setting) { return setting.key == key; };
       if (std::none_of(found.taken.begin(), found.taken.end(), is_key)) line(key, value);
+    }
+    for (const Setting& implied : implied_backend_settings(found.taken)) {
+      line(implied.key, implied.value);
+      result_.notes.push_back(
+          fmt::format("{}: {} = {} is the default there; remove the line to have it verified", path,
+                      implied.key, implied.value));
     }
     for (const LeftOut& one : found.left_out) {
       result_.notes.push_back(fmt::format("{}: {} = {} {}", one.setting.origin, one.setting.key,

@@ -142,6 +142,36 @@ TEST_F(TranslationTest, PluginsThatDecidedInEmqxLeaveTheDoorShut) {
   EXPECT_EQ(emqx(conf).dangers.size(), 1U) << "who knows what was loaded?";
 }
 
+TEST_F(TranslationTest, BackendsComeAlongInTheirOrderAndWithTheirDefaults) {
+  std::string taken;
+  for (const auto& [name, text] : {std::pair("redis", "auth.redis.ssl = on\n"),
+                                   {"jwt", "auth.jwt.secret = s\nauth.jwt.verify_claims.sub = %u\n"},
+                                   {"mnesia", ""},
+                                   {"http", "auth.http.auth_req.url = https://localhost/\n"},
+                                   {"ldap", "auth.ldap.ssl = true\nauth.ldap.ssl.verify = verify_peer\n"},
+                                   {"mongo", "auth.mongo.acl_query.selector.1 = username=$all\n"},
+                                   {"mysql", "auth.mysql.ssl.cafile = ca.pem\n"},
+                                   {"pgsql", "auth.pgsql.pool = 2\n"}}) {
+    files[fmt::format("etc/plugins/emqx_auth_{}.conf", name)] = text;
+    files["data/loaded_plugins"] += fmt::format("{{emqx_auth_{}, true}}.\n", name);
+    taken += text;
+  }
+  const auto got = emqx("plugins.loaded_file = data/loaded_plugins\nacl_order = file postgres\n");
+  EXPECT_EQ(got.text, "acl_order = pgsql,redis,jwt,mnesia,http,ldap,mongo,mysql\n" + taken +
+                          "auth_order = redis,jwt,mnesia,http,ldap,mongo,mysql,pgsql\n"
+                          "allow_anonymous = false\nacl_nomatch = deny\nmqtt.strict_mode = false\n"
+                          "auth.http.ssl.verify = false\nauth.redis.ssl.verify = false\n"
+                          "auth.jwt.verify_claims = off\n");
+  EXPECT_EQ(got.dangers, Lines());
+  EXPECT_EQ(errors_of(got.text), Lines());
+}
+
+TEST_F(TranslationTest, AWrongValueOfABackendIsNotDropped) {
+  const auto got = emqx("auth.redis.ssl = yes\n");
+  EXPECT_EQ(got.dangers.size(), 1U);
+  EXPECT_EQ(errors_of(got.text).size(), 1U);
+}
+
 TEST_F(TranslationTest, WhatKeptSomebodyOutOfEmqxDoesSoHere) {
   const auto got = emqx(
       "allow_anonymous = false_quick_deny\n"
@@ -159,7 +189,7 @@ TEST_F(TranslationTest, WhatKeptSomebodyOutOfEmqxDoesSoHere) {
       "zone.other.mountpoint = a/+/\n"
       "zone.other.bypass_auth_plugins = maybe\n");
   EXPECT_EQ(got.text,
-            "allow_anonymous = false\n"
+            "allow_anonymous = false_quick_deny\n"
             "acl_nomatch = deny\n"
             "listener.ssl.external = 8883\n"
             "listener.ssl.external.verify = verify_peer\n"

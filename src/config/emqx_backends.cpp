@@ -1,0 +1,129 @@
+#include "config/emqx_backends.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "config/schema.hpp"
+
+namespace meshmq::config {
+
+namespace {
+
+constexpr std::string_view emqx_backends[] = {"http", "jwt", "pgsql", "mysql", "redis", "ldap", "mongo"};
+
+/// The sample URLs of HTTP and the sample secret of JWT, which everybody knows, are not among them.
+constexpr std::pair<std::string_view, std::string_view> shipped_values[] = {
+    {"auth.pgsql.username", "root"},
+    {"auth.pgsql.database", "mqtt"},
+    {"auth.{pgsql,mysql}.auth_query", "select password from mqtt_user where username = '%u' limit 1"},
+    {"auth.{pgsql,mysql}.super_query", "select is_superuser from mqtt_user where username = '%u' limit 1"},
+    {"auth.{pgsql,mysql}.acl_query",
+     "select allow, ipaddr, username, clientid, access, topic from mqtt_acl "
+     "where ipaddr = '%a' or username = '%u' or username = '$all' or clientid = '%c'"},
+    {"auth.{pgsql,mysql,mongo.auth_query}.password_hash", "sha256"},
+    {"auth.redis.auth_cmd", "HMGET mqtt_user:%u password"},
+    {"auth.redis.password_hash", "plain"},
+    {"auth.redis.super_cmd", "HGET mqtt_user:%u is_superuser"},
+    {"auth.redis.acl_cmd", "HGETALL mqtt_acl:%u"},
+    {"auth.mongo.{auth_query,super_query,acl_query}.selector", "username=%u"},
+    {"auth.mongo.acl_query.collection", "mqtt_acl"},
+};
+
+/// `pattern` is as in the schema.
+bool any_set(std::span<const Setting> settings, std::string_view pattern,
+             std::string_view value_begins = {}) {
+  for (const std::string& key : expand(pattern)) {
+    for (const Setting& one : settings) {
+      if (matches(key, one.key) && !one.value.empty() && one.value.starts_with(value_begins)) return true;
+    }
+  }
+  return false;
+}
+
+bool uses_tls(std::span<const Setting> settings, std::string_view backend) {
+  if (backend == "http") return any_set(settings, "auth.http.*.url", "https:");
+  const std::string key = fmt::format("auth.{}.ssl", backend);
+  return any_set(settings, key, "on") || any_set(settings, key, "true");
+}
+
+/// Names of backends and `mnesia`, each once. Later plugins overrule the file there, so it stays last here.
+std::vector<std::string> chain_members(std::string list) {
+  std::replace(list.begin(), list.end(), ' ', ',');
+  std::vector<std::string> members;
+  for (std::string name : split_list(list)) {
+    if (name == "postgres") name = "pgsql";
+    if (name == "mongodb") name = "mongo";
+    if (name.starts_with("emqx_auth_")) name.erase(0, name.rfind('_') + 1);
+    const bool known =
+        name == "mnesia" || std::count(std::begin(emqx_backends), std::end(emqx_backends), name) > 0;
+    if (known && std::count(members.begin(), members.end(), name) == 0) members.push_back(name);
+  }
+  return members;
+}
+
+}  // namespace
+
+std::string_view backend_of_key(std::string_view key) {
+  for (const std::string_view name : emqx_backends) {
+    if (key.starts_with(fmt::format("auth.{}.", name))) return name;
+  }
+  return {};
+}
+
+std::string_view backend_of_plugin(std::string_view plugin) {
+  for (const std::string_view name : emqx_backends) {
+    if (plugin == fmt::format("emqx_auth_{}", name)) return name;
+  }
+  return {};
+}
+
+bool sets_up(std::span<const Setting> settings, std::string_view backend) {
+  if (backend == "http") return any_set(settings, "auth.http.{auth_req,acl_req}.url");
+  if (backend == "jwt") return any_set(settings, "auth.jwt.{secret,pubkey,jwks}");
+  // A database with any key is asked, or keeps the node from starting.
+  return any_set(settings, fmt::format("auth.{}.**", backend));
+}
+
+std::vector<Setting> implied_backend_settings(std::span<const Setting> settings) {
+  std::vector<Setting> implied;
+  const auto imply = [&](const std::string& key, const char* value) {
+    if (!any_set(settings, key)) implied.push_back({key, value, "default of EMQ X 4.3"});
+  };
+  for (const std::string_view backend : emqx_backends) {
+    if (uses_tls(settings, backend)) imply(fmt::format("auth.{}.ssl.verify", backend), "false");
+  }
+  if (any_set(settings, "auth.jwt.verify_claims.*")) imply("auth.jwt.verify_claims", "off");
+  return implied;
+}
+
+std::vector<Setting> shipped_backend_settings(std::span<const Setting> settings) {
+  std::vector<Setting> shipped;
+  for (const auto& [pattern, value] : shipped_values) {
+    for (const std::string& key : expand(pattern)) {
+      if (sets_up(settings, backend_of_key(key)))
+        shipped.push_back({key, std::string(value), "image of EMQ X 4.3"});
+    }
+  }
+  return shipped;
+}
+
+void add_plugin_order(std::vector<Setting>& settings, std::span<const std::string> plugins) {
+  for (const char* key : {"auth_order", "acl_order"}) {
+    const auto given =
+        std::find_if(settings.begin(), settings.end(), [&](const Setting& one) { return one.key == key; });
+    auto members = chain_members(
+        fmt::format("{},{}", given == settings.end() ? "" : given->value, fmt::join(plugins, ",")));
+    std::erase_if(members,
+                  [&](const std::string& name) { return name != "mnesia" && !sets_up(settings, name); });
+    const std::string order = members.empty() ? "none" : fmt::format("{}", fmt::join(members, ","));
+    if (given != settings.end()) {
+      given->value = order;
+    } else if (members.size() > 1) {
+      settings.push_back({key, order, "order of the loaded plugins"});
+    }
+  }
+}
+
+}  // namespace meshmq::config

@@ -1,0 +1,29 @@
+#pragma once
+// The plugins of EMQ X 4.3 that are backends here. Their keys are the same; what goes unsaid is not.
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "config/source.hpp"
+
+namespace meshmq::config {
+
+/// `pgsql` for `auth.pgsql.server`; empty if the key is of no backend.
+std::string_view backend_of_key(std::string_view key);
+/// `pgsql` for `emqx_auth_pgsql`; empty if the plugin is no backend.
+std::string_view backend_of_plugin(std::string_view plugin);
+
+/// Whether the settings give the backend something to ask.
+bool sets_up(std::span<const Setting> settings, std::string_view backend);
+
+/// What holds in 4.3 where these settings are silent, and would not hold here.
+std::vector<Setting> implied_backend_settings(std::span<const Setting> settings);
+/// What the files in 4.3's container image add to the backends of these settings.
+std::vector<Setting> shipped_backend_settings(std::span<const Setting> settings);
+
+/// Completes auth_order and acl_order by the order in which the plugins are loaded.
+void add_plugin_order(std::vector<Setting>& settings, std::span<const std::string> plugins);
+
+}  // namespace meshmq::config
