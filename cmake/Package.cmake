@@ -67,7 +67,14 @@ install(FILES ${made}/meshmq.conf ${CMAKE_SOURCE_DIR}/etc/acl.conf ${CMAKE_SOURC
         DESTINATION /etc/meshmq COMPONENT package EXCLUDE_FROM_ALL)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/etc/plugins DESTINATION /etc/meshmq COMPONENT package EXCLUDE_FROM_ALL)
 
+get_property(drivers GLOBAL PROPERTY MESHMQ_DRIVERS)
+foreach(driver ${drivers})
+  install(FILES ${packaging}/copyright ${made}/changelog.gz DESTINATION share/doc/meshmq-${driver}
+          COMPONENT ${driver} EXCLUDE_FROM_ALL)
+endforeach()
+
 # ---- dpkg
+set(CPACK_PROJECT_CONFIG_FILE ${packaging}/driver.cmake)
 set(CPACK_GENERATOR DEB)
 set(CPACK_SET_DESTDIR ON)
 set(CPACK_INSTALL_PREFIX /usr)
@@ -88,6 +95,8 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser")
+list(TRANSFORM drivers PREPEND meshmq-)
+list(JOIN drivers ", " CPACK_DEBIAN_PACKAGE_SUGGESTS)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${packaging}/postinst ${packaging}/prerm ${packaging}/postrm
                                        ${packaging}/conffiles)

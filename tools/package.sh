@@ -1,5 +1,6 @@
 #!/bin/sh
-# Makes build/packages/meshmq_VERSION_ARCH.deb: the same bytes for the same commit and compiler.
+# Makes build/packages/meshmq_VERSION_ARCH.deb and a package for each driver, meshmq-pgsql_...: the same bytes for the
+# same commit and compiler.
 set -eu
 cd "$(dirname "$0")/.."
 version=$(tools/package_version.sh)
@@ -13,10 +14,13 @@ mkdir -p build/release/package build/packages
     printf ' -- MeshMQ <meshmq@meshmq.invalid>  %s\n' "$(date -u -R -d "@$SOURCE_DATE_EPOCH")"
 } | gzip -9n >build/release/package/changelog.gz
 cmake --build --preset release --target package_files
-cpack --config build/release/CPackConfig.cmake -B build/packages >build/packages/cpack.log || {
-    cat build/packages/cpack.log
-    exit 1
-}
+for driver in "" $(find build/release/lib -path '*/meshmq/*.so' -exec basename {} .so ';'); do
+    cpack --config build/release/CPackConfig.cmake -D CPACK_DRIVER="$driver" -B build/packages \
+        >build/packages/cpack.log || {
+        cat build/packages/cpack.log
+        exit 1
+    }
+done
 rm -rf build/packages/_CPack_Packages
 bin=build/release/bin
 python3 tools/sbom.py "$version" $bin/meshmq $bin/meshmq_ctl $bin/meshmq_bench >build/packages/sbom.cdx.json

@@ -11,13 +11,14 @@ RUN apt-get update -qq \
   | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y -qq --no-install-recommends dpkg-dev file man-db \
  && rm -rf /var/lib/apt/lists/*
 COPY . .
-RUN tools/package.sh && cp build/packages/meshmq_*.deb /meshmq.deb
+RUN tools/package.sh && mkdir /packages && cp build/packages/*.deb /packages
 
 FROM debian:12-slim
-COPY --from=build /meshmq.deb /tmp/meshmq.deb
+# With all drivers, and with the authorities that vouch for the servers of backends.
+COPY --from=build /packages /tmp/packages
 RUN apt-get update -qq \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends /tmp/meshmq.deb \
- && rm -rf /var/lib/apt/lists/* /tmp/meshmq.deb
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ca-certificates /tmp/packages/*.deb \
+ && rm -rf /var/lib/apt/lists/* /tmp/packages
 # No settings in ENV: they would outrank a file that is mounted in the place of this one.
 COPY packaging/docker/meshmq.conf /etc/meshmq/meshmq.conf
 USER meshmq

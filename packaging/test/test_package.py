@@ -18,6 +18,13 @@ from clean_debian import clean_debian, expect, need_tools
 RELEASE = "bookworm"
 PATIENCE = 60
 TOOLS = {"debootstrap": "debootstrap", "lintian": "lintian", "systemd-nspawn": "systemd-container"}
+# The least that makes a node load each driver.
+DRIVERS = {
+    "pgsql": "--set auth.pgsql.acl_query=select --set auth.pgsql.database=mqtt",
+    "mysql": "--set auth.mysql.acl_query=select",
+    "ldap": "--set auth.ldap.servers=127.0.0.1",
+    "mongo": "--set auth.mongo.acl_query.selector=username",
+}
 # Run by systemd in the booted Debian, as root; the last line says that all went well.
 SERVICE_SCRIPT = """set -ex
 trap "journalctl --no-pager --unit=meshmq | tail -n 40" EXIT
@@ -88,6 +95,21 @@ runuser -u meshmq -- meshmq stop
     expect(debian.has("/var/log/meshmq/meshmq.log"), True, "it has written its log")
 
 
+def driver_package(package, driver):
+    return package.with_name(package.name.replace("meshmq_", f"meshmq-{driver}_"))
+
+
+def check_drivers(debian, package):
+    """Each is missed by its name, and found with its libraries once its package is there."""
+    for driver, settings in DRIVERS.items():
+        check = f"meshmq check-config {settings} 2>&1"
+        expect(f"meshmq-{driver}" in debian.run("sh", "-c", f"! {check}"), True, f"the node asks for meshmq-{driver}")
+        shutil.copy(driver_package(package, driver), debian.root / "tmp/driver.deb")
+        debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/driver.deb", network=True)
+        debian.run("sh", "-c", check)
+        debian.run("dpkg", "--purge", f"meshmq-{driver}")
+
+
 def check_service(debian):
     """Booted by systemd in a container without network: started at boot, reloaded, watched, stopped."""
     debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "systemd-sysv", network=True)
@@ -129,9 +151,8 @@ def main():
     parser.add_argument("--root")
     arguments = parser.parse_args()
     need_tools(TOOLS)
-    lintian = subprocess.run(
-        ["lintian", "--fail-on", "error", arguments.package], capture_output=True, text=True, check=False
-    )
+    packages = [arguments.package, *(driver_package(arguments.package, driver) for driver in DRIVERS)]
+    lintian = subprocess.run(["lintian", "--fail-on", "error", *packages], capture_output=True, text=True, check=False)
     print(lintian.stdout + lintian.stderr)
     if lintian.returncode:
         sys.exit("lintian finds errors")
@@ -141,12 +162,13 @@ def main():
         policy.write_text("#!/bin/sh\nexit 101\n")
         policy.chmod(0o755)
         # A run before may have broken off.
-        debian.run("sh", "-c", "dpkg --purge meshmq >/dev/null 2>&1 || true")
+        debian.run("sh", "-c", "apt-get purge -y meshmq >/dev/null 2>&1 || true")
         shutil.copy(arguments.package, debian.root / "tmp/meshmq.deb")
         debian.run("apt-get", "update", "-qq", network=True)
         debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/meshmq.deb", network=True)
         check_files(debian)
         check_node(debian)
+        check_drivers(debian, arguments.package)
         check_service(debian)
         debian.run("apt-get", "remove", "-y", "-qq", "meshmq")
         expect(debian.has("/etc/meshmq/meshmq.conf"), True, "removed, its configuration stays")
