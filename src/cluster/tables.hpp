@@ -33,6 +33,8 @@ enum class SharedTable : std::uint8_t {
   settings = 11,
   traces = 14,
   topic_metrics = 15,
+  viewer_applications = 16,
+  viewers = 17,
 };
 
 /// What people are told of a table.
@@ -64,6 +66,8 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::settings, "settings", true},
     {SharedTable::traces, "traces"},
     {SharedTable::topic_metrics, "counted topics"},
+    {SharedTable::viewer_applications, "applications that only look", true},
+    {SharedTable::viewers, "viewers", true},
 });
 
 /// nullptr: a later version has it.

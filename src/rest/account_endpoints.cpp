@@ -19,6 +19,17 @@ std::string new_token(admin::Context& context) {
   return text;
 }
 
+node::Role read_role(Body& body, node::Role otherwise) {
+  if (!body.has("role")) return otherwise;
+  const auto role = admin::parse_role(body.text("role"));
+  if (!role) body.fail(Code::bad_parameter, role.error().message);
+  return role.value_or(node::Role::viewer);
+}
+
+void refuse_user_change(const Call& call, const Error& error) {
+  call.fail(error.code == Errc::not_found ? Code::no_user : Code::admin_stays, error.message);
+}
+
 // ---------------------------------------------------------------- logging in
 
 void log_in(ApiServer& api, const Call& call) {
@@ -44,8 +55,10 @@ void log_in(ApiServer& api, const Call& call) {
                       .change_first = change_first},
                      call.now);
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(api.tokens().lifetime());
-    call.ok(
-        Json::object({{"token", token}, {"expires_in", seconds.count()}, {"change_password", change_first}}));
+    call.ok(Json::object({{"token", token},
+                          {"expires_in", seconds.count()},
+                          {"change_password", change_first},
+                          {"role", to_string(admin::role_of(api.context(), username))}}));
   });
 }
 
@@ -68,6 +81,8 @@ void set_password(ApiServer& api, const Call& call, const std::string& username,
 void change_password(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string username(call.get("username"));
+  const bool own = !call.token.empty() && call.who == username;
+  if (!own && !call.all_rights) return call.forbid();
   const std::string old_password = body.needed("old_pwd");
   const std::string new_password = body.needed("new_pwd");
   if (new_password == admin::well_known_password || new_password == old_password)
@@ -88,15 +103,18 @@ void change_password(ApiServer& api, const Call& call) {
 
 void list_admins(ApiServer& api, const Call& call) {
   std::vector<Json> rows;
-  for (const auto& [name, tags] : admin::administrators_of(api.context()))
-    rows.push_back(Json::object({{"username", name}, {"tags", tags}}));
+  for (const auto& [name, user] : admin::administrators_of(api.context()))
+    rows.push_back(admin::administrator_json(name, user));
   call.ok(Json::array(rows));
 }
 
 void add_admin(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string username = body.text("username");
-  const admin::NewPassword wanted{.password = body.text("password"), .tags = body.text("tags"), .add = true};
+  const admin::NewPassword wanted{.password = body.text("password"),
+                                  .tags = body.text("tags"),
+                                  .add = true,
+                                  .role = read_role(body, node::Role::administrator)};
   if (!body.good()) return call.fail(body.code(), body.problem());
   admin::put_administrator(api.context(), username, wanted, call.now, [call](const Result<void>& done) {
     if (done) return call.ok();
@@ -112,12 +130,17 @@ void update_admin(ApiServer& api, const Call& call) {
   const bool another_password = body.has("password");
   const std::string password = another_password ? body.needed("password") : "";
   if (password == admin::well_known_password) body.fail(Code::bad_parameter, "choose another password");
-  if (!another_password && !body.has("tags"))
+  const node::Role role = read_role(body, node::Role::viewer);
+  if (!another_password && !body.has("tags") && !body.has("role"))
     body.fail(Code::missing_parameter, "tags or password is missing");
   if (!body.good()) return call.fail(body.code(), body.problem());
+  if (body.has("role")) {
+    const auto set = admin::set_role(api.context(), username, role, call.now);
+    if (!set) return refuse_user_change(call, set.error());
+  }
   node::ApiAccounts& accounts = api.context().control.access().accounts();
   auto user = accounts.administrator(username);
-  const bool first = another_password && username == api.context().defaults.user.id;
+  const bool first = (another_password || body.has("role")) && username == api.context().defaults.user.id;
   if (!user && !first) return call.fail(Code::no_user, "Username Not Found");
   if (user && body.has("tags")) {
     user->tags = tags;
@@ -128,11 +151,8 @@ void update_admin(ApiServer& api, const Call& call) {
 
 void delete_admin(ApiServer& api, const Call& call) {
   const std::string username(call.get("username"));
-  // His row keeps the password of the configuration out.
-  if (username == api.context().defaults.user.id)
-    return call.fail(Code::admin_stays, "Cannot delete " + username);
-  if (!api.context().control.access().accounts().remove_administrator(username, call.now))
-    return call.fail(Code::no_user, "Username Not Found");
+  const auto deleted = admin::delete_administrator(api.context(), username, call.now);
+  if (!deleted) return refuse_user_change(call, deleted.error());
   api.tokens().forget(username);
   call.ok();
 }
@@ -158,6 +178,7 @@ void read_application(Body& body, node::Application& application) {
   if (body.has("desc")) application.description = body.text("desc");
   application.enabled = body.boolean("status", application.enabled);
   application.expires_s = body.integer("expired", application.expires_s, 0, seconds_max);
+  application.role = read_role(body, application.role);
 }
 
 void add_application(ApiServer& api, const Call& call) {
@@ -179,8 +200,8 @@ void update_application(ApiServer& api, const Call& call) {
   if (!application) return call.fail(Code::unknown, "not_found");
   read_application(body, *application);
   if (!body.good()) return call.fail(body.code(), body.problem());
-  api.context().control.access().accounts().put_application(id, *application, call.now);
-  call.ok();
+  const auto stored = admin::store_application(api.context(), id, *application, call.now);
+  stored ? call.ok() : call.fail(Code::admin_stays, stored.error().message);
 }
 
 void delete_application(ApiServer& api, const Call& call) {
@@ -202,13 +223,15 @@ constexpr Endpoint account_rows[] = {
      .path = "/auth",
      .name = "logout_user",
      .help = "Logs out: the token that it comes with ends",
-     .run = log_out},
+     .run = log_out,
+     .credentials = Credentials::any_role},
     {.method = "PUT",
      .path = "/change_pwd/:username",
      .name = "change_pwd",
-     .help = "Another password; ends the user's logins",
+     .help = "Another password; ends the user's logins. A viewer changes only his own",
      .run = change_password,
-     .body = "PasswordChange"},
+     .body = "PasswordChange",
+     .credentials = Credentials::any_role},
     {.method = "GET",
      .path = "/users",
      .name = "list_users",
@@ -224,7 +247,7 @@ constexpr Endpoint account_rows[] = {
     {.method = "PUT",
      .path = "/users/:username",
      .name = "update_user",
-     .help = "Changes a user's tags, or gives him another password, which ends his logins",
+     .help = "Changes a user's tags or role, or gives him another password, which ends his logins",
      .run = update_admin,
      .body = "AdministratorChange"},
     {.method = "DELETE",
@@ -237,7 +260,8 @@ constexpr Endpoint account_rows[] = {
      .name = "list_apps",
      .help = "The applications and their secrets",
      .run = list_applications,
-     .data = "[Application]"},
+     .data = "[Application]",
+     .credentials = Credentials::administrator},
     {.method = "POST",
      .path = "/apps",
      .name = "add_app",
@@ -250,7 +274,8 @@ constexpr Endpoint account_rows[] = {
      .name = "lookup_app",
      .help = "One application",
      .run = show_application,
-     .data = "Application"},
+     .data = "Application",
+     .credentials = Credentials::administrator},
     {.method = "PUT",
      .path = "/apps/:appid",
      .name = "update_app",

@@ -114,7 +114,8 @@ void ApiServer::admit(const http::Request& request, Call call) {
   const auto credential = basic_credential(request.header("authorization"));
   if (!credential) return call.respond(unauthorized());
   if (slow_down(call)) return;
-  if (!knows(*credential, call.now)) {
+  const auto role = role_of(*credential, call.now);
+  if (!role) {
     failed(call, credential->id);
     return call.respond(unauthorized());
   }
@@ -122,6 +123,7 @@ void ApiServer::admit(const http::Request& request, Call call) {
     return;
   succeeded(call);
   call.who = credential->id;
+  call.all_rights = role == node::Role::administrator;
   run(request, std::move(call));
 }
 
@@ -138,6 +140,7 @@ bool ApiServer::admit_token(Call& call) {
               403);
   } else {
     call.who = session->username;
+    call.all_rights = admin::role_of(context_, call.who) == node::Role::administrator;
     return true;
   }
   return false;
@@ -180,10 +183,11 @@ void ApiServer::failed(const Call& call, std::string_view who) {
              who, call.peer);
 }
 
-bool ApiServer::knows(const Credential& credential, Now now) {
+std::optional<node::Role> ApiServer::role_of(const Credential& credential, Now now) {
   const auto application = admin::application_of(context_, credential.id);
-  return application && application->usable(now.wall) && !application->secret.empty() &&
-         sasl::same_secret(credential.secret, application->secret);
+  const bool fits = application && application->usable(now.wall) && !application->secret.empty() &&
+                    sasl::same_secret(credential.secret, application->secret);
+  return fits ? std::optional(application->role) : std::nullopt;
 }
 
 bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
@@ -207,6 +211,7 @@ bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
 void ApiServer::run(const http::Request& request, Call call) {
   const admin::Audit::Acting acting(context_.audit, {call.who, call.peer});
   if (changes_something(*call.endpoint)) audit_call(context_.audit, request, call);
+  if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
   if (!call.endpoint->body.empty()) {
     auto body = parse_body(request.body);
     if (!body) {

@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "http/message.hpp"
+#include "node/access/api_accounts.hpp"
 #include "rest/credentials.hpp"
 #include "rest/endpoint.hpp"
 #include "rest/rate_history.hpp"
@@ -80,7 +81,7 @@ class ApiServer {
     // Who has shown the certificate of that name is who it says.
     return request.secure || may_mean_this_node(request.header("host"), settings_.hosts);
   }
-  /// Whether the token is of a login that may do everything.
+  /// Whether the token is of a login that may look, whatever its role.
   bool logged_in(std::string_view token, Now now) const;
   /// Of somebody who may log in; empty: the password stands in the configuration.
   std::optional<std::string> password_hash(const std::string& username) const;
@@ -93,7 +94,8 @@ class ApiServer {
 
  private:
   void admit(const http::Request& request, Call call);
-  bool knows(const Credential& credential, Now now);
+  /// Nothing: id or secret is wrong.
+  std::optional<node::Role> role_of(const Credential& credential, Now now);
   /// Of the secret that everybody knows. False: it has been refused.
   bool admit_well_known(const http::Request& request, const Call& call, const Credential& credential);
   bool admit_token(Call& call);

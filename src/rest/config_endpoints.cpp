@@ -18,10 +18,22 @@ admin::Configuration* configuration(ApiServer& api, const Call& call) {
   return found;
 }
 
+/// Secret keys are hidden from everybody. A header, query or URL may hold a secret too, whatever its key is called.
+std::vector<admin::ConfigEntry> entries_for(const Call& call, const admin::Configuration& all) {
+  auto entries = all.entries();
+  if (call.all_rights) return entries;
+  for (admin::ConfigEntry& entry : entries) {
+    const bool of_backend = entry.key.starts_with("auth.") && entry.type == "string";
+    const bool url = entry.value.find("://") != std::string::npos;
+    if ((of_backend || url) && !entry.value.empty()) entry.value = "******";
+  }
+  return entries;
+}
+
 void list_settings(ApiServer& api, const Call& call) {
   const auto* all = configuration(api, call);
   if (all == nullptr) return;
-  auto entries = all->entries();
+  auto entries = entries_for(call, *all);
   const std::string_view prefix_parameter = call.get("_prefix");
   std::erase_if(entries,
                 [&](const admin::ConfigEntry& entry) { return !entry.key.starts_with(prefix_parameter); });
@@ -31,7 +43,7 @@ void list_settings(ApiServer& api, const Call& call) {
 void look_up_setting(ApiServer& api, const Call& call) {
   const auto* all = configuration(api, call);
   if (all == nullptr) return;
-  const auto entries = all->entries();
+  const auto entries = entries_for(call, *all);
   const auto entry = std::find_if(entries.begin(), entries.end(),
                                   [&](const admin::ConfigEntry& one) { return one.key == call.get("key"); });
   if (entry != entries.end()) return call.ok(admin::entry_json(*entry));

@@ -146,6 +146,10 @@ void Call::fail(Code code, std::string_view message, unsigned status) const {
   raw(Json::object({{"code", code_json(code)}, {"message", message}}).text(), status);
 }
 
+void Call::forbid() const {
+  fail(Code::unknown, "A viewer may not do this: it takes the role administrator.", 403);
+}
+
 void Call::raw(std::string text, unsigned status) const {
   http::Response response{.status = status, .body = std::move(text)};
   if (endpoint != nullptr && !endpoint->media.empty()) response.content_type = endpoint->media;

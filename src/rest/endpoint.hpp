@@ -29,7 +29,13 @@ struct Parameter {
   std::string_view help;
 };
 
-enum class Credentials : std::uint8_t { needed, none };
+/// Who may ask.
+enum class Credentials : std::uint8_t {
+  needed,         ///< any role for GET, an administrator for every other method
+  administrator,  ///< a GET whose answer may hold secrets
+  any_role,       ///< no GET, but it changes nothing beyond the caller's own login
+  none,
+};
 
 /// What stands beside `data` in the answer.
 enum class Meta : std::uint8_t {
@@ -51,6 +57,10 @@ struct Endpoint {
   Credentials credentials = Credentials::needed;
   std::string_view media = {};  ///< not the envelope, but this content type
   bool outside = false;         ///< `path` is not below /api/v4
+
+  bool open_to_viewers() const {
+    return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
+  }
 };
 
 /// Parameters by name, as text.
@@ -79,8 +89,9 @@ struct Call {
   Params params;  ///< of path and query
   std::shared_ptr<const boost::json::value> body;
   std::string peer;
-  std::string token{};  ///< of the login; empty: it came with an application's secret
-  std::string who{};    ///< whose credentials came with it
+  std::string token{};      ///< of the login; empty: it came with an application's secret
+  std::string who{};        ///< whose credentials came with it
+  bool all_rights = false;  ///< their role is administrator
   Now now;
   http::Respond respond;
 
@@ -95,6 +106,8 @@ struct Call {
   using Members = std::vector<std::pair<std::string, Json>>;
   void ok(const Json& data, const Members& meta) const;
   void fail(Code code, std::string_view message, unsigned status = 200) const;
+  /// The refusal of a viewer.
+  void forbid() const;
   /// Not the envelope.
   void raw(std::string text, unsigned status = 200) const;
 };

@@ -97,9 +97,16 @@ Json answers_of(const Endpoint& endpoint) {
   const std::string_view media = endpoint.media.empty() ? "application/json" : endpoint.media;
   Members answers = {{"200", Json::object({{"description", endpoint.help},
                                            {"content", content(media.substr(0, media.find(';')), schema)}})}};
-  if (endpoint.credentials == Credentials::needed)
+  if (endpoint.credentials != Credentials::none)
     answers.emplace_back("401", Json::object({{"description", "Credentials are missing or wrong"}}));
+  if (!endpoint.open_to_viewers())
+    answers.emplace_back("403", Json::object({{"description", "The role is viewer"}}));
   return Json::object(answers);
+}
+
+std::string least_role(const Endpoint& endpoint) {
+  if (endpoint.credentials == Credentials::none) return "";
+  return endpoint.open_to_viewers() ? "viewer" : "administrator";
 }
 
 Json operation_of(const Endpoint& endpoint, const std::vector<std::string>& in_path) {
@@ -112,7 +119,10 @@ Json operation_of(const Endpoint& endpoint, const std::vector<std::string>& in_p
         "requestBody",
         Json::object({{"required", true}, {"content", content("application/json", of_type(endpoint.body))}}));
   }
-  if (endpoint.credentials == Credentials::none) members.emplace_back("security", Json::array({}));
+  if (endpoint.credentials == Credentials::none)
+    members.emplace_back("security", Json::array({}));
+  else
+    members.emplace_back("x-role", least_role(endpoint));
   return Json::object(members);
 }
 
@@ -163,7 +173,7 @@ std::string line_of(const Endpoint& endpoint) {
     return cell;
   };
   const std::string data = endpoint.media.empty() ? type(endpoint.data) : std::string(endpoint.media);
-  return text + " | " + type(endpoint.body) + " | " + data + " |\n";
+  return text + " | " + type(endpoint.body) + " | " + data + " | " + least_role(endpoint) + " |\n";
 }
 
 }  // namespace
@@ -179,7 +189,7 @@ std::string openapi(std::string_view version) {
 }
 
 std::string describe_endpoints() {
-  std::string text = "| method | path | meaning | body | data |\n|---|---|---|---|---|\n";
+  std::string text = "| method | path | meaning | body | data | least role |\n|---|---|---|---|---|---|\n";
   for (const Endpoint* endpoint : all_endpoints()) text += line_of(*endpoint);
   text += "\n";
   for (const Shape& shape : shapes()) {

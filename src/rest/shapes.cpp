@@ -11,7 +11,10 @@ namespace meshmq::rest {
 
 namespace {
 
-constexpr Field administrator[] = {{"username", "string", ""}, {"tags", "string", "A remark"}};
+constexpr Field role = {"role", "string", "`administrator` or `viewer`"};
+constexpr Field next_role = {"role", "string", "`administrator` or `viewer`", true};
+constexpr Field first_role = {"role", "string", "`administrator` (if it is missing) or `viewer`", true};
+constexpr Field administrator[] = {{"username", "string", ""}, {"tags", "string", "A remark"}, role};
 constexpr Field application[] = {
     {"app_id", "string", ""},
     {"secret", "string", ""},
@@ -19,12 +22,14 @@ constexpr Field application[] = {
     {"desc", "string", ""},
     {"status", "boolean", "Whether it may ask"},
     {"expired", "integer|string", "Until when, in seconds since 1970; `undefined`: for ever"},
+    role,
 };
 constexpr Field application_change[] = {
     {"name", "string", "", true},
     {"desc", "string", "", true},
     {"status", "boolean", "Whether it may ask", true},
     {"expired", "integer", "Until when, in seconds since 1970; 0: for ever", true},
+    next_role,
 };
 constexpr Field new_application[] = {
     {"app_id", "string", ""},
@@ -33,11 +38,12 @@ constexpr Field new_application[] = {
     {"desc", "string", "", true},
     {"status", "boolean", "Whether it may ask", true},
     {"expired", "integer", "Until when, in seconds since 1970; 0: for ever", true},
+    first_role,
 };
 constexpr Field new_administrator[] = {
-    {"username", "string", ""}, {"password", "string", ""}, {"tags", "string", "A remark", true}};
-constexpr Field administrator_change[] = {{"tags", "string", "A remark", true},
-                                          {"password", "string", "The next one", true}};
+    {"username", "string", ""}, {"password", "string", ""}, {"tags", "string", "A remark", true}, first_role};
+constexpr Field administrator_change[] = {
+    {"tags", "string", "A remark", true}, {"password", "string", "The next one", true}, next_role};
 constexpr Field ban[] = {
     {"as", "string", "clientid, username or peerhost"},
     {"who", "string", ""},
@@ -130,6 +136,7 @@ constexpr Field token[] = {
     {"token", "string", "For `Authorization: Bearer`"},
     {"expires_in", "integer", "Seconds"},
     {"change_password", "boolean", "Nothing else is allowed before"},
+    role,
 };
 constexpr Field config_entry[] = {
     {"key", "string", ""},

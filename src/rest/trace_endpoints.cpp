@@ -224,7 +224,8 @@ constexpr Endpoint trace_rows[] = {
      .help = "Why a client would get a message, or not: asked over the nodes, nothing is published",
      .run = explain_delivery,
      .data = "DeliveryExplanation",
-     .body = "ExplainDelivery"},
+     .body = "ExplainDelivery",
+     .credentials = Credentials::any_role},
 };
 
 constexpr Reporter trace_reports[] = {{"trace_sizes", report_sizes}, {"trace_log", report_log}};

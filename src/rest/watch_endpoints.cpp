@@ -243,7 +243,8 @@ constexpr Endpoint watch_rows[] = {
      .run = list_audit,
      .data = "[AuditEntry]",
      .query = page_parameters,
-     .meta = Meta::page},
+     .meta = Meta::page,
+     .credentials = Credentials::administrator},
 };
 
 constexpr Reporter watch_reports[] = {{"slow_subscribers", report_slow},

@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-#include <memory>
+#include <algorithm>
 
 #include "admin/commands/command.hpp"
 #include "admin/context/accounts.hpp"
@@ -19,6 +18,8 @@ using node::Application;
 constexpr UsageLine mgmt_usage[] = {
     {"mgmt list", "List Applications"},
     {"mgmt insert <AppId> <Name>", "Add Application of REST API"},
+    {"mgmt insert <AppId> <Name> --role <Role>", "The same with a role: administrator or viewer"},
+    {"mgmt role <AppId> <Role>", "Give an application another role"},
     {"mgmt update <AppId> <status>", "Update Application of REST API"},
     {"mgmt lookup <AppId>", "Get Application of REST API"},
     {"mgmt delete <AppId>", "Delete Application of REST API"},
@@ -26,9 +27,32 @@ constexpr UsageLine mgmt_usage[] = {
 constexpr UsageLine admins_usage[] = {
     {"admins list", "List dashboard users"},
     {"admins add <Username> <Password> [<Tags>]", "Add dashboard user"},
+    {"admins add <Username> <Password> [<Tags>] --role <Role>",
+     "The same with a role: administrator or viewer"},
+    {"admins role <Username> <Role>", "Give a dashboard user another role"},
     {"admins passwd <Username> <Password>", "Reset dashboard user password"},
     {"admins del <Username>", "Delete dashboard user"},
 };
+
+/// Takes `--role <Role>` or `--role=<Role>` out of what follows the name.
+Result<node::Role> take_role(std::vector<std::string>& words) {
+  constexpr std::string_view joined = "--role=";
+  if (words.size() <= 2) return node::Role::administrator;
+  const auto option = std::find_if(words.begin() + 2, words.end(), [&](const std::string& word) {
+    return word == "--role" || word.starts_with(joined);
+  });
+  if (option == words.end()) return node::Role::administrator;
+  const bool apart = !option->starts_with(joined);
+  if (apart && option + 1 == words.end()) return parse_role("");
+  auto role = parse_role(apart ? option[1] : option->substr(joined.size()));
+  words.erase(option, option + (apart ? 2 : 1));
+  return role;
+}
+
+/// Lines of those with all rights are EMQ X's, which scripts read.
+std::string_view if_viewer(node::Role role, std::string_view text) {
+  return role == node::Role::viewer ? text : "";
+}
 
 // ---------------------------------------------------------------- mgmt
 
@@ -40,8 +64,9 @@ void list_applications(Context& context, const Call& call) {
   std::string text;
   const auto all = applications_of(context);
   for (const auto& [id, app] : all) {
-    text += format_row("app_id: {}, secret: {}, name: {}, desc: {}, status: {}, expired: {}\n", id,
-                       app.secret, app.name, app.description, app.enabled, expiry(app));
+    text += format_row("app_id: {}, secret: {}, name: {}, desc: {}, status: {}, expired: {}{}\n", id,
+                       app.secret, app.name, app.description, app.enabled, expiry(app),
+                       if_viewer(app.role, ", role: viewer"));
   }
   call.answer(text,
               Json::array(all, [](const auto& item) { return application_json(item.first, item.second); }));
@@ -51,12 +76,15 @@ void look_up_application(Context& context, const Call& call) {
   const auto app = application_of(context, call.words[1]);
   if (!app) return call.refuse("Not Found.");
   call.answer(format_row("app_id: {}\nsecret: {}\nname: {}\ndesc: {}\nstatus: {}\nexpired: {}\n",
-                         call.words[1], app->secret, app->name, app->description, app->enabled, expiry(*app)),
+                         call.words[1], app->secret, app->name, app->description, app->enabled, expiry(*app))
+                  .append(if_viewer(app->role, "role: viewer\n")),
               application_json(call.words[1], *app));
 }
 
-void insert_application(Context& context, const Call& call) {
-  const auto secret = add_application(context, call.words[1], {.name = call.words[2]}, call.now);
+void insert_application(Context& context, const Call& call, const Result<node::Role>& role) {
+  if (!role) return call.refuse("Error: " + role.error().message);
+  const auto secret =
+      add_application(context, call.words[1], {.name = call.words[2], .role = *role}, call.now);
   if (!secret) return call.refuse("Error: " + secret.error().message);
   call.answer("AppSecret: " + *secret + "\n", Json::object({{"secret", *secret}}));
 }
@@ -70,6 +98,16 @@ void update_application(Context& context, const Call& call) {
   call.answer("update successfully.\n", Json("ok"));
 }
 
+void set_application_role(Context& context, const Call& call) {
+  auto app = application_of(context, call.words[1]);
+  if (!app) return call.refuse("Error: app not found");
+  const auto done = parse_role(call.words[2]).and_then([&](node::Role role) {
+    if (std::exchange(app->role, role) == role) return Result<void>();
+    return store_application(context, call.words[1], *app, call.now);
+  });
+  done ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + done.error().message);
+}
+
 void delete_application(Context& context, const Call& call) {
   if (!context.control.access().accounts().remove_application(call.words[1], call.now))
     return call.refuse("Error: app not found");
@@ -77,10 +115,14 @@ void delete_application(Context& context, const Call& call) {
 }
 
 bool run_mgmt(Context& context, const Call& call) {
+  Call adding = call;
+  const auto role = take_role(adding.words);
   if (call.is("list", 0)) {
     list_applications(context, call);
-  } else if (call.is("insert", 2)) {
-    insert_application(context, call);
+  } else if (adding.is("insert", 2)) {
+    insert_application(context, adding, role);
+  } else if (call.is("role", 2)) {
+    set_application_role(context, call);
   } else if (call.is("update", 2)) {
     update_application(context, call);
   } else if (call.is("lookup", 1)) {
@@ -100,36 +142,45 @@ constexpr const char* no_such_user = "{error,<<\"Username Not Found\">>}";
 void list_administrators(Context& context, const Call& call) {
   std::string text;
   std::vector<Json> rows;
-  for (const auto& [name, tags] : administrators_of(context)) {
-    text += format_row("username: {}, tags: {}\n", name, tags);
-    rows.push_back(Json::object({{"username", name}, {"tags", tags}}));
+  for (const auto& [name, user] : administrators_of(context)) {
+    text += format_row("username: {}, tags: {}{}\n", name, user.tags, if_viewer(user.role, ", role: viewer"));
+    rows.push_back(administrator_json(name, user));
   }
   call.answer(text, Json::array(rows));
 }
 
-void put(Context& context, const Call& call, bool add) {
+void answer_user_change(const Call& call, const Result<void>& done) {
+  if (done) return call.answer("ok\n", Json("ok"));
+  call.refuse(done.error().code == Errc::not_found ? no_such_user : "Error: " + done.error().message);
+}
+
+/// `role` is that of a new user; nothing: a known one gets another password.
+void put(Context& context, const Call& call, std::optional<node::Role> role) {
+  const bool add = role.has_value();
   const std::string tags = call.words.size() > 3 ? call.words[3] : std::string();
-  put_administrator(context, call.words[1], {.password = call.words[2], .tags = tags, .add = add}, call.now,
-                    [call, add](const Result<void>& done) {
-                      if (done) return call.answer("ok\n", Json("ok"));
-                      call.refuse(add ? "Error: " + done.error().message : no_such_user);
-                    });
+  put_administrator(
+      context, call.words[1],
+      {.password = call.words[2], .tags = tags, .add = add, .role = role.value_or(node::Role::viewer)},
+      call.now, [call, add](const Result<void>& done) {
+        if (done) return call.answer("ok\n", Json("ok"));
+        call.refuse(add ? "Error: " + done.error().message : no_such_user);
+      });
 }
 
 bool run_admins(Context& context, const Call& call) {
+  Call adding = call;
+  const auto role = take_role(adding.words);
   if (call.is("list", 0)) {
     list_administrators(context, call);
-  } else if (call.is("add", 2) || call.is("add", 3)) {
-    put(context, call, true);
+  } else if (adding.is("add", 2) || adding.is("add", 3)) {
+    role ? put(context, adding, *role) : call.refuse("Error: " + role.error().message);
   } else if (call.is("passwd", 2)) {
-    put(context, call, false);
-  } else if (call.is("del", 1) && call.words[1] == context.defaults.user.id) {
-    // Without a row the password of the configuration would count again.
-    call.refuse("Error: Cannot delete " + call.words[1]);
+    put(context, call, std::nullopt);
+  } else if (call.is("role", 2)) {
+    const auto set = [&](node::Role next) { return set_role(context, call.words[1], next, call.now); };
+    answer_user_change(call, parse_role(call.words[2]).and_then(set));
   } else if (call.is("del", 1)) {
-    context.control.access().accounts().remove_administrator(call.words[1], call.now)
-        ? call.answer("ok\n", Json("ok"))
-        : call.refuse(no_such_user);
+    answer_user_change(call, delete_administrator(context, call.words[1], call.now));
   } else {
     return false;
   }

@@ -1,5 +1,6 @@
 #include "admin/context/accounts.hpp"
 
+#include <algorithm>
 #include <memory>
 
 #include "node/access/access_admin.hpp"
@@ -31,6 +32,13 @@ bool is_of_configuration(Context& context, const std::string& username) {
 
 }  // namespace
 
+Result<node::Role> parse_role(std::string_view word) {
+  for (const node::Role role : {node::Role::viewer, node::Role::administrator}) {
+    if (word == to_string(role)) return role;
+  }
+  return fail(Errc::invalid_argument, "role is administrator or viewer");
+}
+
 std::optional<node::Application> application_of(Context& context, const std::string& id) {
   if (auto known = context.control.access().accounts().application(id)) return known;
   if (id.empty() || id != context.defaults.application.id || !defaults_hold(context)) return std::nullopt;
@@ -56,7 +64,8 @@ Json application_json(const std::string& id, const node::Application& applicatio
        {"name", application.name},
        {"desc", application.description},
        {"status", application.enabled},
-       {"expired", application.expires_s == 0 ? Json("undefined") : Json(application.expires_s)}});
+       {"expired", application.expires_s == 0 ? Json("undefined") : Json(application.expires_s)},
+       {"role", to_string(application.role)}});
 }
 
 Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
@@ -67,18 +76,63 @@ Result<std::string> add_application(Context& context, const std::string& id, nod
   // Two salts: 256 bits that nobody can guess.
   if (application.secret.empty())
     application.secret = sasl::to_base64(context.control.access().salt() + context.control.access().salt());
-  std::string secret = application.secret;
-  context.control.access().accounts().put_application(id, application, now);
-  return secret;
+  return store_application(context, id, application, now).map([&] { return application.secret; });
 }
 
-std::vector<std::pair<std::string, std::string>> administrators_of(Context& context) {
-  std::vector<std::pair<std::string, std::string>> all;
+Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
+                               Now now) {
+  if (application.role == node::Role::viewer && id == context.defaults.application.id)
+    return fail(Errc::invalid_argument, id + " is management.default_application.id and keeps all rights");
+  context.control.access().accounts().put_application(id, application, now);
+  return {};
+}
+
+std::vector<std::pair<std::string, node::Administrator>> administrators_of(Context& context) {
+  auto all = context.control.access().accounts().administrators();
   const std::string& first = context.defaults.user.id;
-  if (is_of_configuration(context, first)) all.emplace_back(first, first_tags);
-  for (const auto& [name, row] : context.control.access().accounts().administrators())
-    all.emplace_back(name, row.tags);
+  if (is_of_configuration(context, first))
+    all.emplace(all.begin(), first, node::Administrator{.tags = first_tags});
   return all;
+}
+
+Json administrator_json(const std::string& username, const node::Administrator& user) {
+  return Json::object({{"username", username}, {"tags", user.tags}, {"role", to_string(user.role)}});
+}
+
+node::Role role_of(Context& context, const std::string& username) {
+  if (const auto known = context.control.access().accounts().administrator(username)) return known->role;
+  return is_of_configuration(context, username) ? node::Role::administrator : node::Role::viewer;
+}
+
+Result<void> may_lose_rights(Context& context, const std::string& username) {
+  if (username == context.defaults.user.id)
+    return fail(Errc::invalid_argument, username + " is dashboard.default_user.login and keeps all rights");
+  const auto all = administrators_of(context);
+  const bool another = std::any_of(all.begin(), all.end(), [&](const auto& user) {
+    return user.first != username && user.second.role == node::Role::administrator;
+  });
+  if (another || role_of(context, username) == node::Role::viewer) return {};
+  return fail(Errc::invalid_argument, username + " is the last administrator: make another one first");
+}
+
+Result<void> set_role(Context& context, const std::string& username, node::Role role, Now now) {
+  if (role == node::Role::viewer) {
+    if (auto allowed = may_lose_rights(context, username); !allowed) return allowed;
+  }
+  if (is_of_configuration(context, username)) return {};
+  auto user = context.control.access().accounts().administrator(username);
+  if (!user) return fail(Errc::not_found, "Username Not Found");
+  user->role = role;
+  context.control.access().accounts().put_administrator(username, *user, now);
+  return {};
+}
+
+Result<void> delete_administrator(Context& context, const std::string& username, Now now) {
+  // Without a row the password of the configuration would count again.
+  if (username == context.defaults.user.id) return fail(Errc::invalid_argument, "Cannot delete " + username);
+  if (auto allowed = may_lose_rights(context, username); !allowed) return allowed;
+  if (context.control.access().accounts().remove_administrator(username, now)) return {};
+  return fail(Errc::not_found, "Username Not Found");
 }
 
 void put_administrator(Context& context, const std::string& username, const NewPassword& wanted, Now now,
@@ -97,7 +151,9 @@ void put_administrator(Context& context, const std::string& username, const NewP
     if (is_of_configuration(context, username)) known = {.hash = "", .tags = first_tags};
     if (known && wanted.add) return done(fail(Errc::already_exists, "Username Already Exist"));
     if (!known && !wanted.add) return done(fail(Errc::not_found, "Username Not Found"));
-    accounts.put_administrator(username, {.hash = *hash, .tags = known ? known->tags : wanted.tags}, now);
+    auto user = known.value_or(node::Administrator{.tags = wanted.tags, .role = wanted.role});
+    user.hash = *hash;
+    accounts.put_administrator(username, user, now);
     done({});
   });
 }

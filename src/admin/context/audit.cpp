@@ -70,7 +70,7 @@ bool only_reads(const std::vector<std::string>& words) {
 }
 
 std::string without_secrets(const std::vector<std::string>& words) {
-  const bool passwords = !words.empty() && has(with_passwords, words[0]);
+  const bool passwords = words.size() > 1 && has(with_passwords, words[0]) && words[1] != "role";
   const std::size_t shown = words.empty() || words[0] != "sasl" ? 3 : 4;
   // `data retain <From> <Messages>`
   const bool messages = words.size() == 4 && words[0] == "data" && words[1] == "retain";

@@ -30,24 +30,33 @@ Json bans(Context& context, Now now) {
   });
 }
 
-/// Those of the tables: what stands in the configuration is not entered by anybody.
-Json applications(Context& context) {
-  return Json::array(context.control.access().accounts().applications(), [](const auto& item) {
-    const auto& [id, app] = item;
-    return Json::object({{"id", id},
-                         {"secret", app.secret},
-                         {"name", app.name},
-                         {"desc", app.description},
-                         {"status", app.enabled},
-                         {"expired", app.expires_s == 0 ? Json("undefined") : Json(app.expires_s)}});
-  });
+/// Viewers have sections of their own, which a version without roles does not import.
+template <class Accounts>
+Accounts with_role(Accounts accounts, node::Role role) {
+  std::erase_if(accounts, [&](const auto& item) { return item.second.role != role; });
+  return accounts;
 }
 
-Json administrators(Context& context) {
-  return Json::array(context.control.access().accounts().administrators(), [](const auto& item) {
-    return Json::object(
-        {{"username", item.first}, {"password_hash", item.second.hash}, {"tags", item.second.tags}});
-  });
+/// Those of the tables: what stands in the configuration is not entered by anybody.
+Json applications(Context& context, node::Role role) {
+  return Json::array(
+      with_role(context.control.access().accounts().applications(), role), [](const auto& item) {
+        const auto& [id, app] = item;
+        return Json::object({{"id", id},
+                             {"secret", app.secret},
+                             {"name", app.name},
+                             {"desc", app.description},
+                             {"status", app.enabled},
+                             {"expired", app.expires_s == 0 ? Json("undefined") : Json(app.expires_s)}});
+      });
+}
+
+Json administrators(Context& context, node::Role role) {
+  return Json::array(
+      with_role(context.control.access().accounts().administrators(), role), [](const auto& item) {
+        return Json::object(
+            {{"username", item.first}, {"password_hash", item.second.hash}, {"tags", item.second.tags}});
+      });
 }
 
 Json users(Context& context) {
@@ -137,8 +146,10 @@ std::string export_data(Context& context, Now now) {
                        {"version", context.host.version()},
                        {"date", format_datetime(now.wall)},
                        {"blacklist", bans(context, now)},
-                       {"apps", applications(context)},
-                       {"users", administrators(context)},
+                       {"apps", applications(context, node::Role::administrator)},
+                       {"users", administrators(context, node::Role::administrator)},
+                       {"viewer_apps", applications(context, node::Role::viewer)},
+                       {"viewer_users", administrators(context, node::Role::viewer)},
                        {"auth_mnesia", users(context)},
                        {"auth_scram", scram_users(context)},
                        {"acl_mnesia", rules(context)},

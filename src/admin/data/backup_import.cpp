@@ -47,8 +47,8 @@ class Import {
     damaged_ = ImportRow(whole).text("version") == "4.2";
     ours_ = ImportRow(whole).text("product") == "meshmq";
     section(document, "blacklist", [this](const ImportRow& row) { return ban(row); });
-    section(document, "apps", [this](const ImportRow& row) { return application(row); });
-    section(document, "users", [this](const ImportRow& row) { return administrator(row); });
+    accounts(document, "", node::Role::administrator);
+    accounts(document, "viewer_", node::Role::viewer);
     section(document, "auth_mnesia", [this](const ImportRow& row) {
       return row.has("type") ? user(row, kind_of(row.text("type"))) : user(row, by_login());
     });
@@ -134,30 +134,42 @@ class Import {
     return {};
   }
 
-  std::string application(const ImportRow& row) {
+  void accounts(const json::object& document, const std::string& prefix, node::Role of_section) {
+    // A row that names a role itself, as the API shows it, never gets more than that.
+    const auto role = [&](const ImportRow& row) {
+      return row.has("role") && row.text("role") != to_string(of_section) ? node::Role::viewer : of_section;
+    };
+    section(document, prefix + "apps", [&](const ImportRow& row) { return application(row, role(row)); });
+    section(document, prefix + "users", [&](const ImportRow& row) { return administrator(row, role(row)); });
+  }
+
+  std::string application(const ImportRow& row, node::Role role) {
     const std::string id = row.text("id");
     if (!is_name(id) || row.text("secret").empty()) return "it has no id or no secret";
     // Every export of EMQ X has one: it would open the API to whoever reaches it.
     if (!ours_ && row.text("secret") == well_known_password)
       return pass_over(id + " is not taken over, its secret is the one that everybody knows");
-    context_.control.access().accounts().put_application(id,
-                                                         {.secret = row.text("secret"),
-                                                          .name = row.text("name"),
-                                                          .description = row.text("desc"),
-                                                          .enabled = row.boolean("status"),
-                                                          .expires_s = row.integer("expired")},
-                                                         now_);
-    return {};
+    const node::Application read{.secret = row.text("secret"),
+                                 .name = row.text("name"),
+                                 .description = row.text("desc"),
+                                 .enabled = row.boolean("status"),
+                                 .expires_s = row.integer("expired"),
+                                 .role = role};
+    const auto stored = store_application(context_, id, read, now_);
+    return stored ? std::string() : stored.error().message;
   }
 
-  std::string administrator(const ImportRow& row) {
+  std::string administrator(const ImportRow& row, node::Role role) {
     const std::string name = row.text("username");
     const std::string hash = row.password_hash();
     if (!is_name(name) || hash.empty()) return "it has no name, or its password is not to be read";
     if (!ours_ && sasl::password_fits(hash, well_known_password))
       return pass_over(name + " is not taken over, his password is the one that everybody knows");
-    context_.control.access().accounts().put_administrator(name, {.hash = hash, .tags = row.text("tags")},
-                                                           now_);
+    if (role == node::Role::viewer) {
+      if (const auto allowed = may_lose_rights(context_, name); !allowed) return allowed.error().message;
+    }
+    context_.control.access().accounts().put_administrator(
+        name, {.hash = hash, .tags = row.text("tags"), .role = role}, now_);
     return {};
   }
 

@@ -1,5 +1,7 @@
 #include "node/access/api_accounts.hpp"
 
+#include <map>
+
 #include "base/bytes.hpp"
 #include "node/tables/decoded_rows.hpp"
 
@@ -8,13 +10,30 @@ namespace meshmq::node {
 namespace {
 
 template <class Row>
-std::vector<std::pair<std::string, Row>> all_rows(const LwwRows& rows) {
-  std::vector<std::pair<std::string, Row>> result;
-  for_each_row<Row>(rows, [&](std::string_view key, Row row) { result.emplace_back(key, std::move(row)); });
-  return result;
+std::vector<std::pair<std::string, Row>> all_accounts(const LwwRows& full, const LwwRows& viewers) {
+  std::map<std::string, Row> all;
+  for_each_row<Row>(viewers, [&](std::string_view name, Row row) {
+    row.role = Role::viewer;
+    all.emplace(name, std::move(row));
+  });
+  for_each_row<Row>(full, [&](std::string_view name, Row row) { all.emplace(name, std::move(row)); });
+  return {all.begin(), all.end()};
+}
+
+template <class Row>
+std::optional<Row> find_account(const LwwRows& full, const LwwRows& viewers, std::string_view name,
+                                const Row& unreadable) {
+  auto viewer = find_row(viewers, name, unreadable);
+  if (!viewer) return find_row(full, name, unreadable);
+  viewer->role = Role::viewer;
+  return viewer;
 }
 
 }  // namespace
+
+std::string_view to_string(Role role) {
+  return role == Role::administrator ? "administrator" : "viewer";
+}
 
 std::string Application::encode() const {
   std::string bytes;
@@ -57,47 +76,67 @@ std::optional<Administrator> Administrator::decode(std::string_view bytes) {
 }
 
 ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer) : writer_(writer) {
-  shared.add(SharedTable::applications, applications_);
-  shared.add(SharedTable::administrators, administrators_);
-  applications_.put_forward = [](std::string_view value, WallMillis by) {
-    return put_seconds_forward(value, 1, by);
-  };
+  for (RoleTables* tables : {&applications_, &administrators_}) {
+    shared.add(tables->full_table, tables->full);
+    shared.add(tables->viewer_table, tables->viewers);
+  }
+  for (LwwRows* rows : {&applications_.full, &applications_.viewers})
+    rows->put_forward = [](std::string_view value, WallMillis by) {
+      return put_seconds_forward(value, 1, by);
+    };
 }
 
 std::optional<Application> ApiAccounts::application(std::string_view id) const {
-  return find_row(applications_, id, Application{.enabled = false});
+  return find_account(applications_.full, applications_.viewers, id, Application{.enabled = false});
 }
 
 void ApiAccounts::put_application(std::string_view id, const Application& application, Now now) {
-  writer_.write(SharedTable::applications, applications_, id, application.encode(), now);
+  put(applications_, id, application.role, application.encode(), now);
 }
 
 bool ApiAccounts::remove_application(std::string_view id, Now now) {
-  if (applications_.find(id) == nullptr) return false;
-  writer_.write(SharedTable::applications, applications_, id, {}, now);
-  return true;
+  return remove(applications_, id, now);
 }
 
 std::vector<std::pair<std::string, Application>> ApiAccounts::applications() const {
-  return all_rows<Application>(applications_);
+  return all_accounts<Application>(applications_.full, applications_.viewers);
 }
 
 std::optional<Administrator> ApiAccounts::administrator(std::string_view username) const {
-  return find_row(administrators_, username, Administrator{});
+  return find_account(administrators_.full, administrators_.viewers, username, Administrator{});
 }
 
 void ApiAccounts::put_administrator(std::string_view username, const Administrator& administrator, Now now) {
-  writer_.write(SharedTable::administrators, administrators_, username, administrator.encode(), now);
+  put(administrators_, username, administrator.role, administrator.encode(), now);
 }
 
 bool ApiAccounts::remove_administrator(std::string_view username, Now now) {
-  if (administrators_.find(username) == nullptr) return false;
-  writer_.write(SharedTable::administrators, administrators_, username, {}, now);
-  return true;
+  return remove(administrators_, username, now);
 }
 
 std::vector<std::pair<std::string, Administrator>> ApiAccounts::administrators() const {
-  return all_rows<Administrator>(administrators_);
+  return all_accounts<Administrator>(administrators_.full, administrators_.viewers);
+}
+
+void ApiAccounts::put(RoleTables& tables, std::string_view name, Role role, std::string_view value, Now now) {
+  if (role == Role::administrator) {
+    writer_.write(tables.full_table, tables.full, name, value, now);
+    erase(tables.viewer_table, tables.viewers, name, now);
+  } else {
+    writer_.write(tables.viewer_table, tables.viewers, name, value, now);
+    erase(tables.full_table, tables.full, name, now);
+  }
+}
+
+bool ApiAccounts::remove(RoleTables& tables, std::string_view name, Now now) {
+  const bool was_full = erase(tables.full_table, tables.full, name, now);
+  return erase(tables.viewer_table, tables.viewers, name, now) || was_full;
+}
+
+bool ApiAccounts::erase(SharedTable table, LwwRows& rows, std::string_view name, Now now) {
+  if (rows.find(name) == nullptr) return false;
+  writer_.write(table, rows, name, {}, now);
+  return true;
 }
 
 }  // namespace meshmq::node
