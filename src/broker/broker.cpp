@@ -20,6 +20,7 @@ struct Broker::Parts {
 
   World world;
   Pacing pacing{world};
+  Throttling throttling{world, pacing};
   Publishing publishing{world, pacing};
   Acknowledging acknowledging{world};
   Presence presence{world, publishing};
@@ -33,7 +34,8 @@ struct Broker::Parts {
   SessionTransfer transfer{world, life, closing, subscribing};
   Clients clients{world, life, closing, subscribing};
   Receiving receiving{
-      world, {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing}};
+      world,
+      {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
 };
 
 Broker::Broker(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,
@@ -60,6 +62,7 @@ std::size_t Broker::handle_bytes(ConnId conn, std::string_view bytes, Now now) {
 void Broker::closed(ConnId conn, Now now) {
   Channel* channel = parts_->world.channels.find(conn);
   if (channel != nullptr) parts_->closing.lost(*channel, now);
+  parts_->throttling.closed(conn);
 }
 
 void Broker::drained(ConnId conn, Now now) {
@@ -90,6 +93,9 @@ Publishing& Broker::publishing() {
 }
 Pacing& Broker::pacing() {
   return parts_->pacing;
+}
+Throttling& Broker::throttling() {
+  return parts_->throttling;
 }
 Subscribing& Broker::subscribing() {
   return parts_->subscribing;
@@ -167,6 +173,7 @@ void Broker::reconfigure(const Config& config) {
   world.config = config;
   world.zones.add(config);
   world.delivery.reconfigured();
+  parts_->throttling.reconfigured();
   world.observation.reconfigure(config.slow_subscribers);
   std::set<const Config*> used;
   world.channels.for_each([&](Channel& channel) { used.insert(channel.zone); });

@@ -38,6 +38,7 @@ class SessionLife;
 class SessionTransfer;
 class SharedDispatch;
 class Subscribing;
+class Throttling;
 
 /// Drives every channel of one worker. Connections' events come in by its methods, the node's go to the part
 /// that they are for; effects leave through Output and NodePorts. Thread rule: one owner. Nothing here may be
@@ -70,6 +71,7 @@ class Broker {
   SharedDispatch& shared();     ///< the same for members of shared groups
   Publishing& publishing();     ///< what goes out, and when it is settled
   Pacing& pacing();             ///< publishers that are too fast for others
+  Throttling& throttling();     ///< rate limits and quotas
   Subscribing& subscribing();   ///< subscriptions of clients that are connected
   Connecting& connecting();     ///< answers about clients and sessions that want to come in
   SessionTransfer& transfer();  ///< sessions on their way to other nodes and to the disk

@@ -58,9 +58,6 @@ constexpr ForeignKey foreign_table[] = {
 
     // ---- zone
     {"zone.*.enable_stats", R::not_here},
-    {"zone.*.publish_limit", R::not_yet},
-    {"zone.*.rate_limit.*", R::not_yet},
-    {"zone.*.quota.*", R::not_yet},
     {"zone.*.conn_congestion.*", R::not_yet},
     {"zone.*.force_gc_policy", R::not_here},
     {"zone.*.force_shutdown_policy", R::not_here},
@@ -68,7 +65,6 @@ constexpr ForeignKey foreign_table[] = {
     // ---- listeners
     {"listener.{tcp,ssl,ws,wss}.*.acceptors", R::not_here},
     {"listener.{tcp,ssl,ws,wss}.*.active_n", R::not_here},
-    {"listener.{tcp,ssl,ws,wss}.*.rate_limit", R::not_yet},
     {"listener.{tcp,ssl,ws,wss}.*.send_timeout_close", R::not_yet, "on"},
     {"listener.{tcp,ssl,ws,wss}.*.buffer", R::not_here},
     {"listener.{tcp,ssl,ws,wss}.*.tune_buffer", R::not_here},

@@ -66,7 +66,7 @@ class Loader {
     make_listeners();
     make_zones();
     apply_keys();
-    make_mountpoints();
+    make_listener_zones();
     make_modules();
     read_api_server(environment);
     take_users();
@@ -138,16 +138,22 @@ class Loader {
     result_.config.node.broker.more_zones.resize(names.size() - 1);
   }
 
-  /// A listener with a mountpoint of its own has a zone of its own, which is as the one it names otherwise.
-  void make_mountpoints() {
+  /// A listener with a mountpoint or a rate limit has a zone of its own, which is as the one it names
+  /// otherwise.
+  void make_listener_zones() {
     for (Listener& listener : result_.config.listeners) {
-      if (listener.mountpoint.empty()) continue;
+      const bool mounts = !listener.mountpoint.empty();
+      if (!mounts && listener.rate_limit.empty()) continue;
+      const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
       broker::Config own = zone(listener.zone_index);
       own.more_zones.clear();
-      own.mountpoint = listener.mountpoint;
+      if (mounts) own.mountpoint = listener.mountpoint;
+      if (!own.limits.bytes_in)
+        own.limits.bytes_in =
+            parse_rate(key + ".rate_limit", listener.rate_limit).value_or(broker::RateLimit());
       result_.config.node.broker.more_zones.push_back(std::move(own));
-      result_.config.zone_names.push_back(
-          fmt::format("{} of listener.{}.{}", listener.zone, listener.kind, listener.name));
+      result_.config.zone_names.push_back(mounts ? fmt::format("{} of {}", listener.zone, key)
+                                                 : listener.zone);
       listener.zone_index = static_cast<std::uint16_t>(result_.config.zone_names.size() - 1);
     }
   }

@@ -232,6 +232,7 @@ std::optional<Value> parse_any(Type type, std::string_view text, Range range, st
   if (type == Type::rewrite_rule)
     return topic::RewriteRule::parse(text) ? std::optional(value) : std::nullopt;
   if (type == Type::topic_filter) return valid_filter(text) ? std::optional(value) : std::nullopt;
+  if (type == Type::rate) return parse_rate("", text) ? std::optional(value) : std::nullopt;
   if (type == Type::flapping) return parse_flapping(text) ? std::optional(value) : std::nullopt;
   if (type == Type::mountpoint) return valid_mountpoint(text) ? std::optional(value) : std::nullopt;
   if (type == Type::node_name) return valid_node_name(text) ? std::optional(value) : std::nullopt;
@@ -299,6 +300,16 @@ std::optional<broker::FlappingPolicy> parse_flapping(std::string_view text) {
   return broker::FlappingPolicy{static_cast<std::uint32_t>(*count), Duration(*window), Duration(*ban)};
 }
 
+std::optional<broker::RateLimit> parse_rate(std::string_view key, std::string_view text) {
+  const std::size_t gap = text.find_first_of(", ");
+  const std::size_t second = text.find_first_not_of(", ", gap);
+  if (second == std::string_view::npos) return std::nullopt;
+  const auto amount = parse_bytes(text.substr(0, gap));
+  const auto period = parse_number(Type::duration_s, text.substr(second));
+  if (!amount || *amount < 1 || !period || *period < 1) return std::nullopt;
+  return broker::RateLimit{*amount, Duration(*period), fmt::format("{} = {}", key, text)};
+}
+
 Result<Value> parse_value(Type type, std::string_view text, Range range, std::string_view words) {
   auto value = parse_any(type, text, range, words);
   if (value) return *std::move(value);
@@ -344,6 +355,8 @@ std::string describe_type(Type type, Range range, std::string_view words) {
       return "a topic filter, a regular expression and a target, such as x/# ^x/(.+)$ z/$1";
     case Type::topic_filter:
       return "a topic filter, perhaps shared";
+    case Type::rate:
+      return "an amount above 0 and a duration, such as 100,10s or 100KB,10s";
     case Type::flapping:
       return "a count and two durations, such as 30, 1m, 5m";
     case Type::mountpoint:

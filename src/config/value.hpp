@@ -10,6 +10,7 @@
 
 #include "base/result.hpp"
 #include "broker/contract/flapping.hpp"
+#include "broker/contract/rate_limits.hpp"
 
 namespace meshmq::config {
 
@@ -32,6 +33,7 @@ enum class Type : std::uint8_t {
   priorities,           ///< `none`, `alarms=10,topic/2=8`
   rewrite_rule,         ///< `x/# ^x/(.+)$ z/$1`
   topic_filter,
+  rate,        ///< `100,10s`, `100KB,10s`: so much in so long a time
   flapping,    ///< `30, 1m, 5m`: count, within, consequence
   mountpoint,  ///< the beginning of a topic: `devices/%c/`
 };
@@ -56,6 +58,9 @@ std::optional<std::vector<std::pair<std::string, std::uint8_t>>> parse_prioritie
 
 /// The parts of Type::flapping; nothing if the text is not that.
 std::optional<broker::FlappingPolicy> parse_flapping(std::string_view text);
+
+/// The parts of Type::rate, which `key` has set; nothing if the text is not that.
+std::optional<broker::RateLimit> parse_rate(std::string_view key, std::string_view text);
 
 /// The same phrase, for documents.
 std::string describe_type(Type type, Range range, std::string_view words);

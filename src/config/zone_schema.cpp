@@ -15,6 +15,11 @@ void zone(Target& t, const Value& v) {
   assign(t.zone->*Field, v);
 }
 
+template <auto Field>
+void zone_limit(Target& t, const Value& v) {
+  t.zone->limits.*Field = *parse_rate(t.key, v.text);
+}
+
 void qos_max(Target& t, const Value& v) {
   t.zone->qos_max = static_cast<mqtt::QoS>(v.number);
 }
@@ -222,6 +227,21 @@ constexpr Key zone_table[] = {
      queue_default_priority,
      {},
      "lowest highest"},
+    {"zone.*.publish_limit", Type::rate, at_once, "",
+     "The older name of zone.*.rate_limit.conn_messages_in, which overrides it",
+     zone_limit<&broker::RateLimits::messages_in>},
+    {"zone.*.rate_limit.conn_messages_in", Type::rate, at_once, "",
+     "Messages that one client may publish in a time; a faster one is slowed",
+     zone_limit<&broker::RateLimits::messages_in>},
+    {"zone.*.rate_limit.conn_bytes_in", Type::rate, at_once, "",
+     "Bytes that one client may send in a time; a faster one is slowed",
+     zone_limit<&broker::RateLimits::bytes_in>},
+    {"zone.*.quota.conn_messages_routing", Type::rate, at_once, "",
+     "One client's messages and their copies for subscribers, in a time",
+     zone_limit<&broker::RateLimits::routing>},
+    {"zone.*.quota.overall_messages_routing", Type::rate, at_once, "",
+     "Messages and copies of all the zone's clients on one node, in a time",
+     zone_limit<&broker::RateLimits::overall_routing>},
     {"zone.*.mountpoint", Type::mountpoint, new_clients, "",
      "What stands before all topics and filters of a client, unseen by it; %c: its id, %u: its user name",
      zone<&B::mountpoint>},

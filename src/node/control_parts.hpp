@@ -25,6 +25,7 @@
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
 #include "node/peer_events.hpp"
+#include "node/quotas/quota_relay.hpp"
 #include "node/restoring.hpp"
 #include "node/route_listing.hpp"
 #include "node/sessions/clean_stop.hpp"
@@ -57,7 +58,7 @@ struct ControlParts {
   auto all() {
     return std::tie(clean_stop, events, restoring, meetings, journal, opening, access, admissions, settings,
                     watches, sessions, subscribes, fences, calls, queries, wills, evacuation, discovery, disk,
-                    quarantine, messages, operator_writes, upkeep);
+                    quarantine, messages, operator_writes, quotas, upkeep);
   }
 
   ManagedParts managed() {
@@ -97,6 +98,7 @@ struct ControlParts {
   Wills wills;
   Evacuation evacuation;
   DiscoveryDriver discovery;
+  QuotaRelay quotas{config, ports};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   FirstMeetings meetings{config, ports, cluster};
 

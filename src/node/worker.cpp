@@ -9,6 +9,7 @@
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/exclusive/worker_exclusive.hpp"
+#include "node/quotas/worker_quotas.hpp"
 #include "node/retained/worker_retained.hpp"
 #include "node/sessions/worker_sessions.hpp"
 #include "node/wills/worker_wills.hpp"
@@ -53,6 +54,7 @@ struct Worker::Parts {
   WorkerSessions sessions{context};
   WorkerWills wills{context};
   WorkerExclusive exclusive{context};
+  WorkerQuotas quotas{context};
   WorkerReports reports{context, routing};
   broker::Broker broker;
 };
@@ -76,7 +78,8 @@ void Worker::handle(ToWorker message, Now now) {
   p.routing.set_now(now);
   std::visit(
       [&](auto& m) {
-        hand_out(m, now, std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.reports));
+        hand_out(m, now,
+                 std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.quotas, p.reports));
       },
       message);
 }
@@ -135,6 +138,7 @@ bool Worker::has_work() const {
 void Worker::end_of_turn(Now now) {
   parts_->routing.set_now(now);
   parts_->routing.end_of_turn();
+  parts_->quotas.end_of_turn(now);
   parts_->sessions.end_of_turn(now);
   if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled()) parts_->sessions.say_goodbye();
 }

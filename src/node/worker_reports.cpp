@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/channel/throttling.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
 #include "broker/observe/observation.hpp"
@@ -42,6 +43,12 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::subscribe:
     case QueryKind::unsubscribe:
       if (!change_subscriptions(query, reply)) return;
+      break;
+    case QueryKind::set_rates:
+      reply.done = worker_.broker.throttling().set_rates(query.client_id, *query.limits);
+      break;
+    case QueryKind::set_quota:
+      reply.done = worker_.broker.throttling().set_quota(query.client_id, *query.limits);
       break;
     case QueryKind::stats:
       count(reply);

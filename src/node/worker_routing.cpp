@@ -37,9 +37,13 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   match_.clear();
   routes_.match(message->topic(), match_);
   const bool shared = match_.has_groups();
-  if (shared) shared_.pick(match_, *message);
+  if (shared) {
+    shared_.pick(match_, *message);
+    result.nodes_and_groups = static_cast<std::uint32_t>(match_.group_count());
+  }
   for_each_destination(shared, [&](Destination to) {
     result.matched = true;
+    result.nodes_and_groups += to.ordinary && to.slot.value >= worker_.config.workers;
     if (to.slot.value == worker_.self.value) {
       result.local = to.ordinary;
     } else if (send(to.slot, parcel_for(to, message, shared), waits)) {

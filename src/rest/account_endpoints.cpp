@@ -151,6 +151,11 @@ void update_admin(ApiServer& api, const Call& call) {
 
 void delete_admin(ApiServer& api, const Call& call) {
   const std::string username(call.get("username"));
+  // Only meshmq_ctl may delete the last administrator: it can make the next one.
+  if (username != api.context().defaults.user.id) {
+    const auto allowed = admin::may_lose_rights(api.context(), username);
+    if (!allowed) return refuse_user_change(call, allowed.error());
+  }
   const auto deleted = admin::delete_administrator(api.context(), username, call.now);
   if (!deleted) return refuse_user_change(call, deleted.error());
   api.tokens().forget(username);

@@ -337,7 +337,7 @@ TEST_F(ApiServerTest, ApplicationsMayAsk) {
   EXPECT_EQ(status_with(ops), 401U);
   EXPECT_EQ(get("/apps/ops"),
             "{\"data\":{\"app_id\":\"ops\",\"secret\":\"s3\",\"name\":\"Ops\",\"desc\":\"\","
-            "\"status\":false,\"expired\":\"undefined\"},\"code\":0}");
+            "\"status\":false,\"expired\":\"undefined\",\"role\":\"administrator\"},\"code\":0}");
   EXPECT_NE(get("/apps").find("\"app_id\":\"admin\""), std::string::npos);
   EXPECT_EQ(post("/apps", R"({"app_id":"admin"})"), "{\"code\":108,\"message\":\"already existed\"}");
   EXPECT_EQ(ask("DELETE", "/api/v4/apps/ops").body, "{\"code\":0}");
@@ -367,8 +367,9 @@ TEST_F(ApiServerTest, LoginsEnd) {
   EXPECT_EQ(post("/users", R"({"username":"eve","password":"secret","tags":"t"})"), "{\"code\":0}");
   EXPECT_EQ(post("/users", R"({"username":"eve","password":"secret"})").substr(0, 11), "{\"code\":113");
   EXPECT_EQ(get("/users"),
-            "{\"data\":[{\"username\":\"boss\",\"tags\":\"administrator\"},{\"username\":\"eve\","
-            "\"tags\":\"t\"}],\"code\":0}");
+            "{\"data\":[{\"username\":\"boss\",\"tags\":\"administrator\",\"role\":\"administrator\"},{"
+            "\"username\":\"eve\","
+            "\"tags\":\"t\",\"role\":\"administrator\"}],\"code\":0}");
   const std::string token = log_in("eve", "secret");
   EXPECT_EQ(with_token(token, "/nodes").status, 200U);
   EXPECT_EQ(with_token(token + "x", "/nodes").status, 401U);

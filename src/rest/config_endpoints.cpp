@@ -18,14 +18,16 @@ admin::Configuration* configuration(ApiServer& api, const Call& call) {
   return found;
 }
 
-/// Secret keys are hidden from everybody. A header, query or URL may hold a secret too, whatever its key is called.
+/// Secret keys are hidden from everybody. A header, query or URL may hold a secret too, whatever its key is
+/// called.
 std::vector<admin::ConfigEntry> entries_for(const Call& call, const admin::Configuration& all) {
   auto entries = all.entries();
   if (call.all_rights) return entries;
   for (admin::ConfigEntry& entry : entries) {
     const bool of_backend = entry.key.starts_with("auth.") && entry.type == "string";
-    const bool url = entry.value.find("://") != std::string::npos;
-    if ((of_backend || url) && !entry.value.empty()) entry.value = "******";
+    for (std::string* value : {&entry.value, &entry.pending}) {
+      if (!value->empty() && (of_backend || value->find("://") != std::string::npos)) *value = "******";
+    }
   }
   return entries;
 }

@@ -13,7 +13,7 @@ constexpr auto route_groups = {
     about_endpoints,   node_endpoints,     client_endpoints,  subscription_endpoints, routing_endpoints,
     publish_endpoints, listener_endpoints, counter_endpoints, alarm_endpoints,        retained_endpoints,
     cluster_endpoints, access_endpoints,   chain_endpoints,   account_endpoints,      config_endpoints,
-    data_endpoints,    trace_endpoints,    watch_endpoints,   module_endpoints};
+    data_endpoints,    trace_endpoints,    watch_endpoints,   module_endpoints,       limit_endpoints};
 
 int hex(char c) {
   if (c >= '0' && c <= '9') return c - '0';

@@ -116,6 +116,7 @@ struct Call {
 std::span<const Endpoint> about_endpoints();
 std::span<const Endpoint> node_endpoints();
 std::span<const Endpoint> client_endpoints();
+std::span<const Endpoint> limit_endpoints();
 std::span<const Endpoint> subscription_endpoints();
 std::span<const Endpoint> routing_endpoints();
 std::span<const Endpoint> publish_endpoints();

@@ -13,7 +13,7 @@ constexpr std::uint8_t kind_report = 2;
 constexpr auto report_groups = {node_reporters,     client_reporters,  subscription_reporters,
                                 listener_reporters, counter_reporters, alarm_reporters,
                                 chain_reporters,    live_reporters,    trace_reporters,
-                                watch_reporters,    module_reporters};
+                                watch_reporters,    module_reporters,  limit_reporters};
 
 }  // namespace
 

@@ -50,6 +50,7 @@ Result<Report> decode_report(std::string_view bytes);
 /// Each part of the API has its table.
 std::span<const Reporter> node_reporters();
 std::span<const Reporter> client_reporters();
+std::span<const Reporter> limit_reporters();
 std::span<const Reporter> subscription_reporters();
 std::span<const Reporter> listener_reporters();
 std::span<const Reporter> counter_reporters();

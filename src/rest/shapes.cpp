@@ -44,6 +44,9 @@ constexpr Field new_administrator[] = {
     {"username", "string", ""}, {"password", "string", ""}, {"tags", "string", "A remark", true}, first_role};
 constexpr Field administrator_change[] = {
     {"tags", "string", "A remark", true}, {"password", "string", "The next one", true}, next_role};
+constexpr Field client_quota[] = {{"conn_messages_routing", "string", "Such as `100,1s`"}};
+constexpr Field client_rates[] = {{"conn_messages_in", "string", "Such as `100,10s`", true},
+                                  {"conn_bytes_in", "string", "Such as `100KB,10s`", true}};
 constexpr Field ban[] = {
     {"as", "string", "clientid, username or peerhost"},
     {"who", "string", ""},
@@ -421,6 +424,8 @@ constexpr Shape table[] = {
     {"Broker", "What runs on a node", broker},
     {"Client", "A client, connected or with a session that waits for it", client},
     {"ClientId", "A client that has a password", client_id},
+    {"ClientQuota", "The quota of one connection", client_quota},
+    {"ClientRates", "The rate limits of one connection", client_rates},
     {"Cluster", "Who belongs to the cluster", cluster},
     {"ConfigChange", "What became of a change", config_change},
     {"ConfigChanges", "Values that are to hold", config_changes},

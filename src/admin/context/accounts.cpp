@@ -130,7 +130,6 @@ Result<void> set_role(Context& context, const std::string& username, node::Role 
 Result<void> delete_administrator(Context& context, const std::string& username, Now now) {
   // Without a row the password of the configuration would count again.
   if (username == context.defaults.user.id) return fail(Errc::invalid_argument, "Cannot delete " + username);
-  if (auto allowed = may_lose_rights(context, username); !allowed) return allowed;
   if (context.control.access().accounts().remove_administrator(username, now)) return {};
   return fail(Errc::not_found, "Username Not Found");
 }

@@ -29,8 +29,8 @@ Json application_json(const std::string& id, const node::Application& applicatio
 /// Makes a secret if there is none, and returns it. Fails if the id is known or empty.
 Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
                                     Now now);
-/// Fails if the application of the configuration would become a viewer: a version without roles would take the
-/// configured secret for all rights.
+/// Fails if the application of the configuration would become a viewer: a version without roles would take
+/// the configured secret for all rights.
 Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
                                Now now);
 

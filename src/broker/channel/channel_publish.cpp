@@ -69,6 +69,19 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   return std::nullopt;
 }
 
+Verdict Publishing::handle_over_quota(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {
+  ++channel.session->traffic.packets_received;
+  count_received(*channel.session, packet.qos);
+  if (std::string_view topic = packet.topic; packet.topic_alias != 0) {
+    if (Verdict fatal = resolve_alias(channel, packet, topic)) return fatal;
+  }
+  if (packet.qos == QoS::exactly_once && answer_known(channel, packet)) return std::nullopt;
+  const PublishToken token = tokens_.next();
+  acknowledge(channel, {packet.packet_id, ack_type(packet.qos), ReasonCode::quota_exceeded, false});
+  (void)refused(token, why);
+  return std::nullopt;
+}
+
 void Publishing::pause_if_congested(Channel& channel, const RouteResult& result) {
   if (!result.congested || (channel.paused & static_cast<std::uint16_t>(PauseReason::route)) != 0) return;
   world_.sender.pause(channel, PauseReason::route);
@@ -146,6 +159,7 @@ void Publishing::publish_system(const mqtt::MessagePtr& message, Now now) {
 RouteResult Publishing::distribute(const mqtt::MessagePtr& message, PublishToken token, bool stored,
                                    Now now) {
   RouteResult result = world_.node.router.route(message, token, stored);
+  if (CopyTally& copies = world_.dispatcher.tally(); copies.on) copies.add(*message, result.nodes_and_groups);
   // A client that publishes behind its SUBSCRIBE, without waiting for SUBACK, gets what it publishes: the
   // worker has the subscription before the routes do. What is retained comes with SUBACK.
   const bool early = !result.local && world_.subscribes_pending > 0 && !message->retain();

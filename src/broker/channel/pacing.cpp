@@ -34,8 +34,10 @@ void Pacing::work(Now now) {
   if (paused_.empty()) return;
   const auto over = std::find_if(paused_.begin(), paused_.end(),
                                  [&](const Paused& paused) { return paused.until > now.mono; });
-  const std::vector<Paused> released(paused_.begin(), over);
+  std::vector<Paused> released(paused_.begin(), over);
   paused_.erase(paused_.begin(), over);
+  // Clients that wait for the same quota take turns: whoever is read first may use all of it.
+  if (!released.empty()) std::rotate(released.begin(), released.begin() + 1, released.end());
   for (const Paused& paused : released) {
     Channel* channel = world_.channels.find(paused.conn, paused.generation);
     if (channel != nullptr) world_.sender.resume(*channel, PauseReason::pace);

@@ -23,6 +23,8 @@ class Pacing {
   void slow_down(std::string_view client_id, Now now);
   /// While memory is short: this client has published so much.
   void count(Channel& channel, std::size_t bytes, Now now);
+  /// The client is not read for `pause_time`.
+  void pause(Channel& channel, Now now);
   void work(Now now);
   void tick(Now now);
 
@@ -34,7 +36,6 @@ class Pacing {
     std::uint32_t generation = 0;
     TimePoint until{};
   };
-  void pause(Channel& channel, Now now);
 
   World& world_;
   std::vector<Paused> paused_;                                ///< the first one's wait is over first

@@ -23,6 +23,8 @@ class Publishing {
   Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), rules_(world) {}
 
   Verdict handle(Channel& channel, const mqtt::Publish& packet, Now now);
+  /// In the place of handle(), for a PUBLISH beyond a quota. Its topic alias counts all the same.
+  Verdict handle_over_quota(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
   /// [MQTT-4.3.3-2] The sender knows that we have it; the id may be used again.
   void handle_pubrel(Channel& channel, const mqtt::Ack& packet);
 

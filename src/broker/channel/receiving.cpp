@@ -36,6 +36,9 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
     if (channel->state == ChannelState::connecting) {
       to_.connecting.handle(*channel, *std::get_if<mqtt::Connect>(&decoder_.packet()),
                             bytes.substr(taken, result.size), now);
+    } else if (const auto limited =
+                   to_.throttling.on() ? throttle(*channel, result, now) : Throttling::Decision()) {
+      if (limited.waits) break;
     } else if (const Verdict fatal = handle_packet(*channel, result.type, now)) {
       to_.closing.fail(*channel, *fatal, now);
     }
@@ -79,6 +82,15 @@ bool Receiving::awaits_disk(const Channel& channel, PacketType type) {
   if (state.intakes.empty()) return false;
   if (type == PacketType::publish) return decoder_.publish().qos != mqtt::QoS::exactly_once;
   return type < PacketType::puback || type > PacketType::pubcomp;
+}
+
+Throttling::Decision Receiving::throttle(Channel& channel, const mqtt::DecodeResult& result, Now now) {
+  const mqtt::Publish* publish = result.type == PacketType::publish ? &decoder_.publish() : nullptr;
+  const Throttling::Decision decision = to_.throttling.judge(channel, publish, result.size, now);
+  if (!decision.refusal) return decision;
+  const Verdict fatal = to_.publishing.handle_over_quota(channel, decoder_.publish(), *decision.refusal);
+  if (fatal) to_.closing.fail(channel, *fatal, now);
+  return decision;
 }
 
 void Receiving::handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now) {

@@ -11,6 +11,7 @@
 #include "broker/channel/connecting.hpp"
 #include "broker/channel/publishing.hpp"
 #include "broker/channel/subscribing.hpp"
+#include "broker/channel/throttling.hpp"
 #include "broker/channel/world.hpp"
 #include "mqtt/decoder.hpp"
 
@@ -28,6 +29,7 @@ class Receiving {
     Acknowledging& acknowledging;
     Subscribing& subscribing;
     Closing& closing;
+    Throttling& throttling;
   };
 
   Receiving(World& world, const Handlers& handlers) : world_(world), to_(handlers) {}
@@ -45,6 +47,8 @@ class Receiving {
 
   void limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now);
   bool awaits_disk(const Channel& channel, mqtt::PacketType type);
+  /// A PUBLISH that is refused has been answered.
+  Throttling::Decision throttle(Channel& channel, const mqtt::DecodeResult& result, Now now);
   void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
   Verdict handle_packet(Channel& channel, mqtt::PacketType type, Now now);
   Verdict handle_ack(Channel& channel, const mqtt::Ack& packet, Now now);

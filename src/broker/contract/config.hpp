@@ -12,6 +12,7 @@
 #include "broker/contract/auto_subscription.hpp"
 #include "broker/contract/flapping.hpp"
 #include "broker/contract/queue_priorities.hpp"
+#include "broker/contract/rate_limits.hpp"
 #include "broker/contract/shared_pick.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "mqtt/types.hpp"
@@ -71,6 +72,7 @@ struct Config {
   std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
   Duration auth_stale_max = std::chrono::minutes(10);        ///< node: auth.stale_max
   std::size_t acl_cache_max = 32;                            ///< node: acl_cache_max_size
+  RateLimits limits = {};                                    ///< zone.*.rate_limit.*, zone.*.quota.*
   QueuePriorities queue_priorities = {};                     ///< zone.*.mqueue_priorities
   std::string mountpoint = {};                 ///< zone.*.mountpoint; %c client id, %u user name
   std::size_t output_bytes_max = 1024 * 1024;  ///< node: listener.*.high_watermark, waiting for a slow client

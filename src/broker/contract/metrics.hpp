@@ -92,6 +92,11 @@ struct Metrics {
   std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client has had them for longer
   std::uint64_t session_discarded = 0;
   std::uint64_t session_terminated = 0;
+  // Packets that had to wait or were refused, by the key of their zone.
+  std::uint64_t quota_conn_messages_routing = 0;
+  std::uint64_t quota_overall_messages_routing = 0;
+  std::uint64_t rate_limit_conn_bytes_in = 0;
+  std::uint64_t rate_limit_conn_messages_in = 0;
 };
 
 }  // namespace meshmq::broker

@@ -89,6 +89,7 @@ struct RouteResult {
   bool local = false;    ///< this worker has subscribers: the broker delivers to them itself
   bool matched = false;  ///< somebody, anywhere, is subscribed
   bool settled = true;   ///< false: Publishing::settled(token) follows; PUBACK or PUBREC waits until then
+  std::uint32_t nodes_and_groups = 0;  ///< other nodes and shared groups that get a copy, for quotas
   /// Members of shared groups that this worker is to choose; borrowed until the next call of route().
   std::span<const SharedPick> groups{};
   bool congested = false;  ///< stop reading this publisher until Publishing::resume_publishers()

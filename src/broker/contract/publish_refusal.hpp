@@ -1,12 +1,20 @@
 #pragma once
-// Why nobody could keep a message that was to be kept.
+// Why a PUBLISH is answered with "quota exceeded".
 
 #include <cstdint>
 #include <string_view>
 
 namespace meshmq::broker {
 
-enum class PublishRefusal : std::uint8_t { none, delayed_full, memory, disk, session_store };
+enum class PublishRefusal : std::uint8_t {
+  none,
+  delayed_full,
+  memory,
+  disk,
+  session_store,
+  client_quota,
+  overall_quota
+};
 
 /// For people; names the key.
 constexpr std::string_view to_string(PublishRefusal why) {
@@ -21,6 +29,10 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "the disk does not take it (alarm store_failing)";
     case PublishRefusal::session_store:
       return "the disk does not take it (alarm session_store_full, zone.*.session_store)";
+    case PublishRefusal::client_quota:
+      return "more messages than zone.*.quota.conn_messages_routing allows";
+    case PublishRefusal::overall_quota:
+      return "more messages than zone.*.quota.overall_messages_routing allows";
   }
   return {};
 }

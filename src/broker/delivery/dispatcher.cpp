@@ -27,6 +27,7 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
     count = fan_out_merged(message, now);
   }
   observation_.count(*message, frames_.finish(), now);
+  if (tally_.on) tally_.add(*message, count);
   return count;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/time.hpp"
 #include "broker/contract/metrics.hpp"
+#include "broker/delivery/copy_tally.hpp"
 #include "broker/delivery/delivery.hpp"
 #include "broker/delivery/fresh_values.hpp"
 #include "broker/delivery/publish_frames.hpp"
@@ -36,6 +37,7 @@ class Dispatcher {
   bool reconsider(Session& session, Outgoing& outgoing);
   const RecentMessages& recent() const { return recent_; }
   FreshValues& fresh() { return fresh_; }
+  CopyTally& tally() { return tally_; }
 
  private:
   static constexpr std::uint32_t none = 0xFFFFFFFF;
@@ -72,6 +74,7 @@ class Dispatcher {
   FreshValues fresh_;
   std::vector<SubscriberList*> lists_;  ///< scratch
   std::vector<Copy> copies_;            ///< scratch
+  CopyTally tally_;
 };
 
 }  // namespace meshmq::broker

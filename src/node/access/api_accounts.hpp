@@ -67,8 +67,9 @@ class ApiAccounts {
   std::vector<std::pair<std::string, Administrator>> administrators() const;
 
  private:
-  /// The role is not in a row's bytes: each role has a table. A version without roles carries the viewers' table
-  /// unread, so it can neither let a viewer in nor rewrite one with all rights. A name in both is a viewer.
+  /// The role is not in a row's bytes: each role has a table. A version without roles carries the viewers'
+  /// table unread, so it can neither let a viewer in nor rewrite one with all rights. A name in both is a
+  /// viewer.
   struct RoleTables {
     SharedTable full_table;
     SharedTable viewer_table;

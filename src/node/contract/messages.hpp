@@ -213,13 +213,18 @@ struct SessionsRested {
 struct SessionsRestored {
   WorkerIndex worker;
 };
+/// From one worker, by way of Control, to the others.
+struct QuotaUsed {
+  WorkerIndex worker;
+  std::shared_ptr<const broker::QuotaUse> use;
+};
 using ToControl =
     std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
                  RetainRequest, DelayRequest, QueryReply, AdmitRequest, AdmitMore, AdmitNoMore,
                  ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased,
                  SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed, WillLeft,
                  WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored, JournalChanges,
-                 JournalStored, AsksForReceipts, SessionKept>;
+                 JournalStored, AsksForReceipts, SessionKept, QuotaUsed>;
 
 // ---------------------------------------------------------------- control -> worker
 
@@ -320,6 +325,8 @@ enum class QueryKind : std::uint8_t {
   explain_publish,
   explain_link,
   explain_delivery,
+  set_rates,
+  set_quota,
 };
 struct Query {
   QueryId query;
@@ -329,6 +336,7 @@ struct Query {
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   std::string publisher{};  ///< for explain_publish and explain_delivery: a client id
   std::string node{};       ///< for explain_link: where the message is to go
+  std::shared_ptr<const broker::RateLimits> limits{};  ///< for set_rates and set_quota
 };
 /// Other settings; see Worker.
 struct ConfigChanged {
@@ -404,6 +412,6 @@ using ToWorker =
                  ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
                  SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
                  SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
-                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere>;
+                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, QuotaUsed>;
 
 }  // namespace meshmq::node

@@ -1,0 +1,98 @@
+#pragma once
+// Rate limits and quotas of the clients of one worker.
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "broker/channel/pacing.hpp"
+#include "broker/channel/token_bucket.hpp"
+#include "broker/channel/world.hpp"
+#include "broker/contract/publish_refusal.hpp"
+#include "mqtt/packet.hpp"
+
+namespace meshmq::broker {
+
+/// A packet beyond a limit stays unread, and is judged again after Pacing's pause. Beyond a quota a PUBLISH
+/// is refused instead if its client can be told: MQTT 5 at QoS 1 and 2. Only connections with limits have
+/// buckets.
+///
+/// Workers share no bucket. Each has its own of a zone's overall quota, and also takes from it what the
+/// others report (QuotaUse). Thread rule: one owner.
+class Throttling {
+ public:
+  /// What becomes of a packet; false: it is within all limits.
+  struct Decision {
+    bool waits = false;
+    std::optional<PublishRefusal> refusal{};
+
+    explicit operator bool() const { return waits || refusal; }
+  };
+
+  Throttling(World& world, Pacing& pacing) : world_(world), pacing_(pacing) { reconfigured(); }
+
+  /// False while no client has a limit: judge() need not be asked.
+  bool on() const { return on_; }
+  /// Charges the packet, or pauses its client. `publish`: nullptr for any other packet.
+  Decision judge(Channel& channel, const mqtt::Publish* publish, std::size_t bytes, Now now);
+  void closed(ConnId conn) { clients_.erase(conn.value); }
+  void reconfigured();
+
+  /// An operator's limits for one connection; where they have none its zone's hold. Every worker is told.
+  /// False: the client is not connected to this one.
+  bool set_rates(std::string_view client_id, const RateLimits& limits);
+  bool set_quota(std::string_view client_id, const RateLimits& limits);
+
+  /// What the other workers are to charge().
+  QuotaUse take_use(Now now);
+  void charge(const QuotaUse& use, Now now);
+
+ private:
+  static constexpr Duration log_interval = std::chrono::minutes(1);
+
+  struct Client {
+    TokenBucket messages_in;
+    TokenBucket bytes_in;
+    TokenBucket routing;
+    std::size_t zone = 0;
+    std::unique_ptr<RateLimits> own;  ///< an operator's
+    TimePoint next_log{};
+    bool waiting = false;  ///< the next packet has been counted as one that waits
+  };
+  struct Overall {
+    RateLimit limit;
+    TokenBucket bucket{};
+    std::uint64_t unreported = 0;
+  };
+
+  const Channel* connected(std::string_view client_id) const;
+  /// nullptr: the connection has no limits.
+  Client* client_of(const Channel& channel);
+  RateLimits* own_limits(std::string_view client_id);
+  const RateLimit& limit(const Client& client, RateLimit RateLimits::*which) const;
+  /// nullptr: the client's zone has no overall quota.
+  Overall* overall_of(const Client& client);
+  const RateLimit* exceeded_rate(const Client& client, bool publishes, Now now) const;
+  const RateLimit* exceeded_quota(const Channel& channel, Client& client, Now now);
+  void charge_routing(Client& client, std::uint64_t copies, Now now);
+  /// False: the publisher is not connected to this worker.
+  bool charge_publisher(std::string_view client_id, std::uint64_t copies, Now now);
+  Decision hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now);
+  void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view fate,
+              Now now);
+
+  World& world_;
+  Pacing& pacing_;
+  bool on_ = false;
+  bool has_own_limits_ = false;                        ///< an operator has limited a client of this worker
+  bool has_own_quotas_ = false;                        ///< ... has given a quota to a client of any worker
+  std::unordered_map<std::uint32_t, Client> clients_;  ///< by ConnId
+  std::map<std::string, Overall> overall_;             ///< by RateLimit::setting, which has the zone's name
+};
+
+}  // namespace meshmq::broker

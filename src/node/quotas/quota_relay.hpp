@@ -1,0 +1,28 @@
+#pragma once
+// Quotas hold for a whole node: what one worker has used, the others hear.
+
+#include <cstdint>
+
+#include "node/contract/config.hpp"
+#include "node/contract/control_part.hpp"
+#include "node/contract/ports.hpp"
+
+namespace meshmq::node {
+
+/// The half on the control thread; the other one is WorkerQuotas. Thread rule: one owner.
+class QuotaRelay final : public ControlPart {
+ public:
+  QuotaRelay(const Config& config, ControlPorts& ports) : config_(config), ports_(ports) {}
+
+  void handle(const QuotaUsed& used, Now) {
+    for (std::uint16_t i = 0; i < config_.workers; ++i) {
+      if (i != used.worker.value) ports_.to_worker(WorkerIndex(i), used);
+    }
+  }
+
+ private:
+  const Config& config_;
+  ControlPorts& ports_;
+};
+
+}  // namespace meshmq::node
