@@ -39,7 +39,7 @@ class BodyDecoder {
   // decode_publish.cpp
   void publish();
   void publish_properties(Publish& out);
-  void publish_property(const Property& property, Publish& out);
+  void subscription_id(std::uint32_t id);
   void ack(PacketType type);
   // decode_subscribe.cpp
   void subscribe();
@@ -82,11 +82,7 @@ class BodyDecoder {
 template <class AnyPacket>
 void BodyDecoder::properties(AnyPacket& out) {
   PropertySection section(in_, allowed_properties<AnyPacket>());
-  while (const Property* property = section.next()) {
-    for_each_property<AnyPacket>([&](const auto& field) {
-      if (field.id == property->id) field.set(out, *property);
-    });
-  }
+  while (const Property* property = section.next()) set_property(out, *property);
   if (section.fault()) fail(section.fault());
   out.user_properties = UserProperties(section.bytes());
 }

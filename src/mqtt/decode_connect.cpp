@@ -92,16 +92,11 @@ void BodyDecoder::will(Will& out) {
 }
 
 void BodyDecoder::will_properties(Will& out) {
-  PropertySection section(in_, properties_of::will);
+  PropertySection section(in_, allowed_properties<Will>() | forwardable_properties);
   ForwardableRun forwardable(decoder_.properties_);
   while (const Property* property = section.next()) {
-    if (property->id == PropertyId::will_delay_interval) {
-      out.delay_s = property->number;
-    } else if (property->id == PropertyId::message_expiry_interval) {
-      out.expiry_s = property->number;
-    } else {
-      forwardable.add(section.raw());
-    }
+    if (contains(forwardable_properties, property->id)) forwardable.add(section.raw());
+    set_property(out, *property);
     if (property->id == PropertyId::response_topic) check_response_topic(property->bytes);
   }
   if (section.fault()) fail(section.fault());

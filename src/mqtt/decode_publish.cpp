@@ -24,40 +24,28 @@ void BodyDecoder::publish_properties(Publish& out) {
     in_.u8();
     return;
   }
-  PropertySection section(in_, properties_of::publish,
+  constexpr PropertySet allowed =
+      allowed_properties<Publish>() | forwardable_properties | set_of({PropertyId::subscription_identifier});
+  PropertySection section(in_, allowed,
                           set_of({PropertyId::user_property, PropertyId::subscription_identifier}));
   ForwardableRun forwardable(decoder_.properties_);
   decoder_.subscription_ids_.clear();
   while (const Property* property = section.next()) {
     if (contains(forwardable_properties, property->id)) forwardable.add(section.raw());
-    publish_property(*property, out);
+    set_property(out, *property);
+    if (property->id == PropertyId::response_topic) check_response_topic(property->bytes);
+    if (property->id == PropertyId::subscription_identifier) subscription_id(property->number);
   }
   if (section.fault()) fail(section.fault());
   out.properties = forwardable.bytes();
   out.subscription_ids = decoder_.subscription_ids_;
 }
 
-void BodyDecoder::publish_property(const Property& property, Publish& out) {
-  switch (property.id) {
-    case PropertyId::message_expiry_interval:
-      out.expiry_s = property.number;
-      break;
-    case PropertyId::topic_alias:
-      out.topic_alias = static_cast<std::uint16_t>(property.number);
-      break;
-    case PropertyId::response_topic:
-      check_response_topic(property.bytes);
-      break;
-    case PropertyId::subscription_identifier:
-      // [MQTT-3.3.4-6]
-      if (options_.role == Role::server) {
-        fail(ReasonCode::protocol_error, "subscription identifier in a client's PUBLISH");
-      }
-      decoder_.subscription_ids_.push_back(property.number);
-      break;
-    default:
-      break;
-  }
+void BodyDecoder::subscription_id(std::uint32_t id) {
+  // [MQTT-3.3.4-6]
+  if (options_.role == Role::server)
+    fail(ReasonCode::protocol_error, "subscription identifier in a client's PUBLISH");
+  decoder_.subscription_ids_.push_back(id);
 }
 
 void BodyDecoder::ack(PacketType type) {

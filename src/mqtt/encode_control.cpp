@@ -47,9 +47,7 @@ std::uint8_t connect_flags(const Connect& packet) {
 template <class AnyPacket>
 void put_properties(const AnyPacket& packet, std::string& out) {
   PropertyWriter w(out);
-  for_each_property<AnyPacket>([&](const auto& field) {
-    if (field.is_in(packet)) w.put(field.get(packet));
-  });
+  w.fields(packet);
   w.user(packet.user_properties);
   w.close();
 }
@@ -57,8 +55,7 @@ void put_properties(const AnyPacket& packet, std::string& out) {
 void put_will(const Will& will, Version version, std::string& out) {
   if (version == Version::v5) {
     PropertyWriter properties(out);
-    properties.u32(PropertyId::will_delay_interval, will.delay_s, 0);
-    properties.u32(PropertyId::message_expiry_interval, will.expiry_s, no_message_expiry);
+    properties.fields(will);
     properties.encoded(will.properties);
     properties.close();
   }
@@ -76,26 +73,6 @@ std::uint8_t subscription_options(const Subscription& entry, Version version) {
 }
 
 }  // namespace
-
-void PropertyWriter::put(const Property& p) {
-  switch (traits_of(p.id).type) {
-    case PropertyType::byte:
-      return append_byte_property(out_, p.id, static_cast<std::uint8_t>(p.number));
-    case PropertyType::u16:
-      return append_u16_property(out_, p.id, static_cast<std::uint16_t>(p.number));
-    case PropertyType::u32:
-      return append_u32_property(out_, p.id, p.number);
-    case PropertyType::varint:
-      return append_varint_property(out_, p.id, p.number);
-    case PropertyType::text:
-    case PropertyType::binary:
-      return append_string_property(out_, p.id, p.bytes);
-    case PropertyType::pair:
-      return append_user_property(out_, p.key, p.bytes);
-    case PropertyType::none:
-      MESHMQ_ASSERT(false, "a property needs its type in property_traits.hpp");
-  }
-}
 
 void LengthPrefix::close() {
   std::size_t length = out_.size() - at_ - 1;

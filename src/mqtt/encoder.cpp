@@ -5,14 +5,11 @@
 #include <cstring>
 
 #include "base/assert.hpp"
-#include "mqtt/property_traits.hpp"
+#include "mqtt/packet_properties.hpp"
 
 namespace meshmq::mqtt {
 
 namespace {
-
-constexpr std::size_t u16_property_bytes = 3;
-constexpr std::size_t u32_property_bytes = 5;
 
 constexpr std::uint8_t first_byte(PacketType type, std::uint8_t flags = 0) {
   return static_cast<std::uint8_t>(static_cast<std::uint8_t>(type) << 4 | flags);
@@ -47,23 +44,43 @@ class RawWriter {
   char* to_;
 };
 
-std::size_t properties_length(const Publish& publish) {
-  std::size_t length = publish.properties.size();
-  if (publish.expiry_s != no_message_expiry) length += u32_property_bytes;
-  if (publish.topic_alias != 0) length += u16_property_bytes;
-  for (const std::uint32_t id : publish.subscription_ids) length += 1 + varint_size(id);
-  return length;
+/// Counts what a RawWriter would write.
+struct ByteCounter {
+  std::size_t count = 0;
+
+  void u8(std::uint8_t) { count += 1; }
+  void u16(std::uint16_t) { count += 2; }
+  void u32(std::uint32_t) { count += 4; }
+  void varint(std::size_t v) { count += varint_size(v); }
+  void id(PropertyId) { count += 1; }
+  void bytes(std::string_view v) { count += v.size(); }
+};
+
+/// Hot path: row and type are constants, so no table is left in the code.
+template <std::size_t Row = 0, class Writer>
+[[gnu::always_inline]] inline void write_fields(const Publish& publish, Writer& w) {
+  if constexpr (Row < std::tuple_size_v<decltype(property_fields<Publish>)>) {
+    constexpr auto field = std::get<Row>(property_fields<Publish>);
+    constexpr PropertyType type = traits_of(field.id).type;
+    if (field.is_in(publish)) {
+      const Property p = field.get(publish);
+      w.id(field.id);
+      if constexpr (type == PropertyType::byte) w.u8(static_cast<std::uint8_t>(p.number));
+      if constexpr (type == PropertyType::u16) w.u16(static_cast<std::uint16_t>(p.number));
+      if constexpr (type == PropertyType::u32) w.u32(p.number);
+      if constexpr (type == PropertyType::varint) w.varint(p.number);
+      if constexpr (is_string(field.id)) {
+        w.u16(static_cast<std::uint16_t>(p.bytes.size()));
+        w.bytes(p.bytes);
+      }
+    }
+    write_fields<Row + 1>(publish, w);
+  }
 }
 
-void write_properties(const Publish& publish, RawWriter& w) {
-  if (publish.expiry_s != no_message_expiry) {
-    w.id(PropertyId::message_expiry_interval);
-    w.u32(publish.expiry_s);
-  }
-  if (publish.topic_alias != 0) {
-    w.id(PropertyId::topic_alias);
-    w.u16(publish.topic_alias);
-  }
+template <class Writer>
+void write_properties(const Publish& publish, Writer& w) {
+  write_fields(publish, w);
   for (const std::uint32_t id : publish.subscription_ids) {
     w.id(PropertyId::subscription_identifier);
     w.varint(id);
@@ -79,7 +96,9 @@ PublishEncoder::PublishEncoder(const Publish& publish, Version version)
   remaining_length_ = 2 + publish.topic.size() + publish.payload.size();
   if (publish.qos != QoS::at_most_once) remaining_length_ += 2;
   if (has_properties_) {
-    properties_length_ = properties_length(publish);
+    ByteCounter counter;
+    write_properties(publish, counter);
+    properties_length_ = counter.count;
     remaining_length_ += varint_size(properties_length_) + properties_length_;
   }
   header_bytes_ = 1 + varint_size(remaining_length_);

@@ -1,6 +1,6 @@
 #pragma once
 // Which MQTT 5 property is which member of a packet. Decoder, encoder, random packets and packet scripts
-// all walk these tables. PUBLISH and wills have none: most of their properties travel on as bytes.
+// all walk these tables. Properties that travel with a message stay bytes, and have a table of their own.
 
 #include <optional>
 #include <string_view>
@@ -100,6 +100,19 @@ inline constexpr auto property_fields<Connack> = std::tuple{
     PropertyField{PropertyId::authentication_data, "auth_data", &Connack::authentication_data},
 };
 
+/// Subscription identifiers follow: there may be several.
+template <>
+inline constexpr auto property_fields<Publish> = std::tuple{
+    PropertyField{PropertyId::message_expiry_interval, "expiry", &Publish::expiry_s},
+    PropertyField{PropertyId::topic_alias, "alias", &Publish::topic_alias},
+};
+
+template <>
+inline constexpr auto property_fields<Will> = std::tuple{
+    PropertyField{PropertyId::will_delay_interval, "will_delay", &Will::delay_s},
+    PropertyField{PropertyId::message_expiry_interval, "will_expiry", &Will::expiry_s},
+};
+
 template <>
 inline constexpr auto property_fields<Ack> = std::tuple{
     PropertyField{PropertyId::reason_string, "reason_string", &Ack::reason_string},
@@ -134,10 +147,36 @@ inline constexpr auto property_fields<Auth> = std::tuple{
     PropertyField{PropertyId::reason_string, "reason_string", &Auth::reason_string},
 };
 
+/// A property of a PUBLISH or will that reaches the subscribers as it came; user properties do so too.
+struct MessageProperty {
+  PropertyId id;
+  std::string_view word;  ///< in packet scripts
+};
+inline constexpr MessageProperty message_properties[] = {
+    {PropertyId::payload_format_indicator, "payload_format"},
+    {PropertyId::content_type, "content_type"},
+    {PropertyId::response_topic, "response_topic"},
+    {PropertyId::correlation_data, "correlation"},
+};
+
+inline constexpr PropertySet forwardable_properties = [] {
+  PropertySet all = set_of({PropertyId::user_property});
+  for (const MessageProperty& row : message_properties) all |= set_of({row.id});
+  return all;
+}();
+
 /// `visit` is called with each row of the packet's table; the compiler unrolls the walk.
 template <class AnyPacket, class Visit>
 constexpr void for_each_property(Visit visit) {
   std::apply([&](const auto&... field) { (visit(field), ...); }, property_fields<AnyPacket>);
+}
+
+/// Sets the property's member, if it has one.
+template <class AnyPacket>
+void set_property(AnyPacket& packet, const Property& property) {
+  for_each_property<AnyPacket>([&](const auto& field) {
+    if (field.id == property.id) field.set(packet, property);
+  });
 }
 
 template <class AnyPacket>

@@ -1,5 +1,5 @@
 #pragma once
-// What may stand where: the spec's tables of directions, header flags, properties and reason codes. Internal
+// What may stand where: the spec's tables of directions, header flags and reason codes. Internal
 // to this room.
 
 #include <cstdint>
@@ -28,21 +28,5 @@ Fault check_connect_flags(std::uint8_t first, Version version, bool strict);
 
 /// True if MQTT 5 lets packets of this type carry the code ([MQTT5 2.4] table 2-6).
 bool is_reason_allowed(PacketType type, ReasonCode code);
-
-/// Properties that travel with a message from publisher to subscriber.
-inline constexpr PropertySet forwardable_properties =
-    set_of({PropertyId::payload_format_indicator, PropertyId::content_type, PropertyId::response_topic,
-            PropertyId::correlation_data, PropertyId::user_property});
-
-/// Properties of other packets stand in packet_properties.hpp.
-namespace properties_of {
-
-inline constexpr PropertySet publish =
-    forwardable_properties | set_of({PropertyId::message_expiry_interval, PropertyId::topic_alias,
-                                     PropertyId::subscription_identifier});
-inline constexpr PropertySet will =
-    forwardable_properties | set_of({PropertyId::message_expiry_interval, PropertyId::will_delay_interval});
-
-}  // namespace properties_of
 
 }  // namespace meshmq::mqtt

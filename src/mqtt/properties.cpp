@@ -105,4 +105,24 @@ void append_user_property(std::string& out, std::string_view key, std::string_vi
   w.bytes16(value);
 }
 
+void append_property(std::string& out, const Property& p) {
+  switch (traits_of(p.id).type) {
+    case PropertyType::byte:
+      return append_byte_property(out, p.id, static_cast<std::uint8_t>(p.number));
+    case PropertyType::u16:
+      return append_u16_property(out, p.id, static_cast<std::uint16_t>(p.number));
+    case PropertyType::u32:
+      return append_u32_property(out, p.id, p.number);
+    case PropertyType::varint:
+      return append_varint_property(out, p.id, p.number);
+    case PropertyType::text:
+    case PropertyType::binary:
+      return append_string_property(out, p.id, p.bytes);
+    case PropertyType::pair:
+      return append_user_property(out, p.key, p.bytes);
+    case PropertyType::none:
+      MESHMQ_ASSERT(false, "a property needs its type in property_traits.hpp");
+  }
+}
+
 }  // namespace meshmq::mqtt

@@ -139,5 +139,7 @@ void append_u32_property(std::string& out, PropertyId id, std::uint32_t value);
 void append_varint_property(std::string& out, PropertyId id, std::uint32_t value);
 void append_string_property(std::string& out, PropertyId id, std::string_view value);
 void append_user_property(std::string& out, std::string_view key, std::string_view value);
+/// Appends a property of any type, as its id says.
+void append_property(std::string& out, const Property& p);
 
 }  // namespace meshmq::mqtt

@@ -68,6 +68,10 @@ constexpr PropertyTraits traits_of(PropertyId id) {
   return index < property_table.size() ? property_table[index] : PropertyTraits{};
 }
 
+constexpr bool is_string(PropertyId id) {
+  return traits_of(id).type == PropertyType::text || traits_of(id).type == PropertyType::binary;
+}
+
 /// A set of property ids; all of them are below 64.
 using PropertySet = std::uint64_t;
 

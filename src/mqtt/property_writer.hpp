@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "mqtt/packet.hpp"
+#include "mqtt/packet_properties.hpp"
 #include "mqtt/properties.hpp"
 
 namespace meshmq::mqtt {
@@ -27,9 +27,12 @@ class PropertyWriter {
  public:
   explicit PropertyWriter(std::string& out) : out_(out), length_(out) {}
 
-  void put(const Property& p);
-  void u32(PropertyId id, std::uint32_t value, std::uint32_t if_absent) {
-    if (value != if_absent) append_u32_property(out_, id, value);
+  /// The members that have a row in packet_properties.hpp.
+  template <class AnyPacket>
+  void fields(const AnyPacket& packet) {
+    for_each_property<AnyPacket>([&](const auto& field) {
+      if (field.is_in(packet)) append_property(out_, field.get(packet));
+    });
   }
   void user(const UserProperties& properties) {
     for (const Property& p : properties) append_user_property(out_, p.key, p.bytes);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <deque>
 #include <optional>
 #include <vector>
@@ -16,7 +17,6 @@ namespace meshmq::conformance {
 
 namespace {
 
-using mqtt::PropertyId;
 using mqtt::ReasonCode;
 using mqtt::Version;
 
@@ -68,15 +68,10 @@ class Builder {
     std::vector<Field> others;
     while (const auto field = fields_.take_next()) {
       const std::string value = field->value.value_or("");
-      if (field->key == "payload_format") {
-        mqtt::append_byte_property(encoded, PropertyId::payload_format_indicator,
-                                   static_cast<std::uint8_t>(to_number(value)));
-      } else if (field->key == "content_type") {
-        mqtt::append_string_property(encoded, PropertyId::content_type, value);
-      } else if (field->key == "response_topic") {
-        mqtt::append_string_property(encoded, PropertyId::response_topic, value);
-      } else if (field->key == "correlation") {
-        mqtt::append_string_property(encoded, PropertyId::correlation_data, value);
+      const auto* row = std::find_if(std::begin(mqtt::message_properties), std::end(mqtt::message_properties),
+                                     [&](const auto& one) { return one.word == field->key; });
+      if (row != std::end(mqtt::message_properties)) {
+        mqtt::append_property(encoded, {row->id, mqtt::is_string(row->id) ? 0 : to_number(value), value, {}});
       } else if (field->key == "user") {
         mqtt::append_user_property(encoded, value, fields_.take_text("to"));
       } else {
@@ -135,8 +130,7 @@ class Builder {
     w.payload = text("will_payload");
     w.qos = qos("will_qos");
     w.retain = fields_.take_flag("will_retain", false);
-    w.delay_s = fields_.take_number("will_delay", 0);
-    w.expiry_s = fields_.take_number("will_expiry", mqtt::no_message_expiry);
+    take_properties(w);
     w.properties = message_properties();
     return w;
   }
@@ -149,8 +143,7 @@ class Builder {
     p.qos = qos("qos");
     p.dup = fields_.take_flag("dup", false);
     p.retain = fields_.take_flag("retain", false);
-    p.expiry_s = fields_.take_number("expiry", mqtt::no_message_expiry);
-    p.topic_alias = number16("alias", 0);
+    take_properties(p);
     p.properties = message_properties();
     return p;
   }

@@ -57,7 +57,7 @@ constexpr std::array cases = {
         " 09 0002 00ff 26 0001 'k' 0001 'v' 26 0001 'k' 0000 26 0000 0001 'w' 0001 'w' 0001 'x'",
         "CONNECT v5 clean client='c' will_topic='w' will_payload='x' payload_format=1 content_type='t' "
         "response_topic='r/t' correlation='\\00\\ff' user='k' to='v' user='k' to='' user='' to='w' "
-        "will_expiry=60 will_delay=5 will_qos=1 will_retain"},
+        "will_delay=5 will_expiry=60 will_qos=1 will_retain"},
     // --- CONNACK
     GoodCase{"connack 3.1.1", client, v311, "20 02 01 00", "CONNACK session"},
     GoodCase{"connack 3.1 ignores the flags", client, v31, "20 02 01 00", "CONNACK", Form::variant},

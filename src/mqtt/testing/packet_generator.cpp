@@ -41,7 +41,11 @@ AnyPacket PacketGenerator::with_properties(AnyPacket packet) {
   for_each_property<AnyPacket>([&](const auto& field) {
     if (v5_chance()) field.set(packet, any_value(field.id));
   });
-  packet.user_properties = user_properties();
+  if constexpr (requires { packet.user_properties; }) {
+    packet.user_properties = user_properties();
+  } else {
+    packet.properties = forwardable();
+  }
   return packet;
 }
 
@@ -93,12 +97,9 @@ Connect PacketGenerator::connect() {
 }
 
 Will PacketGenerator::will() {
-  Will will;
+  Will will = with_properties(Will{});
   will.topic = topic();
   will.payload = binary();
-  will.properties = forwardable();
-  if (v5_chance()) will.expiry_s = number();
-  if (v5_chance()) will.delay_s = number();
   will.qos = qos();
   will.retain = chance();
   return will;
@@ -123,9 +124,7 @@ Publish PacketGenerator::publish() {
     p.dup = chance();
   }
   if (version_ != Version::v5) return p;
-  p.properties = forwardable();
-  if (chance()) p.expiry_s = number();
-  if (chance()) p.topic_alias = static_cast<std::uint16_t>(number16() | 1);
+  p = with_properties(p);
   if (p.topic_alias != 0 && chance()) p.topic = {};
   if (reader_ == Role::client) {
     subscription_ids_.clear();
@@ -213,11 +212,11 @@ std::string_view PacketGenerator::topic() {
 
 std::vector<std::string> PacketGenerator::forwardable_list() {
   std::vector<std::string> list;
-  if (chance())
-    append_byte_property(list.emplace_back(), PropertyId::payload_format_indicator, chance() ? 1 : 0);
-  if (chance()) append_string_property(list.emplace_back(), PropertyId::content_type, text());
-  if (chance()) append_string_property(list.emplace_back(), PropertyId::response_topic, topic());
-  if (chance()) append_string_property(list.emplace_back(), PropertyId::correlation_data, binary());
+  for (const MessageProperty& row : message_properties) {
+    Property property = any_value(row.id);
+    if (row.id == PropertyId::response_topic) property.bytes = topic();
+    if (chance()) append_property(list.emplace_back(), property);
+  }
   while (chance()) {
     const std::string_view key = text();
     append_user_property(list.emplace_back(), key, text());

@@ -32,7 +32,7 @@ class Line {
     if (code != ReasonCode::success) text_ += fmt::format(" reason={:02x}", static_cast<unsigned>(code));
   }
   template <class AnyPacket>
-  void properties(const AnyPacket& packet) {
+  void fields(const AnyPacket& packet) {
     for_each_property<AnyPacket>([&](const auto& field) {
       if (!field.is_in(packet)) return;
       const Property p = field.get(packet);
@@ -40,6 +40,10 @@ class Line {
       if (field.is_flag) return flag(field.word, p.number != 0, p.number == 0);
       text_ += fmt::format(" {}={}", field.word, p.number);
     });
+  }
+  template <class AnyPacket>
+  void properties(const AnyPacket& packet) {
+    fields(packet);
     for (const Property& p : packet.user_properties) {
       quoted("user", p.key);
       quoted("to", p.bytes);
@@ -48,26 +52,16 @@ class Line {
   /// Properties that travel with a message, in their order.
   void all(std::string_view encoded) {
     for (const Property& p : PropertyList(encoded)) {
-      switch (p.id) {
-        case PropertyId::payload_format_indicator:
-          text_ += fmt::format(" payload_format={}", p.number);
-          break;
-        case PropertyId::content_type:
-          quoted("content_type", p.bytes);
-          break;
-        case PropertyId::response_topic:
-          quoted("response_topic", p.bytes);
-          break;
-        case PropertyId::correlation_data:
-          quoted("correlation", p.bytes);
-          break;
-        case PropertyId::user_property:
-          quoted("user", p.key);
-          quoted("to", p.bytes);
-          break;
-        default:
-          text_ += fmt::format(" property={:02x}", static_cast<unsigned>(p.id));
+      if (p.id == PropertyId::user_property) {
+        quoted("user", p.key);
+        quoted("to", p.bytes);
       }
+      for (const MessageProperty& row : message_properties) {
+        if (row.id == p.id)
+          is_string(p.id) ? quoted(row.word, p.bytes) : number(row.word, p.number, UINT64_MAX);
+      }
+      if (!contains(forwardable_properties, p.id))
+        text_ += fmt::format(" property={:02x}", static_cast<unsigned>(p.id));
     }
   }
   std::string take() { return std::move(text_); }
@@ -89,8 +83,7 @@ void put_will(const Will& will, Line& line) {
   line.bytes("will_topic", will.topic);
   line.bytes("will_payload", will.payload);
   line.all(will.properties);
-  line.number("will_expiry", will.expiry_s, no_message_expiry);
-  line.number("will_delay", will.delay_s, 0);
+  line.fields(will);
   line.number("will_qos", static_cast<unsigned>(will.qos), 0);
   line.flag("will_retain", will.retain);
 }
@@ -123,8 +116,7 @@ std::string text_of(const Publish& p) {
   line.number("qos", static_cast<unsigned>(p.qos), 0);
   line.flag("dup", p.dup);
   line.flag("retain", p.retain);
-  line.number("expiry", p.expiry_s, no_message_expiry);
-  line.number("alias", p.topic_alias, 0);
+  line.fields(p);
   for (const std::uint32_t id : p.subscription_ids) line.number("subscription", id, 0);
   line.all(p.properties);
   line.bytes("payload", p.payload);
