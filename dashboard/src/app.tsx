@@ -7,13 +7,12 @@ import { useHashLocation } from "wouter/use-hash-location";
 import { nameOf } from "./address";
 import { Frame } from "./frame";
 import { Login } from "./login";
-import { pageGroups } from "./page_table";
+import { usePageGroups } from "./page_table";
 import { Loading } from "./parts/basics";
 import { useSession } from "./session";
 
-const pages = pageGroups.flatMap((group) => group.pages);
-
 export function App() {
+  const pages = usePageGroups().flatMap((group) => group.pages);
   if (!useSession()) return <Login />;
   return (
     <Router hook={useHashLocation}>

@@ -272,6 +272,13 @@ export const en = {
   "banned.lift": "Lift",
   "banned.liftHelp": "{who} may connect again.",
 
+  "role.title": "Role",
+  "role.administrator": "Administrator",
+  "role.viewer": "Viewer",
+  "role.help": "A viewer changes nothing and sees no secrets. An administrator may do everything.",
+  "role.needed": "Only an administrator may do this.",
+  "role.looking": "You are a viewer: you can look, but not change anything.",
+
   "users.admins": "Administrators",
   "users.keys": "API keys",
   "users.usernames": "Users",

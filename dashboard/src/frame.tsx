@@ -14,10 +14,11 @@ import { Link, useLocation } from "wouter";
 import { logOut } from "./api";
 import { setLanguage, useLanguage, useText } from "./i18n";
 import { activeAlarms, useHere, useLiveValue } from "./live";
-import { pageGroups } from "./page_table";
-import { Dialog, Tag } from "./parts/basics";
+import { usePageGroups } from "./page_table";
+import { Dialog, Note, Tag } from "./parts/basics";
 import { ChangePassword } from "./parts/change_password";
-import { useSession } from "./session";
+import { useAdministrators } from "./parts/roles";
+import { useSession, useViewer } from "./session";
 
 export function Logo() {
   return <img src="./icon.svg" width={28} height={28} alt="" />;
@@ -26,6 +27,7 @@ export function Logo() {
 function Navigation() {
   const t = useText();
   const [location] = useLocation();
+  const pageGroups = usePageGroups();
   const alarms = useLiveValue(activeAlarms);
   const current = (to: string) => location === to || (to !== "/" && location.startsWith(`${to}/`));
   return (
@@ -89,6 +91,7 @@ export function Preferences() {
 function Account() {
   const t = useText();
   const session = useSession();
+  useAdministrators();
   const [changing, setChanging] = useState(false);
   return (
     <>
@@ -114,6 +117,7 @@ export function Frame({ children }: { children: ReactNode }) {
   const t = useText();
   const state = useLiveValue((live) => live.state);
   const here = useHere();
+  const viewer = useViewer();
   const [open, setOpen] = useState(false);
   const [location] = useLocation();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the menu closes when the page changes
@@ -160,6 +164,11 @@ export function Frame({ children }: { children: ReactNode }) {
           <Account />
         </header>
         <main className="content" id="main" data-page={location} tabIndex={-1} style={{ outline: "none" }}>
+          {viewer && (
+            <div style={{ marginBottom: 14 }}>
+              <Note>{t("role.looking")}</Note>
+            </div>
+          )}
           {children}
         </main>
       </div>

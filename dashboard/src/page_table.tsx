@@ -35,6 +35,7 @@ import { Subscriptions } from "./pages/subscriptions";
 import { Topics } from "./pages/topics";
 import { Trace } from "./pages/trace";
 import { Users } from "./pages/users";
+import { useViewer } from "./session";
 
 const Tools = lazy(() => import("./pages/tools"));
 
@@ -43,11 +44,13 @@ interface PageRow {
   text: TextKey;
   icon: LucideIcon;
   view: ComponentType<object>;
+  /** The page shows secrets: a viewer does not have it. */
+  secret?: boolean;
   /** The page of one item, at `<to>/<name>`. */
   detail?: (name: string) => ReactNode;
 }
 
-export const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
+const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
   {
     pages: [
       { to: "/", text: "nav.overview", icon: LayoutDashboard, view: Overview },
@@ -85,8 +88,17 @@ export const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
       { to: "/banned", text: "nav.banned", icon: Ban, view: Banned },
       { to: "/users", text: "nav.users", icon: CircleUser, view: Users },
       { to: "/settings", text: "nav.settings", icon: SettingsIcon, view: Settings },
-      { to: "/backups", text: "nav.backups", icon: Archive, view: Backups },
+      { to: "/backups", text: "nav.backups", icon: Archive, view: Backups, secret: true },
       { to: "/trace", text: "nav.trace", icon: Search, view: Trace },
     ],
   },
 ];
+
+/** The pages of whoever is logged in. */
+export function usePageGroups() {
+  const viewer = useViewer();
+  return pageGroups.map((group) => ({
+    ...group,
+    pages: group.pages.filter((page) => !(viewer && page.secret)),
+  }));
+}

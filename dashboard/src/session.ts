@@ -1,10 +1,12 @@
 // Who has logged in: a bearer token, kept for this tab only. Never a cookie, so that no other site can use it.
 
 import { useSyncExternalStore } from "react";
+import type { Role } from "./types";
 
 export interface Session {
   token: string;
   username: string;
+  role: Role;
   /** Milliseconds since 1970. */
   until: number;
 }
@@ -67,6 +69,11 @@ export function onSession(listener: () => void): () => void {
 
 export function useSession(): Session | null {
   return useSyncExternalStore(onSession, session);
+}
+
+/** Pages offer a viewer nothing that the node would refuse. The node decides all the same. */
+export function useViewer(): boolean {
+  return useSession()?.role === "viewer";
 }
 
 export function useLoginOver(): boolean {

@@ -130,7 +130,16 @@ export interface Shedding {
   loads?: Record<string, number>;
 }
 
+export type Role = "administrator" | "viewer";
+
+export interface Administrator {
+  username: string;
+  tags: string;
+  role: Role;
+}
+
 export interface Application {
+  role: Role;
   app_id: string;
   secret: string;
   name: string;

@@ -270,6 +270,13 @@ export const zh: Record<keyof typeof en, string> = {
   "banned.lift": "解除",
   "banned.liftHelp": "{who} 将可以重新连接。",
 
+  "role.title": "角色",
+  "role.administrator": "管理员",
+  "role.viewer": "查看者",
+  "role.help": "查看者不能做任何修改，也看不到机密。管理员可以执行所有操作。",
+  "role.needed": "只有管理员可以执行此操作。",
+  "role.looking": "您是查看者：可以查看，但不能修改。",
+
   "users.admins": "管理员",
   "users.keys": "API 密钥",
   "users.usernames": "用户",

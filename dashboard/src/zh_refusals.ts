@@ -60,6 +60,10 @@ export const zhRefusals: Record<string, string> = {
   "Too many attempts with wrong credentials.": "错误凭据的尝试次数过多。",
   "Password Error": "用户名或密码错误",
   "Username or password undefined": "未填写用户名或密码",
+  "A viewer may not do this: it takes the role administrator.": "查看者不能执行此操作：需要管理员角色。",
+  "{name} is {key} and keeps all rights": "{name} 是 {key}，必须保留全部权限",
+  "{name} is the last administrator: make another one first": "{name} 是最后一位管理员：请先指定另一位",
+  "the body names no limit": "请求体中没有指定任何限制",
   "Username Not Found": "没有这个用户",
   "Username Already Exist": "用户名已存在",
   "The password is one that everybody knows: choose another one first.":

@@ -285,12 +285,18 @@ export const zhSettings: Record<string, string> = {
     "挂载点：加在客户端所有主题和主题过滤器之前的前缀，客户端不可见；%c：客户端 ID，%u：用户名",
   "Where sessions with an expiry are kept: disk: they outlive a crash; memory: only a clean stop":
     "有过期时间的会话保存在哪里：disk：崩溃后仍在；memory：仅在正常停止后仍在",
-  "The older name of zone.*.rate_limit.conn_messages_in, which overrides it": "zone.*.rate_limit.conn_messages_in 的旧名称；两者都设置时以新名称为准",
-  "Messages that one client may publish in a time; a faster one is slowed": "单个客户端在一段时间内可发布的消息数；超出则被减速",
-  "Bytes that one client may send in a time; a faster one is slowed": "单个客户端在一段时间内可发送的字节数；超出则被减速",
-  "One client's messages and their copies for subscribers, in a time": "一段时间内单个客户端的消息及其发给订阅者的副本数",
-  "Messages and copies of all the zone's clients on one node, in a time": "一段时间内该区域在单个节点上所有客户端的消息及副本数",
-  "Bytes that each of its clients may send in a time, unless their zone has such a limit": "其每个客户端在一段时间内可发送的字节数；区域设有此限制时以区域为准",
+  "The older name of zone.*.rate_limit.conn_messages_in, which overrides it":
+    "zone.*.rate_limit.conn_messages_in 的旧名称；两者都设置时以新名称为准",
+  "Messages that one client may publish in a time; a faster one is slowed":
+    "单个客户端在一段时间内可发布的消息数；超出则被减速",
+  "Bytes that one client may send in a time; a faster one is slowed":
+    "单个客户端在一段时间内可发送的字节数；超出则被减速",
+  "One client's messages and their copies for subscribers, in a time":
+    "一段时间内单个客户端的消息及其发给订阅者的副本数",
+  "Messages and copies of all the zone's clients on one node, in a time":
+    "一段时间内该区域在单个节点上所有客户端的消息及副本数",
+  "Bytes that each of its clients may send in a time, unless their zone has such a limit":
+    "其每个客户端在一段时间内可发送的字节数；区域设有此限制时以区域为准",
   "Whether QoS 0 messages wait too": "QoS 0 消息是否也进入消息队列",
   "Whether clients come in that no other way of authentication knows":
     "是否允许匿名登录：其他认证方式都不认识的客户端能否接入",
@@ -537,6 +543,8 @@ export const zhSettings: Record<string, string> = {
   "a topic filter, a regular expression and a target, such as x/# ^x/(.+)$ z/$1":
     "主题过滤器、正则表达式和目标主题，例如 x/# ^x/(.+)$ z/$1",
   "a topic filter, perhaps shared": "主题过滤器，可以是共享订阅",
+  "an amount above 0 and a duration, such as 100,10s or 100KB,10s":
+    "大于 0 的数量和一段时长，例如 100,10s 或 100KB,10s",
   "a count and two durations, such as 30, 1m, 5m": "一个次数和两个时长，例如 30, 1m, 5m",
   "the beginning of a topic, without wildcards, such as devices/%c/":
     "主题的开头部分，不含通配符，例如 devices/%c/",

@@ -1,11 +1,11 @@
-import { Button, Tabs } from "@mantine/core";
+import { Tabs } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { useEffect } from "react";
 import { get, post, remove } from "../api";
 import { moment } from "../format";
 import { useServerText, useText } from "../i18n";
 import { activeAlarms, useLiveValue } from "../live";
-import { ConfirmButton, Name, Page, Refresh, useAct } from "../parts/basics";
+import { ActButton, ConfirmButton, Name, Page, Refresh, useAct } from "../parts/basics";
 import { NodeLink } from "../parts/links";
 import { DataTable } from "../parts/table";
 import type { Alarm } from "../types";
@@ -49,13 +49,13 @@ function List({ which }: { which: "activated" | "deactivated" }) {
               title: t("common.actions"),
               kind: "acts" as const,
               cell: (row: Row) => (
-                <Button
+                <ActButton
                   size="xs"
                   variant="default"
                   onClick={() => act(() => post("alarms/deactivated", { node: row.node, name: row.name }))}
                 >
                   {t("alarms.deactivate")}
-                </Button>
+                </ActButton>
               ),
             }
           : { title: t("alarms.until"), cell: (row: Row) => at(row.deactivate_at) },

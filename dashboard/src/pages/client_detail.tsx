@@ -1,10 +1,11 @@
-import { Button, Select, TextInput } from "@mantine/core";
+import { Select, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { get, path, post, remove } from "../api";
 import { bytes, count, given } from "../format";
 import { textKeysBelow, useText } from "../i18n";
 import {
+  ActButton,
   Card,
   ConfirmButton,
   ErrorNote,
@@ -60,13 +61,13 @@ function Subscriptions({ id }: { id: string }) {
             title: t("common.actions"),
             kind: "acts",
             cell: (row) => (
-              <Button
+              <ActButton
                 size="xs"
                 variant="default"
                 onClick={() => act(() => post("mqtt/unsubscribe", { clientid: id, topic: row.topic }))}
               >
                 {t("clients.unsubscribe")}
-              </Button>
+              </ActButton>
             ),
           },
         ]}
@@ -92,9 +93,9 @@ function Subscriptions({ id }: { id: string }) {
           value={qos}
           onChange={(value) => setQos(value ?? "0")}
         />
-        <Button type="submit" variant="default" loading={busy} disabled={!topic}>
+        <ActButton type="submit" variant="default" loading={busy} disabled={!topic}>
           {t("clients.subscribe")}
-        </Button>
+        </ActButton>
       </form>
     </div>
   );

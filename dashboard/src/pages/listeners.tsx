@@ -1,10 +1,9 @@
-import { Button } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { get, path, put } from "../api";
 import { count } from "../format";
 import { useText } from "../i18n";
 import { useNodeNames } from "../live";
-import { ConfirmButton, Name, Page, Refresh, Tag, useAct } from "../parts/basics";
+import { ActButton, ConfirmButton, Name, Page, Refresh, Tag, useAct } from "../parts/basics";
 import { DataTable } from "../parts/table";
 import type { Listener } from "../types";
 
@@ -69,9 +68,9 @@ export function ListenersOf({ node }: { node: string }) {
                 />
               </span>
             ) : (
-              <Button size="xs" loading={busy} onClick={() => act(() => put(target(row, "start")))}>
+              <ActButton size="xs" loading={busy} onClick={() => act(() => put(target(row, "start")))}>
                 {t("common.start")}
-              </Button>
+              </ActButton>
             ),
         },
       ]}

@@ -6,6 +6,7 @@ import { useState } from "react";
 import { get, post, put } from "../api";
 import { useServerText, useText } from "../i18n";
 import {
+  ActButton,
   DialogAbout,
   ErrorNote,
   Form,
@@ -161,9 +162,9 @@ export function Settings() {
         found.data && (
           <div className="row">
             <Refresh keys={[["configs"]]} />
-            <Button variant="default" loading={busy} onClick={() => act(() => post("configs/reload"))}>
+            <ActButton variant="default" loading={busy} onClick={() => act(() => post("configs/reload"))}>
               {t("settings.reload")}
-            </Button>
+            </ActButton>
           </div>
         )
       }
@@ -247,14 +248,14 @@ export function Settings() {
                 title: t("common.actions"),
                 kind: "acts",
                 cell: (row) => (
-                  <Button
+                  <ActButton
                     size="xs"
                     variant="default"
                     aria-label={t("settings.edit", { key: row.key })}
                     onClick={() => setEdited(row.key)}
                   >
                     {t("settings.change")}
-                  </Button>
+                  </ActButton>
                 ),
               },
             ]}

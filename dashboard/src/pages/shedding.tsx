@@ -1,12 +1,12 @@
 // Clients that are sent to other nodes: evacuation of a node, rebalancing of the cluster.
 
-import { Button, NumberInput } from "@mantine/core";
+import { NumberInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { get, path, post, remove } from "../api";
 import { count } from "../format";
 import { useText } from "../i18n";
-import { ErrorNote, Loading, Meter, Tag, useAct } from "../parts/basics";
+import { ActButton, ErrorNote, Loading, Meter, Tag, useAct } from "../parts/basics";
 import type { Shedding } from "../types";
 
 export function Shed({ node, what }: { node: string; what: "evacuation" | "rebalancing" }) {
@@ -49,18 +49,18 @@ export function Shed({ node, what }: { node: string; what: "evacuation" | "rebal
               value={rate}
               onChange={setRate}
             />
-            <Button
+            <ActButton
               variant="default"
               loading={busy}
               onClick={() => act(() => post(target, typeof rate === "number" ? { rate } : {}), "")}
             >
               {t("common.start")}
-            </Button>
+            </ActButton>
           </>
         ) : (
-          <Button variant="default" loading={busy} onClick={() => act(() => remove(target), "")}>
+          <ActButton variant="default" loading={busy} onClick={() => act(() => remove(target), "")}>
             {t("common.stop")}
-          </Button>
+          </ActButton>
         )}
       </div>
     </div>

@@ -8,6 +8,7 @@ import { bytes, count, moment } from "../format";
 import { type TextKey, useServerText, useText } from "../i18n";
 import { useHere, useNodeNames } from "../live";
 import {
+  ActButton,
   Card,
   ConfirmButton,
   DialogAbout,
@@ -24,6 +25,7 @@ import {
 import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
+import { useViewer } from "../session";
 
 const LOG_BYTES = 65536;
 const KINDS = ["clientid", "topic", "ip_address"] as const;
@@ -179,13 +181,13 @@ function Traces() {
                   {t("common.download")}
                 </Button>
                 {row.status !== "stopped" && (
-                  <Button
+                  <ActButton
                     size="xs"
                     variant="default"
                     onClick={() => act(() => put(path("trace", row.name, "stop")))}
                   >
                     {t("common.stop")}
-                  </Button>
+                  </ActButton>
                 )}
                 <ConfirmButton
                   label={t("common.delete")}
@@ -316,13 +318,13 @@ function SlowSubscriptions() {
     <div className="stack">
       <div className="row" style={{ justifyContent: "flex-end" }}>
         <Refresh keys={keys} />
-        <Button
+        <ActButton
           variant="default"
           disabled={!found.data}
           onClick={() => act(() => remove("slow_subscriptions"))}
         >
           {t("common.clear")}
-        </Button>
+        </ActButton>
       </div>
       <DataTable
         label={t("trace.slow")}
@@ -377,9 +379,9 @@ function CountedTopics() {
           value={topic}
           onChange={(event) => setTopic(event.currentTarget.value)}
         />
-        <Button type="submit" loading={busy} disabled={!topic || !found.data}>
+        <ActButton type="submit" loading={busy} disabled={!topic || !found.data}>
           {t("trace.addTopic")}
-        </Button>
+        </ActButton>
         <Refresh keys={keys} />
       </form>
       <DataTable
@@ -468,12 +470,13 @@ const tabs: { value: string; text: TextKey; panel: () => ReactNode }[] = [
 
 export function Trace() {
   const t = useText();
+  const viewer = useViewer();
   return (
     <Page title={t("nav.trace")}>
       <Tabs defaultValue="traces" keepMounted={false}>
         <Tabs.List mb="md">
           {tabs.map(({ value, text }) => (
-            <Tabs.Tab key={value} value={value}>
+            <Tabs.Tab key={value} value={value} disabled={viewer && value === "audit"}>
               {t(text)}
             </Tabs.Tab>
           ))}

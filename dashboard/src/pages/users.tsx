@@ -10,8 +10,9 @@ import { Card, ConfirmButton, FormButton, Note, Page, Refresh, useAct } from "..
 import { ChangePassword } from "../parts/change_password";
 import { type Field, FieldsForm, PASSWORD_MIN, type Values } from "../parts/fields_form";
 import { useList } from "../parts/list";
+import { RoleSelect, useAdministrators } from "../parts/roles";
 import { DataTable } from "../parts/table";
-import { useSession } from "../session";
+import { useSession, useViewer } from "../session";
 import type { Application } from "../types";
 
 /** Refusals are shown in the form. */
@@ -20,16 +21,19 @@ function AskButton({
   keys,
   fields,
   small,
+  withRole,
   onSubmit,
 }: {
   label: string;
   keys: string[][];
   fields: Field[];
   small?: boolean;
+  withRole?: boolean;
   onSubmit: (values: Values) => Promise<unknown>;
 }) {
   const t = useText();
   const { attempt } = useAct(keys);
+  const [role, setRole] = useState("viewer");
   return (
     <FormButton label={label} {...(small ? { size: "xs", variant: "default" } : {})}>
       {(close) => (
@@ -37,10 +41,19 @@ function AskButton({
           submit={t("common.save")}
           fields={fields}
           onSubmit={async (values) => {
-            await attempt(() => onSubmit(values));
+            await attempt(() => onSubmit(withRole ? { ...values, role } : values));
             close();
           }}
-        />
+        >
+          {withRole && (
+            <RoleSelect
+              label={t("role.title")}
+              description={t("role.help")}
+              value={role}
+              onChange={setRole}
+            />
+          )}
+        </FieldsForm>
       )}
     </FormButton>
   );
@@ -85,10 +98,7 @@ function Admins() {
   const keys = [["users"]];
   const { act } = useAct(keys);
   const me = useSession()?.username;
-  const found = useQuery({
-    queryKey: ["users"],
-    queryFn: () => get<{ username: string; tags: string }[]>("users"),
-  });
+  const found = useAdministrators();
   return (
     <Section
       help="users.adminsHelp"
@@ -97,6 +107,7 @@ function Admins() {
         <AskButton
           label={t("common.add")}
           keys={keys}
+          withRole
           onSubmit={(values) => post("users", values)}
           fields={[
             { name: "username", label: "login.username" },
@@ -113,6 +124,18 @@ function Admins() {
         rowKey={(row) => row.username}
         columns={[
           { title: t("login.username"), cell: (row) => <strong>{row.username}</strong> },
+          {
+            title: t("role.title"),
+            cell: (row) => (
+              <RoleSelect
+                size="xs"
+                w={140}
+                aria-label={`${t("role.title")} ${row.username}`}
+                value={row.role}
+                onChange={(role) => act(() => put(path("users", row.username), { role }))}
+              />
+            ),
+          },
           { title: t("users.tags"), cell: (row) => given(row.tags) },
           {
             title: t("common.actions"),
@@ -165,6 +188,7 @@ function Keys() {
         <AskButton
           label={t("common.add")}
           keys={keys}
+          withRole
           onSubmit={add}
           fields={[
             { name: "app_id", label: "users.id" },
@@ -188,6 +212,18 @@ function Keys() {
         rowKey={(row) => row.app_id}
         columns={[
           { title: t("users.id"), cell: (row) => <strong className="mono">{row.app_id}</strong> },
+          {
+            title: t("role.title"),
+            cell: (row) => (
+              <RoleSelect
+                size="xs"
+                w={140}
+                aria-label={`${t("role.title")} ${row.app_id}`}
+                value={row.role}
+                onChange={(role) => act(() => put(path("apps", row.app_id), { role }))}
+              />
+            ),
+          },
           { title: t("common.name"), cell: (row) => given(row.name) },
           {
             title: t("users.secret"),
@@ -301,12 +337,15 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
 
 export function Users() {
   const t = useText();
+  const viewer = useViewer();
   return (
     <Page title={t("nav.users")}>
       <Tabs defaultValue="admins" keepMounted={false}>
         <Tabs.List mb="md">
           <Tabs.Tab value="admins">{t("users.admins")}</Tabs.Tab>
-          <Tabs.Tab value="keys">{t("users.keys")}</Tabs.Tab>
+          <Tabs.Tab value="keys" disabled={viewer}>
+            {t("users.keys")}
+          </Tabs.Tab>
           <Tabs.Tab value="usernames">{t("users.usernames")}</Tabs.Tab>
           <Tabs.Tab value="clientids">{t("users.clientids")}</Tabs.Tab>
         </Tabs.List>

@@ -6,6 +6,7 @@ import { RefreshCw } from "lucide-react";
 import { Fragment, type ReactNode, useRef, useState } from "react";
 import { ApiError } from "../api";
 import { useErrorText, useText } from "../i18n";
+import { useViewer } from "../session";
 import { tellDone, tellFailed } from "./told";
 
 export type Tone = "good" | "warn" | "bad" | "accent" | "plain";
@@ -227,6 +228,13 @@ export function DialogAbout<Subject>({
   );
 }
 
+/** A button that changes something: a viewer cannot press it. */
+export function ActButton(button: ButtonProps & { type?: "submit"; onClick?: () => void }) {
+  const t = useText();
+  const viewer = useViewer();
+  return <Button {...button} {...(viewer ? { disabled: true, title: t("role.needed") } : {})} />;
+}
+
 /** A button that asks before it does. */
 export function ConfirmButton({
   label,
@@ -239,9 +247,9 @@ export function ConfirmButton({
   const [busy, setBusy] = useState(false);
   return (
     <>
-      <Button variant="default" size="xs" {...button} onClick={() => setOpen(true)}>
+      <ActButton variant="default" size="xs" {...button} onClick={() => setOpen(true)}>
         {label}
-      </Button>
+      </ActButton>
       <Dialog open={open} onClose={() => setOpen(false)} title={label}>
         <Text size="sm">{help}</Text>
         <div className="row" style={{ justifyContent: "flex-end", marginTop: 22 }}>
@@ -280,9 +288,9 @@ export function FormButton({
   const [open, setOpen] = useState(false);
   return (
     <>
-      <Button {...button} onClick={() => setOpen(true)}>
+      <ActButton {...button} onClick={() => setOpen(true)}>
         {label}
-      </Button>
+      </ActButton>
       <Dialog open={open} onClose={() => setOpen(false)} title={title ?? label}>
         {children(() => setOpen(false))}
       </Dialog>

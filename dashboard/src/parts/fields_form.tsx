@@ -1,7 +1,7 @@
 // A form of text fields that says itself why its answer was refused.
 
 import { PasswordInput, TextInput } from "@mantine/core";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { ApiError } from "../api";
 import { type TextKey, useErrorText, useText } from "../i18n";
 import { Form, Note } from "./basics";
@@ -28,10 +28,13 @@ export function FieldsForm({
   fields,
   submit,
   onSubmit,
+  children,
 }: {
   fields: Field[];
   submit: string;
   onSubmit: (values: Values) => Promise<unknown>;
+  /** Other inputs, below the fields. */
+  children?: ReactNode;
 }) {
   const t = useText();
   const errorText = useErrorText();
@@ -76,6 +79,7 @@ export function FieldsForm({
           />
         );
       })}
+      {children}
       {problem && <Note tone="bad">{problem}</Note>}
     </Form>
   );

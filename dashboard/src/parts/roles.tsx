@@ -1,0 +1,42 @@
+// Roles of users and API keys.
+
+import { Select, type SelectProps } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import { useEffect } from "react";
+import { get } from "../api";
+import { useText } from "../i18n";
+import { setSession, useSession, useViewer } from "../session";
+import type { Administrator, Role } from "../types";
+
+const ROLES: Role[] = ["administrator", "viewer"];
+
+export function RoleSelect({
+  onChange,
+  ...select
+}: { onChange: (role: string) => void } & Pick<
+  SelectProps,
+  "value" | "label" | "description" | "aria-label" | "size" | "w"
+>) {
+  const t = useText();
+  const viewer = useViewer();
+  return (
+    <Select
+      {...select}
+      disabled={viewer}
+      allowDeselect={false}
+      data={ROLES.map((value) => ({ value, label: t(`role.${value}`) }))}
+      onChange={(role) => role && onChange(role)}
+    />
+  );
+}
+
+/** The users of the dashboard. The login takes its role from the list: somebody may have changed it. */
+export function useAdministrators() {
+  const session = useSession();
+  const found = useQuery({ queryKey: ["users"], queryFn: () => get<Administrator[]>("users") });
+  const role = found.data?.data.find((user) => user.username === session?.username)?.role;
+  useEffect(() => {
+    if (session && role && role !== session.role) setSession({ ...session, role });
+  }, [session, role]);
+  return found;
+}
