@@ -313,7 +313,7 @@ class RestApi(SceneTest):
 
         api.data("create_user", body={"username": "eve", "password": "secret"})
         api.data("update_user", username="eve", body={"tags": "night"})
-        self.assertIn({"username": "eve", "tags": "night"}, api.data("list_users"))
+        self.assertIn({"username": "eve", "tags": "night", "role": "administrator"}, api.data("list_users"))
         self.assertEqual(api.call("auth_user", body={"username": "eve", "password": "guess"})["code"], 103)
         token = api.data("auth_user", body={"username": "eve", "password": "secret"})["token"]
         bearer = {"Authorization": f"Bearer {token}"}

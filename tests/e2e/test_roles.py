@@ -15,6 +15,9 @@ SETTINGS = {
     "auth.user.1.username": "known",
     "auth.user.1.password": "hush-client",
     "cluster.etcd.server": "http://etcd:hush-url@127.0.0.1:1",
+    "auth.http.auth_req.url": "http://127.0.0.1:1/auth?key=hush-query",
+    "auth.http.auth_req.params": "username=%u,key=hush-parameter",
+    "auth.http.auth_req.headers.x-key": "hush-header",
 }
 # Said once more here, so that a route cannot be opened to viewers unnoticed.
 OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery"}
@@ -48,6 +51,7 @@ class Roles(SceneTest):
         admin.data("add_username", body={"username": "known", "password": "hush-client"})
         node.ctl("trace", "start", "client", "known", "known")
         node.client("known", username="known", password="hush-client")
+        node.client("stranger", version=5, username="stranger", password="hush-guess", expect=0x88)
         before = exported(admin)
         viewer = Api(node, "known", "hush-key")
         names = {"node": node.name, "key": "cluster.etcd.server", "name": admin.data("list_traces")[0]["name"]}
