@@ -103,10 +103,10 @@ def check_drivers(debian, package):
     """Each is missed by its name, and found with its libraries once its package is there."""
     for driver, settings in DRIVERS.items():
         check = f"meshmq check-config {settings} 2>&1"
-        expect(f"meshmq-{driver}" in debian.run("sh", "-c", f"! {check}"), True, f"the node asks for meshmq-{driver}")
+        expect(f"meshmq-{driver}" in debian.run_script(check, PATIENCE).stdout, True, f"meshmq-{driver} is missed")
         shutil.copy(driver_package(package, driver), debian.root / "tmp/driver.deb")
         debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/driver.deb", network=True)
-        debian.run("sh", "-c", check)
+        expect(debian.run_script(check, PATIENCE).returncode, 0, f"with meshmq-{driver} the check ends with")
         debian.run("dpkg", "--purge", f"meshmq-{driver}")
 
 
