@@ -119,9 +119,9 @@ class MysqlConnection final : public Connection {
 
   void set_tls(const TlsOptions& tls) {
     const auto on = static_cast<my_bool>(tls.on);
-    const auto checks_name = static_cast<my_bool>(tls.on && tls.checks_name());
     set(MYSQL_OPT_SSL_ENFORCE, &on);
-    set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
+    // Only this keeps the library from sending the password to a server without TLS. log_in() relaxes it.
+    set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &on);
     if (!tls.on) return;
     if (tls.verify) set(MYSQL_OPT_SSL_CA, tls.cacertfile.c_str());
     if (!tls.certfile.empty()) set(MYSQL_OPT_SSL_CERT, tls.certfile.c_str());
@@ -138,6 +138,8 @@ class MysqlConnection final : public Connection {
     const std::function<void()> greeted = [&] {
       // The library has one name for dialling, which was the address, and for the certificate.
       std::free(std::exchange(handle_->host, ::strdup(options().tls.name_of(server).c_str())));
+      const auto checks_name = static_cast<my_bool>(options().tls.on && options().tls.checks_name());
+      set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
       watch = watch_tls();
     };
     on_greeting = &greeted;
