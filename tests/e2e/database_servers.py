@@ -175,6 +175,10 @@ class Redis(Server):
     def cli(self, *words):
         return self.run("redis-cli", "-c", "-p", self.port, "-a", SECRET, *words).strip()
 
+    def probe(self):
+        if self.cli("PING") != "PONG":
+            raise Failed("still loading")
+
     def fill(self):
         for user in ("ann", ODD_NAME, "chief"):
             self.cli("HSET", f"mqtt_user:{user}", "password", "public", "is_superuser", int(user == "chief"))

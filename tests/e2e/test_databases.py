@@ -82,6 +82,8 @@ class EveryDatabase:
         topics = ("up/ann", "up/bob", "down/1", "room")
         self.assertEqual([ann.puback_code(topic, "x") < 0x80 for topic in topics], [True, False, False, True])
         self.assertEqual([code == 0 for code in ann.try_subscribe(*topics)], [False, False, True, True])
+        told = node.ctl("trace", "explain", ann.client_id, "room", "--publisher", ann.client_id, code=None).out
+        self.assertRegex(told, rf"{self.row_of_room} \(allow .*'room'.* of {self.kind.name}, .*%u = 'ann'")
         if self.has_superusers:
             begin(node, "chief").connected().subscribe("up/bob")
         self.assertNotIn(servers.SECRET, node.log())
@@ -142,6 +144,8 @@ class WithLogin:
 
 
 class EverySql(EveryDatabase, WithLogin):
+    row_of_room = 4
+
     def test_the_last_row_decides_and_rows_for_all_hold_without_a_name(self):
         node = self.node()
         self.assertEqual(begin(node).connected().try_subscribe("down/+", "down/#"), [0, NOT_AUTHORIZED])
@@ -155,7 +159,8 @@ class EverySql(EveryDatabase, WithLogin):
         with self.server.stopped():
             self.server.more = ["--ssl=off"]
         try:
-            self.assert_fails(self.node({"ssl": "on", "ssl.verify": "false"}), "support|has no TLS")
+            # Had the password been sent, the error would be about it.
+            self.assert_fails(self.node({"ssl": "on", "ssl.verify": "false", "password": "wrong"}), "not support")
         finally:
             with self.server.stopped():
                 self.server.more = []
@@ -183,7 +188,7 @@ class MariaDb(EverySql, WithServer):
 
 
 class Redis(EveryDatabase, WithLogin, WithServer):
-    kind = servers.Redis
+    kind, row_of_room = servers.Redis, 3
 
     def test_a_user_of_redis_reads_bcrypt_in_another_database(self):
         self.server.cli("ACL", "SETUSER", "reader", "on", ">its-own", "~*", "+@read", "+select")
@@ -233,7 +238,8 @@ class Redis(EveryDatabase, WithLogin, WithServer):
 
 
 class Ldap(EveryDatabase, WithLogin, WithServer):
-    kind, refusal, has_superusers = servers.Slapd, BAD_PASSWORD, False
+    kind, row_of_room = servers.Slapd, 1
+    refusal, has_superusers = BAD_PASSWORD, False
 
     def test_the_directory_checks_passwords_and_never_gets_an_empty_one(self):
         node = self.node({"bind_as_user": "true", "pool": 1}, **{key: "1m" for key in NO_CACHE})
@@ -250,12 +256,12 @@ class Ldap(EveryDatabase, WithLogin, WithServer):
 
 
 class MockMongo(EveryDatabase, WithServer):
-    kind = servers.MockMongo
+    kind, row_of_room = servers.MockMongo, 2
 
 
 @unittest.skipUnless(servers.MONGOD, "Debian has no mongod: name one in MESHMQ_MONGOD")
 class Mongod(EveryDatabase, WithLogin, WithServer):
-    kind = servers.Mongod
+    kind, row_of_room = servers.Mongod, 2
 
     def test_a_replica_set_is_followed_whichever_member_hangs(self):
         members = [self.another_server(servers.Mongod, port, "--replSet=mqtt") for port in (27021, 27022, 27023)]

@@ -39,10 +39,10 @@ Result<const Driver*> load_driver(const std::string& name) {
   if (name == "redis") return &redis_driver();
   auto driver = open_library(name);
   if (driver) return driver;
-  return fail(driver.error().code,
-              fmt::format("auth.{0} needs its driver: {1}. Install the package meshmq-{0}, or build MeshMQ "
-                          "with {2} installed",
-                          name, driver.error().message, development_package(name)));
+  return fail(driver.error().code, fmt::format("auth.{0} needs its driver: {1}. Install the Debian packages "
+                                               "meshmq and meshmq-{0}, or build MeshMQ "
+                                               "with {2} installed",
+                                               name, driver.error().message, development_package(name)));
 }
 
 }  // namespace meshmq::access::db
