@@ -56,11 +56,25 @@ BinarySender::BinarySender(const Term& from_pid, std::string_view to_name) {
 }
 
 void BinarySender::append(std::string_view payload, std::string& out) const {
+  append_head(payload.size(), out);
+  out += payload;
+}
+
+void BinarySender::append_head(std::size_t payload_size, std::string& out) const {
   const std::size_t at = out.size();
   out += head_;
   ByteWriter w(out);
-  w.bytes32(payload);
-  w.patch_u32(at, static_cast<std::uint32_t>(out.size() - at - 4));
+  w.u32(static_cast<std::uint32_t>(payload_size));
+  w.patch_u32(at, static_cast<std::uint32_t>(out.size() - at - 4 + payload_size));
+}
+
+std::optional<std::string_view> BinaryReceiver::binary_in(std::string_view body) {
+  if (control_.empty() || !body.starts_with(control_)) {
+    const auto decoded = decode_control(body);
+    if (!decoded) return std::nullopt;
+    control_ = body.substr(0, body.size() - decoded->message.size());
+  }
+  return binary_of({.message = body.substr(control_.size())});
 }
 
 std::optional<std::string_view> binary_of(const ControlMessage& message) {

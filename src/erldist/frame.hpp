@@ -91,12 +91,24 @@ class BinarySender {
   BinarySender(const Term& from_pid, std::string_view to_name);
   /// Appends the frame to `out`: one copy of the payload.
   void append(std::string_view payload, std::string& out) const;
+  /// Appends what stands before a payload of this size.
+  void append_head(std::size_t payload_size, std::string& out) const;
 
  private:
   std::string head_;
 };
 /// The binary inside a REG_SEND, or nullopt.
 std::optional<std::string_view> binary_of(const ControlMessage& message);
+
+/// The other end of a BinarySender. The control term is decoded only if it differs from the one before.
+class BinaryReceiver {
+ public:
+  /// The binary inside a frame body, or nullopt.
+  std::optional<std::string_view> binary_in(std::string_view body);
+
+ private:
+  std::string control_;
+};
 
 /// Liveness of one connection: says when to tick and when the peer is dead. A tick is due when nothing was
 /// sent for a quarter of `tick_time`; a peer is dead when nothing came for all of it.

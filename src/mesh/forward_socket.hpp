@@ -1,51 +1,61 @@
 #pragma once
-// A forwarding connection on a worker's loop: the socket that dial_forward() or forward_accepted() handed
-// over.
+// A forwarding connection of a worker: the socket that dial_forward() or forward_accepted() handed over.
 
 #include <cstddef>
-#include <memory>
+#include <functional>
 #include <string>
 #include <string_view>
 
-#include "base/result.hpp"
 #include "base/time.hpp"
+#include "erldist/frame.hpp"
 #include "mesh/mesh.hpp"
 
 namespace meshmq::mesh {
 
-/// What a link tells its worker, from the loop, never from within send() or close().
-class ForwardSocketEvents {
- public:
-  /// One frame, whole; borrowed for the call.
-  virtual void frame(std::string_view payload) = 0;
-  /// Something was written; `queued` bytes still wait.
-  virtual void written(std::size_t queued) = 0;
-  /// The connection is gone, by either side's doing. Nothing follows.
-  virtual void down() = 0;
-
- protected:
-  ~ForwardSocketEvents() = default;
-};
-
-/// Frames are REG_SENDs of one binary to `meshmq_forward`. A frame is written at once if the socket takes it;
-/// the owner sends one frame per turn of its loop, so that is one system call. Thread rule: the loop's
-/// thread.
+/// Frames are REG_SENDs of one binary to `meshmq_forward`. The socket never blocks and has no loop of its
+/// own: its owner watches descriptor(). Thread rule: one owner.
 class ForwardSocket {
  public:
-  /// `self` is this node's name. A failure (the descriptor is no good) is an error of the system.
-  static Result<std::unique_ptr<ForwardSocket>> make(boost::asio::io_context& io, AdoptedSocket socket,
-                                                     const std::string& self, Duration tick_time,
-                                                     std::size_t frame_bytes_max);
-  ~ForwardSocket();
-  void start(ForwardSocketEvents& events);
-  /// Returns the bytes that now wait.
-  std::size_t send(std::string_view payload);
-  void close();
+  /// Takes one frame, whole; borrowed for the call.
+  using Receiver = std::function<void(std::string_view payload)>;
+  struct Options {
+    std::string node;  ///< this one
+    Duration tick_time = std::chrono::seconds(8);
+    std::size_t frame_bytes_max = 128 * 1024 * 1024;
+  };
+
+  ForwardSocket(AdoptedSocket socket, const Options& options, Now now);
+
+  int descriptor() const { return socket_.fd; }
+  /// Whether the other side has gone, is silent, or talks nonsense.
+  bool broken() const { return broken_; }
+  /// Bytes that wait for write().
+  std::size_t queued() const { return queued_.size() - written_; }
+
+  void read(Now now, const Receiver& receiver);
+  /// Writes at once, from where the payload lies; only what the kernel does not take is copied.
+  void send(std::string_view payload, Now now);
+  void write();
+  /// Returns how often it wants to be called.
+  Duration tick(Now now);
 
  private:
-  class State;
-  explicit ForwardSocket(std::shared_ptr<State> state) : state_(std::move(state)) {}
-  std::shared_ptr<State> state_;
+  void decrypt(std::string_view bytes, const Receiver& receiver);
+  void handle(std::string_view bytes, const Receiver& receiver);
+  void put(std::string_view head, std::string_view payload, Now now);
+  void encrypt(std::string_view head, std::string_view payload);
+  std::size_t transmit(std::string_view head, std::string_view payload);
+
+  AdoptedSocket socket_;
+  Duration tick_time_;
+  erldist::BinarySender sender_;
+  erldist::BinaryReceiver binaries_;
+  erldist::FrameReader reader_;
+  erldist::TickTimer ticks_;
+  std::string head_;    ///< scratch
+  std::string queued_;  ///< as the socket takes it: encrypted where there is TLS
+  std::size_t written_ = 0;
+  bool broken_ = false;
 };
 
 }  // namespace meshmq::mesh

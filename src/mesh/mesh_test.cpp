@@ -212,55 +212,61 @@ TEST_F(MeshTest, GarbageAndSilenceDisturbNobody) {
   EXPECT_FALSE(has(a->events, "down"));
 }
 
-struct Received final : ForwardSocketEvents {
-  void frame(std::string_view payload) override { bytes += payload.size(), ++frames; }
-  void written(std::size_t) override {}
-  void down() override { gone = true; }
-  std::size_t bytes = 0;
-  int frames = 0;
-  bool gone = false;
-};
-
 class ForwardingLink : public MeshTest {
  protected:
-  void open(Duration tick_time) {
-    a->mesh->dial_forward(3, b->name, [this, tick_time](tl::expected<AdoptedSocket, DialError> socket) {
+  void SetUp() override {
+    a->mesh->dial_forward(3, b->name, [this](tl::expected<AdoptedSocket, DialError> socket) {
       ASSERT_TRUE(socket.has_value());
-      out = std::move(*ForwardSocket::make(io, std::move(*socket), a->name, tick_time, 1 << 30));
+      out.emplace(std::move(*socket), ForwardSocket::Options{a->name}, now);
     });
-    ASSERT_TRUE(until([&] { return out != nullptr && b->accepted != nullptr; }));
+    ASSERT_TRUE(until([&] { return out && b->accepted != nullptr; }));
     EXPECT_TRUE(has(b->events, "forward:a@127.0.0.1:3"));
-    in = std::move(*ForwardSocket::make(io, std::move(*b->accepted), b->name, tick_time, 1 << 30));
-    in->start(received);
-    out->start(acknowledged);
+    in.emplace(std::move(*b->accepted), ForwardSocket::Options{b->name}, now);
+  }
+  void receive() {
+    in->read(now, [this](std::string_view frame) { received.emplace_back(frame); });
   }
 
   std::unique_ptr<TestNode> a = start("a@127.0.0.1");
   std::unique_ptr<TestNode> b = start("b@127.0.0.1");
-  Received received;
-  Received acknowledged;
-  std::unique_ptr<ForwardSocket> out;
-  std::unique_ptr<ForwardSocket> in;
+  Now now;
+  std::vector<std::string> received;
+  std::optional<ForwardSocket> out;
+  std::optional<ForwardSocket> in;
 };
 
 TEST_F(ForwardingLink, CarriesMoreThanASocketTakes) {
-  // Ticks rest while the queue is filled, which takes seconds under a sanitizer.
-  ASSERT_NO_FATAL_FAILURE(open(std::chrono::seconds(60)));
-  const std::string frame(200'000, 'x');
-  std::size_t queued = 0;
-  for (int i = 0; i < 100; ++i) queued = out->send(frame);
-  EXPECT_GT(queued, 0U);
-  ASSERT_TRUE(until([&] { return received.frames == 100; }, std::chrono::seconds(40)));
-  EXPECT_EQ(received.bytes, 20'000'000U);
-  in->send("ack");
-  EXPECT_TRUE(until([&] { return acknowledged.frames == 1; }));
+  std::vector<std::string> sent;
+  for (char i = 0; i < 100; ++i) out->send(sent.emplace_back(200'000, i), now);
+  EXPECT_GT(out->queued(), 0U);
+  const auto all_came = [&] {
+    out->write();
+    receive();
+    return received.size() == sent.size();
+  };
+  ASSERT_TRUE(until(all_came, std::chrono::seconds(40)));
+  EXPECT_TRUE(received == sent);
+  EXPECT_EQ(out->queued(), 0U);
 }
 
-TEST_F(ForwardingLink, LivesOnTicksUntilItIsClosed) {
-  ASSERT_NO_FATAL_FAILURE(open(std::chrono::seconds(2)));
-  EXPECT_FALSE(until([&] { return received.gone; }, std::chrono::seconds(4)));
-  in->close();
-  EXPECT_TRUE(until([&] { return received.gone && acknowledged.gone; }));
+TEST_F(ForwardingLink, LivesOnTicksAndBreaksWithoutThem) {
+  for (int i = 0; i < 20; ++i) {
+    now.mono += out->tick(now);
+    receive();
+    in->tick(now);
+    if (i == 10) {
+      EXPECT_TRUE(out->broken() && !in->broken()) << "only one of them has read the other's ticks";
+    }
+  }
+  EXPECT_TRUE(in->broken());
+}
+
+TEST_F(ForwardingLink, BreaksWhenTheOtherSideCloses) {
+  out.reset();
+  EXPECT_TRUE(until([&] {
+    receive();
+    return in->broken();
+  }));
 }
 
 TEST_F(MeshTest, ARealErlangNodePingsAndCalls) {

@@ -1,8 +1,6 @@
 #pragma once
-// One client's socket on one worker's loop. Includes Asio: for this folder's own files.
+// One client's socket on one worker's loop.
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -13,12 +11,11 @@
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/unread.hpp"
+#include "net/io/poller.hpp"
+#include "net/io/unique_fd.hpp"
 #include "net/stages/stage.hpp"
 
 namespace meshmq::net {
-
-/// The loop's own kind of descriptor: no type-erased executor, which would cost memory and calls.
-using Descriptor = boost::asio::posix::basic_stream_descriptor<boost::asio::io_context::executor_type>;
 
 /// State of one connection; ConnectionTable does all the work.
 ///
@@ -26,7 +23,7 @@ using Descriptor = boost::asio::posix::basic_stream_descriptor<boost::asio::io_c
 ///                     \                                                                                /
 ///                      `--peer closed or failed--> gone ----------------------------------------------'
 ///
-/// A dead one is freed when its handlers have come back.
+/// A dead one is freed when no list names it any more.
 /// The broker knows it (`known`) from open until Broker::closed(); one with a stage begins as opening,
 /// unknown until the handshake is over. An idle one holds no buffers.
 struct Connection {
@@ -38,35 +35,36 @@ struct Connection {
     moving,    ///< to its home worker, as soon as the broker has returned
     draining,  ///< our side is shut down; what the peer still sends is thrown away, so that it can read our
                ///< last words
-    dead,      ///< closed; waits for its handlers to come back
+    dead,      ///< closed
   };
 
-  Connection(boost::asio::io_context& io, broker::ConnId conn, ListenerLedgerPtr listener)
-      : socket(io.get_executor()), ledger(std::move(listener)), id(conn) {}
+  Connection(UniqueFd fd, broker::ConnId conn, ListenerLedgerPtr listener)
+      : ledger(std::move(listener)), socket(std::move(fd)), id(conn) {}
 
-  Descriptor socket;
   OutputQueue output;
   Unread unread;  ///< the beginning of a packet, or what came in before reading was paused
   std::unique_ptr<Transport> transport;  ///< nullptr: plain TCP
   ListenerLedgerPtr ledger;
   broker::SocketTraffic traffic{};
   TimePoint deadline{};  ///< of opening, draining, or a write that makes no progress; see `timed`
+  UniqueFd socket;
   broker::ConnId id;
   std::uint16_t home : 15 = 0;      ///< WorkerIndex, while it is moving
   bool writing_paused : 1 = false;  ///< not written, by order of the broker
   State state : 3 = State::open;
   std::uint8_t cause : 5 = 0;  ///< ShutdownCause, once it is not open any more
-  bool reading : 1 = false;    ///< a read wait is under way
-  bool writing : 1 = false;    ///< a write wait is under way: the kernel's buffer is full
+  bool reading : 1 = false;    ///< waits for input
+  bool writing : 1 = false;    ///< waits for room: the kernel's buffer is full
   bool paused : 1 = false;     ///< by the broker
   bool dirty : 1 = false;      ///< is in the list of those to be flushed
   bool timed : 1 = false;      ///< is in the list of those with a deadline
   bool pressed : 1 = false;    ///< its output was above half of the limit: the broker waits for drained()
   bool known : 1 = false;      ///< to the broker
   bool choked : 1 = false;     ///< not read: it does not take the answers of its stage
+  Readiness watched{};         ///< at least what it waits for
 };
 static_assert(ShutdownCause::count <= 32, "Connection::cause holds five bits");
-// The next size of allocation is 160 bytes: a quarter more for each idle connection.
-static_assert(sizeof(Connection) <= 128);
+// Every idle connection pays for a larger one.
+static_assert(sizeof(Connection) <= 104);
 
 }  // namespace meshmq::net

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <system_error>
 #include <utility>
 
 #include "net/connection/connection_table.hpp"
@@ -11,32 +12,48 @@ namespace meshmq::net {
 // ---------------------------------------------------------------- waiting
 
 void ConnectionTable::wait_readable(Connection& c) {
-  if (c.reading) return;
   c.reading = true;
-  c.socket.async_wait(Descriptor::wait_read,
-                      [this, &c](const boost::system::error_code&) { on_readable(c); });
+  if (!c.watched.read) watch(c);
 }
 
 void ConnectionTable::wait_writable(Connection& c) {
   c.writing = true;
-  c.socket.async_wait(Descriptor::wait_write,
-                      [this, &c](const boost::system::error_code&) { on_writable(c); });
+  if (!c.watched.write) watch(c);
+}
+
+void ConnectionTable::watch(Connection& c) {
+  if (watcher_.watch(c.socket.get(), c.id.value, c.watched, {c.reading, c.writing})) return;
+  log_.error("A connection is closed: the event loop does not take it: {} (fs.epoll.max_user_watches)",
+             std::generic_category().message(errno));
+  // In the other states it ends anyway, by its deadline at the latest.
+  if (c.state != State::open && c.state != State::opening) return;
+  c.state = State::gone;
+  c.cause = ShutdownCause::tcp_error;
+  mark_dirty(c);
+}
+
+void ConnectionTable::on_ready(std::uint32_t id, Readiness ready) {
+  host_.turn();
+  Connection* c = id < connections_.size() ? connections_[id].get() : nullptr;
+  if (c == nullptr || c->state == State::dead) return;
+  // A watch ends only when it disturbs: most pauses are over before, and cost no system call.
+  if ((ready.read && !c->reading) || (ready.write && !c->writing)) watch(*c);
+  if (ready.write && c->writing) on_writable(*c);
+  if (ready.read && c->reading) on_readable(*c);
 }
 
 void ConnectionTable::on_writable(Connection& c) {
-  host_.turn();
   c.writing = false;
-  if (c.state != State::dead) mark_dirty(c);
+  mark_dirty(c);
 }
 
 // ---------------------------------------------------------------- in
 
 void ConnectionTable::on_readable(Connection& c) {
-  host_.turn();
   c.reading = false;
   if (c.state == State::draining) return throw_away_input(c);
   if (!takes_input(c)) return;
-  const ssize_t size = ::recv(c.socket.native_handle(), input_.get(), input_bytes_max, MSG_DONTWAIT);
+  const ssize_t size = ::recv(c.socket.get(), input_.get(), input_bytes_max, MSG_DONTWAIT);
   counters_.receive_calls.add();
   if (size > 0) {
     counters_.bytes_received.add(static_cast<std::size_t>(size));
@@ -100,7 +117,7 @@ bool ConnectionTable::resume_paused() {
 }
 
 void ConnectionTable::throw_away_input(Connection& c) {
-  const ssize_t size = ::recv(c.socket.native_handle(), input_.get(), input_bytes_max, MSG_DONTWAIT);
+  const ssize_t size = ::recv(c.socket.get(), input_.get(), input_bytes_max, MSG_DONTWAIT);
   if (size == 0 || (size < 0 && errno != EAGAIN && errno != EINTR)) return bury(c);
   wait_readable(c);
 }
@@ -138,7 +155,10 @@ ssize_t ConnectionTable::transmit(Connection& c, const iovec* parts, std::size_t
   msghdr message{};
   message.msg_iov = const_cast<iovec*>(parts);
   message.msg_iovlen = count;
-  const ssize_t size = ::sendmsg(c.socket.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+  constexpr int flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+  // send() spares the kernel two copies of arguments.
+  const ssize_t size = count == 1 ? ::send(c.socket.get(), parts->iov_base, parts->iov_len, flags)
+                                  : ::sendmsg(c.socket.get(), &message, flags);
   counters_.send_calls.add();
   if (size >= 0) {
     counters_.bytes_sent.add(static_cast<std::size_t>(size));

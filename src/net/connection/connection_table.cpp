@@ -10,9 +10,13 @@
 
 namespace meshmq::net {
 
-ConnectionTable::ConnectionTable(boost::asio::io_context& io, ConnectionHost& host,
-                                 std::size_t output_bytes_max, Duration linger, Logger log)
-    : io_(io), host_(host), pressure_bytes_(output_bytes_max / 2), linger_(linger), log_(log) {}
+ConnectionTable::ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max,
+                                 Duration linger, Logger log)
+    : watcher_(poller, [this](std::uint32_t id, Readiness ready) { on_ready(id, ready); }),
+      host_(host),
+      pressure_bytes_(output_bytes_max / 2),
+      linger_(linger),
+      log_(log) {}
 
 ConnectionTable::~ConnectionTable() {
   close_all();
@@ -39,7 +43,7 @@ void ConnectionTable::set_deadline(Connection& c, Duration from_now) {
 
 // ---------------------------------------------------------------- coming
 
-Connection* ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
+Connection& ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
   std::uint32_t index = static_cast<std::uint32_t>(connections_.size());
   if (free_ids_.empty()) {
     connections_.emplace_back();
@@ -48,18 +52,8 @@ Connection* ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
     free_ids_.pop_back();
   }
   auto& place = connections_[index];
-  place = std::make_unique<Connection>(io_, broker::ConnId(index), std::move(ledger));
-  boost::system::error_code error;
-  place->socket.assign(fd.get(), error);
-  if (error) {
-    log_.error("A connection was refused: the event loop does not take it: {}", error.message());
-    place->ledger->connections.fetch_sub(1, std::memory_order_relaxed);
-    place.reset();
-    free_ids_.push_back(index);
-    return nullptr;
-  }
-  fd.release();
-  return place.get();
+  place = std::make_unique<Connection>(std::move(fd), broker::ConnId(index), std::move(ledger));
+  return *place;
 }
 
 void ConnectionTable::adopt(MovedConnection connection) {
@@ -67,8 +61,7 @@ void ConnectionTable::adopt(MovedConnection connection) {
     connection.ledger->connections.fetch_sub(1, std::memory_order_relaxed);
     return;
   }
-  Connection* c = open(std::move(connection.fd), std::move(connection.ledger));
-  if (c == nullptr) return;
+  Connection* c = &open(std::move(connection.fd), std::move(connection.ledger));
   c->transport = std::move(connection.transport);
   c->traffic = connection.traffic;
   if (c->transport && !c->transport->ready) {
@@ -79,6 +72,8 @@ void ConnectionTable::adopt(MovedConnection connection) {
     introduce(*c, c->transport ? c->transport->peer : broker::Peer{.name = std::move(connection.peername)});
     if (c->state == State::open && !connection.unread.empty()) receive(*c, connection.unread);
     if (c->transport) feed_rest(*c);
+    // In a storm CONNECT is there already: a connection that moves is registered at its home alone.
+    if (!c->transport && c->traffic.reads == 0) on_readable(*c);
   }
   if (takes_input(*c)) wait_readable(*c);
 }
@@ -117,7 +112,8 @@ void ConnectionTable::hand_over(Connection& c, std::string_view unread) {
                         .ledger = std::move(c.ledger),
                         .transport = std::move(c.transport),
                         .traffic = c.traffic};
-  moved.fd = UniqueFd(c.socket.release());
+  watcher_.watch(c.socket.get(), c.id.value, c.watched, {});
+  moved.fd = std::move(c.socket);
   moved.peername = moved.transport ? moved.transport->peer.name : peer_name(moved.fd.get());
   const broker::WorkerIndex home(c.home);
   counters_.connections.set(--known_);
@@ -146,7 +142,7 @@ void ConnectionTable::finish(Connection& c) {
 // never read why it was closed. A client that said DISCONNECT itself waits for nothing.
 void ConnectionTable::start_draining(Connection& c) {
   if (c.cause == static_cast<std::uint8_t>(broker::CloseReason::normal)) return bury(c);
-  ::shutdown(c.socket.native_handle(), SHUT_WR);
+  ::shutdown(c.socket.get(), SHUT_WR);
   c.state = State::draining;
   set_deadline(c, linger_);
   throw_away_input(c);
@@ -157,16 +153,15 @@ void ConnectionTable::bury(Connection& c) {
   c.unread.clear();
   c.transport = nullptr;
   c.ledger = nullptr;
-  boost::system::error_code ignored;
-  c.socket.close(ignored);
+  c.socket = UniqueFd();
   c.state = State::dead;
   dead_.push_back(&c);
 }
 
-/// Frees the dead whose handlers have come back and who are in no list any more.
+/// Frees the dead who are in no list any more.
 void ConnectionTable::reap() {
   std::erase_if(dead_, [this](Connection* c) {
-    if (c->reading || c->writing || c->dirty || c->timed) return false;
+    if (c->dirty || c->timed) return false;
     const std::uint32_t index = c->id.value;
     connections_[index].reset();
     free_ids_.push_back(index);
@@ -297,6 +292,7 @@ bool ConnectionTable::flush() {
   pressed_ = false;
   std::swap(dirty_, flushing_);
   for (Connection* c : flushing_) {
+    turn_flushed_ = true;
     c->dirty = false;
     write(*c);
     if (c->state == State::gone || (c->state == State::closing && all_written(*c))) {

@@ -1,7 +1,6 @@
 #pragma once
-// All client connections of one worker: bytes in, packets out. Includes Asio: for this folder's own files.
+// All client connections of one worker: bytes in, packets out.
 
-#include <boost/asio/io_context.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -59,8 +58,8 @@ struct ConnectionCounters {
 /// `Config::output_bytes_max` is kept by the broker; a closed connection goes after `linger` at the latest.
 class ConnectionTable final : public broker::Output {
  public:
-  ConnectionTable(boost::asio::io_context& io, ConnectionHost& host, std::size_t output_bytes_max,
-                  Duration linger, Logger log);
+  ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max, Duration linger,
+                  Logger log);
   ~ConnectionTable() override;
 
   /// A non-blocking socket, from a listener or from another worker, counted in its ledger.
@@ -73,7 +72,10 @@ class ConnectionTable final : public broker::Output {
   bool dirty() const { return !dirty_.empty() || !resumed_.empty(); }
   /// Enough has been done in this turn: others wait.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
+  /// Whether anybody was read, written to or closed in this turn.
+  bool has_worked() const { return turn_read_ > 0 || turn_flushed_; }
   void begin_turn() {
+    turn_flushed_ = false;
     turn_read_ = 0;
     turn_refilled_ = 0;
     // Output that the last flush has caused goes first: a turn that begins full would read nobody.
@@ -118,7 +120,7 @@ class ConnectionTable final : public broker::Output {
   std::size_t queued(Connection& c, std::size_t bytes);
 
   // --- life (connection_table.cpp)
-  Connection* open(UniqueFd fd, ListenerLedgerPtr ledger);
+  Connection& open(UniqueFd fd, ListenerLedgerPtr ledger);
   void introduce(Connection& c, broker::Peer peer);
   void finish(Connection& c);
   void start_draining(Connection& c);
@@ -134,6 +136,8 @@ class ConnectionTable final : public broker::Output {
   // --- bytes (connection_io.cpp)
   void wait_readable(Connection& c);
   void wait_writable(Connection& c);
+  void watch(Connection& c);
+  void on_ready(std::uint32_t id, Readiness ready);
   void on_readable(Connection& c);
   void on_writable(Connection& c);
   void receive(Connection& c, std::string_view bytes);
@@ -161,7 +165,7 @@ class ConnectionTable final : public broker::Output {
   }
   static bool all_written(const Connection& c);
 
-  boost::asio::io_context& io_;
+  Poller::Watcher watcher_;
   ConnectionHost& host_;
   const std::size_t pressure_bytes_;  ///< half of the limit
   const Duration linger_;
@@ -184,6 +188,7 @@ class ConnectionTable final : public broker::Output {
   std::size_t turn_read_ = 0;
   std::size_t turn_refilled_ = 0;
   std::size_t queued_bytes_ = 0;
+  bool turn_flushed_ = false;
   bool pressed_ = false;  ///< something `pressed` has not been tried to write yet
   ConnectionCounters counters_;
 };

@@ -1,8 +1,6 @@
 #include "net/listeners/acceptor.hpp"
 
 #include <fcntl.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -14,49 +12,40 @@
 namespace meshmq::net {
 
 Acceptor::Acceptor(WorkerLoop& loop, UniqueFd fd, std::shared_ptr<ListenerShared> shared)
-    : loop_(loop), fd_(std::move(fd)), shared_(std::move(shared)), socket_(loop.io()), timer_(loop.io()) {}
+    : loop_(loop), fd_(std::move(fd)), shared_(std::move(shared)) {}
 
 void Acceptor::start() {
-  if (stopped_) return;
-  boost::system::error_code error;
-  socket_.assign(fd_.get(), error);
-  if (error) {
-    shared_->log.error("Listener {}: the event loop does not take it: {}", shared_->options.name,
-                       error.message());
-    return;
-  }
-  fd_.release();
+  watcher_.emplace(loop_.poller(), [this](std::uint32_t, Readiness) { on_ready(); });
   wait();
 }
 
 void Acceptor::stop() {
-  stopped_ = true;
-  boost::system::error_code ignored;
-  socket_.close(ignored);
+  // Closing is not enough: the workers share the socket of a Unix domain listener.
+  watcher_->watch(fd_.get(), 0, watched_, {});
+  watcher_.reset();
   fd_ = UniqueFd();
-  timer_.cancel();
 }
 
 void Acceptor::wait() {
-  socket_.async_wait(Descriptor::wait_read,
-                     [self = shared_from_this()](const boost::system::error_code&) { self->on_ready(); });
+  if (!watcher_ || watcher_->watch(fd_.get(), 0, watched_, {.read = true})) return;
+  const int error = errno;
+  report_failure(error, loop_.turn());
+  pause(failure_pause);
 }
 
 void Acceptor::pause(Duration duration) {
-  timer_.expires_after(duration);
-  timer_.async_wait([self = shared_from_this()](const boost::system::error_code&) { self->on_ready(); });
+  watcher_->watch(fd_.get(), 0, watched_, {});
+  loop_.poller().after(duration, [self = shared_from_this()] { self->wait(); });
 }
 
 void Acceptor::on_ready() {
-  if (stopped_) return;
-  constexpr Duration failure_pause(200);
   const Now now = loop_.turn();
   for (int i = 0; i < accepts_per_turn_max; ++i) {
     switch (accept_one(now)) {
       case Outcome::accepted:
         break;
       case Outcome::empty:
-        return wait();
+        return;
       case Outcome::failed:
       case Outcome::no_descriptors:
         return pause(failure_pause);
@@ -64,7 +53,6 @@ void Acceptor::on_ready() {
         return pause(shared_->rate.pause());
     }
   }
-  wait();
 }
 
 Acceptor::Outcome Acceptor::accept_one(Now now) {
@@ -72,8 +60,8 @@ Acceptor::Outcome Acceptor::accept_one(Now now) {
   if (!shared_->rate.take(now.mono)) return Outcome::over_rate;
   sockaddr_storage address{};
   socklen_t size = sizeof address;
-  UniqueFd fd(::accept4(socket_.native_handle(), reinterpret_cast<sockaddr*>(&address), &size,
-                        SOCK_NONBLOCK | SOCK_CLOEXEC));
+  UniqueFd fd(
+      ::accept4(fd_.get(), reinterpret_cast<sockaddr*>(&address), &size, SOCK_NONBLOCK | SOCK_CLOEXEC));
   if (fd) {
     scarce_ = fd.get() + 1 >= shared_->options.descriptors_max;
     std::string peername = address.ss_family == AF_UNIX ? peer_name(fd.get()) : format_address(address);
@@ -125,8 +113,6 @@ void Acceptor::admit(UniqueFd fd, std::string peername) {
     return;
   }
   ledger.accepted.fetch_add(1, std::memory_order_relaxed);
-  const int nodelay = options.nodelay ? 1 : 0;
-  ::setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &nodelay, sizeof nodelay);
   auto transport = options.make_stage ? std::make_unique<Transport>(options.make_stage()) : nullptr;
   loop_.connections().adopt({.fd = std::move(fd),
                              .peername = std::move(peername),
@@ -136,7 +122,7 @@ void Acceptor::admit(UniqueFd fd, std::string peername) {
 }
 
 bool Acceptor::has_descriptor(Now now) {
-  const UniqueFd next(::fcntl(socket_.native_handle(), F_DUPFD_CLOEXEC, 0));
+  const UniqueFd next(::fcntl(fd_.get(), F_DUPFD_CLOEXEC, 0));
   const int descriptors_max = shared_->options.descriptors_max;
   scarce_ = !next || next.get() >= descriptors_max;
   if (scarce_ && may_log(now)) {

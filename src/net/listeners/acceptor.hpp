@@ -1,12 +1,12 @@
 #pragma once
-// One listening socket on one worker's loop. Includes Asio: for this folder's own files.
+// One listening socket on one worker's loop.
 
 #include <sys/socket.h>
 
 #include <atomic>
-#include <boost/asio/basic_waitable_timer.hpp>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/log.hpp"
@@ -43,7 +43,7 @@ struct ListenerShared {
 
 /// Accepts a bounded number of clients per turn and gives them to its own worker. Out of descriptors for
 /// clients or of memory, or over the rate: it pauses, the clients wait in the backlog. Over
-/// `max_connections`: they are closed at once. Thread rule: its worker's; shared with the handlers that are
+/// `max_connections`: they are closed at once. Thread rule: its worker's; shared with the alarms that are
 /// under way.
 class Acceptor : public std::enable_shared_from_this<Acceptor> {
  public:
@@ -66,17 +66,14 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   void report_failure(int error, Now now);
   bool may_log(Now now);
 
+  static constexpr Duration failure_pause{200};
   static constexpr int accepts_per_turn_max = 64;
 
   WorkerLoop& loop_;
-  UniqueFd fd_;  ///< until start()
+  UniqueFd fd_;
   std::shared_ptr<ListenerShared> shared_;
-  Descriptor socket_;
-  boost::asio::basic_waitable_timer<std::chrono::steady_clock,
-                                    boost::asio::wait_traits<std::chrono::steady_clock>,
-                                    boost::asio::io_context::executor_type>
-      timer_;
-  bool stopped_ = false;
+  std::optional<Poller::Watcher> watcher_;  ///< from start() to stop()
+  Readiness watched_;
   bool scarce_ = false;  ///< the last client has got the last descriptor for clients
   TimePoint log_next_{};
 };

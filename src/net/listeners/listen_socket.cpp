@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -57,6 +58,7 @@ Result<UniqueFd> make_socket(const SocketAddress& address, const ListenerOptions
   if (address.storage.ss_family == AF_INET6)
     set_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, options.ipv6_only);
   set_buffers(fd.get(), options);
+  set_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, options.nodelay);  // inherited too
   return fd;
 }
 

@@ -3,42 +3,36 @@
 // mesh.
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "base/time.hpp"
 #include "cluster/slot.hpp"
 
 namespace meshmq::net {
 
 class WorkerThread;
 
-/// What a link tells its worker. Called on the worker's thread from its event loop, never from within
-/// start(), send() or close().
-class ForwardLinkEvents {
- public:
-  /// One frame, whole; borrowed for the call.
-  virtual void link_frame(std::string_view frame) = 0;
-  /// Something was written; `queued` bytes still wait.
-  virtual void link_written(std::size_t queued) = 0;
-  /// The link is gone, by either side's doing, close() included. Nothing may follow; the link is destroyed
-  /// soon after this call has returned, not within it.
-  virtual void link_down() = 0;
-
- protected:
-  ~ForwardLinkEvents() = default;
-};
-
-/// One open forwarding connection (after its handshake) on one worker's loop. Made, used and destroyed on
-/// that thread.
+/// One open forwarding connection, after its handshake. No call blocks; destroying it closes it. Thread rule:
+/// its worker, which watches descriptor().
 class ForwardLink {
  public:
+  /// Takes one frame, whole; borrowed for the call.
+  using Receiver = std::function<void(std::string_view frame)>;
+
   virtual ~ForwardLink() = default;
-  /// Called once, before anything else: reading may begin.
-  virtual void start(ForwardLinkEvents& events) = 0;
-  /// Queues one frame; returns the bytes that now wait.
-  virtual std::size_t send(std::string_view frame) = 0;
-  /// Ends it, link_down() follows. What is queued need not be written.
-  virtual void close() = 0;
+  virtual int descriptor() const = 0;
+  virtual bool broken() const = 0;
+  /// Bytes that wait for write().
+  virtual std::size_t queued() const = 0;
+
+  virtual void read(Now now, const Receiver& receiver) = 0;
+  /// Writes one frame, and queues what the kernel does not take.
+  virtual void send(std::string_view frame, Now now) = 0;
+  virtual void write() = 0;
+  /// Returns how often it wants to be called.
+  virtual Duration tick(Now now) = 0;
 };
 
 /// The way to other nodes. Called on worker threads; must not block.

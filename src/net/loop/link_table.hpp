@@ -6,9 +6,9 @@
 #include <memory>
 #include <string_view>
 #include <unordered_map>
-#include <vector>
 
 #include "base/time.hpp"
+#include "net/io/poller.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "node/contract/ports.hpp"
 #include "node/worker.hpp"
@@ -31,34 +31,43 @@ class LinkHost {
 class LinkTable {
  public:
   /// `link_bytes_max`: node::Config's; below half of it the worker is told that a link has drained.
-  LinkTable(LinkHost& host, std::size_t link_bytes_max);
-  ~LinkTable();
+  LinkTable(Poller& poller, LinkHost& host, std::size_t link_bytes_max);
 
-  /// The id is valid at once; events begin with start().
+  /// The id is valid at once; events begin in a later turn.
   node::LinkId add(std::unique_ptr<ForwardLink> link);
-  void start(node::LinkId id);
   /// Returns 0 for a link that is gone.
   std::size_t send(node::LinkId id, std::string_view frame);
   void close(node::LinkId id);
-  void reap();
   void begin_turn() { turn_read_ = 0; }
   /// Enough has come in in this turn: others wait.
   bool turn_is_full() const { return turn_read_ >= turn_read_max; }
-  void clear();
+  bool has_read() const { return turn_read_ > 0; }
+  void clear() { links_.clear(); }
   std::size_t size() const { return links_.size(); }
 
  private:
-  struct Entry;
+  struct Entry {
+    node::LinkId id;
+    std::unique_ptr<ForwardLink> link;
+    Readiness watched{};
+    bool pressed = false;  ///< more than the limit was waiting
+    bool closed = false;   ///< the worker has yet to hear of it
+  };
 
   static constexpr std::size_t turn_read_max = 256 * 1024;
 
   Entry* find(node::LinkId id);
+  void on_ready(node::LinkId id, Readiness ready);
+  void tick(node::LinkId id);
+  /// Watches for what the link needs now, or closes a broken one.
+  void follow(Entry& entry);
 
+  Poller& poller_;
+  Poller::Watcher watcher_;
   LinkHost& host_;
   const std::size_t pressure_bytes_;
-  std::unordered_map<node::LinkId, std::unique_ptr<Entry>> links_;
-  std::vector<std::unique_ptr<Entry>> down_;
-  std::uint64_t last_id_ = 0;
+  std::unordered_map<node::LinkId, Entry> links_;
+  std::uint32_t last_id_ = 0;
   std::size_t turn_read_ = 0;
 };
 

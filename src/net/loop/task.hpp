@@ -7,10 +7,6 @@
 
 #include "base/time.hpp"
 
-namespace boost::asio {
-class io_context;
-}
-
 namespace meshmq::node {
 class Worker;
 }
@@ -21,8 +17,6 @@ namespace meshmq::net {
 class WorkerScope {
  public:
   virtual ~WorkerScope() = default;
-  /// The loop of this thread, for sockets and timers that are to live on it.
-  virtual boost::asio::io_context& io() = 0;
   virtual node::Worker& worker() = 0;
   virtual Now now() = 0;
 };

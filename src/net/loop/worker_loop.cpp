@@ -1,13 +1,23 @@
 #include "net/loop/worker_loop.hpp"
 
-#include <boost/asio/post.hpp>
 #include <span>
 #include <utility>
 
 #include "base/assert.hpp"
 #include "net/io/clock.hpp"
+#include "net/loop/shared_thread.hpp"
 
 namespace meshmq::net {
+
+namespace {
+
+/// Figures are asked for and published on an idle node too.
+bool is_routine(const node::ToWorker& order) {
+  const auto* publish = std::get_if<node::PublishRequest>(&order);
+  return publish != nullptr ? publish->system : std::holds_alternative<node::Query>(order);
+}
+
+}  // namespace
 
 WorkerLoop::WorkerLoop(WorkerThread& owner, WorkerThreadOptions options, const SharedRouteTable& routes,
                        ControlMailbox& control, ForwardTransport& transport, Logger log)
@@ -17,13 +27,16 @@ WorkerLoop::WorkerLoop(WorkerThread& owner, WorkerThreadOptions options, const S
       control_(control),
       transport_(transport),
       log_(log),
-      connections_(io_, *this, options_.node.broker.output_bytes_max, options_.linger, log),
-      links_(*this, options_.node.link_bytes_max),
-      doorbell_([this] { boost::asio::post(io_, [] {}); }),
+      pace_(options_.node.broker.tick_interval),
+      connections_(poller_, *this, options_.node.broker.output_bytes_max, options_.linger, log),
+      links_(poller_, *this, options_.node.link_bytes_max),
+      doorbell_([this] {
+        if (!SharedThread::rouse_here(*this)) poller_.wake();
+      }),
       load_(options_.mailbox) {
   worker_ = std::make_unique<node::Worker>(options_.node, options_.self, options_.incarnation, routes_, *this,
                                            connections_, log, options_.seed);
-  start_timer();
+  set_tick();
 }
 
 WorkerLoop::~WorkerLoop() {
@@ -39,23 +52,24 @@ void WorkerLoop::set_peers(std::vector<WorkerLoop*> peers) {
 
 void WorkerLoop::run() {
   while (!stopping_) {
-    if (busy()) {
-      // What was left over is an event of its own: nothing else might come.
-      turn();
-    } else {
-      sleep();
-    }
-    handle_events();
-    read_mail();
-    end_turn();
+    poller_.collect(Poller::Sleep{lie_down()});
+    take_turn();
+    if (interlude_ && !stopping_) std::exchange(interlude_, nullptr)();
   }
-  clean_up();
+}
+
+void WorkerLoop::take_turn() {
+  doorbell_.get_up();
+  // What was left over is an event of its own: nothing else might come.
+  if (left_over_) turn();
+  handle_events();
+  read_mail();
+  end_turn();
 }
 
 Now WorkerLoop::turn() {
   if (in_turn_) return now_;
   in_turn_ = true;
-  doorbell_.get_up();
   now_ = read_clock_finely(turn_began_us_);
   routes_.enter();
   connections_.begin_turn();
@@ -69,16 +83,18 @@ bool WorkerLoop::mail() const {
          uncongested_.load() || (waiting_senders_.waiting() && load_.low());
 }
 
-void WorkerLoop::sleep() {
+bool WorkerLoop::lie_down() {
+  if (left_over_ || poller_.has_events()) return false;
   doorbell_.lie_down();
-  if (!mail()) io_.run_one();
-  doorbell_.get_up();
+  return !mail();
 }
 
 void WorkerLoop::handle_events() {
-  for (int i = 0; i < handlers_max && !connections_.turn_is_full() && !links_.turn_is_full(); ++i) {
-    if (io_.poll_one() == 0) return;
-    if (!in_turn_ || !routes_.awaited()) continue;
+  while (poller_.has_events()) {
+    poller_.handle_next();
+    if (!in_turn_) continue;
+    if (connections_.turn_is_full() || links_.turn_is_full()) return;
+    if (!routes_.awaited()) continue;
     // Retained messages that were matched before the commit reach the control thread before it looks them up.
     control_.put(to_control_);
     routes_.refresh();
@@ -95,8 +111,11 @@ void WorkerLoop::read_mail() {
 
   // Control gives tasks in the order of its orders: they do not overtake what is left of those.
   if (orders_at_ == taken_orders_.size()) tasks_.take(taken_tasks_);
-  if (!taken_tasks_.empty()) turn();
-  for (Task& task : taken_tasks_) task(*this);
+  for (Task& task : taken_tasks_) {
+    turn();
+    stir();
+    task(*this);
+  }
   taken_tasks_.clear();
 
   read_messages();
@@ -113,6 +132,7 @@ void WorkerLoop::read_orders() {
   turn();
   const std::uint64_t end = monotonic_us() + orders_us_max;
   while (orders_at_ < taken_orders_.size()) {
+    if (!is_routine(taken_orders_[orders_at_])) stir();
     worker_->handle(std::exchange(taken_orders_[orders_at_++], node::ToWorker()), turn());
     if (monotonic_us() >= end) return;
   }
@@ -131,6 +151,7 @@ void WorkerLoop::read_messages() {
     bytes += rest[count++].message->footprint();
   }
   if (count > 0) {
+    stir();
     worker_->deliver(rest.first(count), turn());
     for (node::Parcel& parcel : rest.first(count)) parcel = {};
     taken_at_ += count;
@@ -161,10 +182,13 @@ void WorkerLoop::end_turn() {
     hand_on();
   } while (connections_.flush() && ++passes < passes_max);
   hand_on();
-  links_.reap();
+  if (connections_.has_worked() || links_.has_read()) stir();
+  left_over_ = busy();
   link_count_.set(links_.size());
   turns_.add();
-  turn_times_.add(monotonic_us() - turn_began_us_);
+  turn_ended_us_ = monotonic_us();
+  turn_times_.add(turn_ended_us_ - turn_began_us_);
+  busy_us_.add(turn_ended_us_ - turn_began_us_);
   in_turn_ = false;
 }
 
@@ -182,14 +206,17 @@ void WorkerLoop::send_mail() {
   control_.put(to_control_);
 }
 
-void WorkerLoop::start_timer() {
-  timer_.expires_after(options_.node.broker.tick_interval);
-  timer_.async_wait([this](const boost::system::error_code& error) {
-    if (error) return;
+void WorkerLoop::set_tick() {
+  poller_.on_beat(pace_.next(), [this, number = ++ticks_set_] {
+    if (number != ticks_set_) return;
     worker_->tick(turn());
     connections_.tick(turn());
-    start_timer();
+    set_tick();
   });
+}
+
+void WorkerLoop::stir() {
+  if (pace_.stir()) set_tick();
 }
 
 void WorkerLoop::clean_up() {
@@ -211,6 +238,10 @@ void WorkerLoop::clean_up() {
 
 void WorkerLoop::stop() {
   put(Task([this](WorkerScope&) { stopping_ = true; }));
+}
+
+void WorkerLoop::between_turns(std::function<void()> interlude) {
+  put(Task([this, interlude = std::move(interlude)](WorkerScope&) { interlude_ = interlude; }));
 }
 
 void WorkerLoop::put(node::ToWorker message) {
@@ -247,6 +278,7 @@ WorkerThreadStats WorkerLoop::stats() const {
           .links = link_count_.get(),
           .mailbox_messages = load_.messages(),
           .turns = turns_.get(),
+          .busy_us = busy_us_.get(),
           .bytes_received = c.bytes_received.get(),
           .bytes_sent = c.bytes_sent.get(),
           .receive_calls = c.receive_calls.get(),

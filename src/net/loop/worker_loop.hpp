@@ -1,12 +1,10 @@
 #pragma once
-// The turns of one worker's event loop. Includes Asio: for this folder's own files.
+// The turns of one worker's event loop.
 
 #include <atomic>
-#include <boost/asio/basic_waitable_timer.hpp>
-#include <boost/asio/io_context.hpp>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -18,6 +16,8 @@
 #include "net/io/control_mailbox.hpp"
 #include "net/io/doorbell.hpp"
 #include "net/io/mailbox.hpp"
+#include "net/io/poller.hpp"
+#include "net/io/tick_pace.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/link_table.hpp"
 #include "net/loop/worker_thread.hpp"
@@ -30,7 +30,7 @@ namespace meshmq::net {
 /// A turn: sleep until something happens, handle a bounded batch of it, hand everything on at once. In order:
 /// sockets, mailboxes, then what they caused: forwarding frames, client output, mail to other threads. The
 /// clock is read and the route table entered when the first event of a turn comes, not before: sleeping holds
-/// nothing. Thread rule: everything on the loop's thread, but for what is marked.
+/// nothing. Thread rule: the thread that serves it (see SharedThread), but for what is marked.
 class WorkerLoop final : public WorkerScope,
                          public ConnectionHost,
                          public LinkHost,
@@ -42,11 +42,23 @@ class WorkerLoop final : public WorkerScope,
 
   /// Before run().
   void set_peers(std::vector<WorkerLoop*> peers);
-  /// Until stop() is called; then lets go of all connections, links and mail.
+  /// Serves this loop alone, until stop() is called.
   void run();
+  /// Lets go of all connections, links and mail.
+  void clean_up();
+
+  // --- the steps of run(), for a thread that serves several loops
+  /// Returns false if there is work. Otherwise the next mail wakes the poller.
+  bool lie_down();
+  /// Handles what the poller has collected, the mail, and what was left over.
+  void take_turn();
+  bool stopping() const { return stopping_; }
+  std::uint64_t turn_ended_us() const { return turn_ended_us_; }
 
   // --- any thread
   void stop();
+  /// Has run() call `interlude` once, outside of any turn.
+  void between_turns(std::function<void()> interlude);
   void put(node::ToWorker message);
   void put(MovedConnection connection);
   void put(Task task);
@@ -58,11 +70,11 @@ class WorkerLoop final : public WorkerScope,
   WorkerThreadStats stats() const;
 
   // --- its own thread
+  Poller& poller() { return poller_; }
   ConnectionTable& connections() { return connections_; }
   LinkTable& links() { return links_; }
 
   // --- WorkerScope
-  boost::asio::io_context& io() override { return io_; }
   node::Worker& worker() override { return *worker_; }
   Now now() override { return turn(); }
 
@@ -80,7 +92,6 @@ class WorkerLoop final : public WorkerScope,
   const Histogram* turn_times() const override { return &turn_times_; }
 
  private:
-  static constexpr int handlers_max = 256;
   // Of other workers, in one turn.
   static constexpr std::size_t messages_max = 512;
   static constexpr std::size_t message_bytes_max = 256 * 1024;
@@ -104,7 +115,6 @@ class WorkerLoop final : public WorkerScope,
            worker_->has_work();
   }
   bool mail() const;
-  void sleep();
   void handle_events();
   void read_mail();
   void read_orders();
@@ -114,8 +124,8 @@ class WorkerLoop final : public WorkerScope,
   void hand_on();
   void send_mail();
   void end_turn();
-  void start_timer();
-  void clean_up();
+  void set_tick();
+  void stir();
 
   WorkerThread& owner_;
   const WorkerThreadOptions options_;
@@ -124,11 +134,9 @@ class WorkerLoop final : public WorkerScope,
   ForwardTransport& transport_;
   Logger log_;
 
-  boost::asio::io_context io_{1};
-  boost::asio::basic_waitable_timer<std::chrono::steady_clock,
-                                    boost::asio::wait_traits<std::chrono::steady_clock>,
-                                    boost::asio::io_context::executor_type>
-      timer_{io_};
+  Poller poller_;
+  TickPace pace_;
+  std::uint64_t ticks_set_ = 0;  ///< only the last one counts
   ConnectionTable connections_;
   LinkTable links_;
   std::unique_ptr<node::Worker> worker_;
@@ -137,9 +145,12 @@ class WorkerLoop final : public WorkerScope,
   std::vector<node::ToControl> to_control_;
 
   bool in_turn_ = false;
+  bool left_over_ = false;  ///< busy(), when the last turn ended
   bool stopping_ = false;
   Now now_;
   std::uint64_t turn_began_us_ = 0;
+  std::uint64_t turn_ended_us_ = 0;
+  std::function<void()> interlude_;
   Histogram turn_times_;
 
   // --- from other threads
@@ -161,6 +172,7 @@ class WorkerLoop final : public WorkerScope,
   std::size_t orders_at_ = 0;  ///< how many orders have been carried out
 
   Counter turns_;
+  Counter busy_us_;
   Counter link_count_;
 };
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "net/loop/forward_transport.hpp"
+#include "net/loop/shared_thread.hpp"
 #include "net/loop/worker_loop.hpp"
 
 namespace meshmq::net {
@@ -43,7 +44,8 @@ Result<void> pin(std::thread& thread, unsigned cpu) {
 
 WorkerThread::WorkerThread(WorkerThreadOptions options, const SharedRouteTable& routes,
                            ControlMailbox& control, ForwardTransport& transport, Logger log)
-    : cpu_(options.cpu),
+    : sharing_(options.sharing),
+      cpu_(options.cpu),
       log_(log),
       loop_(std::make_unique<WorkerLoop>(*this, std::move(options), routes, control, transport, log)) {}
 
@@ -52,12 +54,20 @@ WorkerThread::~WorkerThread() {
 }
 
 Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
+  if (const int error = loop_->poller().error(); error != 0) {
+    return fail(Errc::io, fmt::format("worker {} has no event loop: {}", index().value,
+                                      std::generic_category().message(error)));
+  }
   std::vector<WorkerLoop*> loops;
   for (WorkerThread* peer : peers) loops.push_back(peer->loop_.get());
+  if (index().value == 0) shared_ = std::make_unique<SharedThread>(loops, sharing_);
   loop_->set_peers(std::move(loops));
   try {
     const SignalsBlocked blocked;
-    thread_ = std::thread([this] { loop_->run(); });
+    thread_ = std::thread([this] {
+      shared_ ? shared_->run() : loop_->run();
+      loop_->clean_up();
+    });
   } catch (const std::system_error& error) {
     return fail(Errc::io, fmt::format("worker {} has no thread: {}", index().value, error.what()));
   }
@@ -95,21 +105,17 @@ void WorkerThread::forward_failed(cluster::Slot slot) {
   post([slot](WorkerScope& scope) { scope.worker().dial_failed(slot, scope.now()); });
 }
 
-void WorkerThread::connected(WorkerScope& scope, cluster::Slot slot, std::unique_ptr<ForwardLink> link) {
-  if (link == nullptr) return scope.worker().dial_failed(slot, scope.now());
-  LinkTable& links = static_cast<WorkerLoop&>(scope).links();
-  const node::LinkId id = links.add(std::move(link));
-  links.start(id);
-  scope.worker().link_up(id, slot, scope.now());
+void WorkerThread::forward_connected(cluster::Slot slot, std::unique_ptr<ForwardLink> link) {
+  post([this, slot, link = std::move(link)](WorkerScope& scope) mutable {
+    scope.worker().link_up(loop_->links().add(std::move(link)), slot, scope.now());
+  });
 }
 
-void WorkerThread::accepted(WorkerScope& scope, const std::string& origin, std::uint16_t origin_worker,
-                            std::unique_ptr<ForwardLink> link) {
-  if (link == nullptr) return;
-  LinkTable& links = static_cast<WorkerLoop&>(scope).links();
-  const node::LinkId id = links.add(std::move(link));
-  links.start(id);
-  scope.worker().link_accepted(id, origin, origin_worker, scope.now());
+void WorkerThread::forward_accepted(std::string origin, std::uint16_t origin_worker,
+                                    std::unique_ptr<ForwardLink> link) {
+  post([this, origin = std::move(origin), origin_worker, link = std::move(link)](WorkerScope& scope) mutable {
+    scope.worker().link_accepted(loop_->links().add(std::move(link)), origin, origin_worker, scope.now());
+  });
 }
 
 }  // namespace meshmq::net

@@ -15,6 +15,7 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "net/io/mailbox.hpp"
+#include "net/loop/load_gauge.hpp"
 #include "net/loop/task.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/messages.hpp"
@@ -25,6 +26,7 @@ class ControlMailbox;
 class ForwardLink;
 class ForwardTransport;
 class SharedRouteTable;
+class SharedThread;
 class WorkerLoop;
 
 struct WorkerThreadOptions {
@@ -34,6 +36,7 @@ struct WorkerThreadOptions {
   std::uint64_t seed = 0;         ///< unpredictable, different for each worker
   std::optional<unsigned> cpu;    ///< run on this core only
   MailboxLimits mailbox;
+  SharingLimits sharing;
   /// How long a closed connection may take to swallow what was queued for it.
   Duration linger = std::chrono::seconds(5);
 };
@@ -44,6 +47,7 @@ struct WorkerThreadStats {
   std::size_t links = 0;
   std::size_t mailbox_messages = 0;
   std::uint64_t turns = 0;
+  std::uint64_t busy_us = 0;  ///< spent in turns
   std::uint64_t bytes_received = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t receive_calls = 0;
@@ -74,46 +78,26 @@ class WorkerThread {
 
   /// From the control core: handled in the order of calls of one thread.
   void send(node::ToWorker message);
-  /// Runs on this worker's thread, within a batch of events.
+  /// Runs on the thread that serves this worker, within a batch of events.
   void post(Task task);
 
   // --- answers to ForwardTransport::dial(), and links that other nodes opened
-  /// Makes a link on this worker's thread and loop: `make(io_context&) -> std::unique_ptr<ForwardLink>`.
-  /// nullptr: failed.
-  template <class Make>
-  void forward_connected(cluster::Slot slot, Make make);
+  void forward_connected(cluster::Slot slot, std::unique_ptr<ForwardLink> link);
   void forward_failed(cluster::Slot slot);
   /// All links of one (origin, origin_worker) must come to the same worker: `origin_worker % workers` will
   /// do.
-  template <class Make>
-  void forward_accepted(std::string origin, std::uint16_t origin_worker, Make make);
+  void forward_accepted(std::string origin, std::uint16_t origin_worker, std::unique_ptr<ForwardLink> link);
 
   /// For this folder.
   WorkerLoop& loop() { return *loop_; }
 
  private:
-  static void connected(WorkerScope& scope, cluster::Slot slot, std::unique_ptr<ForwardLink> link);
-  static void accepted(WorkerScope& scope, const std::string& origin, std::uint16_t origin_worker,
-                       std::unique_ptr<ForwardLink> link);
-
+  SharingLimits sharing_;
   std::optional<unsigned> cpu_;
   Logger log_;
   std::unique_ptr<WorkerLoop> loop_;
+  std::unique_ptr<SharedThread> shared_;  ///< of the first worker alone
   std::thread thread_;
 };
-
-template <class Make>
-void WorkerThread::forward_connected(cluster::Slot slot, Make make) {
-  post([slot, make = std::move(make)](WorkerScope& scope) mutable {
-    connected(scope, slot, make(scope.io()));
-  });
-}
-
-template <class Make>
-void WorkerThread::forward_accepted(std::string origin, std::uint16_t origin_worker, Make make) {
-  post([origin = std::move(origin), origin_worker, make = std::move(make)](WorkerScope& scope) mutable {
-    accepted(scope, origin, origin_worker, make(scope.io()));
-  });
-}
 
 }  // namespace meshmq::net

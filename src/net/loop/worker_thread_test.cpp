@@ -2,18 +2,18 @@
 
 #include <gtest/gtest.h>
 #include <pthread.h>
+#include <sys/eventfd.h>
 
 #include <atomic>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 #include <chrono>
+#include <future>
 #include <memory>
-#include <mutex>
 #include <stdexcept>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "net/io/unique_fd.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/testing/raw_client.hpp"
 #include "net/testing/test_node.hpp"
@@ -47,6 +47,34 @@ RawClient client_of_worker(TestNode& node, std::size_t worker, const std::string
     client.closed_by_peer();
     TestNode::eventually([&] { return node.listener().stats().connections == node.connections(); });
   }
+}
+
+/// Workers change their thread as often as they can.
+constexpr SharingLimits restless{
+    .spread_percent = 0, .spread_window_us = 500, .share_percent = UINT64_MAX, .share_window_us = 500};
+
+/// The thread that serves a worker; it is kept busy for `work`.
+std::thread::id thread_of(WorkerThread& worker, Duration work = {}) {
+  std::promise<std::thread::id> promise;
+  auto id = promise.get_future();
+  worker.post([work, promise = std::move(promise)](WorkerScope&) mutable {
+    promise.set_value(std::this_thread::get_id());
+    std::this_thread::sleep_for(work);
+  });
+  return id.get();
+}
+
+TEST(WorkerThread, WorkersShareAThreadOnlyWhileTheLoadIsSmall) {
+  TestNodeOptions options;
+  options.workers = 2;
+  TestNode node(options);
+  const std::thread::id first = thread_of(node.worker(0));
+  const auto shared = [&] { return thread_of(node.worker(1)) == first; };
+  EXPECT_TRUE(TestNode::eventually(shared));
+  EXPECT_TRUE(TestNode::eventually([&] { return thread_of(node.worker(1), Duration(50)) != first; }));
+  EXPECT_TRUE(TestNode::eventually(shared));
+  node.worker(1).stop();
+  EXPECT_EQ(thread_of(node.worker(0)), first) << "a guest stops without its host";
 }
 
 TEST(WorkerThread, RunsTasksOnItsOwnThreadInOrder) {
@@ -88,6 +116,7 @@ TEST(WorkerThread, MessagesToAnotherWorkerStayInOrderAndNoneIsLostWhenItsMailbox
   TestNodeOptions options;
   options.workers = 2;
   options.mailbox.messages_max = 50;
+  options.sharing = restless;
   options.node.broker.output_bytes_max = 64 * 1024 * 1024;
   TestNode node(options);
   RawClient subscriber = client_of_worker(node, 1, "sub-");
@@ -117,6 +146,7 @@ TEST(WorkerThread, AllWorkersPublishToEachOtherAtOnce) {
   TestNodeOptions options;
   options.workers = workers;
   options.mailbox.messages_max = 20;
+  options.sharing = restless;
   options.node.broker.output_bytes_max = 64 * 1024 * 1024;
   TestNode node(options);
   std::vector<RawClient> clients;
@@ -144,6 +174,7 @@ TEST(WorkerThread, StopsInTheMiddleOfTraffic) {
     TestNodeOptions options;
     options.workers = 3;
     options.mailbox.messages_max = 20;
+    options.sharing = restless;
     auto node = std::make_unique<TestNode>(options);
     const std::uint16_t port = node->port();
     std::atomic<bool> over{false};
@@ -172,44 +203,30 @@ TEST(WorkerThread, StopsInTheMiddleOfTraffic) {
 
 // ---------------------------------------------------------------- forwarding links
 
-/// A link that keeps what is sent; the test plays the other side by posting to the worker.
+/// A link that counts what is sent, until the test breaks it.
 class FakeLink final : public ForwardLink {
  public:
   struct Record {
-    std::mutex mutex;
-    std::vector<std::string> sent;
-    ForwardLinkEvents* events = nullptr;
-    int made = 0;
-    int destroyed = 0;
-    std::atomic<bool> closed{false};
+    std::atomic<int> sent{0};
+    std::atomic<int> made{0};
+    std::atomic<int> broken{0};  ///< so many of the first ones
+    std::atomic<int> destroyed{0};
   };
 
-  FakeLink(boost::asio::io_context& io, Record& record) : io_(io), record_(record) {
-    const std::lock_guard lock(record_.mutex);
-    ++record_.made;
-  }
-  ~FakeLink() override {
-    const std::lock_guard lock(record_.mutex);
-    ++record_.destroyed;
-    record_.events = nullptr;
-  }
-  void start(ForwardLinkEvents& events) override {
-    const std::lock_guard lock(record_.mutex);
-    record_.events = &events;
-  }
-  std::size_t send(std::string_view frame) override {
-    const std::lock_guard lock(record_.mutex);
-    record_.sent.emplace_back(frame);
-    return frame.size();
-  }
-  void close() override {
-    boost::asio::post(io_, [events = record_.events] { events->link_down(); });
-    record_.closed = true;
-  }
+  explicit FakeLink(Record& record) : record_(record), number_(++record.made) {}
+  ~FakeLink() override { ++record_.destroyed; }
+  int descriptor() const override { return silent_.get(); }
+  bool broken() const override { return number_ <= record_.broken; }
+  std::size_t queued() const override { return 0; }
+  void read(Now, const Receiver&) override {}
+  void send(std::string_view, Now) override { ++record_.sent; }
+  void write() override {}
+  Duration tick(Now) override { return Duration(10); }
 
  private:
-  boost::asio::io_context& io_;
   Record& record_;
+  int number_;
+  UniqueFd silent_{::eventfd(0, EFD_CLOEXEC)};
 };
 
 TEST(WorkerThread, DialsAPeerGreetsItAndDialsAgainWhenTheLinkIsLost) {
@@ -223,45 +240,20 @@ TEST(WorkerThread, DialsAPeerGreetsItAndDialsAgainWhenTheLinkIsLost) {
   node.transport().on_dial = [&](WorkerThread& worker, cluster::Slot slot, const std::string& name) {
     EXPECT_EQ(name, "peer@host");
     if (++dials == 1) return worker.forward_failed(slot);
-    worker.forward_connected(
-        slot, [&](boost::asio::io_context& io) { return std::make_unique<FakeLink>(io, record); });
+    worker.forward_connected(slot, std::make_unique<FakeLink>(record));
   };
   node.worker(0).send(node::PeerUp{.slot = cluster::Slot(5), .node = "peer@host", .incarnation = 1});
-  const auto greeted = [&](std::size_t times) {
-    return TestNode::eventually([&] {
-      const std::lock_guard lock(record.mutex);
-      return record.sent.size() >= times;
-    });
-  };
+  const auto greeted = [&](int times) { return TestNode::eventually([&] { return record.sent >= times; }); };
   ASSERT_TRUE(greeted(1));
   EXPECT_EQ(dials, 2) << "a failed dial is tried again";
   TestNode::eventually([&] { return node.worker(0).stats().links == 1; });
-  node.worker(0).post([&](WorkerScope& scope) {
-    boost::asio::post(scope.io(), [events = record.events] { events->link_down(); });
-  });
+  record.broken = 1;
   ASSERT_TRUE(greeted(2));
-  {
-    const std::lock_guard lock(record.mutex);
-    EXPECT_EQ(record.destroyed, 1);
-    EXPECT_EQ(record.made, 2);
-  }
+  EXPECT_EQ(record.destroyed, 1);
+  EXPECT_EQ(record.made, 2);
   node.worker(0).send(node::PeerDown{cluster::Slot(5)});
-  EXPECT_TRUE(TestNode::eventually([&] { return node.worker(0).stats().links == 0; }));
-  EXPECT_TRUE(record.closed) << "a link to a node that is down is closed";
-}
-
-TEST(WorkerThread, TakesAFailedHandshakeAsAFailedDial) {
-  TestNodeOptions options;
-  options.node.redial_min = std::chrono::milliseconds(10);
-  options.node.broker.tick_interval = std::chrono::milliseconds(10);
-  std::atomic<int> dials{0};
-  TestNode node(options);
-  node.transport().on_dial = [&](WorkerThread& worker, cluster::Slot slot, const std::string&) {
-    ++dials;
-    worker.forward_connected(slot, [](boost::asio::io_context&) { return std::unique_ptr<ForwardLink>(); });
-  };
-  node.worker(0).send(node::PeerUp{.slot = cluster::Slot(2), .node = "x@y", .incarnation = 1});
-  EXPECT_TRUE(TestNode::eventually([&] { return dials >= 2; }));
+  EXPECT_TRUE(TestNode::eventually([&] { return record.destroyed == 2; }))
+      << "a link to a node that is down is closed";
 }
 
 }  // namespace

@@ -24,6 +24,7 @@ TestNode::TestNode(TestNodeOptions options)
     worker.incarnation = 1;
     worker.seed = 7U + i;
     worker.mailbox = options.mailbox;
+    worker.sharing = options.sharing;
     worker.linger = options.linger;
     workers_.push_back(
         std::make_unique<WorkerThread>(std::move(worker), routes_, control_, transport_, Logger()));

@@ -23,6 +23,7 @@ struct TestNodeOptions {
   node::Config node;
   ListenerOptions listener;
   MailboxLimits mailbox;
+  SharingLimits sharing;
   Duration linger = std::chrono::seconds(5);
 };
 

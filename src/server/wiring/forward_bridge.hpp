@@ -11,6 +11,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/link_error.hpp"
+#include "mesh/forward_socket.hpp"
 #include "mesh/mesh.hpp"
 #include "net/loop/forward_transport.hpp"
 
@@ -20,11 +21,7 @@ class io_context;
 
 namespace meshmq::server {
 
-struct ForwardOptions {
-  std::string node;
-  Duration tick_time = std::chrono::seconds(8);
-  std::size_t frame_bytes_max = 128 * 1024 * 1024;
-};
+using ForwardOptions = mesh::ForwardSocket::Options;
 
 /// Dials run on the control thread, open sockets move to their worker's loop.
 class ForwardBridge final : public net::ForwardTransport {
