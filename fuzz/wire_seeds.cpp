@@ -90,7 +90,7 @@ void add_images(Seeds& seeds) {
   (void)sender.welcome(0);
   sender.push_numbered(1, false, {}, [](std::string& out) { out += "one"; });
   sender.push_unnumbered(false, [](std::string& out) { out += "two"; });
-  seeds.add("cluster_wire", of_kind(2, sender.take_frame(5)));
+  seeds.add("cluster_wire", of_kind(2, std::string(sender.take_frame(5))));
 
   const auto message = mqtt::Message::make({.topic = "t/1",
                                             .payload = "payload",

@@ -68,10 +68,10 @@ std::vector<ForwardToken> ForwardSender::welcome(std::uint64_t last_received) {
   ready_ = true;
   // What was under way is sent again, in order, before anything new; what was never numbered is gone with its
   // link, except what has gathered in the batch since.
-  std::string again;
+  std::string again(head_room, '\0');
   for (const Numbered& message : unacknowledged_) again += message.bytes;
   std::string unnumbered;
-  ByteReader r(batch_);
+  ByteReader r(std::string_view(batch_).substr(batch_taken_));
   while (!r.at_end()) {
     const std::string_view rest = r.rest();
     const bool numbered = (r.u8() & message_numbered) != 0;
@@ -81,7 +81,7 @@ std::vector<ForwardToken> ForwardSender::welcome(std::uint64_t last_received) {
   }
   batch_first_seq_ = next_seq_ - unacknowledged_.size();
   batch_ = std::move(again) + unnumbered;
-  batch_taken_ = 0;
+  batch_taken_ = head_room;
   return settled;
 }
 
@@ -114,22 +114,29 @@ ForwardSender::Piece ForwardSender::next_piece() const {
   return piece;
 }
 
-std::string ForwardSender::take_frame(WallMillis sent_at) {
-  if (!ready_ || batch_.empty()) return {};
+void ForwardSender::clear_batch() {
+  batch_.resize(head_room);
+  batch_taken_ = head_room;
+}
+
+std::string_view ForwardSender::take_frame(WallMillis sent_at) {
+  if (lent_.capacity() > frame_bytes) std::string().swap(lent_);
+  if (!ready_ || batch_.size() == head_room) return {};
   const Piece piece = next_piece();
-  std::string frame = frame_head(ForwardFrame::Kind::messages);
-  ByteWriter w(frame);
-  w.u64(batch_first_seq_);
-  w.u64(static_cast<std::uint64_t>(sent_at));
-  frame.append(batch_, batch_taken_, piece.bytes);
+  lent_.clear();
+  ByteWriter head(lent_);
+  head.u8(static_cast<std::uint8_t>(ForwardFrame::Kind::messages));
+  head.u64(batch_first_seq_);
+  head.u64(static_cast<std::uint64_t>(sent_at));
+  const std::size_t at = batch_taken_ - head_room;
+  lent_.copy(&batch_[at], head_room);
   batch_taken_ += piece.bytes;
   batch_first_seq_ += piece.numbered;
   sent_until_ = batch_first_seq_ - 1;
-  if (batch_taken_ == batch_.size()) {
-    batch_.clear();
-    batch_taken_ = 0;
-  }
-  return frame;
+  if (batch_taken_ < batch_.size()) return std::string_view(batch_).substr(at, head_room + piece.bytes);
+  batch_.swap(lent_);
+  clear_batch();
+  return std::string_view(lent_).substr(at);
 }
 
 std::vector<ForwardToken> ForwardSender::expire(Now now) {
@@ -150,8 +157,7 @@ std::vector<ForwardToken> ForwardSender::clear() {
   }
   unacknowledged_.clear();
   unacknowledged_bytes_ = 0;
-  batch_.clear();
-  batch_taken_ = 0;
+  clear_batch();
   batch_first_seq_ = next_seq_;
   return dropped;
 }

@@ -62,8 +62,8 @@ class ForwardSender {
 
   /// What waits to be sent, as one frame of about `frame_bytes` at most: call it until it is empty, which it
   /// is if nothing waits or the link is not ready. `sent_at` tells the receiver how our clock differs from
-  /// its own.
-  std::string take_frame(WallMillis sent_at = 0);
+  /// its own. The frame is borrowed until the next call.
+  std::string_view take_frame(WallMillis sent_at = 0);
   static constexpr std::size_t frame_bytes = 1024 * 1024;
 
   /// Drops what has waited longer than `keep` for a link. Returns the tokens, 0 for messages without one: the
@@ -105,7 +105,7 @@ class ForwardSender {
     return unacknowledged_.empty() ? std::nullopt : std::optional(unacknowledged_.front().since);
   }
   /// Messages waiting in the batch or for an acknowledgement, in bytes.
-  std::size_t queued_bytes() const { return batch_.size() + unacknowledged_bytes_; }
+  std::size_t queued_bytes() const { return batch_.size() - head_room + unacknowledged_bytes_; }
   std::size_t unacknowledged() const { return unacknowledged_.size(); }
   std::uint64_t last_number() const { return next_seq_ - 1; }
   /// Messages before this one are acknowledged, or dropped.
@@ -121,6 +121,9 @@ class ForwardSender {
   }
 
  private:
+  /// The head of a frame is written in front of its messages, which are not copied for it.
+  static constexpr std::size_t head_room = 17;
+
   struct Numbered {
     std::string bytes;  ///< as they stand in a batch
     ForwardToken token;
@@ -144,17 +147,19 @@ class ForwardSender {
     std::uint64_t numbered = 0;
   };
   Piece next_piece() const;
+  void clear_batch();
   void end_message(std::size_t at);
   std::vector<ForwardToken> pop_until(std::uint64_t seq);
 
   ForwardHello hello_;
   Duration keep_;
   bool ready_ = false;
-  std::string batch_;                  ///< messages of this turn, encoded
-  std::size_t batch_taken_ = 0;        ///< bytes of it, by take_frame()
-  std::uint64_t next_seq_ = 1;         ///< number of the next numbered message
-  std::uint64_t batch_first_seq_ = 1;  ///< number of the first numbered message in the batch
-  std::uint64_t sent_until_ = 0;       ///< number of the last numbered message that was in a frame
+  std::string batch_ = std::string(head_room, '\0');  ///< then the messages of this turn, encoded
+  std::size_t batch_taken_ = head_room;               ///< bytes of it, by take_frame()
+  std::string lent_;                                  ///< the batch before: the last frame lies in it
+  std::uint64_t next_seq_ = 1;                        ///< number of the next numbered message
+  std::uint64_t batch_first_seq_ = 1;                 ///< number of the first numbered message in the batch
+  std::uint64_t sent_until_ = 0;  ///< number of the last numbered message that was in a frame
   std::deque<Numbered> unacknowledged_;
   std::size_t unacknowledged_bytes_ = 0;
 };

@@ -139,7 +139,7 @@ class Forwarding : public ::testing::Test {
     sender.push_unnumbered(false, [&](std::string& out) { out += text; });
   }
   /// "first_seq: message message"
-  static std::string show(const std::string& bytes) {
+  static std::string show(std::string_view bytes) {
     if (bytes.empty()) return "";
     const auto frame = decode_forward_frame(bytes);
     if (!frame) return frame.error().message;
@@ -231,7 +231,7 @@ TEST_F(Forwarding, GarbageIsRefused) {
   sender.link_up();
   sender.welcome(0);
   numbered("m1");
-  const std::string frame = sender.take_frame();
+  const std::string frame(sender.take_frame());
   for (std::size_t n = 18; n < frame.size(); ++n) {
     EXPECT_FALSE(decode_forward_frame(std::string_view(frame).substr(0, n)).has_value()) << n;
   }

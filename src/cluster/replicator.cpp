@@ -58,14 +58,14 @@ void Replicator::count(wire::TableSums& sums, LogEntry::Table table, RowChange c
   sum.digest ^= change.digest;
 }
 
-std::uint64_t Replicator::append(LogEntry entry, RowChange change) {
+std::uint64_t Replicator::append(const LogEntry& entry, RowChange change) {
   count(own_sums_, entry.table, change);
-  return log_.append(std::move(entry));
+  return log_.append(entry);
 }
 
-std::uint64_t Replicator::write(LogEntry entry) {
+std::uint64_t Replicator::write(const LogEntry& entry) {
   const RowChange change = tables_.at(entry.table)->apply({own_slot, {}}, entry.add, entry.key, entry.value);
-  return change.nothing() ? log_.last() : append(std::move(entry), change);
+  return change.nothing() ? log_.last() : append(entry, change);
 }
 
 std::uint64_t Replicator::append_route(std::string_view filter, bool add) {

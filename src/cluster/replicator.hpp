@@ -43,9 +43,9 @@ class Replicator {
 
   // --- own rows: each returns the number of its entry
   /// A row that its table has already, with what that changed.
-  std::uint64_t append(LogEntry entry, RowChange change);
+  std::uint64_t append(const LogEntry& entry, RowChange change);
   /// The same, and its table is told.
-  std::uint64_t write(LogEntry entry);
+  std::uint64_t write(const LogEntry& entry);
   /// The node's first local subscriber of `filter` came, or its last one went.
   std::uint64_t append_route(std::string_view filter, bool add);
   /// A session began here, or its client came again.

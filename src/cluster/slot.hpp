@@ -16,7 +16,9 @@ using Slot = StrongId<struct SlotTag, std::uint32_t>;
 /// A set of slots; grows as needed and is meant to be reused (clear() keeps the memory).
 class SlotSet {
  public:
-  void clear() { words_.assign(words_.size(), 0); }
+  void clear() {
+    for (std::uint64_t& word : words_) word = 0;
+  }
   void insert(Slot slot) {
     const std::size_t word = slot.value / 64;
     if (word >= words_.size()) words_.resize(word + 1, 0);

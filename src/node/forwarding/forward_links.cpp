@@ -352,7 +352,7 @@ void ForwardLinks::link_down(LinkId link, Now now) {
 void ForwardLinks::end_of_turn(Now now) {
   for (auto& [slot, out] : outbound_) {
     if (!out->dirty || !out->connected) continue;
-    for (std::string frame; !(frame = out->sender.take_frame(now.wall)).empty();) {
+    for (std::string_view frame; !(frame = out->sender.take_frame(now.wall)).empty();) {
       out->transport_bytes = ports_.link_send(out->link, frame);
     }
     out->dirty = false;
