@@ -54,3 +54,11 @@ function(meshmq_module)
     set_tests_properties(unit.${M_NAME} PROPERTIES LABELS "${labels}" TIMEOUT 600)
   endif()
 endfunction()
+
+# For rooms on the hot path. Inlining has a budget for each unit: with many files in one, cold code would use it up.
+# g++ 12 then sees overlapping copies in std::string where there are none.
+function(meshmq_inline_freely name)
+  target_compile_options(
+    meshmq_${name}
+    PRIVATE "$<$<CONFIG:Release>:--param=inline-unit-growth=200;--param=max-inline-insns-single=200;-Wno-restrict>")
+endfunction()

@@ -36,7 +36,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
   std::size_t send(broker::ConnId id, const broker::FramePtr& frame, mqtt::PacketId packet_id) override {
     Connection& c = *connections_.at(id);
     const std::size_t at = c.output.size();
-    c.output += frame->bytes();
+    c.output.append(frame->bytes()).append(frame->tail());
     if (const std::size_t offset = frame->packet_id_offset(); offset != 0) {
       c.output[at + offset] = static_cast<char>(packet_id >> 8);
       c.output[at + offset + 1] = static_cast<char>(packet_id);

@@ -4,11 +4,7 @@ meshmq_module(
   DEPS base topic mqtt front
   TEST_HELPERS testing/broker_harness.cpp ../mqtt/testing/bad_packet_cases.cpp
     ../mqtt/testing/packet_generator.cpp ../mqtt/testing/packet_text.cpp)
-# Inlining has a budget for each unit: with many files in one, cold code would use up that of the hot path.
-# g++ 12 then sees overlapping copies in std::string where there are none.
-target_compile_options(
-  meshmq_broker
-  PRIVATE "$<$<CONFIG:Release>:--param=inline-unit-growth=200;--param=max-inline-insns-single=200;-Wno-restrict>")
+meshmq_inline_freely(broker)
 
 # Not part of the default build: `ninja broker_benchmark`.
 find_package(benchmark QUIET)

@@ -33,6 +33,17 @@ FixedHeader read_fixed_header(std::string_view bytes) {
   return header;
 }
 
+constexpr std::size_t plain_ack_bytes = 4;
+
+/// The packet id of a PUBACK, PUBREC, PUBREL or PUBCOMP that says nothing else; 0 for any other packet. At
+/// QoS 1 and 2 most packets are such, and they are valid in every version and direction.
+PacketId id_of_plain_ack(std::string_view bytes) {
+  if (bytes.size() < plain_ack_bytes || bytes[1] != 2) return 0;
+  if (bytes[0] != 0x40 && bytes[0] != 0x50 && bytes[0] != 0x62 && bytes[0] != 0x70) return 0;
+  return static_cast<PacketId>(static_cast<std::uint8_t>(bytes[2]) << 8 |
+                               static_cast<std::uint8_t>(bytes[3]));
+}
+
 }  // namespace
 
 DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& options) {
@@ -48,10 +59,17 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
     result.size = size;
     return result;
   };
+  const auto fits = [max = options.packet_bytes_max](std::size_t size) { return max == 0 || size <= max; };
 
   if (bytes.empty()) return wait_for(2);
   const auto first = static_cast<std::uint8_t>(bytes[0]);
   result.type = static_cast<PacketType>(first >> 4);
+  if (const PacketId id = id_of_plain_ack(bytes); id != 0 && fits(plain_ack_bytes)) {
+    packet_.emplace<Ack>(Ack{result.type, id});
+    result.status = DecodeStatus::packet;
+    result.size = plain_ack_bytes;
+    return result;
+  }
   if (const Fault fault = check_first_byte(first, options)) return refuse(fault);
 
   const FixedHeader header = read_fixed_header(bytes);
@@ -65,7 +83,7 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
     return refuse({ReasonCode::malformed_packet, needless_length});
   }
   const std::size_t total = header.bytes + header.remaining;
-  if (options.packet_bytes_max != 0 && total > options.packet_bytes_max) {
+  if (!fits(total)) {
     return refuse({ReasonCode::packet_too_large, "packet larger than mqtt.max_packet_size"});
   }
   if (bytes.size() < total) return wait_for(total);

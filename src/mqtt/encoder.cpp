@@ -105,6 +105,11 @@ PublishEncoder::PublishEncoder(const Publish& publish, Version version)
 }
 
 std::size_t PublishEncoder::write(char* out) const {
+  RawWriter(out + size() - publish_.payload.size()).bytes(publish_.payload);
+  return write_head(out);
+}
+
+std::size_t PublishEncoder::write_head(char* out) const {
   MESHMQ_ASSERT(remaining_length_ <= remaining_length_max, "larger than MQTT can say: check size() first");
   const auto qos = static_cast<std::uint8_t>(publish_.qos);
   RawWriter w(out);
@@ -122,7 +127,6 @@ std::size_t PublishEncoder::write(char* out) const {
     w.varint(properties_length_);
     write_properties(publish_, w);
   }
-  w.bytes(publish_.payload);
   return packet_id_at;
 }
 

@@ -52,6 +52,8 @@ class PublishEncoder {
   std::size_t size() const { return header_bytes_ + remaining_length_; }
   /// Writes exactly size() bytes. Returns where the packet id stands, or 0 for QoS 0.
   std::size_t write(char* out) const;
+  /// Writes all that stands before the payload; returns the same.
+  std::size_t write_head(char* out) const;
 
  private:
   const Publish& publish_;

@@ -50,13 +50,20 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       ++confirmations;
     }
   });
-  const bool in_outbox = lasts && keep(message, result) && waits != 0;
+  const bool in_outbox =
+      lasts && (outbox_.has_unmet() || !match_.away.empty()) && keep(message, result) && waits != 0;
   if (in_outbox) waits_.wait_for_outbox(waits, now_);
   // Last, because it is borrowed until the next one.
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
   result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_outbox;
   if (mailbox_congested_ || links_.congested()) congested_ = result.congested = true;
   return result;
+}
+
+bool WorkerRouting::may_route(std::string_view topic) {
+  match_.clear();
+  routes_.match(topic, match_);
+  return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || outbox_.has_unmet();
 }
 
 bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {

@@ -30,6 +30,7 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   // --- broker::Router
   broker::RouteResult route(const mqtt::MessagePtr& message, broker::PublishToken token,
                             bool stored) override;
+  bool may_route(std::string_view topic) override;
   bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
   void unroute(std::string_view filter) override;

@@ -34,26 +34,38 @@ std::vector<std::pair<std::string, Json>> common(const Session& session, const C
 
 void Presence::connected(const Channel& channel, Now now) {
   const Session& session = *channel.session;
+  const std::string topic = topic_for(session, "connected");
+  if (topic.empty()) return;
   auto fields = common(session, channel, now);
   fields.emplace_back("clean_start", session.clean_start);
   fields.emplace_back("connack", 0);
   fields.emplace_back("connected_at", session.connected_at);
   fields.emplace_back("expiry_interval", session.expiry_s);
   fields.emplace_back("keepalive", session.keepalive_s);
-  say(session, "connected", Json::object(fields), now);
+  say(topic, Json::object(fields), now);
 }
 
 void Presence::disconnected(const Session& session, const Channel& channel, Now now) {
+  const std::string topic = topic_for(session, "disconnected");
+  if (topic.empty()) return;
   auto fields = common(session, channel, now);
   fields.emplace_back("disconnected_at", session.disconnected_at);
   fields.emplace_back("reason", channel.end);
-  say(session, "disconnected", Json::object(fields), now);
+  say(topic, Json::object(fields), now);
 }
 
-void Presence::say(const Session& session, std::string_view what, const Json& fields, Now now) {
+std::string Presence::topic_for(const Session& session, std::string_view what) const {
   const std::string rest = "clients/" + session.client_id + "/" + std::string(what);
-  const std::string topic = system_topic(world_.config.node_name, rest);
-  if (!topic::is_valid_name(topic)) return;
+  std::string topic = system_topic(world_.config.node_name, rest);
+  if (!topic::is_valid_name(topic)) return {};
+  // This worker has a subscription before the routes do.
+  bool subscribed = false;
+  world_.subscriptions.match(topic, [&](const SubscriberList&) { subscribed = true; });
+  if (!subscribed && !world_.node.router.may_route(topic)) return {};
+  return topic;
+}
+
+void Presence::say(std::string_view topic, const Json& fields, Now now) {
   publishing_.publish_system(mqtt::Message::make({.topic = topic,
                                                   .payload = fields.text(),
                                                   .qos = world_.config.presence_qos,

@@ -21,7 +21,9 @@ class Presence {
   void disconnected(const Session& session, const Channel& channel, Now now);
 
  private:
-  void say(const Session& session, std::string_view what, const Json& fields, Now now);
+  /// Empty if nobody listens: the JSON costs as much as all the rest of a CONNECT.
+  std::string topic_for(const Session& session, std::string_view what) const;
+  void say(std::string_view topic, const Json& fields, Now now);
 
   World& world_;
   Publishing& publishing_;

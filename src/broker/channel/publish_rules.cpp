@@ -24,10 +24,18 @@ constexpr Fatal too_many_levels{ReasonCode::topic_name_invalid,
 constexpr Fatal too_long{ReasonCode::topic_name_invalid, "topic below zone.*.mountpoint is too long",
                          CloseReason::limit};
 
-bool end_connection(PublishTarget& target, const PublishRules::Listener* listener, const Fatal& fatal) {
+/// Words are made out of line, so that the steps are small enough to become one function.
+template <class... Values>
+[[gnu::cold, gnu::noinline]] void tell_step(const PublishRules::Listener& listener, std::string_view step,
+                                            bool ok, fmt::format_string<Values&...> text, Values... values) {
+  listener(step, ok, fmt::format(text, values...));
+}
+
+inline bool end_connection(PublishTarget& target, const PublishRules::Listener* listener,
+                           const Fatal& fatal) {
   target.refusal = fatal.reason;
   target.fatal = &fatal;
-  if (listener != nullptr) (*listener)("topic", false, std::string(fatal.text));
+  if (listener != nullptr) tell_step(*listener, "topic", false, "{}", fatal.text);
   return false;
 }
 
@@ -38,11 +46,11 @@ PublishTarget PublishRules::locate(const Publisher& publisher, const PublishHead
   Way way{publisher, header, now, listener, {.topic = header.topic}};
   const bool goes_on = keeps_limits(way) && is_delayed_well(way) && is_allowed(way) &&
                        is_rewritten_well(way) && is_mounted_well(way);
-  if (goes_on && listener != nullptr) (*listener)("topic", true, std::string(way.target.topic));
+  if (goes_on && listener != nullptr) tell_step(*listener, "topic", true, "{}", way.target.topic);
   return way.target;
 }
 
-bool PublishRules::keeps_limits(Way& way) {
+inline bool PublishRules::keeps_limits(Way& way) {
   const Config& zone = way.publisher.zone;
   if (way.header.qos > zone.qos_max) return end_connection(way.target, way.listener, qos_too_high);
   if (way.header.retain && !zone.retain_available) return end_connection(way.target, way.listener, no_retain);
@@ -62,32 +70,33 @@ bool PublishRules::take_delay(PublishTarget& target, Now now) const {
   return true;
 }
 
-bool PublishRules::is_delayed_well(Way& way) const {
+inline bool PublishRules::is_delayed_well(Way& way) const {
   const std::string_view said = way.target.topic;
+  if (!topic::is_delayed(said)) return true;
   const bool ok = take_delay(way.target, way.now);
   if (!ok) way.target.refusal = ReasonCode::topic_name_invalid;
   if (way.listener == nullptr) return ok;
   if (!ok) {
-    (*way.listener)("topic", false, fmt::format("'{}' does not say when and where (module.delayed)", said));
+    tell_step(*way.listener, "topic", false, "'{}' does not say when and where (module.delayed)", said);
   } else if (way.target.topic != said) {
-    (*way.listener)("delay", true,
-                    fmt::format("waits {} s (module.delayed)", (*way.target.due - way.now.wall) / 1000));
+    tell_step(*way.listener, "delay", true, "waits {} s (module.delayed)",
+              (*way.target.due - way.now.wall) / 1000);
   }
   return ok;
 }
 
-bool PublishRules::may_publish(const Way& way, std::string_view topic) {
+inline bool PublishRules::may_publish(const Way& way, std::string_view topic) {
   Channel& channel = *way.publisher.channel;
   return way.listener == nullptr ? world_.access.may_publish(channel, topic)
                                  : world_.access.would_publish(channel, topic);
 }
 
-bool PublishRules::is_allowed(Way& way) {
+inline bool PublishRules::is_allowed(Way& way) {
   const std::string_view client_id = way.publisher.names.client_id;
   if (way.publisher.channel == nullptr) {
     if (way.listener != nullptr && !client_id.empty())
-      (*way.listener)("access", true,
-                      fmt::format("'{}' is not connected here: its rules are not asked", client_id));
+      tell_step(*way.listener, "access", true, "'{}' is not connected here: its rules are not asked",
+                client_id);
     return true;
   }
   const bool allowed = way.listener == nullptr ? may_publish(way, way.target.topic) : explain_access(way);
@@ -105,13 +114,13 @@ bool PublishRules::explain_access(const Way& way) {
   return allowed;
 }
 
-bool PublishRules::is_rewritten_well(Way& way) {
+inline bool PublishRules::is_rewritten_well(Way& way) {
   if (!world_.config.rewrite_publish) return true;
   const std::string_view said = way.target.topic;
   way.target.topic = world_.config.rewrite_publish->apply(said, way.publisher.names, rewritten_);
   if (way.listener != nullptr && way.target.topic != said) {
-    (*way.listener)("rewrite", true,
-                    fmt::format("'{}' becomes '{}' (module.rewrite.pub.rule)", said, way.target.topic));
+    tell_step(*way.listener, "rewrite", true, "'{}' becomes '{}' (module.rewrite.pub.rule)", said,
+              way.target.topic);
   }
   // A rule may be what delays it.
   if (!is_delayed_well(way)) return false;
@@ -120,11 +129,11 @@ bool PublishRules::is_rewritten_well(Way& way) {
   if (!topic::is_system(topic) || way.publisher.channel == nullptr || may_publish(way, topic)) return true;
   way.target.refusal = ReasonCode::not_authorized;
   if (way.listener != nullptr)
-    (*way.listener)("access", false, fmt::format("no rule names '{}', which is the nodes' own", topic));
+    tell_step(*way.listener, "access", false, "no rule names '{}', which is the nodes' own", topic);
   return false;
 }
 
-bool PublishRules::is_mounted_well(Way& way) {
+inline bool PublishRules::is_mounted_well(Way& way) {
   if (way.publisher.channel == nullptr || !way.publisher.channel->session->view) return true;
   way.target.topic = mounted(way.publisher.channel->session->view.get(), way.target.topic, mounted_);
   if (way.target.topic.size() <= topic_bytes_max) return true;

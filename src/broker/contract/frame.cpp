@@ -17,8 +17,8 @@ constexpr std::size_t class_of(std::size_t bytes) {
 }
 
 /// Blocks of small frames for the next ones. A burst of messages frees its frames by the thousand, far more
-/// than the allocator's own thread cache holds. Frames never leave their thread, so one list per thread
-/// serves its worker.
+/// than the allocator's own thread cache holds. Each thread has its lists, for the workers that it
+/// serves.
 class FreeBlocks {
  public:
   FreeBlocks() = default;
@@ -97,7 +97,7 @@ FramePtr Frame::make(std::size_t size) {
 }
 
 void Frame::destroy(Frame* frame) {
-  const std::size_t bytes = sizeof(Frame) + frame->size_;
+  const std::size_t bytes = sizeof(Frame) + frame->own_size_;
   frame->~Frame();
   release_block(frame, bytes);
 }

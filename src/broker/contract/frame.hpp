@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/intrusive_ptr.hpp"
+#include "mqtt/message.hpp"
 
 namespace meshmq::broker {
 
@@ -13,14 +14,22 @@ class Frame;
 using FramePtr = IntrusivePtr<Frame>;
 
 /// One allocation: header, then the packet's bytes. The packet id differs per receiver and is patched while
-/// gathering. Thread rule: belongs to one worker; the count is not atomic.
+/// gathering. A large payload stays in its message, as the tail.
+/// Thread rule: belongs to one worker; the count is not atomic.
 class Frame {
  public:
   /// Room for `size` bytes, to be filled through data() before sharing.
   static FramePtr make(std::size_t size);
+  /// Lets the payload of `message` follow the bytes, without a copy.
+  void set_tail(const mqtt::Message& message) {
+    tail_ = mqtt::MessagePtr(&message);
+    size_ += static_cast<std::uint32_t>(message.payload().size());
+  }
 
   char* data() { return reinterpret_cast<char*>(this + 1); }
-  std::string_view bytes() const { return {reinterpret_cast<const char*>(this + 1), size_}; }
+  std::string_view bytes() const { return {reinterpret_cast<const char*>(this + 1), own_size_}; }
+  std::string_view tail() const { return tail_ ? tail_->payload() : std::string_view(); }
+  /// Of bytes and tail together.
   std::size_t size() const { return size_; }
   /// Where the two bytes of the packet id stand, or 0 if the packet has none.
   std::size_t packet_id_offset() const { return packet_id_offset_; }
@@ -32,12 +41,14 @@ class Frame {
   }
 
  private:
-  explicit Frame(std::size_t size) : size_(static_cast<std::uint32_t>(size)) {}
+  explicit Frame(std::size_t size) : size_(static_cast<std::uint32_t>(size)), own_size_(size_) {}
   static void destroy(Frame* frame);
 
   std::uint32_t refs_ = 1;
   std::uint32_t size_;
+  std::uint32_t own_size_;
   std::uint32_t packet_id_offset_ = 0;
+  mqtt::MessagePtr tail_;
 };
 
 inline FramePtr frame_of(std::string_view packet) {

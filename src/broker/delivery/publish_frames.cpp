@@ -1,6 +1,7 @@
 #include "broker/delivery/publish_frames.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 
 #include "mqtt/encoder.hpp"
@@ -22,8 +23,12 @@ FramePtr encode_publish(const mqtt::Message& message, PublishForm form, const Su
                               .retain = form.retain};
   const mqtt::PublishEncoder encoder(publish, form.version);
   if (encoder.size() > mqtt::packet_bytes_max) return nullptr;
-  FramePtr frame = Frame::make(encoder.size());
-  frame->set_packet_id_offset(encoder.write(frame->data()));
+  // Smaller payloads are copied once more when they are gathered, and a reference would not pay.
+  constexpr std::size_t tail_bytes_min = 4096;
+  const bool large = publish.payload.size() >= tail_bytes_min;
+  FramePtr frame = Frame::make(encoder.size() - (large ? publish.payload.size() : 0));
+  frame->set_packet_id_offset(large ? encoder.write_head(frame->data()) : encoder.write(frame->data()));
+  if (large) frame->set_tail(message);
   return frame;
 }
 
@@ -46,9 +51,8 @@ void count_publish_sent(Metrics& metrics, mqtt::QoS qos, std::size_t bytes, std:
 }
 
 std::uint64_t PublishFrames::finish() {
-  for (Slot& slot : slots_) {
-    if (slot.used) flush(slot);
-  }
+  for (; filled_ != 0; filled_ &= filled_ - 1)
+    flush(slots_[static_cast<std::size_t>(std::countr_zero(filled_))]);
   if (special_slot_.used) flush(special_slot_);
   message_ = nullptr;
   return metrics_.messages_delivered - delivered_before_;

@@ -70,7 +70,10 @@ class PublishFrames {
   Slot& get(PublishForm form, const SubscriptionIds& ids) {
     if (!ids.empty() && form.version == mqtt::Version::v5) return get_special(form, ids, {});
     Slot& slot = slots_[index_of(form)];
-    if (!slot.used) fill(slot, form, ids);
+    if (!slot.used) {
+      fill(slot, form, ids);
+      filled_ |= 1U << index_of(form);
+    }
     return slot;
   }
   /// The same for a topic that is not written as it is.
@@ -94,6 +97,7 @@ class PublishFrames {
   Now now_{};
   std::uint64_t delivered_before_ = 0;
   std::array<Slot, 12> slots_;
+  unsigned filled_ = 0;  ///< a bit for each of them that is used
   Slot special_slot_;
   PublishForm special_form_;
   TopicForm special_topic_;

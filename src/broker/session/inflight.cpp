@@ -7,7 +7,7 @@
 
 namespace meshmq::broker {
 
-InflightEntry& Inflight::add(Outgoing outgoing, TimePoint now) {
+InflightEntry& Inflight::add(Outgoing&& outgoing, TimePoint now) {
   MESHMQ_ASSERT(!full(), "the window is full");
   if (size_ == capacity_) grow();
   do {

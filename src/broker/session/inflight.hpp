@@ -44,7 +44,7 @@ class Inflight {
   std::uint16_t window() const { return window_; }
 
   /// Takes a fresh packet id. Not when full().
-  InflightEntry& add(Outgoing outgoing, TimePoint now);
+  InflightEntry& add(Outgoing&& outgoing, TimePoint now);
   /// The entry with this id, or nullptr.
   InflightEntry* find(mqtt::PacketId packet_id);
   void remove(InflightEntry& entry);

@@ -136,6 +136,7 @@ std::size_t TestOutput::append(TestClient& client, std::string_view bytes) {
 
 std::size_t TestOutput::send(ConnId conn, const FramePtr& frame, mqtt::PacketId packet_id) {
   std::string bytes(frame->bytes());
+  bytes += frame->tail();
   if (const std::size_t at = frame->packet_id_offset(); at != 0) {
     bytes[at] = static_cast<char>(packet_id >> 8);
     bytes[at + 1] = static_cast<char>(packet_id);

@@ -1,5 +1,6 @@
 #include "net/connection/output_queue.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -122,11 +123,12 @@ std::size_t OutputQueue::consume_all(OutputPool& pool) {
   return packets;
 }
 
-bool OutputQueue::gather_entry(const Entry& entry, std::size_t skip, Gather& out) {
+inline bool OutputQueue::gather_entry(const Entry& entry, std::size_t skip, Gather& out) {
   if (entry.size != Entry::is_frame) return out.copy(std::string_view(entry.bytes, entry.size).substr(skip));
   const Frame& frame = *frame_of(entry);
   const std::string_view bytes = frame.bytes();
-  if (bytes.size() >= Gather::reference_bytes_min || skip > 0) return gather_frame(frame, entry, skip, out);
+  if (bytes.size() >= Gather::reference_bytes_min || skip > 0 || bytes.size() != frame.size())
+    return gather_frame(frame, entry, skip, out);
   if (!out.copy(bytes)) return false;
   if (const std::size_t id_at = frame.packet_id_offset(); id_at != 0) {
     std::memcpy(out.copies_.get() + out.copied_ - bytes.size() + id_at, packet_id_bytes(entry).data(), 2);
@@ -139,14 +141,15 @@ bool OutputQueue::gather_frame(const Frame& frame, const Entry& entry, std::size
   const std::string_view bytes = frame.bytes();
   const std::size_t id_at = frame.packet_id_offset();
   const auto put = [&](std::string_view part) {
-    return part.size() < Gather::reference_bytes_min ? out.copy(part) : out.reference(part);
+    const std::size_t written = std::min(skip, part.size());
+    skip -= written;
+    part.remove_prefix(written);
+    return part.empty() || (part.size() < Gather::reference_bytes_min ? out.copy(part) : out.reference(part));
   };
-  if (id_at == 0 || skip >= id_at + 2) return put(bytes.substr(skip));
-  // Before the packet id, the id, and behind it. If only a beginning finds room, the call ends with it: what
-  // has been gathered is always a prefix of the queue.
-  if (skip < id_at && !put(bytes.substr(skip, id_at - skip))) return false;
-  const std::size_t id_skip = skip > id_at ? skip - id_at : 0;
-  return out.copy(packet_id_bytes(entry).substr(id_skip)) && put(bytes.substr(id_at + 2));
+  // If only a beginning finds room, the call ends with it: what is gathered is always a prefix of the queue.
+  if (id_at == 0) return put(bytes) && put(frame.tail());
+  return put(bytes.substr(0, id_at)) && put(packet_id_bytes(entry)) && put(bytes.substr(id_at + 2)) &&
+         put(frame.tail());
 }
 
 void OutputQueue::gather(Gather& out) const {

@@ -114,8 +114,11 @@ TEST(OutputQueue, GivesTheSameStreamHoweverItIsCut) {
     const std::size_t id_at = random.percent(50) ? 1 + random.below(size - 3) : 0;
     const auto id = static_cast<mqtt::PacketId>(random.below(65536));
     const auto frame = make_frame(size, id_at, static_cast<char>('A' + random.below(26)));
+    if (random.percent(20))
+      frame->set_tail(*mqtt::Message::make({.payload = std::string(random.below(9'000), 't') + "ail"}));
     queue.push(pool, frame, id);
     std::string bytes(frame->bytes());
+    bytes += frame->tail();
     if (id_at != 0) {
       bytes[id_at] = static_cast<char>(id >> 8);
       bytes[id_at + 1] = static_cast<char>(id);

@@ -10,7 +10,7 @@ std::uint64_t Receipts::expect() {
   return current_;
 }
 
-bool Receipts::end() {
+bool Receipts::end_slowly() {
   broker::SessionJournal& journal = worker_.broker.journal();
   if (journal.owes_message()) journal.wait_for_message([this, id = expect()](Now) { confirm(id); });
   const Sender sender = std::exchange(sender_, {});

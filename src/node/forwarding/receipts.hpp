@@ -36,7 +36,8 @@ class Receipts {
   void begin(Sender sender) {
     sender_ = sender;
     current_ = 0;
-    worker_.broker.journal().begin_message();
+    if (journal_ == nullptr) journal_ = &worker_.broker.journal();
+    journal_->begin_message();
   }
   /// For a parcel of the message that is handed out now.
   Receipt ask() {
@@ -44,7 +45,13 @@ class Receipts {
     return {expect(), worker_.self.value};
   }
   /// Senders have to wait if this is true.
-  bool end();
+  bool end() {
+    const bool nobody_waits =
+        current_ == 0 && sender_.kind != Sender::Kind::worker && !journal_->owes_message();
+    if (!nobody_waits) return end_slowly();
+    sender_.kind = Sender::Kind::nobody;
+    return false;
+  }
 
   static bool are_in(const Parcel& parcel) {
     return parcel.message->topic() == receipts_topic && parcel.message->publisher().empty();
@@ -67,12 +74,14 @@ class Receipts {
     std::uint32_t missing = 0;
   };
 
+  bool end_slowly();
   std::uint64_t expect();
   void confirm(std::uint64_t id);
   void answer(Sender sender);
 
   const WorkerContext worker_;
   std::function<void(Sender)> kept_;
+  broker::SessionJournal* journal_ = nullptr;  ///< of the broker, which is made after this
   bool asking_ = false;
   Sender sender_;
   std::uint64_t current_ = 0;  ///< 0: nothing is missing for the message that is handed out
