@@ -33,7 +33,7 @@ struct ListenerOptions {
   int send_buffer_bytes = 0;              ///< .sndbuf; 0 = the system's
   int receive_buffer_bytes = 0;           ///< .recbuf; 0 = the system's
   std::size_t connections_max = 1024000;  ///< .max_connections; more are accepted, counted and closed at once
-  std::uint32_t accepts_per_s_max = 1000;  ///< .max_conn_rate; more wait in the backlog. 0 = no limit
+  std::uint32_t accepts_per_s_max = 10000;  ///< .max_conn_rate; more wait in the backlog. 0 = no limit
   /// Clients wait in the backlog while all descriptors below this number are in use.
   int descriptors_max = std::numeric_limits<int>::max();
   /// .send_timeout: a client that takes nothing for so long is closed; 0 = never.
