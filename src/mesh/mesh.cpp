@@ -111,6 +111,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   std::unique_ptr<EpmdService> epmd_;
   std::uint16_t port_ = 0;
   bool stopped_ = false;
+  bool ticking_ = false;
   std::map<std::string, std::shared_ptr<Link>> links_;
   std::map<std::string, erldist::BinarySender> senders_;
   std::map<std::string, std::shared_ptr<Dial>> dials_;
@@ -133,7 +134,6 @@ Result<void> Mesh::Impl::start() {
   acceptor_->open(
       {.comes = [this](Acceptor::Caller caller, tcp::socket socket) { accept(caller, std::move(socket)); },
        .goes = [this](Acceptor::Caller caller) { make_room(caller); }});
-  arm_timer();
   return {};
 }
 
@@ -170,6 +170,8 @@ void Mesh::Impl::stop() {
 }
 
 void Mesh::Impl::arm_timer() {
+  const bool alone = links_.empty() && foreign_.empty() && incoming_.empty();
+  if (alone || std::exchange(ticking_, true)) return;
   timer_.expires_after(tick_interval);
   timer_.async_wait([self = shared_from_this()](error_code error) {
     if (error || self->stopped_) return;
@@ -180,6 +182,7 @@ void Mesh::Impl::arm_timer() {
       incoming->handshake->tick(now);
       if (incoming->handshake->failed()) self->step_handshake(incoming);
     }
+    self->ticking_ = false;
     self->arm_timer();
   });
 }
@@ -193,6 +196,7 @@ void Mesh::Impl::accept(Acceptor::Caller caller, tcp::socket socket) {
   const auto endpoint = incoming->wire->socket().remote_endpoint(ignored);
   incoming->from = fmt::format("{}:{}", endpoint.address().to_string(), endpoint.port());
   incoming_[caller] = incoming;
+  arm_timer();
   begin_handshake(incoming);
   options_.tls ? secure(incoming) : read_handshake(incoming);
 }
@@ -318,6 +322,7 @@ void Mesh::Impl::add_control(std::shared_ptr<Wire> wire, const erldist::RemoteId
   }
   auto link = std::make_shared<Link>(std::move(wire), peer, options_, options_.tick_time);
   links_[node] = link;
+  arm_timer();
   senders_.insert_or_assign(
       node, erldist::BinarySender(erldist::make_pid(options_.node, 1, 0, identity("", 0).creation),
                                   control_process));
@@ -437,6 +442,7 @@ void Mesh::Impl::add_foreign(std::shared_ptr<Wire> wire, const erldist::RemoteId
   auto link = std::make_shared<Link>(std::move(wire), peer, options_,
                                      std::max(foreign_tick_time, options_.tick_time));
   foreign_.emplace(id, Foreign{link, erldist::Services(options_.node, identity("", 0).creation), peer.name});
+  arm_timer();
   const std::weak_ptr<Impl> weak = weak_from_this();
   Link::Events events;
   events.frame = [weak, id](std::string_view body) {

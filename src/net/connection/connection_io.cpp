@@ -50,19 +50,21 @@ void ConnectionTable::on_writable(Connection& c) {
 // ---------------------------------------------------------------- in
 
 void ConnectionTable::on_readable(Connection& c) {
+  note_served(c);
   c.reading = false;
   if (c.state == State::draining) return throw_away_input(c);
   if (!takes_input(c)) return;
-  const ssize_t size = ::recv(c.socket.get(), input_.get(), input_bytes_max, MSG_DONTWAIT);
+  char* const input = input_.get() + carried_bytes_max;
+  const ssize_t size = ::recv(c.socket.get(), input, input_bytes_max, MSG_DONTWAIT);
   counters_.receive_calls.add();
   if (size > 0) {
     counters_.bytes_received.add(static_cast<std::size_t>(size));
     c.traffic.bytes_received += static_cast<std::size_t>(size);
     ++c.traffic.reads;
     turn_read_ += static_cast<std::size_t>(size);
-    const std::string_view bytes(input_.get(), static_cast<std::size_t>(size));
+    const std::string_view bytes(input, static_cast<std::size_t>(size));
     if (c.transport == nullptr) {
-      receive(c, bytes);
+      receive(c, behind_unread(c, input, bytes.size()));
     } else {
       feed(c, bytes);
     }
@@ -72,6 +74,15 @@ void ConnectionTable::on_readable(Connection& c) {
     mark_dirty(c);
   }
   if (takes_input(c)) wait_readable(c);
+}
+
+/// Moves what is unread in front of the input, where that copies less than appending the input to it.
+std::string_view ConnectionTable::behind_unread(Connection& c, char* input, std::size_t size) {
+  const std::size_t carried = c.unread.bytes().size();
+  if (carried == 0 || carried > std::min(size, carried_bytes_max)) return {input, size};
+  c.unread.bytes().copy(input - carried, carried);
+  c.unread.clear();
+  return {input - carried, carried + size};
 }
 
 /// `bytes` follow what is in c.unread. Afterwards c.unread holds what is to be handled together with later

@@ -246,7 +246,7 @@ std::size_t ConnectionTable::send_small(broker::ConnId conn, std::string_view pa
   return queued(c, packet.size());
 }
 
-std::size_t ConnectionTable::queued(Connection& c, std::size_t bytes) {
+inline std::size_t ConnectionTable::queued(Connection& c, std::size_t bytes) {
   queued_bytes_ += bytes;
   if (!c.writing) mark_dirty(c);
   if (c.output.bytes() >= pressure_bytes_) {
@@ -293,6 +293,7 @@ bool ConnectionTable::flush() {
   std::swap(dirty_, flushing_);
   for (Connection* c : flushing_) {
     turn_flushed_ = true;
+    note_served(*c);
     c->dirty = false;
     write(*c);
     if (c->state == State::gone || (c->state == State::closing && all_written(*c))) {

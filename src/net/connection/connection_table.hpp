@@ -74,7 +74,10 @@ class ConnectionTable final : public broker::Output {
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
   /// Whether anybody was read, written to or closed in this turn.
   bool has_worked() const { return turn_read_ > 0 || turn_flushed_; }
+  /// Whether this turn has served nobody but the connection that was served last before it.
+  bool has_served_one() const { return !turn_switched_; }
   void begin_turn() {
+    turn_switched_ = false;
     turn_flushed_ = false;
     turn_read_ = 0;
     turn_refilled_ = 0;
@@ -107,6 +110,8 @@ class ConnectionTable final : public broker::Output {
   /// Output that the broker makes in one turn for connections which have room again; the others wait.
   static constexpr std::size_t turn_refill_max = 256 * 1024;
   static constexpr std::size_t input_bytes_max = 64 * 1024;
+  /// Room in front of the input, for the beginning of a packet that an earlier read has left.
+  static constexpr std::size_t carried_bytes_max = 32 * 1024;
   /// Handed to the broker at a time, so that what it makes of them can be written before there is too much of
   /// it.
   static constexpr std::size_t slice_bytes = 8 * 1024;
@@ -117,6 +122,7 @@ class ConnectionTable final : public broker::Output {
   /// Input of one turn may not fill a client's share of output; only the client itself may, by taking too
   /// little.
   bool write_is_due() const { return queued_bytes_ >= queued_bytes_max || pressed_; }
+  void note_served(const Connection& c) { turn_switched_ |= std::exchange(served_last_, c.id) != c.id; }
   std::size_t queued(Connection& c, std::size_t bytes);
 
   // --- life (connection_table.cpp)
@@ -140,6 +146,7 @@ class ConnectionTable final : public broker::Output {
   void on_ready(std::uint32_t id, Readiness ready);
   void on_readable(Connection& c);
   void on_writable(Connection& c);
+  static std::string_view behind_unread(Connection& c, char* input, std::size_t size);
   void receive(Connection& c, std::string_view bytes);
   std::size_t handle(Connection& c, std::string_view bytes);
   bool resume_paused();
@@ -179,7 +186,7 @@ class ConnectionTable final : public broker::Output {
   std::vector<Connection*> timed_;
   std::vector<Connection*> dead_;
 
-  std::unique_ptr<char[]> input_ = std::make_unique<char[]>(input_bytes_max);
+  std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;
   Gather gather_;
   std::string up_;         ///< StageIo
@@ -189,6 +196,8 @@ class ConnectionTable final : public broker::Output {
   std::size_t turn_refilled_ = 0;
   std::size_t queued_bytes_ = 0;
   bool turn_flushed_ = false;
+  bool turn_switched_ = false;
+  broker::ConnId served_last_;
   bool pressed_ = false;  ///< something `pressed` has not been tried to write yet
   ConnectionCounters counters_;
 };

@@ -1,6 +1,7 @@
 #include "net/io/clock.hpp"
 
 #include <chrono>
+#include <ctime>
 
 namespace meshmq::net {
 
@@ -20,6 +21,17 @@ Now read_clock_finely(std::uint64_t& mono_us) {
 Now read_clock() {
   std::uint64_t ignored = 0;
   return read_clock_finely(ignored);
+}
+
+std::uint64_t thread_cpu_us() {
+  timespec used{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return static_cast<std::uint64_t>(used.tv_sec * 1'000'000 + used.tv_nsec / 1000);
+}
+
+TimePoint next_beat(Duration interval) {
+  const TimePoint now = read_clock().mono;
+  return now + interval - now.time_since_epoch() % interval;
 }
 
 }  // namespace meshmq::net

@@ -14,5 +14,9 @@ Now read_clock();
 std::uint64_t monotonic_us();
 /// The same; `mono_us` becomes the monotonic one in microseconds.
 Now read_clock_finely(std::uint64_t& mono_us);
+/// Microseconds for which the calling thread has had a processor; a system call.
+std::uint64_t thread_cpu_us();
+/// The next multiple of `interval` on the monotonic clock: timers that keep to it share their wakes.
+TimePoint next_beat(Duration interval);
 
 }  // namespace meshmq::net

@@ -13,7 +13,7 @@ namespace meshmq::net {
 /// Empties it; the memory of a flood is given back.
 template <class T>
 void clear_roomy(std::vector<T>& batch) {
-  constexpr std::size_t kept_bytes_max = 256 * 1024;
+  constexpr std::size_t kept_bytes_max = 64 * 1024;
   batch.clear();
   if (batch.capacity() * sizeof(T) > kept_bytes_max) std::vector<T>().swap(batch);
 }

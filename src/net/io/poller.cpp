@@ -80,8 +80,7 @@ void Poller::after(Duration wait, std::function<void()> alarm) {
 }
 
 void Poller::on_beat(Duration interval, std::function<void()> alarm) {
-  const TimePoint now = read_clock().mono;
-  at(now + interval - now.time_since_epoch() % interval, std::move(alarm));
+  at(next_beat(interval), std::move(alarm));
 }
 
 void Poller::at(TimePoint time, std::function<void()> alarm) {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace meshmq::net {
 
@@ -10,8 +11,12 @@ namespace meshmq::net {
 struct SharingLimits {
   std::uint64_t spread_percent = 85;  ///< from this load on, each worker has its own thread
   std::uint64_t spread_window_us = 20'000;
+  /// A thread with less processor time is not busy: other programs have taken its core.
+  std::uint64_t spread_cpu_percent = 40;
   std::uint64_t share_percent = 65;  ///< below this load, they share one again
   std::uint64_t share_window_us = 200'000;
+  /// A pair of clients with more of the load than this keeps one thread: two would only wake each other.
+  std::uint64_t pair_percent = 80;
   /// The kernel walks all sockets of a worker when sharing begins: with more, clients would feel that.
   std::size_t connections_max = 50'000;
 };
@@ -22,7 +27,9 @@ class LoadGauge {
   struct Reading {
     std::uint64_t now_us = 0;
     std::uint64_t busy_us = 0;  ///< of all workers, since their start
+    std::uint64_t cpu_us = 0;   ///< of the shared thread
     std::size_t connections = 0;
+    std::vector<std::uint64_t> solo_us{};  ///< of each worker: the part of its time that went to one client
   };
 
   LoadGauge(const SharingLimits& limits, std::uint64_t now_us) : limits_(limits), last_{.now_us = now_us} {}
@@ -32,14 +39,11 @@ class LoadGauge {
     return now_us >= last_.now_us + (shares_ ? limits_.spread_window_us : limits_.share_window_us);
   }
   /// Ends a window that is due.
-  void judge(const Reading& reading) {
-    const std::uint64_t percent = 100 * (reading.busy_us - last_.busy_us) / (reading.now_us - last_.now_us);
-    shares_ = shares_ ? percent < limits_.spread_percent
-                      : percent < limits_.share_percent && reading.connections <= limits_.connections_max;
-    last_ = reading;
-  }
+  void judge(Reading reading);
 
  private:
+  std::uint64_t pair_us(const Reading& reading) const;
+
   SharingLimits limits_;
   Reading last_;
   bool shares_ = false;

@@ -73,15 +73,16 @@ void SharedThread::serve_guests() {
 // ---------------------------------------------------------------- coming and going
 
 void SharedThread::balance(const WorkerLoop& served) {
-  LoadGauge::Reading reading{.now_us = served.turn_ended_us()};
-  if (!gauge_.is_due(reading.now_us)) return;
+  if (!gauge_.is_due(served.turn_ended_us())) return;
+  LoadGauge::Reading reading{.now_us = served.turn_ended_us(), .cpu_us = thread_cpu_us()};
   for (const Seat& seat : seats_) {
     const WorkerThreadStats stats = seat.loop->stats();
     reading.busy_us += stats.busy_us;
+    reading.solo_us.push_back(stats.solo_us);
     reading.connections += stats.connections;
   }
   const bool shared = gauge_.shares();
-  gauge_.judge(reading);
+  gauge_.judge(std::move(reading));
   if (gauge_.shares() == shared) return;
   for (std::size_t i = 1; i < seats_.size(); ++i) {
     const auto worker = static_cast<std::uint16_t>(i);

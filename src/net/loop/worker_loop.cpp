@@ -114,6 +114,7 @@ void WorkerLoop::read_mail() {
   for (Task& task : taken_tasks_) {
     turn();
     stir();
+    has_chores_ = true;
     task(*this);
   }
   taken_tasks_.clear();
@@ -130,6 +131,7 @@ void WorkerLoop::read_orders() {
   }
   if (taken_orders_.empty()) return;
   turn();
+  has_chores_ = true;
   const std::uint64_t end = monotonic_us() + orders_us_max;
   while (orders_at_ < taken_orders_.size()) {
     if (!is_routine(taken_orders_[orders_at_])) stir();
@@ -189,6 +191,8 @@ void WorkerLoop::end_turn() {
   turn_ended_us_ = monotonic_us();
   turn_times_.add(turn_ended_us_ - turn_began_us_);
   busy_us_.add(turn_ended_us_ - turn_began_us_);
+  if (!std::exchange(has_chores_, false) && connections_.has_served_one())
+    solo_us_.add(turn_ended_us_ - turn_began_us_);
   in_turn_ = false;
 }
 
@@ -209,6 +213,7 @@ void WorkerLoop::send_mail() {
 void WorkerLoop::set_tick() {
   poller_.on_beat(pace_.next(), [this, number = ++ticks_set_] {
     if (number != ticks_set_) return;
+    has_chores_ = true;
     worker_->tick(turn());
     connections_.tick(turn());
     set_tick();
@@ -279,6 +284,7 @@ WorkerThreadStats WorkerLoop::stats() const {
           .mailbox_messages = load_.messages(),
           .turns = turns_.get(),
           .busy_us = busy_us_.get(),
+          .solo_us = solo_us_.get(),
           .bytes_received = c.bytes_received.get(),
           .bytes_sent = c.bytes_sent.get(),
           .receive_calls = c.receive_calls.get(),

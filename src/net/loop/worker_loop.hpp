@@ -145,7 +145,8 @@ class WorkerLoop final : public WorkerScope,
   std::vector<node::ToControl> to_control_;
 
   bool in_turn_ = false;
-  bool left_over_ = false;  ///< busy(), when the last turn ended
+  bool left_over_ = false;   ///< busy(), when the last turn ended
+  bool has_chores_ = false;  ///< in this turn: orders, tasks or a tick
   bool stopping_ = false;
   Now now_;
   std::uint64_t turn_began_us_ = 0;
@@ -173,6 +174,7 @@ class WorkerLoop final : public WorkerScope,
 
   Counter turns_;
   Counter busy_us_;
+  Counter solo_us_;
   Counter link_count_;
 };
 

@@ -50,8 +50,12 @@ RawClient client_of_worker(TestNode& node, std::size_t worker, const std::string
 }
 
 /// Workers change their thread as often as they can.
-constexpr SharingLimits restless{
-    .spread_percent = 0, .spread_window_us = 500, .share_percent = UINT64_MAX, .share_window_us = 500};
+constexpr SharingLimits restless{.spread_percent = 0,
+                                 .spread_window_us = 500,
+                                 .spread_cpu_percent = 0,
+                                 .share_percent = UINT64_MAX,
+                                 .share_window_us = 500,
+                                 .pair_percent = 100};
 
 /// The thread that serves a worker; it is kept busy for `work`.
 std::thread::id thread_of(WorkerThread& worker, Duration work = {}) {
@@ -67,6 +71,7 @@ std::thread::id thread_of(WorkerThread& worker, Duration work = {}) {
 TEST(WorkerThread, WorkersShareAThreadOnlyWhileTheLoadIsSmall) {
   TestNodeOptions options;
   options.workers = 2;
+  options.sharing.spread_cpu_percent = 0;
   TestNode node(options);
   const std::thread::id first = thread_of(node.worker(0));
   const auto shared = [&] { return thread_of(node.worker(1)) == first; };

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint64_t trim_worth_bytes = std::uint64_t{16} << 20;
 constexpr Duration trim_pause_min = std::chrono::seconds(3);
+constexpr Duration small_heap_pause = std::chrono::seconds(10);
 constexpr Duration trim_pause_max = std::chrono::minutes(1);
 /// Trims in vain take a thousandth of the time.
 constexpr int trim_pause_factor = 1000;
@@ -21,11 +22,11 @@ constexpr int trim_pause_factor = 1000;
 /// heap, under the same locks.
 Duration trim_heap() {
   const std::uint64_t before = read_memory_used();
-  if (before < trim_worth_bytes) return trim_pause_min;
   const auto began = std::chrono::steady_clock::now();
 #ifdef __GLIBC__
   ::malloc_trim(0);
 #endif
+  if (before < trim_worth_bytes) return small_heap_pause;
   const auto took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
   return pause_after_trim(took, before - std::min(before, read_memory_used()));
 }

@@ -47,11 +47,18 @@ class ControlShell final : public node::ControlPorts {
   std::function<void(node::OperationId, const Result<std::string>&)> on_peer_answered;
   std::function<void(const node::PeerCall&, const std::string& question)> on_peer_asks;
   std::function<void()> on_settings_changed;
+  std::function<void()> on_event;
   std::function<void(const std::vector<std::string>& names)> on_traces;
 
   /// Runs an event and lets its turn end soon, together with what else has come by then.
   template <class Event>
   void event(Event&& run) {
+    if (on_event) on_event();
+    routine(run);
+  }
+  /// The same for what an idle node does too.
+  template <class Event>
+  void routine(Event&& run) {
     run(*control_);
     end_turn_soon();
   }

@@ -222,10 +222,12 @@ void Management::arm_feed() {
 /// Also where no door is: others ask.
 void Management::arm_history() {
   constexpr Duration interval = rest::RateHistory::interval;
-  history_timer_.expires_after(interval - net::read_clock().mono.time_since_epoch() % interval);
+  history_timer_.expires_at(
+      std::chrono::steady_clock::time_point(net::next_beat(interval).time_since_epoch()));
   history_timer_.async_wait([this](boost::system::error_code error) {
     if (error) return;
-    event_([this] { rest::record_rates(*api_, net::read_clock()); });
+    // No event: this only asks the workers, and an idle node stays idle.
+    rest::record_rates(*api_, net::read_clock());
     arm_history();
   });
 }

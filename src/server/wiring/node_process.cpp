@@ -36,6 +36,7 @@
 #include "server/wiring/auth_backends.hpp"
 #include "server/wiring/call_audit.hpp"
 #include "server/wiring/control_shell.hpp"
+#include "server/wiring/control_ticker.hpp"
 #include "server/wiring/former_member.hpp"
 #include "server/wiring/forward_bridge.hpp"
 #include "server/wiring/management.hpp"
@@ -53,7 +54,6 @@ using boost::system::error_code;
 
 namespace {
 
-constexpr auto tick_interval = std::chrono::milliseconds(100);
 constexpr auto sample_interval = std::chrono::seconds(30);
 /// How often the files of certificates are looked at.
 constexpr auto certificate_interval = std::chrono::seconds(10);
@@ -151,7 +151,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   void take_cluster_settings();
   admin::Author author_of(const SettingChange& change) const;
   void handle(std::vector<node::ToControl>& batch);
-  void arm_tick();
+  void tick(std::chrono::microseconds late);
   void arm_sample();
   void arm_certificates();
   std::vector<std::uint64_t> turns() const;
@@ -173,7 +173,6 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   asio::signal_set signals_{io_, SIGTERM, SIGINT};
   asio::signal_set hangups_{io_, SIGHUP};
   const bool at_terminal_ = ::isatty(STDIN_FILENO) == 1;
-  asio::steady_timer tick_timer_{io_};
   asio::steady_timer sample_timer_{io_};
   asio::steady_timer goodbye_timer_{io_};
   asio::steady_timer certificate_timer_{io_};
@@ -187,6 +186,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   WorkPool pool_;
   ProcessHost host_;
   ControlShell shell_;
+  ControlTicker ticker_{io_, worker_pointers_, [this](auto late) { tick(late); }};
   FormerMember former_{shell_, log_};
   std::unique_ptr<discovery::Provider> provider_;
   std::unique_ptr<NodeStore> store_;
@@ -245,7 +245,8 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
   if (auto written = write_run_file(data_, config_, mesh_.port()); !written) return written;
-  arm_tick();
+  shell_.on_event = [this] { ticker_.stir(); };
+  ticker_.arm();
   await_signal();
   shell_.end_turn_soon();
   // Sessions that were on disk are there, and the routes of all, before a client can come.
@@ -426,8 +427,11 @@ admin::Author NodeProcess::Impl::author_of(const SettingChange& change) const {
 
 void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
   const Now now = net::read_clock();
-  shell_.event([&](node::Control& control) {
-    for (node::ToControl& message : batch) control.handle(std::move(message), now);
+  shell_.routine([&](node::Control& control) {
+    for (node::ToControl& message : batch) {
+      if (!std::holds_alternative<node::QueryReply>(message)) ticker_.stir();
+      control.handle(std::move(message), now);
+    }
   });
 }
 
@@ -440,30 +444,24 @@ void NodeProcess::Impl::rpc_call(RpcId id, const erldist::RpcCall& call) {
   });
 }
 
-void NodeProcess::Impl::arm_tick() {
-  tick_timer_.expires_after(tick_interval);
-  tick_timer_.async_wait([this](error_code error) {
-    if (error) return;
-    host_.note_lateness(std::chrono::duration_cast<std::chrono::microseconds>(
-        std::chrono::steady_clock::now() - tick_timer_.expiry()));
-    shell_.event([this](node::Control& control) {
-      const Now now = net::read_clock();
-      control.memory(memory_.read(now), now);
-      control.tick(now);
-      sys_topics_->tick(now);
-      os_monitor_->tick(now);
-    });
-    let_clients_in_late();
-    former_.tick(*context_);
-    arm_tick();
+void NodeProcess::Impl::tick(std::chrono::microseconds late) {
+  host_.note_lateness(late);
+  shell_.routine([this](node::Control& control) {
+    const Now now = net::read_clock();
+    control.memory(memory_.read(now), now);
+    control.tick(now);
+    sys_topics_->tick(now);
+    os_monitor_->tick(now);
   });
+  let_clients_in_late();
+  former_.tick(*context_);
 }
 
 void NodeProcess::Impl::arm_sample() {
   sample_timer_.expires_after(sample_interval);
   sample_timer_.async_wait([this](error_code error) {
     if (error) return;
-    shell_.event([this](node::Control&) { admin::sample(*context_, net::read_clock()); });
+    shell_.routine([this](node::Control&) { admin::sample(*context_, net::read_clock()); });
     log_output_.tell_repeats();
     if (!stopping_) service_.status(service_status());
     arm_sample();
