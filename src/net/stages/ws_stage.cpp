@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <utility>
+#include <vector>
 
 namespace meshmq::net {
 
@@ -170,20 +171,25 @@ bool WsStage::send(std::span<const iovec> plain, std::string& down) {
   return true;
 }
 
-/// One MQTT packet is one message, in as many frames as it comes in.
+/// One MQTT packet is one message, with a frame for each call that brings some of it.
 void WsStage::send_by_packet(std::span<const iovec> plain, std::string& down) {
+  std::vector<iovec> pieces;
+  const auto send_pieces = [&] {
+    const bool first = !std::exchange(within_message_, !boundary_.ended());
+    send_message(pieces, size_of(pieces),
+                 {.opcode = first ? WsOpcode::binary : WsOpcode::continuation, .final = boundary_.ended()},
+                 down);
+    pieces.clear();
+  };
   for (const iovec& part : plain) {
-    std::string_view bytes = view(part);
-    while (!bytes.empty()) {
+    for (std::string_view bytes = view(part); !bytes.empty();) {
       const std::size_t size = boundary_.take(bytes);
-      const iovec piece{const_cast<char*>(bytes.data()), size};
-      const bool first = !std::exchange(within_message_, !boundary_.ended());
-      send_message({&piece, 1}, size,
-                   {.opcode = first ? WsOpcode::binary : WsOpcode::continuation, .final = boundary_.ended()},
-                   down);
+      pieces.push_back({const_cast<char*>(bytes.data()), size});
       bytes.remove_prefix(size);
+      if (boundary_.ended()) send_pieces();
     }
   }
+  if (!pieces.empty()) send_pieces();
 }
 
 void WsStage::send_message(std::span<const iovec> plain, std::size_t size, front::WsFrameHead head,

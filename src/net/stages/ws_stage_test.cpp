@@ -187,7 +187,7 @@ TEST(WsStage, PutsManyPacketsOrOneIntoAMessage) {
   const std::string large = publish_packet("t", std::string(300, 'l'));
   EXPECT_EQ(single.send({large.substr(0, 1)}), plain(binary, large.substr(0, 1)));
   EXPECT_EQ(single.send({large.substr(1, 100), large.substr(101) + pingresp}),
-            plain(0, large.substr(1, 100)) + plain(fin, large.substr(101)) + plain(fin | binary, pingresp));
+            plain(fin, large.substr(1)) + plain(fin | binary, pingresp));
 }
 
 // ---------------------------------------------------------------- compression
