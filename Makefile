@@ -65,8 +65,8 @@ test: deps
 	@cmake --build --preset tsan --target threaded_tests
 	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
 	@cmake --preset release >/dev/null
-	@cmake --build --preset release --target meshmq_sim
-	@cd build/release && $(CTEST) -j$(JOBS) -L sim
+	@cmake --build --preset release --target meshmq_sim meshmq meshmq_bench
+	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"
 
 sim: deps
 	@cmake --preset release >/dev/null
@@ -84,6 +84,7 @@ fuzz: fuzzers
 	@python3 fuzz/run.py build/fuzz --seconds $(SECONDS) --jobs $(JOBS)
 
 bench: build
+	@cmake --build --preset release --target bare_relay
 	@python3 bench/compare.py --bin $(BIN)
 
 format:

@@ -37,6 +37,16 @@ add_test(NAME bench.exit_codes COMMAND Python3::Interpreter
 set_tests_properties(
   bench.exit_codes PROPERTIES LABELS e2e TIMEOUT 300 ENVIRONMENT "MESHMQ_BENCH=$<TARGET_FILE:meshmq_bench>")
 
+add_executable(bare_relay EXCLUDE_FROM_ALL bare_relay.cpp)
+
+# Other compilers and processors count otherwise.
+if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64"
+   AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12")
+  add_test(NAME bench.instructions COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py --bin
+                                           ${CMAKE_BINARY_DIR}/bin)
+  set_tests_properties(bench.instructions PROPERTIES LABELS budget TIMEOUT 300)
+endif()
+
 find_package(benchmark QUIET)
 if(benchmark_FOUND AND NOT MESHMQ_SANITIZE)
   add_executable(meshmq_microbench micro/topic_bench.cpp micro/codec_bench.cpp)

@@ -70,6 +70,19 @@ class Broker:
         if self.process.poll() is not None:
             raise BenchError(f"{self.name} ended with {self.process.returncode}:\n{self.log_path.read_text()[-2000:]}")
 
+    def _answers(self):
+        self._check_alive()
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+
+    def wakes(self) -> int:
+        """How often its threads have gone to sleep."""
+        texts = (path.read_text() for path in pathlib.Path(f"/proc/{self.pid}/task").glob("*/status"))
+        return sum(int(re.findall(r"\nvoluntary_ctxt_switches:\s*(\d+)", text)[0]) for text in texts)
+
+    def private_bytes(self) -> int:
+        return 1024 * int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{self.pid}/status").read_text())[0])
+
     @property
     def pid(self):
         return self.process.pid
@@ -86,11 +99,28 @@ class Broker:
             self.process.wait()
 
     def __enter__(self):
-        self.start()
+        try:
+            self.start()
+        except BaseException:
+            self.stop()
+            raise
         return self
 
     def __exit__(self, *_):
         self.stop()
+
+
+class AnyBroker(Broker):
+    """Started by a line for bash, whose last command is the broker; {port} and {dir} in it are filled in."""
+
+    def __init__(self, directory: pathlib.Path, name: str, line: str) -> None:
+        super().__init__(directory)
+        self.name, self.line = name, line
+
+    def start(self) -> None:
+        self.port = free_port()
+        self._spawn(["bash", "-c", self.line.replace("{port}", str(self.port)).replace("{dir}", str(self.directory))])
+        wait_until(self._answers, f"{self.name} listens")
 
 
 class Mosquitto(Broker):
@@ -129,17 +159,13 @@ class Mosquitto(Broker):
         cert, key = self.certificate
         return f"listener {self.tls_port} 127.0.0.1\ncertfile {cert}\nkeyfile {key}\n"
 
-    def _answers(self):
-        self._check_alive()
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
-
 
 class MeshNode(Broker):
     """One node of ours with its shipped settings, but for those in `settings`; with `dist_tls`, an ssl_dist_optfile,
     TLS to other nodes."""
 
     settings = {}
+    ready_seconds = READY_SECONDS
 
     def __init__(self, directory, programs, short_name, epmd_port, dist_tls=None):
         super().__init__(directory)
@@ -149,10 +175,13 @@ class MeshNode(Broker):
         if dist_tls is not None:
             self.env |= {"MESHMQ_CLUSTER__PROTO_DIST": "inet_tls", "MESHMQ_NODE__SSL_DIST_OPTFILE": str(dist_tls)}
 
+    def command(self) -> list[object]:
+        return [self.programs / "meshmq", "foreground", "--data-dir", self.directory / "data"]
+
     def start(self):
         ports_path = self.directory / "ports.json"
         settings = {"node.name": self.name, "node.cookie": COOKIE, "listener.tcp.external": "127.0.0.1:0",
-                    "listener.ws.external": "127.0.0.1:0"}
+                    "listener.ws.external": "127.0.0.1:0", "dashboard.listener.http": "127.0.0.1:0"}
         # Measured is how fast a node can, not what a listener lets in by default.
         settings |= {f"listener.{kind}.external.max_conn_rate": 0 for kind in ("tcp", "ws")}
         if self.certificate is not None:
@@ -161,7 +190,7 @@ class MeshNode(Broker):
                          "listener.ssl.external.keyfile": key, "listener.ssl.external.max_conn_rate": 0}
         settings |= self.settings
         ports_path.unlink(missing_ok=True)
-        command = [self.programs / "meshmq", "foreground", "--data-dir", self.directory / "data"]
+        command = self.command()
         for key, value in settings.items():
             command += ["--set", f"{key}={value}"]
         self._spawn(command + ["--ports-file", ports_path], env=self.env)
@@ -175,7 +204,7 @@ class MeshNode(Broker):
                 return False
             return True
 
-        wait_until(read_ports, f"{self.name} is ready")
+        wait_until(read_ports, f"{self.name} is ready", self.ready_seconds)
         self.port = next((port for key, port in ports.items() if re.search(r"tcp[.:]external$", key)), 0)
         self.tls_port = next((port for key, port in ports.items() if re.search(r"ssl[.:]external$", key)), 0)
         self.ws_port = next((port for key, port in ports.items() if re.search(r"ws[.:]external$", key)), 0)

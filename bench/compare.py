@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
-"""MeshMQ and mosquitto under the same load, from the same generator, in turns.
+"""MeshMQ and other brokers under the same load, from the same generator, in turns.
 
-usage: compare.py --bin DIR [--rounds N] [--seconds S] [--only mosquitto|meshmq] [--skip PART,...] [--out FILE]
+usage: compare.py --bin DIR [--broker TITLE=COMMAND]... [--build TITLE=DIR]... [--only mosquitto|meshmq]
+                  [--rounds N] [--seconds S] [--parts PART,...] [--skip PART,...] [--out FILE]
 
 The measure is messages delivered per CPU-second of the broker: what one core could carry, whatever else the machine
 does. Writes bench/RESULTS.md.
 """
 
 import argparse
+import contextlib
+import functools
 import json
 import pathlib
 import re
+import shlex
 import shutil
 import signal
 import statistics
@@ -19,33 +23,14 @@ import sys
 import tempfile
 import time
 
+import loads
 import retained_lookup
-from brokers import BenchError, MeshNode, Mosquitto, free_port, link_bytes, wait_until
+from brokers import AnyBroker, BenchError, MeshNode, Mosquitto, free_port, link_bytes, wait_until
 from report import Report, add_out, place
+from turns import spread, table, tables, take_turns
 
-# name, arguments of meshmq_bench. Windows keep what is on its way within the shipped queue limits of both brokers.
-LOADS = (
-    ("1 to 1, QoS 0", ("p2p", "--qos", "0", "--window", "256")),
-    ("1 to 1, QoS 1", ("p2p", "--qos", "1", "--window", "256")),
-    ("1 to 1000, QoS 0", ("fan-out", "--subscribers", "1000", "--qos", "0", "--window", "32")),
-    ("1 to 1000, QoS 1", ("fan-out", "--subscribers", "1000", "--qos", "1", "--window", "32")),
-    ("1000 to 1, QoS 0", ("fan-in", "--publishers", "1000", "--qos", "0", "--window", "4")),
-    ("1000 to 1, QoS 1", ("fan-in", "--publishers", "1000", "--qos", "1", "--window", "1")),
-    ("1 to 100 that share, QoS 0", ("fan-out", "--subscribers", "100", "--shared", "--qos", "0", "--window", "256")),
-    ("1 to 100 that share, QoS 1", ("fan-out", "--subscribers", "100", "--shared", "--qos", "1", "--window", "256")),
-)
-TLS_LOADS = (
-    ("TLS, 1 to 1, QoS 0", ("p2p", "--qos", "0", "--window", "256")),
-    ("TLS, 1 to 1, QoS 1", ("p2p", "--qos", "1", "--window", "256")),
-    ("TLS, 1 to 1000, QoS 0", ("fan-out", "--subscribers", "1000", "--qos", "0", "--window", "32")),
-)
-WS_LOADS = (
-    ("WebSocket, 1 to 1, QoS 0", ("p2p", "--ws", "--qos", "0", "--window", "256")),
-    ("WebSocket, 1 to 1, QoS 1", ("p2p", "--ws", "--qos", "1", "--window", "256")),
-    ("WebSocket, 1 to 1000, QoS 0", ("fan-out", "--ws", "--subscribers", "1000", "--qos", "0", "--window", "32")),
-)
-TLS_IDLE_CONNECTIONS = 5_000
-BURST = ("fan-out", "--subscribers", "1000", "--qos", "0", "--window", "32")
+TLS_IDLE_CONNECTIONS = 2_000
+REST_SECONDS = 8
 IDLE_CONNECTIONS = 15_000
 JOIN_SUBSCRIPTIONS = 100_000
 JOIN_CONNECTIONS = 100
@@ -67,8 +52,11 @@ class Bench:
     def mosquitto(self):
         return Mosquitto(self._new_directory("mosquitto"))
 
-    def node(self, name, dist_tls=None):
-        return MeshNode(self._new_directory(name), self.options.bin, name, self.epmd_port, dist_tls)
+    def node(self, name, dist_tls=None, programs=None):
+        return MeshNode(self._new_directory(name), programs or self.options.bin, name, self.epmd_port, dist_tls)
+
+    def any_broker(self, title: str, line: str) -> AnyBroker:
+        return AnyBroker(self._new_directory("broker"), title, line)
 
     def dist_tls(self):
         """Path of an ssl_dist_optfile whose nodes verify each other; None without the openssl command."""
@@ -92,17 +80,20 @@ class Bench:
         subprocess.run(list(map(str, command)), check=True, capture_output=True)
         return cert, key
 
-    def contenders(self):
-        """What is compared, as (title, maker)."""
-        both = (("mosquitto", self.mosquitto), ("MeshMQ", lambda: self.node("b1")))
-        return [one for one in both if self.options.only in (None, one[0].lower())]
+    def contenders(self, tcp=True):
+        """What is compared, as (title, maker). Brokers of --broker take part over plain TCP alone."""
+        both = (("MeshMQ", lambda: self.node("b1")), ("mosquitto", self.mosquitto))
+        makers = [one for one in both if self.options.only in (None, one[0].lower())]
+        for number, (title, programs) in enumerate(self.options.build):
+            makers.append((title, functools.partial(self.node, f"other{number}", programs=programs)))
+        return makers + [(one[0], functools.partial(self.any_broker, *one)) for one in self.options.broker if tcp]
 
     # ---------------------------------------------------------------- load
 
     def run(self, words, publish_to, subscribe_to=None, pids=()):
         """One run of the generator; its JSON as a dictionary."""
         port = "tls_port" if publish_to.certificate else "ws_port" if "--ws" in words else "port"
-        command = [self.generator, *words, "--json", "--settle", "0.5", *(["--tls"] if publish_to.certificate else [])]
+        command = [self.generator, *words, "--json", "--settle", "0.3"]
         command += ["--pub-to", f"127.0.0.1:{getattr(publish_to, port)}"] if words[0] != "connect" else []
         command += ["--sub-to", f"127.0.0.1:{getattr(subscribe_to or publish_to, port)}"]
         command += ["--pid", ",".join(map(str, pids or [publish_to.pid]))]
@@ -115,80 +106,50 @@ class Bench:
                 f"disconnected {result['disconnects']} {result['failure']}")
         return result
 
-    def traffic(self, load, publish_to, subscribe_to=None):
-        pids = sorted({publish_to.pid, (subscribe_to or publish_to).pid})
-        return self.run((*load, "--duration", str(self.options.seconds)), publish_to, subscribe_to, pids)
+    def traffic(self, publish_to, subscribe_to, seconds):
+        """A function that runs a load between these two."""
+        pids = sorted({publish_to.pid, subscribe_to.pid})
+        return lambda words: self.run((*words.split(), "--duration", seconds), publish_to, subscribe_to, pids)
 
 
 def say(text=""):
     print(text, flush=True)
 
 
-def median(results, key):
-    return statistics.median(one[key] for one in results)
-
-
 def count(value):
     return "-" if value is None else f"{value:,.0f}"
-
-
-def ratio(theirs, ours):
-    """Round by round, because the two runs of a round saw the same neighbours on the machine."""
-    speeds = [[one["deliveries_per_cpu_second"] for one in side] for side in (theirs, ours)]
-    ratios = [b / a for a, b in zip(*speeds) if a]
-    return f"{statistics.median(ratios):.2f}" if ratios else "-"
-
-
-def table(header, rows):
-    lines = ["| " + " | ".join(header) + " |", "|---|" + "---:|" * (len(header) - 1)]
-    return lines + ["| " + " | ".join(row) + " |" for row in rows]
 
 
 # -------------------------------------------------------------------- parts
 
 
-def throughput(bench):
-    return ["## One broker", "", *compare(bench, LOADS)]
-
-
-def compare(bench, loads, certificate=None):
-    """Every load against every broker, in turns, so that a noisy minute hits all alike."""
-    makers = bench.contenders()
-    brokers = [(title, maker()) for title, maker in makers]
-    results = {(load, title): [] for load, _ in loads for title, _ in brokers}
-    try:
-        for _, broker in brokers:
+def compare(bench, rows, makers, certificate=None, pieces=1):
+    """`pieces`: so many times more rounds, each that much shorter."""
+    with contextlib.ExitStack() as running:
+        sides = {}
+        for title, maker in makers:
+            broker = maker()
             broker.certificate = certificate
-            broker.start()
-        for number in range(bench.options.rounds):
-            for load, words in loads:
-                for title, broker in brokers:
-                    one = bench.traffic(words, broker)
-                    results[load, title].append(one)
-                    say(f"  round {number + 1}  {load:18} {title:10} {count(one['deliveries_per_cpu_second']):>12} "
-                        f"per CPU-second, {count(one['delivered_per_second']):>10}/s, "
-                        f"p99 {one['latency_ns']['p99'] / 1e6:.2f} ms")
-    finally:
-        for _, broker in brokers:
-            broker.stop()
-    return throughput_table(results, loads, [title for title, _ in makers])
+            running.enter_context(broker)
+            sides[title] = bench.traffic(broker, broker, bench.options.seconds / pieces)
+        return tables(take_turns(rows, sides, bench.options.rounds * pieces))
 
 
-def throughput_table(results, loads, titles):
-    header = ["messages delivered per broker-CPU-second", *titles]
-    header += ["ratio"] if len(titles) == 2 else []
-    header += [f"{title} msg/s, p99" for title in titles]
-    rows = []
-    for load, _ in loads:
-        speeds = [median(results[load, title], "deliveries_per_cpu_second") for title in titles]
-        row = [load, *map(count, speeds)]
-        if len(titles) == 2:
-            row.append(ratio(*(results[load, title] for title in titles)))
-        for title in titles:
-            p99 = statistics.median(one["latency_ns"]["p99"] for one in results[load, title]) / 1e6
-            row.append(f"{count(median(results[load, title], 'delivered_per_second'))}, {p99:.1f} ms")
-        rows.append(row)
-    return table(header, rows)
+def paced(bench: Bench) -> list[str]:
+    relay = f"{shlex.quote(str(bench.generator.with_name('bare_relay')))} {{port}}"
+    makers = [*bench.contenders(), ("bare relay", lambda: bench.any_broker("bare relay", relay))]
+    return ["## Everyday rates", "", "The bare relay makes the system calls of a message and little else: the floor.",
+            "", *compare(bench, loads.PACED, makers)]
+
+
+def pair(bench: Bench) -> list[str]:
+    return ["## One pair at full speed", "",
+            "Three times as many rounds, each with new client ids: the two have the same worker in some of them.", "",
+            *compare(bench, loads.ONE_TO_ONE, bench.contenders(), pieces=3)]
+
+
+def throughput(bench):
+    return ["## Full load", "", *compare(bench, loads.SATURATED, bench.contenders())]
 
 
 def tls(bench):
@@ -196,12 +157,12 @@ def tls(bench):
     certificate = bench.certificate()
     if certificate is None:
         return ["openssl is not installed: TLS is not measured."]
-    lines = ["## TLS", "", *compare(bench, TLS_LOADS, certificate)]
+    lines = ["## TLS", "", *compare(bench, loads.TLS, bench.contenders(tcp=False), certificate)]
     return [*lines, "", *idle(bench, TLS_IDLE_CONNECTIONS, certificate)]
 
 
 def websocket(bench):
-    return ["## WebSocket", "", *compare(bench, WS_LOADS)]
+    return ["## WebSocket", "", *compare(bench, loads.WEBSOCKET, bench.contenders(tcp=False))]
 
 
 def retained(bench):
@@ -220,41 +181,19 @@ def retained(bench):
 
 def mesh(bench):
     """Publishers on one node, subscribers on the other; both nodes' CPU counts. Over TCP and TLS, in turns."""
-    pairs = [("TCP", [bench.node(name) for name in ("b1", "b2")])]
+    kinds = {"TCP": {}} | {f"TCP, {title}": {"programs": programs} for title, programs in bench.options.build}
     if (optfile := bench.dist_tls()) is not None:
-        pairs.append(("TLS", [bench.node(name, optfile) for name in ("b3", "b4")]))
-    results = {(load, title): [] for load, _ in LOADS for title, _ in pairs}
-    try:
-        for _, (one, other) in pairs:
-            one.start()
-            other.start()
+        kinds["TLS"] = {"dist_tls": optfile}
+    with contextlib.ExitStack() as running:
+        alone = running.enter_context(bench.node("alone"))
+        sides = {"one node": bench.traffic(alone, alone, bench.options.seconds)}
+        for number, (title, how) in enumerate(kinds.items()):
+            one, other = (running.enter_context(bench.node(f"{name}{number}", **how)) for name in "ab")
             other.ctl("cluster", "join", one.name)
-        for _ in range(bench.options.rounds):
-            for load, words in LOADS:
-                for title, (one, other) in pairs:
-                    results[load, title].append(bench.traffic(words, one, other))
-                    speed = results[load, title][-1]["deliveries_per_cpu_second"]
-                    say(f"  {load:18} over {title} {count(speed):>12} per CPU-second")
-    finally:
-        for _, nodes in pairs:
-            for node in nodes:
-                node.stop()
-    return ["## Two nodes: published on one, delivered by the other", "", *mesh_table(results, [t for t, _ in pairs])]
-
-
-def mesh_table(results, titles):
-    header = ["messages delivered per CPU-second of both nodes", *titles]
-    header += ["ratio"] if len(titles) == 2 else []
-    rows = []
-    for load, _ in LOADS:
-        row = [load, *(count(median(results[load, title], "deliveries_per_cpu_second")) for title in titles)]
-        if len(titles) == 2:
-            row.append(ratio(*(results[load, title] for title in titles)))
-        for title in titles:
-            p99 = statistics.median(one["latency_ns"]["p99"] for one in results[load, title]) / 1e6
-            row.append(f"{count(median(results[load, title], 'delivered_per_second'))}, {p99:.1f} ms")
-        rows.append(row)
-    return table([*header, *(f"{title} msg/s, p99" for title in titles)], rows)
+            sides[title] = bench.traffic(one, other, bench.options.seconds)
+        results = take_turns(loads.BETWEEN_NODES, sides, bench.options.rounds)
+    return ["## Two nodes: published on one, delivered by the other", "",
+            "The CPU time of both nodes counts.", "", *tables(results)]
 
 
 def syscalls(bench):
@@ -263,7 +202,8 @@ def syscalls(bench):
         return ["strace is not installed: no system calls counted."]
     with bench.node("b1") as broker:
         report = bench.directory / "strace.txt"
-        command = [bench.generator, *BURST, "--port", broker.port, "--duration", bench.options.seconds, "--settle", 2]
+        command = [bench.generator, *loads.FAN_OUT.split(), "--port", broker.port]
+        command += ["--duration", bench.options.seconds, "--settle", 2]
         with subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, text=True) as load:
             load.stdout.readline()  # all are connected; from now on it counts
             strace = subprocess.Popen(["strace", "-c", "-f", "-o", str(report), "-p", str(broker.pid)],
@@ -287,21 +227,39 @@ def syscalls(bench):
 
 
 def memory(bench):
-    return ["## Idle connections", "", *idle(bench, IDLE_CONNECTIONS)]
+    return ["## Idle connections", "", *idle(bench, IDLE_CONNECTIONS, rounds=bench.options.rounds)]
 
 
-def idle(bench, connections, certificate=None):
-    rows = []
-    for title, maker in bench.contenders():
+def idle(bench, connections, certificate=None, rounds=1):
+    makers = bench.contenders(tcp=certificate is None)
+    words = ("connect", "--connections", connections, *(["--tls"] if certificate else []))
+    results = {title: [] for title, _ in makers}
+    for title, maker in makers * rounds:
         broker = maker()
         broker.certificate = certificate
         with broker:
-            result = bench.run(("connect", "--connections", str(connections)), broker)
-            rows.append([title, count(result["broker_bytes_per_connection"]),
-                         count(connections / result["connect_seconds"])])
-            say("  " + "  ".join(rows[-1]))
+            results[title].append(bench.run(words, broker))
+    rows = [[title, count(statistics.median(one["broker_bytes_per_connection"] for one in runs)),
+             *(spread([connections / one[key] for one in runs]) for key in ("connect_cpu_seconds", "connect_seconds"))]
+            for title, runs in results.items()]
     return [f"{connections:,} connections with one subscription each; private anonymous memory.", "",
-            *table(["broker", "bytes per connection", "connections accepted per second"], rows)]
+            *table(["broker", "bytes per connection", "connections per CPU-second", "per second"], rows)]
+
+
+def rest(bench: Bench) -> list[str]:
+    """What is left of a peak, and what a broker does when nobody is there."""
+    with contextlib.ExitStack() as running:
+        brokers = {title: running.enter_context(maker()) for title, maker in bench.contenders()}
+        words = ("connect", "--connections", IDLE_CONNECTIONS)
+        sizes = {title: (one.private_bytes(), bench.run(words, one)["broker_anonymous_bytes"])
+                 for title, one in brokers.items()}
+        time.sleep(REST_SECONDS)
+        wakes = {title: one.wakes() for title, one in brokers.items()}
+        time.sleep(REST_SECONDS)
+        rows = [[title, *(f"{size / 1e6:.1f}" for size in (*sizes[title], one.private_bytes())),
+                 f"{(one.wakes() - wakes[title]) / REST_SECONDS:.1f}"] for title, one in brokers.items()]
+    return ["## At rest", "", f"{IDLE_CONNECTIONS:,} clients come and go.", "",
+            *table(["broker", "MB at the start", "with them", f"{2 * REST_SECONDS} s later", "wakes per second"], rows)]
 
 
 def join(bench):
@@ -354,18 +312,32 @@ def subscribe_many(bench, nodes, extra):
     return client
 
 
-PARTS = {part.__name__: part for part in (throughput, tls, websocket, retained, mesh, syscalls, memory, join)}
+PARTS = {part.__name__: part
+         for part in (paced, pair, throughput, tls, websocket, retained, mesh, syscalls, memory, rest, join)}
+
+
+def titled(text: str) -> tuple[str, str]:
+    title, _, value = text.partition("=")
+    if not title or not value or title in ("MeshMQ", "mosquitto"):
+        raise argparse.ArgumentTypeError(f"'{text}' does not begin with a title of its own and '='")
+    return title, value
+
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--bin", required=True, help="directory of meshmq, meshmq_ctl and meshmq_bench")
+    parser.add_argument("--bin", required=True, help="directory of meshmq, meshmq_ctl, meshmq_bench and bare_relay")
+    parser.add_argument("--broker", type=titled, action="append", default=[], metavar="TITLE=COMMAND",
+                        help="one more broker: a line for bash that ends in `exec PROGRAM` and listens on {port}")
+    parser.add_argument("--build", type=titled, action="append", default=[], metavar="TITLE=DIR",
+                        help="another build of MeshMQ")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=float, default=4, help="of each run")
+    parser.add_argument("--seconds", type=float, default=1, help="of each run")
     parser.add_argument("--only", choices=("mosquitto", "meshmq"))
-    parser.add_argument("--skip", default="", help=f"some of {','.join(PARTS)}")
+    parser.add_argument("--parts", default=",".join(PARTS), help="some of %(default)s")
+    parser.add_argument("--skip", default="", help="parts to leave out")
     add_out(parser)
     options = parser.parse_args()
-    skipped = set(filter(None, options.skip.split(",")))
+    skipped = set(filter(None, options.skip.split(","))) | (PARTS.keys() ^ set(options.parts.split(",")))
     if skipped - PARTS.keys():
         parser.error(f"no such part: {', '.join(sorted(skipped - PARTS.keys()))}")
     if options.only == "mosquitto":
@@ -376,7 +348,7 @@ def main():
     about = f"""Messages that each broker delivers for a second of its own CPU time, so that other work on the
     machine counts as little as can be. mosquitto is {Mosquitto.version() if Mosquitto.program() else "not here"}.
     The generator runs on the same machine; each figure is the median of {options.rounds} rounds of
-    {options.seconds:g} s, with payloads of 100 bytes and MQTT 3.1.1."""
+    {options.seconds:g} s (least to most), with MQTT 3.1.1 and, unless a row says otherwise, payloads of 100 bytes."""
     report = Report("MeshMQ and mosquitto", about)
     with tempfile.TemporaryDirectory(prefix="meshmq-bench-") as directory:
         bench = Bench(options, directory)

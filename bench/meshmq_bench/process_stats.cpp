@@ -1,27 +1,21 @@
 #include "bench/meshmq_bench/process_stats.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
+#include <ctime>
 #include <fstream>
-#include <sstream>
 #include <string>
 
 namespace meshmq::bench {
 namespace {
 
-/// Fields 14 and 15 of stat(5), counted behind the command name, which may hold blanks.
+/// The process's own clock: /proc counts in hundredths of a second, too coarse for a small load.
 Result<double> read_cpu_seconds(pid_t pid) {
-  std::ifstream file(fmt::format("/proc/{}/stat", pid));
-  std::string line;
-  if (!std::getline(file, line)) return fail(Errc::not_found, fmt::format("there is no process {}", pid));
-  std::istringstream fields(line.substr(line.rfind(')') + 1));
-  std::string skipped;
-  for (int i = 3; i <= 13; ++i) fields >> skipped;
-  double user = 0;
-  double system = 0;
-  fields >> user >> system;
-  return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
+  clockid_t clock{};
+  timespec used{};
+  if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &used) != 0)
+    return fail(Errc::not_found, fmt::format("there is no process {}", pid));
+  return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
 std::uint64_t read_anonymous_bytes(pid_t pid) {

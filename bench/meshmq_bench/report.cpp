@@ -151,10 +151,13 @@ void print_json(const Options& o, const RunResult& r) {
   fmt::print("  \"latency_ns\": {},\n  \"connect_ns\": {},\n", percentile_json(r.latencies),
              percentile_json(r.connect_times));
   if (const auto cpu = r.cpu_seconds()) {
-    fmt::print("  \"broker_cpu_seconds\": {:.2f}, \"deliveries_per_cpu_second\": {:.1f},\n", *cpu,
+    fmt::print("  \"broker_cpu_seconds\": {:.6f}, \"deliveries_per_cpu_second\": {:.1f},\n", *cpu,
                *cpu > 0 ? static_cast<double>(c.delivered) / *cpu : 0);
     fmt::print("  \"broker_anonymous_bytes\": {}, \"broker_bytes_per_connection\": {:.1f},\n",
                r.after->anonymous_bytes, r.memory_per_connection().value_or(0));
+    if (r.before_connect)
+      fmt::print("  \"connect_cpu_seconds\": {:.6f},\n",
+                 r.before->cpu_seconds - r.before_connect->cpu_seconds);
   }
   fmt::print("  \"failure\": \"{}\", \"exit_code\": {}\n}}\n", escaped(r.failure), r.exit_code);
 }

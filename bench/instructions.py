@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""Instructions that a node spends on a delivery, counted by callgrind, against a budget.
+
+usage: instructions.py --bin DIR [--keep DIR]
+
+Counts do not mind a busy machine. The budgets hold for the release preset with Debian 12's g++ on x86-64.
+"""
+
+import argparse
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from brokers import MeshNode, free_port
+
+# name, budget, arguments of meshmq_bench
+PATHS = (
+    ("1 to 1, QoS 0", 2_650, "p2p -q 0 -n 40000"),
+    ("1 to 1, QoS 1", 3_950, "p2p -q 1 -n 20000 --window 16"),
+    ("1 to 1, QoS 1, queued", 4_400, "p2p -q 1 -n 20000"),
+    ("1 to 1, QoS 2", 5_700, "p2p -q 2 -n 20000 --window 16"),
+    ("1 to 1, QoS 0, one in a turn", 5_400, "p2p -q 0 -n 2000 --window 1"),
+    ("1 to 50, QoS 0", 450, "fan-out -S 50 -q 0 -n 8000 --window 32"),
+    ("1 to 50, QoS 1", 1_020, "fan-out -S 50 -q 1 -n 3000 --window 16"),
+    ("a connection's whole life", 50_000, "connect -c 500"),
+)
+
+
+class CountedNode(MeshNode):
+    settings = {"node.workers": 1}
+    ready_seconds = 120
+
+    def command(self) -> list[object]:
+        out = f"--callgrind-out-file={self.directory}/counts"
+        return ["valgrind", "--tool=callgrind", "--instr-atstart=no", out, *super().command()]
+
+    def tell(self, *words: str) -> None:
+        subprocess.run(["vgdb", f"--pid={self.pid}", "--max-invoke-ms=0", *words], check=True, capture_output=True)
+
+    def count(self, load: str) -> float:
+        self.tell("zero")
+        command = [self.programs / "meshmq_bench", *load.split(), "-p", self.port, "--json", "--settle", 0]
+        command += ["--connect-timeout", 60]
+        result = json.loads(subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, check=True).stdout)
+        self.tell("dump")
+        newest = max(self.directory.glob("counts.*"), key=lambda path: int(path.suffix[1:]))
+        total = re.findall(r"^totals: (\d+)", newest.read_text(), re.MULTILINE)[0]
+        return int(total) / int(result["delivered"] or result["ready"])
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--bin", required=True, help="directory of meshmq and meshmq_bench")
+    parser.add_argument("--keep", metavar="DIR", help="where each row's profile is left, for callgrind_annotate")
+    options = parser.parse_args()
+    if shutil.which("valgrind") is None:
+        parser.error("valgrind is not installed")
+    over = []
+    print("| instructions | counted | budget |\n|---|---:|---:|")
+    with tempfile.TemporaryDirectory(prefix="meshmq-instructions-") as name:
+        with CountedNode(pathlib.Path(options.keep or name) / "node", options.bin, "counted", free_port()) as node:
+            node.tell("instrumentation", "on")
+            for path, budget, load in PATHS:
+                counted = node.count(load)
+                print(f"| {path} | {counted:,.0f} | {budget:,} |", flush=True)
+                if not 0 < counted <= budget:
+                    over.append(path)
+    if over:
+        sys.exit(f"Over the budget: {'; '.join(over)}. --keep shows where the instructions go.")
+
+
+if __name__ == "__main__":
+    main()
