@@ -15,11 +15,13 @@ import {
   Rss,
   Search,
   Settings as SettingsIcon,
+  ShieldCheck,
   Users as UsersIcon,
   Wrench,
 } from "lucide-react";
 import { type ComponentType, lazy, type ReactNode } from "react";
 import type { TextKey } from "./i18n";
+import { Access } from "./pages/access";
 import { Alarms } from "./pages/alarms";
 import { Backups } from "./pages/backups";
 import { Banned } from "./pages/banned";
@@ -85,6 +87,7 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
     title: "nav.group.manage",
     pages: [
       { to: "/listeners", text: "nav.listeners", icon: Cable, view: Listeners },
+      { to: "/access", text: "nav.access", icon: ShieldCheck, view: Access },
       { to: "/banned", text: "nav.banned", icon: Ban, view: Banned },
       { to: "/users", text: "nav.users", icon: CircleUser, view: Users },
       { to: "/settings", text: "nav.settings", icon: SettingsIcon, view: Settings },

@@ -164,3 +164,46 @@ export interface ConfigRow {
   /** What it is after a restart, if that is something else. */
   pending?: string;
 }
+
+export interface AccessZone {
+  name: string;
+  allow_anonymous: boolean;
+  acl_nomatch: "allow" | "deny";
+  auth_order: string[];
+  acl_order: string[];
+}
+
+/** What a backend says of a client. */
+export type Says = "allow" | "deny" | "unknown" | "failed";
+
+export interface AccessBackend
+  extends Record<Says | "queries" | "cache_hits" | "query_ms" | "pending", number> {
+  name: string;
+  server: string;
+  state: "up" | "down";
+  on_error: "deny" | "ignore";
+  last_error: string;
+  last_error_at: number;
+}
+
+export interface AccessChain {
+  node: string;
+  zones: AccessZone[];
+  backends: AccessBackend[];
+}
+
+export interface AccessTrial {
+  result: "allow" | "anonymous" | "deny" | "failed";
+  reason_code: number;
+  backend: string;
+  why: string;
+  backends: {
+    name: string;
+    says: Says;
+    why: string;
+    question: string;
+    superuser: boolean;
+    rules: string[];
+    ms: number;
+  }[];
+}

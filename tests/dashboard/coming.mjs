@@ -146,10 +146,10 @@ export const coming = {
     const status = ["cluster", "rebalance", "status"];
     const there = (part) => hand.ctlSays(scene.ctl[1], status, (said) => said.includes(part));
     await there("7 clients per second");
-    await browser.inspect("nodes");
     await hand.button("Stop", rebalance).click();
     await rebalance.getByText("off", { exact: true }).waitFor();
     await there(": off");
+    await browser.inspect("nodes");
   },
 
   async "evacuates a node and puts it out"({ page, browser, hand, scene }) {

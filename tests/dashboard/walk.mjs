@@ -3,6 +3,7 @@
 // Walks through the dashboard of a cluster as an operator does. SCENE is JSON: see tests/e2e/test_dashboard.py, which
 // has made the cluster. Ends with 1 and says why if something is not as it should be.
 
+import { access } from "./access.mjs";
 import { Browser } from "./browser.mjs";
 import { coming } from "./coming.mjs";
 import { diagnosis } from "./diagnosis.mjs";
@@ -18,7 +19,7 @@ const hand = new Hand(browser.page);
 const walk = { scene, browser, hand, page: browser.page };
 
 let failure;
-const steps = { ...coming, ...messages, ...managing, ...diagnosis, ...trouble, ...leaving };
+const steps = { ...coming, ...messages, ...managing, ...diagnosis, ...access, ...trouble, ...leaving };
 for (const [name, step] of Object.entries(steps)) {
   const begun = Date.now();
   try {

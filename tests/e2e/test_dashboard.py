@@ -19,6 +19,9 @@ SETTINGS = {
     "os_mon.sysmem_high_watermark": "100%",
     "os_mon.mem_check_interval": "1s",
     "listener.tcp.external.max_connections": "50",
+    # A backend that is down, for the page Access.
+    "auth.http.auth_req.url": "http://127.0.0.1:1/mqtt/auth",
+    "auth.http.on_error": "ignore",
     # A split is seen sooner.
     "node.net_ticktime": "4s",
 }

@@ -22,7 +22,7 @@ export function RoleSelect({
   return (
     <Select
       {...select}
-      disabled={viewer}
+      readOnly={viewer}
       allowDeselect={false}
       data={ROLES.map((value) => ({ value, label: t(`role.${value}`) }))}
       onChange={(role) => role && onChange(role)}
