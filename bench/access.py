@@ -1,0 +1,179 @@
+#!/usr/bin/env python3
+"""What backends of access cost: a storm of clients against a slow PostgreSQL, PUBLISH with acl_req, memory.
+
+usage: access.py [--bin DIRECTORY] [--out FILE]
+
+Writes bench/ACCESS.md.
+"""
+
+import argparse
+import contextlib
+import http.server
+import json
+import os
+import pathlib
+import resource
+import socket
+import statistics
+import subprocess
+import tempfile
+import threading
+import time
+from collections.abc import Iterator
+from multiprocessing import Event, Process, SimpleQueue, synchronize
+
+from brokers import BenchError, MeshNode, free_port, wait_until
+from report import ROOT, Report, add_out, place
+from restart import connect, packet, text
+
+CLIENTS, POOL, QUERY_SECONDS = 10_000, 64, 0.05
+ROUNDS = 3
+Settings = dict[str, object]
+
+
+@contextlib.contextmanager
+def node_with(programs: pathlib.Path, settings: Settings) -> Iterator[MeshNode]:
+    with tempfile.TemporaryDirectory(prefix="meshmq-access-") as name:
+        node = MeshNode(pathlib.Path(name) / "node", programs, "access", free_port())
+        node.settings = {"auth.max_pending": CLIENTS, "auth.timeout": "1m", **settings}
+        with node:
+            yield node
+
+
+@contextlib.contextmanager
+def slow_postgres() -> Iterator[Settings]:
+    """Keys for a database in which each user's password is the name."""
+    programs, port = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin")), str(free_port())
+    as_user = ["unshare", "--map-user=65534", "--map-group=65534"] if os.geteuid() == 0 else []
+    with tempfile.TemporaryDirectory(prefix="meshmq-access-") as data:
+        subprocess.run([*as_user, programs / "initdb", "--no-sync", "-Ubench", data], capture_output=True, check=True)
+        where = ["-h", "127.0.0.1", "-p", port]
+        command = [*as_user, str(programs / "postgres"), "-D", data, "-k", data, "-N", str(3 * POOL), *where]
+        with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
+            try:
+                wait_until(lambda: subprocess.call([programs / "pg_isready", "-q", *where]) == 0, "PostgreSQL answers")
+                yield {
+                    "auth.pgsql.server": f"127.0.0.1:{port}",
+                    "auth.pgsql.username": "bench",
+                    "auth.pgsql.database": "postgres",
+                    "auth.pgsql.pool": POOL,
+                    "auth.pgsql.password_hash": "plain",
+                    "auth.pgsql.auth_query": f"select cast('%u' as text) from pg_sleep({QUERY_SECONDS})",
+                }
+            finally:
+                server.terminate()
+
+
+class Agreeing(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers["content-length"]))
+        body = b'{"acl": {"all": ["bench/#"]}}' if self.path == "/rules" else b""
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+
+
+def echo_until(port: int, stop: synchronize.Event, results: "SimpleQueue[float]") -> None:
+    """A connected client's messages to itself, in a process of its own; tells the p99 of their times in ms."""
+    times: list[float] = []
+    with connect(port, b"echo") as client:
+        client.sendall(packet(0x82, b"\0\1" + text(b"echo") + b"\0"))
+        client.recv(5)
+        results.put(0)
+        while not stop.wait(0.001):
+            start = time.perf_counter()
+            client.sendall(packet(0x30, text(b"echo")))
+            client.recv(8)
+            times.append((time.perf_counter() - start) * 1000)
+    results.put(statistics.quantiles(times, n=100, method="inclusive")[98])
+
+
+def all_come_in(port: int, names: int, sockets: contextlib.ExitStack) -> None:
+    clients = []
+    for number in range(CLIENTS):
+        name = text(b"u%d" % (number % names))
+        clients.append(sockets.enter_context(socket.create_connection(("127.0.0.1", port), 60)))
+        clients[-1].sendall(packet(0x10, text(b"MQTT") + b"\4\xc2\0\0" + text(b"c%d" % number) + name + name))
+    if refused := sum(client.recv(4) != b"\x20\2\0\0" for client in clients):
+        raise BenchError(f"{refused} clients were refused")
+
+
+def storm(node: MeshNode, names: int) -> tuple[float, float]:
+    """Seconds until all are in, and the p99 of a connected client meanwhile. Without names nobody comes."""
+    stop = Event()
+    results: SimpleQueue[float] = SimpleQueue()
+    Process(target=echo_until, args=(node.port, stop, results), daemon=True).start()
+    results.get()
+    with contextlib.ExitStack() as sockets:
+        start = time.perf_counter()
+        if names:
+            all_come_in(node.port, names, sockets)
+        else:
+            time.sleep(2)
+        stop.set()
+        return time.perf_counter() - start, results.get()
+
+
+def storms(report: Report, programs: pathlib.Path) -> None:
+    report.section(
+        f"A storm of {CLIENTS:,} clients",
+        f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. The pool has {POOL} connections, which are
+        opened during the storm, and `auth.max_pending` is {CLIENTS}. Clients connect as fast as one script can.""",
+    )
+    report.table("storm", "queries", "the database needs", "all are in after", "p99 of a connected client")
+    with node_with(programs, {}) as node:
+        report.row("none", "", "", "", f"{storm(node, 0)[1]:.2f} ms")
+        seconds, p99 = storm(node, 1)
+        report.row("without a backend", "", "", f"{seconds:.2f} s", f"{p99:.2f} ms")
+    with slow_postgres() as keys:
+        for names in (10, 1000, CLIENTS):
+            with node_with(programs, keys) as node:
+                seconds, p99 = storm(node, names)
+                queries = node.number("metrics", "auth.pgsql.queries")
+            needed = -(-names // POOL) * QUERY_SECONDS
+            report.row(f"{names:,} user names", f"{queries:,}", f"{needed:.2f} s", f"{seconds:.2f} s", f"{p99:.2f} ms")
+
+
+def load(programs: pathlib.Path, settings: Settings, *words: object) -> dict[str, float]:
+    with node_with(programs, settings) as node:
+        command = [programs / "meshmq_bench", *words, "-p", node.port, "--pid", node.pid, "--topic-prefix", "bench"]
+        return json.loads(subprocess.check_output([*map(str, command), "--json"]))
+
+
+def publishing(report: Report, programs: pathlib.Path, url: str) -> None:
+    asked: Settings = {"auth.http.acl_req.url": url}
+    kinds: dict[str, Settings] = {
+        "no backend": {},
+        "rules that came with CONNECT": {"auth.http.auth_req.url": f"{url}/rules"},
+        "`acl_req`": asked,
+        "`acl_req`, `enable_acl_cache = off`": asked | {"enable_acl_cache": "off"},
+    }
+    report.section("PUBLISH", f"20 pairs at QoS 0, median of {ROUNDS} rounds. The HTTP service is Python's.")
+    report.table("access", "messages per CPU-second of the node", "against no backend", "bytes of an idle client")
+    pairs = ("p2p", "-c", 20, "-q", 0, "--window", 100, "-d", 1.5)
+    rounds = [[load(programs, one, *pairs) for one in kinds.values()] for _ in range(ROUNDS)]
+    speeds = [statistics.median(run["deliveries_per_cpu_second"] for run in runs) for runs in zip(*rounds, strict=True)]
+    for (title, settings), speed in zip(kinds.items(), speeds, strict=True):
+        idle = load(programs, settings | {"auth.cache.max_entries": 0}, "connect", "-c", 5000)
+        report.row(title, f"{speed:,.0f}", f"{speed / speeds[0]:.3f}", f"{idle['broker_bytes_per_connection']:,.0f}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
+    add_out(parser)
+    options = parser.parse_args()
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    report = Report("Backends of access", "One node shares the machine with its backends and its clients.")
+    storms(report, options.bin)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Agreeing) as service:
+        service.socket.listen(128)
+        threading.Thread(target=service.serve_forever, daemon=True).start()
+        publishing(report, options.bin, f"http://127.0.0.1:{service.server_port}")
+        service.shutdown()
+    report.write(place(options, "ACCESS.md"))
+
+
+if __name__ == "__main__":
+    main()
