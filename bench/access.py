@@ -111,14 +111,16 @@ def storm(node: MeshNode, names: int) -> tuple[float, float]:
         else:
             time.sleep(2)
         stop.set()
-        return time.perf_counter() - start, results.get()
+        seconds, p99 = time.perf_counter() - start, results.get()
+    return seconds, p99
 
 
 def storms(report: Report, programs: pathlib.Path) -> None:
     report.section(
         f"A storm of {CLIENTS:,} clients",
         f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. The pool has {POOL} connections, which are
-        opened during the storm, and `auth.max_pending` is {CLIENTS}. Clients connect as fast as one script can.""",
+        opened during the storm, and `auth.max_pending` is {CLIENTS}. Clients connect as fast as one script can.
+        One query is for the connected client.""",
     )
     report.table("storm", "queries", "the database needs", "all are in after", "p99 of a connected client")
     with node_with(programs, {}) as node:
@@ -148,13 +150,13 @@ def publishing(report: Report, programs: pathlib.Path, url: str) -> None:
         "`acl_req`": asked,
         "`acl_req`, `enable_acl_cache = off`": asked | {"enable_acl_cache": "off"},
     }
-    report.section("PUBLISH", f"20 pairs at QoS 0, median of {ROUNDS} rounds. The HTTP service is Python's.")
+    report.section("PUBLISH", f"20 pairs at QoS 0, median of {ROUNDS} rounds. The service is Python's.")
     report.table("access", "messages per CPU-second of the node", "against no backend", "bytes of an idle client")
     pairs = ("p2p", "-c", 20, "-q", 0, "--window", 100, "-d", 1.5)
     rounds = [[load(programs, one, *pairs) for one in kinds.values()] for _ in range(ROUNDS)]
     speeds = [statistics.median(run["deliveries_per_cpu_second"] for run in runs) for runs in zip(*rounds, strict=True)]
     for (title, settings), speed in zip(kinds.items(), speeds, strict=True):
-        idle = load(programs, settings | {"auth.cache.max_entries": 0}, "connect", "-c", 5000)
+        idle = load(programs, settings | {"auth.cache.max_entries": 0}, "connect", "-c", 3000)
         report.row(title, f"{speed:,.0f}", f"{speed / speeds[0]:.3f}", f"{idle['broker_bytes_per_connection']:,.0f}")
 
 

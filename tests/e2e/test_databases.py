@@ -169,6 +169,17 @@ class EverySql(EveryDatabase, WithLogin):
 class Postgres(EverySql, WithServer):
     kind = servers.Postgres
 
+    def test_a_new_row_counts_when_the_old_ones_are_forgotten_and_is_named_by_explain(self):
+        node = self.node(acl_cache_ttl="1h")
+        ann = node.client("ann", version=5, username="ann", password="public")
+        self.server.psql("mqtt", "-c", "insert into mqtt_acl values (99, 0, null, 'ann', null, 2, 'up/+')")
+        self.addCleanup(self.server.psql, "mqtt", "-c", "delete from mqtt_acl where id = 99")
+        self.assertLess(ann.puback_code("up/ann", "x"), 0x80)
+        node.ctl("auth", "forget", "username", "ann")
+        eventually_equal(lambda: ann.puback_code("up/ann", "x"), NOT_AUTHORIZED, "the new row counts")
+        told = node.ctl("trace", "explain", "ann", "up/ann", "--publisher", "ann", code=None).out
+        self.assertRegex(told, r"row 6 \(deny publish 'up/\+'\) of pgsql, asked \d+ s ago: select allow.*%u = 'ann'")
+
     def test_names_that_do_not_fit_their_column_shut_nobody_else_out(self):
         node = self.node({"auth_query": "select 'public' where 7 = '%u'", "password_hash": "plain"})
         self.assertEqual({connack(node, f"no number {count}") for count in range(10)}, {TRY_AGAIN})
