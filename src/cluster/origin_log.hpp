@@ -2,8 +2,8 @@
 // The origin log: the numbered history of one node's own rows, of which that node is the only writer.
 
 #include <cstdint>
-#include <deque>
 #include <string>
+#include <vector>
 
 #include "base/assert.hpp"
 #include "cluster/tables.hpp"
@@ -32,51 +32,56 @@ class OriginLog {
 
   /// Returns the number of the new entry.
   std::uint64_t append(const LogEntry& entry) {
-    entries_.push_back(
-        {dropped_ + bytes_.size(), static_cast<std::uint32_t>(entry.key.size()), entry.table, entry.add});
-    bytes_.insert(bytes_.end(), entry.key.begin(), entry.key.end());
-    bytes_.insert(bytes_.end(), entry.value.begin(), entry.value.end());
-    while (entries_.size() > entries_max_ || (bytes_.size() > bytes_max && entries_.size() > 1)) {
-      const auto end = begin_of(1);
-      dropped_ += static_cast<std::size_t>(end - bytes_.cbegin());
-      bytes_.erase(bytes_.cbegin(), end);
-      entries_.pop_front();
+    heads_.push_back({bytes_.size(), static_cast<std::uint32_t>(entry.key.size()), entry.table, entry.add});
+    bytes_.append(entry.key).append(entry.value);
+    while (size() > entries_max_ || (bytes_.size() - begin_of(dropped_) > bytes_max && size() > 1)) {
+      ++dropped_;
       ++first_;
     }
+    if (begin_of(dropped_) > bytes_.size() / 4 || dropped_ > size()) erase_dropped();
     return last();
   }
   /// Number of the newest entry; 0 if there never was one.
-  std::uint64_t last() const { return first_ + entries_.size() - 1; }
+  std::uint64_t last() const { return first_ + size() - 1; }
   /// True if everything after `seq` is still here.
   bool holds_after(std::uint64_t seq) const { return seq + 1 >= first_ && seq <= last(); }
   LogEntry at(std::uint64_t seq) const {
     MESHMQ_ASSERT(seq >= first_ && seq <= last(), "entry is not in the log");
-    const std::size_t index = seq - first_;
-    const Head& head = entries_[index];
-    const auto value = begin_of(index) + head.key_size;
-    return {head.table, head.add, {begin_of(index), value}, {value, begin_of(index + 1)}};
+    const std::size_t index = dropped_ + seq - first_;
+    const Head& head = heads_[index];
+    const std::size_t value = head.at + head.key_size;
+    return {head.table, head.add, bytes_.substr(head.at, head.key_size),
+            bytes_.substr(value, begin_of(index + 1) - value)};
   }
 
   static std::size_t size_of(const LogEntry& entry) { return entry.key.size() + entry.value.size(); }
 
  private:
   struct Head {
-    std::uint64_t at;  ///< of its key, among all bytes that were ever appended
+    std::size_t at;  ///< of its key, which its value follows
     std::uint32_t key_size;
     LogEntry::Table table;
     bool add;
   };
 
-  std::deque<char>::const_iterator begin_of(std::size_t index) const {
-    if (index == entries_.size()) return bytes_.end();
-    return bytes_.begin() + static_cast<std::ptrdiff_t>(entries_[index].at - dropped_);
+  std::size_t size() const { return heads_.size() - dropped_; }
+  std::size_t begin_of(std::size_t index) const {
+    return index == heads_.size() ? bytes_.size() : heads_[index].at;
+  }
+  void erase_dropped() {
+    const std::size_t bytes = begin_of(dropped_);
+    bytes_.erase(0, bytes);
+    heads_.erase(heads_.begin(), heads_.begin() + static_cast<std::ptrdiff_t>(dropped_));
+    for (Head& head : heads_) head.at -= bytes;
+    dropped_ = 0;
   }
 
   std::size_t entries_max_;
-  std::deque<char> bytes_;     ///< keys and values in a row: two strings each would take thrice as much
-  std::uint64_t dropped_ = 0;  ///< bytes, from the front
   std::uint64_t first_ = 1;
-  std::deque<Head> entries_;
+  // Two blocks: small ones would lie among the rows of a peak, and keep its pages from being given back.
+  std::vector<Head> heads_;
+  std::string bytes_;
+  std::size_t dropped_ = 0;  ///< entries at the front of both that count no more
 };
 
 }  // namespace meshmq::cluster

@@ -8,6 +8,19 @@
 namespace meshmq::cluster {
 namespace {
 
+TEST(OriginLog, KeepsItsNewestEntriesAsTheyWere) {
+  const auto entry = [](std::uint64_t n) {
+    return LogEntry{LogEntry::Table::clients, n % 2 == 0, std::to_string(n), std::string(n % 7, 'v')};
+  };
+  OriginLog log(10);
+  for (std::uint64_t n = 1; n <= 100; ++n) {
+    ASSERT_EQ(log.append(entry(n)), n);
+    if (n <= 10) continue;
+    EXPECT_FALSE(log.holds_after(n - 11));
+    for (std::uint64_t kept = n - 9; kept <= n; ++kept) ASSERT_TRUE(log.at(kept) == entry(kept)) << kept;
+  }
+}
+
 TEST(SlotSetPool, EqualSetsAreStoredOnceAndFreed) {
   SlotSetPool pool;
   SlotSetId a = pool.with(0, Slot(3));
