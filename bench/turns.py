@@ -11,6 +11,8 @@ SPEED = "deliveries_per_cpu_second"
 
 def short(value: float) -> str:
     """Three digits: 1.84 M, 27.9 k."""
+    if value < 999.5:
+        return f"{value:.0f}"
     return f"{value / 1e6:.3g} M" if value >= 999_500 else f"{value / 1e3:.3g} k"
 
 
