@@ -7,15 +7,16 @@ namespace {
 std::size_t count = 0;
 }
 
-void* operator new(std::size_t size) {
+// Out of line: where g++ sees only one half of a pair, it takes them for a mismatch.
+[[gnu::noinline]] void* operator new(std::size_t size) {
   ++count;
   if (void* p = std::malloc(size)) return p;
   throw std::bad_alloc();
 }
-void operator delete(void* p) noexcept {
+[[gnu::noinline]] void operator delete(void* p) noexcept {
   std::free(p);
 }
-void operator delete(void* p, std::size_t) noexcept {
+[[gnu::noinline]] void operator delete(void* p, std::size_t) noexcept {
   std::free(p);
 }
 
