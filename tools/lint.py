@@ -3,12 +3,12 @@
 
 usage: lint.py --build DIR [--jobs N] [FILE...]
 
-Without FILEs the files of a room are looked at a few at a time, as one, which reads what they all include once; files
-with SKIP_UNITY_BUILD_INCLUSION one by one. What was clean is tidied
-again only if it, a header of ours or .clang-tidy changed since (DIR/lint/). New is what the last release does not have.
+Without FILEs many files are looked at as one, which reads what they all include once. What was clean is tidied again
+only if it, a header of ours or .clang-tidy changed since (DIR/lint/). New is what the last release does not have.
 """
 
 import argparse
+import collections
 import concurrent.futures
 import hashlib
 import itertools
@@ -16,6 +16,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import subprocess
 import sys
 import time
@@ -23,8 +24,9 @@ import time
 from sources import ROOT, files
 
 RELEASED = "bbfccc8"
-FILES_AT_ONCE = 36
+FILES_AT_ONCE = 100
 ALONE = re.compile(r"set_source_files_properties\(([^)]*) PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON\)")
+Piece = list[pathlib.Path]
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 
 
@@ -62,12 +64,16 @@ def own_includes(path, seen):
     return seen
 
 
+def with_includes(piece: Piece) -> list[pathlib.Path]:
+    seen = set(piece)
+    for path in piece:
+        own_includes(path, seen)
+    return sorted(seen)
+
+
 def fingerprint(paths):
     digest = hashlib.sha256((ROOT / ".clang-tidy").read_bytes())
-    seen = set()
-    for path in paths:
-        own_includes(path, seen)
-    for part in [*paths, *sorted(seen)]:
+    for part in with_includes(paths):
         digest.update((ROOT / part).read_bytes())
     return digest.hexdigest()
 
@@ -84,28 +90,52 @@ def pieces(paths):
             yield members[first:first + FILES_AT_ONCE]
 
 
-def whole(piece, build, commands):
-    """A source that includes all files of the piece; how to compile it stands in DIR/lint/compile_commands.json."""
-    source = build / "lint" / f"{str(piece[0]).replace('/', '_')}_and_{len(piece) - 1}.cpp"
-    source.write_text("".join(f'#include "{ROOT / path}"\n' for path in piece))
-    command = commands[str(ROOT / piece[0])]
-    entry = {"directory": command["directory"], "file": str(source)}
-    entry["command"] = command["command"].replace(str(ROOT / piece[0]), str(source))
-    return entry
+def flags_of(piece: Piece, commands: dict[str, str]) -> list[str]:
+    words = shlex.split(" ".join(commands[str(ROOT / path)] for path in piece).replace("-isystem ", "-isystem"))
+    return [word for word in words if word.startswith(("-D", "-I", "-isystem", "-std"))]
 
 
-def tidy(piece, source, build):
+def batches(parts: list[Piece], commands: dict[str, str]) -> list[list[Piece]]:
+    """Pieces that read the same libraries, the largest batch first. Most time goes into the libraries' headers.
+
+    Rooms have their own namespaces; two pieces of one room may have the same private names, and stay apart.
+    """
+    found = collections.defaultdict(list)
+    earlier: collections.Counter[object] = collections.Counter()
+    for piece in parts:
+        text = "".join((ROOT / path).read_text() for path in with_includes(piece))
+        foreign = [flag for flag in flags_of(piece, commands) if flag.startswith("-isystem")]
+        libraries = ("<boost/asio" in text, piece[0].stem.endswith("_test"), *foreign)
+        room = (piece[0].parent.parts[:2], libraries)
+        found[libraries, earlier[room]].append(piece)
+        earlier[room] += 1
+    return sorted(found.values(), key=lambda batch: -sum(map(len, batch)))
+
+
+def stamp_of(piece: Piece, build: pathlib.Path) -> pathlib.Path:
+    return build / "lint" / f"{str(piece[0]).replace('/', '_')}_{len(piece)}"
+
+
+def was_clean(piece: Piece, build: pathlib.Path) -> bool:
+    stamp = stamp_of(piece, build)
+    return stamp.exists() and stamp.read_text() == fingerprint(piece)
+
+
+def tidy(batch: list[Piece], build: pathlib.Path, commands: dict[str, str]) -> str:
     """The complaints about these files; empty if they are clean."""
-    stamp = build / "lint" / (str(piece[0]).replace("/", "_") + f"_{len(piece)}")
-    mark = fingerprint(piece)
-    if stamp.exists() and stamp.read_text() == mark:
-        return ""
-    outcome = subprocess.run(
-        ["clang-tidy", "-quiet", "-p", str(build / "lint"), str(source)], cwd=ROOT, capture_output=True, text=True
-    )
+    marks = [fingerprint(piece) for piece in batch]
+    source = pathlib.Path(f"{stamp_of(batch[0], build)}.cpp")
+    paths = enumerate(itertools.chain(*batch))
+    source.write_text("".join(f'#define main main_{n}\n#include "{ROOT / path}"\n#undef main\n' for n, path in paths))
+    flags = dict.fromkeys(flag for piece in batch for flag in flags_of(piece, commands))
+    outcome = subprocess.run(["clang-tidy", "-quiet", source, "--", *flags], cwd=ROOT, capture_output=True, text=True)
+    if len(batch) > 1 and "[clang-diagnostic-error]" in outcome.stdout:
+        print(f"Rooms are looked at one by one, which is slower: {outcome.stdout.splitlines()[0]}", flush=True)
+        return "".join(tidy([piece], build, commands) for piece in batch)
     if outcome.returncode != 0:
-        return outcome.stdout + (outcome.stderr if "error:" not in outcome.stdout else "")
-    stamp.write_text(mark)
+        return outcome.stdout if "error:" in outcome.stdout else f"{source}: {outcome.stdout}{outcome.stderr}"
+    for piece, mark in zip(batch, marks):
+        stamp_of(piece, build).write_text(mark)
     return ""
 
 
@@ -120,14 +150,13 @@ def main():
     sources = options.paths or [p for p in files(".cpp") if not p.stem.endswith("_test") and p.parts[0] == "src"]
     build = ROOT / options.build
     (build / "lint").mkdir(parents=True, exist_ok=True)
-    commands = {entry["file"]: entry for entry in json.loads((build / "compile_commands.json").read_text())}
+    commands = {row["file"]: row["command"] for row in json.loads((build / "compile_commands.json").read_text())}
     tests = [path for path in new_files(".cpp") if path.stem.endswith("_test") or path.parts[0] == "sim"]
     parts = [[path] for path in options.paths] or [*pieces(sources), *pieces(tests)]
     clean = check_python(build) and clean
-    entries = [whole(part, build, commands) for part in parts]
-    (build / "lint" / "compile_commands.json").write_text(json.dumps(entries))
+    work = batches([part for part in parts if not was_clean(part, build)], commands)
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for complaints in pool.map(lambda part, entry: tidy(part, entry["file"], build), parts, entries):
+        for complaints in pool.map(lambda batch: tidy(batch, build, commands), work):
             if complaints:
                 clean = False
                 print(complaints, end="", flush=True)
