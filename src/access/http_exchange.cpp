@@ -149,7 +149,7 @@ Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const s
   for (const auto& [written, value] : settings.below(name + ".headers")) {
     std::string header = in_small_letters(written);
     // Only the first, as in EMQ X: services expect what they have always got.
-    if (const std::size_t at = header.find('_'); at != std::string::npos) header[at] = '-';
+    if (const auto at = std::find(header.begin(), header.end(), '_'); at != header.end()) *at = '-';
     if (header == "content-type") {
       type = value;
     } else {

@@ -28,7 +28,8 @@ const Command* find(std::string_view name) {
 std::string usage_of_all() {
   std::string text = "Usage: meshmq_ctl\n";
   for (const auto group : groups) {
-    for (const Command& command : group()) text += std::string(110, '-') + "\n" + format_usage(command.usage);
+    for (const Command& command : group())
+      text.append(110, '-').append("\n").append(format_usage(command.usage));
   }
   return text;
 }
