@@ -1,5 +1,6 @@
 """Who may come in and do what: users, bans and rules, as clients and operators see them."""
 
+import contextlib
 import pathlib
 import signal
 
@@ -117,6 +118,23 @@ class Defaults(SceneTest):
         client.start_publish("a", "x", 1)
         self.assertEqual(client.wait_closed(), NOT_AUTHORIZED)
         eventually_equal(lambda: node.metric("client.disconnected"), 1, "client.disconnected")
+
+
+class Start(SceneTest):
+    def test_the_very_first_clients_are_checked(self):
+        """Of many workers some have not run yet when the port could open."""
+        node = self.scene.node(settings={"node.workers": 32, "auth.user.1.username": "u", "auth.user.1.password": "p"})
+        node.settings["listener.tcp.external"] = f"{node.address}:1883"
+        node.ports = {"listener.tcp.external": 1883}
+        for _ in range(5):
+            node.launch()
+            clients = []
+            while len(clients) < 16 and node.running:
+                with contextlib.suppress(ConnectionRefusedError):
+                    clients.append(node.open(f"c{len(clients)}", version=5))
+                    clients[-1].start_connect(username="u", password="wrong")
+            self.assertEqual([client.wait_connack() != 0 for client in clients], [True] * 16)
+            node.kill()
 
 
 class Cluster(SceneTest):

@@ -34,6 +34,7 @@
 #include "server/settings/conf_keeper.hpp"
 #include "server/settings/listener_setup.hpp"
 #include "server/wiring/auth_backends.hpp"
+#include "server/wiring/await_orders.hpp"
 #include "server/wiring/call_audit.hpp"
 #include "server/wiring/control_shell.hpp"
 #include "server/wiring/control_ticker.hpp"
@@ -368,6 +369,7 @@ void NodeProcess::Impl::let_clients_in_late() {
 }
 
 Result<void> NodeProcess::Impl::let_clients_in() {
+  await_orders(worker_pointers_);
   for (const config::Listener& listener : config_.listeners) {
     const std::string id = listener_id(listener);
     std::vector<std::string> warnings;
