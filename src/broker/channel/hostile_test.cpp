@@ -79,7 +79,9 @@ TEST(Hostile, ValidPacketsInAnyOrderAreHandled) {
     const auto types = mqtt::testing::types_read_by(Role::server, version);
     TestClient* a = &h.connect("a", version);
     for (int i = 0; i < 200; ++i) {
-      if (a->closed() || random.percent(1)) {
+      // A CONNECT with an authentication method waits for an answer that this harness never gives.
+      const bool waits = h.metrics().client_connected - h.metrics().client_disconnected < 2;
+      if (a->closed() || random.percent(1) || waits) {
         if (!a->closed()) a->vanishes();
         a = random.percent(90) ? &h.connect("a", version) : &h.open(version);
       }
