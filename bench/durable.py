@@ -7,13 +7,16 @@ Writes bench/DURABLE.md.
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import json
 import pathlib
 import re
+import socket
 import struct
 import subprocess
 import tempfile
+import time
 from collections.abc import Callable, Iterator
 
 from brokers import Broker, MeshNode, Mosquitto, free_port
@@ -22,6 +25,8 @@ from restart import PAYLOAD, connect, kill, packet, publish_all, text, timed
 
 KINDS = ("disk", "memory", "mosquitto")
 RESTORED_SESSIONS = 100_000
+LOST_SESSIONS = 10_000
+LOST_MESSAGES = 5
 
 
 @contextlib.contextmanager
@@ -110,6 +115,38 @@ def restore(report: Report, programs: pathlib.Path) -> None:
             report.row(f"with {messages} messages each", f"{timed(node.start):.2f} s")
 
 
+def time_to_queue(port: int, number: int) -> float:
+    """Seconds from connecting until the whole queue has come; infinite without the session."""
+    began = time.monotonic()
+    with socket.create_connection(("127.0.0.1", port), 20) as client:
+        client.sendall(packet(0x10, text(b"MQTT") + bytes([4, 0, 0, 0]) + text(b"c%d" % number)))
+        stream = client.makefile("rb")
+        if stream.read(4)[2:] != b"\1\0":
+            return float("inf")
+        size = sum(map(len, publishes([b"s/%d" % number] * LOST_MESSAGES)))
+        return time.monotonic() - began if len(stream.read(size)) == size else float("inf")
+
+
+def lose_node(report: Report, programs: pathlib.Path) -> None:
+    report.section("A node of three is lost")
+    topics = [b"s/%d" % n for n in range(LOST_SESSIONS)]
+    with contextlib.ExitStack() as stack:
+        directory, epmd = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())), free_port()
+        *others, home = nodes = [MeshNode(directory / name, programs, name, epmd) for name in "abc"]
+        for node in nodes:
+            stack.enter_context(node)
+        for node in others:
+            node.ctl("cluster", "join", home.name)
+        put_to_sleep(home, topics)
+        publish_all(home.port, publishes(topics * LOST_MESSAGES), 100)
+        kill(home)
+        with concurrent.futures.ThreadPoolExecutor(200) as clients:
+            times = sorted(clients.map(lambda n: time_to_queue(others[n % 2].port, n), range(LOST_SESSIONS)))
+    report.table("from CONNECT to the whole queue, 200 clients at a time", "median", "99 %", "all")
+    shares = (f"{times[int(share * LOST_SESSIONS) - 1]:.2f} s" for share in (0.5, 0.99, 1))
+    report.row(f"{LOST_SESSIONS:,} sessions with {LOST_MESSAGES} messages each, right after the kill", *shares)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
@@ -119,6 +156,7 @@ def main() -> None:
     report = Report("Durable sessions", about)
     compare(report, options.bin)
     restore(report, options.bin)
+    lose_node(report, options.bin)
     report.write(place(options, "DURABLE.md"))
 
 

@@ -23,17 +23,19 @@ endfunction()
 
 meshmq_sim_test(
   seeds SEEDS 1000
-  FIXED 21 239 344 461 678 821 884 1085 1320 1985 2139 2265 2912 5044 6134 6375 10782 10847 11458 11892 14370
+  FIXED 21 55 61 110 239 303 331
+        344 461 678 821 884 1085 1320 1985 2139 2265 2912 5044 6134 6375 10782 10847 11458 11892 14370
         14385 16462 20077 20079 23915 25895 30437 900434)
 meshmq_sim_test(three_nodes OPTIONS --nodes 3 FIXED 211190)
 meshmq_sim_test(four_nodes OPTIONS --nodes 4 FIXED 213354 500707 502835)
 meshmq_sim_test(five_nodes OPTIONS --nodes 5 FIXED 201235 212443)
 meshmq_sim_test(discovery SEEDS 60 OPTIONS --discovery)
-meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 1391 1575 4877)
+meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 146 1391 1575 4877)
 meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
-meshmq_sim_test(crashes SEEDS 200 OPTIONS --crashes FIXED 60 94)
+meshmq_sim_test(crashes SEEDS 200 OPTIONS --crashes FIXED 60 94 118 184 226 236)
+meshmq_sim_test(losses SEEDS 300 OPTIONS --losses FIXED 11 14 26 31 68 106 135 289 442 462)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)
 meshmq_sim_test(balance SEEDS 20 OPTIONS --balance)
 meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 159 228 746 1244)

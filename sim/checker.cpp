@@ -40,7 +40,9 @@ void Simulation::received(SimClient& client, MessageId message, std::string_view
   // over.
   const bool excused = client.copies_at_qos2(message) < 2 || !client.subscribed(topic);
   const bool split = client.was_split(it->second.at, accepted_at(it->second)) && excused;
-  if (qos != mqtt::QoS::at_least_once && client.copies(message) > 1 && !split) {
+  // A late message meets the subscriptions of its arrival, whose QoS may have been raised since.
+  const bool raised = qos == mqtt::QoS::exactly_once && client.copies_at_qos2(message) < 2;
+  if (qos != mqtt::QoS::at_least_once && client.copies(message) > 1 && !split && !raised) {
     violated(client.id() + " got " + name + " twice at QoS " + std::to_string(static_cast<int>(qos)));
   }
 }

@@ -2,14 +2,13 @@
 
 #include <fmt/format.h>
 
-#include "broker/journal/journal_rows.hpp"
+#include <algorithm>
 
 namespace meshmq::sim {
 
 namespace {
 
-constexpr Micros crashing_time = 20_s;
-constexpr Micros sessions_united = 2_s;
+constexpr Micros rest_wait = 90_s;
 constexpr std::size_t device_window = 8;
 
 }  // namespace
@@ -20,7 +19,9 @@ Crashes::Crashes(std::uint64_t seed, std::uint64_t nodes, bool verbose) : Scenar
     config.broker.queue_messages_max = 100'000;
     configs_[config.name] = config;
   }
-  wandering_ = names_.size() > 1 && random_.percent(30);
+  wandering_ = names_.size() > 1 && random_.percent(40);
+  copies_ = random_.below(3);
+  exact_ = !wandering_ && (copies_ == 0 || names_.size() == 1);
   for (std::uint64_t left = 2 + random_.below(6); left > 0; --left) add_user();
 }
 
@@ -37,7 +38,7 @@ void Crashes::add_user() {
         note(fmt::format("{} is acknowledged", message));
         sent_[message].acknowledged = true;
       },
-      [this, id] { wandering_ ? note(id + " begins anew") : violated(id + " lost its session"); },
+      [this, id] { exact_ ? violated(id + " lost its session") : note(id + " begins anew"); },
       [this, id](const std::string& what) { violated(id + " " + what); }};
   const auto version = random_.percent(50) ? mqtt::Version::v5 : mqtt::Version::v3_1_1;
   const std::string filter = fmt::format("t/{}", random_.below(2));
@@ -52,21 +53,25 @@ void Crashes::start(const std::string& node) {
   node::Config& config = configs_[node];
   if (names_.size() == 1)
     config.broker.worker_count = config.workers = static_cast<std::uint16_t>(1 + random_.below(3));
-  started_at_ = scheduler.now_us();
+  config.session_copies = copies_;
   launch(config, ++starts_);
 }
 
-void Crashes::crash(const std::string& node) {
-  if (find(node) == nullptr) return;
-  note("crash " + node);
+void Crashes::end_process(const std::string& node) {
   ++outcome_.faults;
   kill(node);
   for (User& user : users_) {
     if (user.home == node && !user.device->ready()) user.device->vanish();
   }
+}
+
+void Crashes::crash(const std::string& node) {
+  if (find(node) == nullptr) return;
+  note("crash " + node);
+  end_process(node);
   scheduler.after(static_cast<Micros>(random_.below(random_.percent(70) ? 500_ms : 8_s)), [this, node] {
     start(node);
-    if (over_ || wandering_ || random_.percent(80)) return;
+    if (over_ || random_.percent(80)) return;
     scheduler.after(static_cast<Micros>(random_.below(20_ms)), [this, node] { crash(node); });
   });
 }
@@ -76,10 +81,9 @@ void Crashes::misfortune() {
   scheduler.after(static_cast<Micros>(random_.below(3_s)), [this] { misfortune(); });
   const std::uint64_t dice = random_.below(100);
   const std::string& node = any_node();
-  if (wandering_ && (processes_.size() < names_.size() || scheduler.now_us() < started_at_ + sessions_united))
-    return;
   if (dice < 55) return crash(node);
-  if (dice < 85 || wandering_) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
+  if (dice < 60) return disk(node).hang(static_cast<Micros>(random_.below(12_s)));
+  if (dice < 85) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
   if (dice < 93) {
     for (const std::string& each : names_) crash(each);
     return;
@@ -92,22 +96,23 @@ void Crashes::misfortune() {
 // ---------------------------------------------------------------- clients
 
 void Crashes::act() {
-  scheduler.after(over_ ? 100_ms : static_cast<Micros>(random_.below(30_ms)), [this] { act(); });
+  scheduler.after(over_ ? 30_ms : static_cast<Micros>(random_.below(30_ms)), [this] { act(); });
   User& user = users_[random_.below(users_.size())];
   if (user.device->idle()) return connect(user);
   if (over_ || !user.device->ready()) return;
   if (random_.percent(3)) {
     note(user.device->id() + " vanishes");
+    if (random_.percent(3)) user.asleep_until = scheduler.now_us() + static_cast<Micros>(random_.below(20_s));
     return user.device->vanish();
   }
   if (user.device->in_flight() < device_window) publish(user);
 }
 
 void Crashes::connect(User& user) {
-  if (!over_ && random_.percent(70)) return;
+  if (!over_ && (random_.percent(70) || scheduler.now_us() < user.asleep_until)) return;
   if (wandering_) user.home = any_node();
   const auto process = find(user.home);
-  if (process == nullptr || !process->control().ready()) return;
+  if (process == nullptr || process->paused() || !process->control().ready()) return;
   note(user.device->id() + " connects to " + user.home);
   user.device->connect(process);
 }
@@ -134,54 +139,52 @@ void Crashes::received(User& user, MessageId message) {
     return;
   }
   const bool again = !user.got.insert(message).second;
-  if (again && !wandering_ && sent_[message].qos == mqtt::QoS::exactly_once)
+  if (again && exact_ && sent_[message].qos == mqtt::QoS::exactly_once)
     violated(fmt::format("{} gets {} twice at QoS 2", user.device->id(), message));
 }
 
-// ---------------------------------------------------------------- checks
+// ---------------------------------------------------------------- the run
 
-void Crashes::check_messages() {
-  for (MessageId message = 0; message < sent_.size(); ++message) {
-    if (!sent_[message].acknowledged) continue;
-    if (sent_[message].owed_to_group) violated(fmt::format("the group never gets {}", message));
-    for (const User* reader : sent_[message].readers) {
-      ++outcome_.promises;
-      if (!reader->got.contains(message))
-        violated(
-            fmt::format("{}{} never gets {}", wandering_ ? "wandering " : "", reader->device->id(), message));
-    }
+void Crashes::warm_up_cluster() {
+  for (const std::string& node : names_) start(node);
+  for (std::size_t i = 1; i < names_.size(); ++i) {
+    find(names_[i])->with_control([&](node::Control& control, Now now) {
+      control.join(node::OperationId(++last_operation_), names_[0], now);
+    });
   }
-  for (const User& user : users_) {
-    if (user.device->in_flight() != 0) violated(user.device->id() + " is never answered");
-  }
+  const auto sees_all = [this](const auto& item) {
+    return item.second->control().status().running_nodes.size() == names_.size();
+  };
+  while (!std::ranges::all_of(processes_, sees_all) && scheduler.now_us() < warm_up)
+    scheduler.run_until(scheduler.now_us() + 100_ms);
+  act();
+  const auto has_subscribed = [](const User& user) { return user.device->subscribed(); };
+  while (!std::ranges::all_of(users_, has_subscribed) && scheduler.now_us() < warm_up)
+    scheduler.run_until(scheduler.now_us() + 100_ms);
 }
 
-void Crashes::check_disks() {
-  std::map<broker::RowKind, std::size_t> rows;
-  for (const std::string& node : names_) {
-    for (const auto& [key, value] : disk(node).rows()) {
-      if (key.first == node::StoreArea::journal) ++rows[static_cast<broker::RowKind>(key.second[0])];
-    }
+void Crashes::come_to_rest() {
+  over_ = true;
+  const bool with_ids = random_.percent(3);
+  scheduler.run_until(std::max(scheduler.now_us(), calm_at_));
+  Faults faults;
+  for (const Micros end = scheduler.now_us() + rest_wait; scheduler.now_us() < end;) {
+    scheduler.run_until(scheduler.now_us() + 1_s);
+    faults.assign(processes_.size() < names_.size() ? 1 : 0, "a node is down");
+    check_messages(faults);
+    if (faults.empty()) check_disks(with_ids, faults);
+    if (faults.empty()) check_copies(faults);
+    if (faults.empty()) return;
   }
-  if (rows[broker::RowKind::head] < users_.size()) violated("a session is not on disk");
-  for (const auto& [kind, count] : rows) {
-    const std::size_t allowed = kind <= broker::RowKind::window ? users_.size() : 0;
-    if (count > allowed)
-      violated(fmt::format("{} rows of kind {} are on the disks", count, static_cast<int>(kind)));
-  }
+  for (const std::string& fault : faults) violated(fault);
 }
 
 Outcome Crashes::run() {
-  for (const std::string& node : names_) start(node);
-  join_all();
-  scheduler.run_until(static_cast<Micros>(names_.size() + 2) * 1_s);
-  act();
-  scheduler.after(2_s, [this] { misfortune(); });
-  scheduler.run_until(scheduler.now_us() + crashing_time);
-  over_ = true;
-  scheduler.run_until(scheduler.now_us() + 70_s);
-  check_messages();
-  check_disks();
+  warm_up_cluster();
+  rough_until_ = scheduler.now_us() + rough_time_;
+  scheduler.after(300_ms, [this] { misfortune(); });
+  while (scheduler.now_us() < rough_until_) scheduler.run_until(rough_until_);
+  come_to_rest();
   outcome_.events = scheduler.executed();
   return outcome_;
 }

@@ -14,13 +14,13 @@
 
 namespace meshmq::sim {
 
-/// Nodes crash, one or all, also while they start; disks are slow, or full for a while. Must hold:
+/// Nodes crash, one or all, also while they start; disks are slow, hang, or are full for a while. In some
+/// runs clients wander to other nodes. Must hold:
 /// - A message that was acknowledged reaches every session that had its SUBACK when it was published.
-/// - A client that comes back to its node finds its session, and gets a message of QoS 2 once.
-/// - On a single node it reaches a member of a shared group, too.
-/// - When all is delivered, the disks hold the sessions and nothing else.
-/// In some runs clients wander to other nodes, also while theirs is down. One node fails at a time there.
-class Crashes final : public Scenario {
+/// - Without copies, a client that comes back to its node finds its session, and gets QoS 2 once.
+/// - On a single node a message reaches a member of a shared group, too.
+/// - At rest the disks hold the sessions and nothing else, and copies equal their journals.
+class Crashes : public Scenario {
  public:
   /// `nodes` 0: a few.
   Crashes(std::uint64_t seed, std::uint64_t nodes, bool verbose);
@@ -28,12 +28,13 @@ class Crashes final : public Scenario {
 
   Outcome run();
 
- private:
+ protected:
   struct User {
     std::shared_ptr<Device> device;
     std::string home;
     std::set<MessageId> got{};
     bool in_group = false;
+    Micros asleep_until = 0;
   };
   struct Sent {
     mqtt::QoS qos{};
@@ -45,19 +46,29 @@ class Crashes final : public Scenario {
   void add_user();
   void start(const std::string& node);
   void crash(const std::string& node);
-  void misfortune();
+  void end_process(const std::string& node);
+  virtual void misfortune();
   void act();
   void connect(User& user);
   void publish(User& user);
   void received(User& user, MessageId message);
-  void check_messages();
-  void check_disks();
+  void warm_up_cluster();
+  void come_to_rest();
+  using Faults = std::vector<std::string>;
+  void check_messages(Faults& faults);
+  /// Ids of messages stay for half a minute, which only some runs wait for.
+  void check_disks(bool with_ids, Faults& faults);
+  void check_copies(Faults& faults);
   const std::string& any_node() { return names_[random_.below(names_.size())]; }
 
   bool wandering_ = false;
+  bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once
+  std::size_t copies_ = 0;
+  Micros rough_time_ = 20_s;
+  Micros rough_until_ = 0;
+  Micros calm_at_ = 0;
   std::map<std::string, node::Config> configs_;
   std::uint64_t starts_ = 0;
-  Micros started_at_ = 0;  ///< the last node
   std::deque<User> users_;
   std::vector<Sent> sent_;  ///< by MessageId
   bool over_ = false;

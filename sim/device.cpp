@@ -41,7 +41,7 @@ void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos)
 
 void Device::transmit(const Sent& sent, bool again) {
   if (sent.released) return send(mqtt::Ack{.type = mqtt::PacketType::pubrel, .packet_id = sent.packet_id});
-  const std::string payload = std::to_string(sent.message);
+  const std::string payload = fmt::format("{:<40}", sent.message);  // large enough to be paged
   mqtt::Publish packet{.topic = sent.topic, .payload = payload, .qos = sent.qos};
   packet.packet_id = sent.packet_id;
   packet.dup = again;

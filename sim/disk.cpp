@@ -11,6 +11,23 @@ void Disk::write(node::StoreBatch batch, Done done) {
   scheduler_.at(last_, [this, process = processes_] { finish_first(process); });
 }
 
+void Disk::read(node::StoreQuery query, std::function<void(node::StorePage)> done) {
+  write({}, [this, query = std::move(query), done = std::move(done)](const node::StoreOutcome&) {
+    node::StorePage page;
+    for (const std::string& key : query.keys) {
+      const auto row = rows_.find({query.area, key});
+      page.rows.push_back({query.area, key, row == rows_.end() ? std::nullopt : std::optional(row->second)});
+    }
+    auto row = rows_.lower_bound({query.area, query.from});
+    const auto end = rows_.lower_bound({query.area, query.to});
+    for (std::uint64_t left = 1 + random_.below(random_.percent(50) ? 20 : 2000); left > 0 && row != end;
+         --left, ++row)
+      page.rows.push_back({query.area, row->first.second, row->second});
+    page.more = row != end;
+    done(std::move(page));
+  });
+}
+
 void Disk::finish_first(std::uint64_t process) {
   if (process != processes_) return;
   Pending first = std::move(pending_.front());

@@ -23,6 +23,10 @@ class Disk {
 
   /// `done` comes later, in order, unless the process has died by then.
   void write(node::StoreBatch batch, Done done);
+  /// Pages are small, so that a few rows make many of them.
+  void read(node::StoreQuery query, std::function<void(node::StorePage)> done);
+  /// No write or read ends for so long.
+  void hang(Micros time) { last_ = std::max(last_, scheduler_.now_us() + time); }
   /// The process is gone: of what it had handed over, the first few batches are written, or all, or none.
   void crash();
   const Rows& rows() const { return rows_; }

@@ -13,6 +13,7 @@
 #include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
 #include "sim/hanging.hpp"
+#include "sim/losses.hpp"
 #include "sim/node_deaths.hpp"
 #include "sim/openings.hpp"
 #include "sim/order.hpp"
@@ -35,6 +36,7 @@ struct Scenarios {
   bool hanging = false;
   bool backends = false;
   bool crashes = false;
+  bool losses = false;
 };
 using Options = meshmq::sim::Simulation::Options;
 
@@ -49,6 +51,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
   if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run();
   if (scenarios.backends) return run_backends(seed, options.verbose);
+  if (scenarios.losses) return Losses(seed, options.nodes, options.verbose).run();
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -80,6 +83,7 @@ int main(int argc, char** argv) {
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
   app.add_flag("--crashes", scenarios.crashes, "nodes crash under clients with durable sessions");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
+  app.add_flag("--losses", scenarios.losses, "nodes and disks are lost under such clients");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
   if (chosen.empty()) {

@@ -194,6 +194,7 @@ void Process::start() {
                                              random_.next(), now());
   for (const bool journal : {true, false}) {
     for (const auto& [key, value] : universe_.disk(name()).rows()) {
+      if (key.first == node::StoreArea::copies) continue;
       if ((key.first == node::StoreArea::journal) == journal) control_->load(key.first, key.second, value);
     }
   }
@@ -379,11 +380,20 @@ void Process::store(node::StoreBatch batch) {
 void Process::JournalDisk::store(node::StoreBatch batch) {
   Disk& disk = process.universe_.disk(process.name());
   disk.write(std::move(batch), [alive = process.weak_from_this()](node::StoreOutcome outcome) {
-    const auto keep = alive.lock();
-    if (!keep) return;
-    keep->enter([owner = keep.get(), stored = node::JournalStored{std::move(outcome)}] {
-      owner->with_control([&](node::Control& control, Now at) { control.handle(stored, at); });
-    });
+    if (const auto keep = alive.lock()) keep->journal_disk_.answer(node::JournalStored{std::move(outcome)});
+  });
+}
+
+void Process::JournalDisk::read(node::StoreQuery query) {
+  Disk& disk = process.universe_.disk(process.name());
+  disk.read(std::move(query), [alive = process.weak_from_this()](node::StorePage page) {
+    if (const auto keep = alive.lock()) keep->journal_disk_.answer(node::JournalRead{std::move(page)});
+  });
+}
+
+void Process::JournalDisk::answer(node::ToControl message) {
+  process.enter([this, shared = std::make_shared<node::ToControl>(std::move(message))] {
+    process.with_control([&](node::Control& control, Now at) { control.handle(std::move(*shared), at); });
   });
 }
 

@@ -111,7 +111,7 @@ class Process final : public LinkEnd,
   void send(const std::string& node, std::string frame) override;
   void save(std::string image) override;
   void store(node::StoreBatch batch) override;
-  node::StorePort* journal_disk() override { return &journal_disk_; }
+  node::JournalPort* journal_disk() override { return &journal_disk_; }
   void operation_done(node::OperationId operation, Result<void> result) override;
   void query_done(node::OperationId, std::vector<node::QueryReply>) override {}
   void ask_provider() override;
@@ -125,9 +125,11 @@ class Process final : public LinkEnd,
 
  private:
   class Shell;  // one worker's ports
-  struct JournalDisk final : node::StorePort {
+  struct JournalDisk final : node::JournalPort {
     explicit JournalDisk(Process& owner) : process(owner) {}
     void store(node::StoreBatch batch) override;
+    void read(node::StoreQuery query) override;
+    void answer(node::ToControl message);
     Process& process;
   };
   struct Forwarding {

@@ -190,6 +190,7 @@ export const en = {
   "clients.queue": "Queue",
   "clients.queueDropped": "Dropped, queue full",
   "clients.kept": "Kept",
+  "clients.keptCopy": "on disk, copy at",
   "clients.keptDisk": "on disk",
   "clients.keptMemory": "in memory",
   "clients.awaitingRel": "Awaiting PUBREL",

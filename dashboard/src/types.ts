@@ -27,7 +27,8 @@ export interface Client {
   max_mqueue: number;
   mqueue_dropped: number;
   /** Absent on nodes of a version without durable sessions. */
-  kept?: "disk" | "memory";
+  kept?: "copy" | "disk" | "memory";
+  copies_at?: string;
 }
 
 export interface Subscription {

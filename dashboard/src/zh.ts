@@ -188,6 +188,7 @@ export const zh: Record<keyof typeof en, string> = {
   "clients.queue": "队列",
   "clients.queueDropped": "队列满丢弃",
   "clients.kept": "保存位置",
+  "clients.keptCopy": "磁盘，副本位于",
   "clients.keptDisk": "磁盘",
   "clients.keptMemory": "内存",
   "clients.awaitingRel": "等待 PUBREL",

@@ -41,6 +41,12 @@ export const zhSettings: Record<string, string> = {
   "PUBACK and PUBREC wait until the other nodes have the message":
     "PUBACK 和 PUBREC 等到其他节点收到消息后才发送",
   "But at most so long": "上述时间的上限",
+  "Other nodes that keep a copy of this node's durable sessions; it wakes when this node is lost":
+    "保存本节点持久会话副本的其他节点数；本节点丢失时副本被唤醒",
+  "Publishers to durable sessions wait while there are fewer copies than this":
+    "副本数少于此值时，向持久会话发布消息的客户端等待",
+  "Bytes of messages that durable sessions of this node may have waiting; from 90 % on publishers to the longest queues are refused; 0: no limit":
+    "本节点持久会话中等待的消息的最大字节数；达到 90% 后拒绝向最长队列发布的消息；0：不限",
   "QoS 1 and 2 messages for a node that is away are kept so long": "为离线节点保留 QoS 1 和 QoS 2 消息的时间",
   "But at most so many bytes by each worker for each such node; what comes then is dropped":
     "每个工作线程为每个离线节点最多保留的字节数；超出的消息被丢弃",

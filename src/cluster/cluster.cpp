@@ -209,6 +209,12 @@ bool Cluster::everybody_runs() const {
                      [this](const auto& item) { return !item.second.is_member() || running(item.first); });
 }
 
+bool Cluster::seen_by_all(const std::string& node) const {
+  return std::all_of(world_.peers.begin(), world_.peers.end(), [&](const auto& item) {
+    return item.first == node || !item.second.is_up() || item.second.sees.contains(node);
+  });
+}
+
 std::vector<std::string> Cluster::lasting() const {
   std::vector<std::string> result;
   for (const std::string& node : world_.membership.others()) {

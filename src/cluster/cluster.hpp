@@ -127,6 +127,8 @@ class Cluster {
   bool everybody_runs() const;
   /// A running node has an established link to it.
   bool seen_by_others(const std::string& node) const { return members_.seen_by_somebody(node); }
+  /// Every other running node has an established link to it.
+  bool seen_by_all(const std::string& node) const;
   /// It told that it stops, before its link went.
   bool said_goodbye(const std::string& node) const {
     const Peer* peer = world_.find(node);

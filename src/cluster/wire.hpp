@@ -29,7 +29,9 @@ inline constexpr std::uint16_t version_max = 1;
 inline constexpr std::uint64_t feature_heard = 1;
 /// A session's new home says when its disk has the session.
 inline constexpr std::uint64_t feature_kept = 2;
-inline constexpr std::uint64_t features = feature_heard | feature_kept;
+/// Copies of journals, images with a lineage, late messages.
+inline constexpr std::uint64_t feature_copies = 4;
+inline constexpr std::uint64_t features = feature_heard | feature_kept | feature_copies;
 
 /// First frame of both sides.
 struct Hello {

@@ -42,7 +42,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       wills(config, incarnation, ports, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
-      restoring(config, ports, cluster, durable, sessions.keeper(), journal, quarantine, log),
+      copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions, fences,
+             alarms),
+      restoring(config, ports, cluster, durable, sessions.keeper(), journal, copies, quarantine, log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), alarms, log, now),
@@ -53,6 +55,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   };
   store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
   opening.on_ready = [this] { journal.resume_intakes(); };
+  clean_stop.is_needed = [this] { return copies.wind_up(); };
   events.write_rows(now);
 }
 
@@ -63,6 +66,12 @@ ControlStats ControlParts::stats() const {
           .retained = messages.retained_store().size(),
           .delayed = messages.delayed().size(),
           .durable_sessions = journal.size(),
+          .session_copies = copies.feeds().keepers().size(),
+          .copy_lag = copies.feeds().lag(),
+          .sessions_woken = copies.sessions_woken(),
+          .session_store_bytes = journal.message_bytes(),
+          .messages_spared = journal.spared_messages(),
+          .keeping_times = journal.keeping_times(),
           .store_waiting = store.waiting() + journal.writer().waiting(),
           .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),
           .store_refusing = !disk.trouble().empty() || !journal.disk().trouble().empty(),

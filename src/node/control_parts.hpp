@@ -17,6 +17,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
 #include "node/control_stats.hpp"
+#include "node/copies/session_copies.hpp"
 #include "node/discovery_driver.hpp"
 #include "node/forwarding/first_meetings.hpp"
 #include "node/kept_messages.hpp"
@@ -33,6 +34,7 @@
 #include "node/sessions/fences.hpp"
 #include "node/sessions/journal_store.hpp"
 #include "node/sessions/sessions.hpp"
+#include "node/sessions/store_limit.hpp"
 #include "node/subscribe_control.hpp"
 #include "node/tables/disk_watch.hpp"
 #include "node/tables/durable_tables.hpp"
@@ -56,9 +58,9 @@ struct ControlParts {
 
   /// In the order of the calls. Messages of workers find the part that handles them here, too.
   auto all() {
-    return std::tie(clean_stop, events, restoring, meetings, journal, opening, access, admissions, settings,
-                    watches, sessions, subscribes, fences, calls, queries, wills, evacuation, discovery, disk,
-                    quarantine, messages, operator_writes, quotas, upkeep);
+    return std::tie(clean_stop, events, restoring, meetings, journal, copies, store_limit, opening, access,
+                    admissions, settings, watches, sessions, subscribes, fences, calls, queries, wills,
+                    evacuation, discovery, disk, quarantine, messages, operator_writes, quotas, upkeep);
   }
 
   ManagedParts managed() {
@@ -100,6 +102,8 @@ struct ControlParts {
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
+  SessionCopies copies;
+  StoreLimit store_limit{config, ports, cluster, journal};
   FirstMeetings meetings{config, ports, cluster};
 
   // --- the beginning and the end

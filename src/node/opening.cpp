@@ -45,6 +45,7 @@ std::string Opening::hindrance() const {
   if (!restoring_.over()) return "sessions are coming back from disk";
   const cluster::Membership& membership = cluster_.membership();
   if (!over_) return awaits_.empty() ? "it starts" : "it has not met " + awaits_ + " yet";
+  if (!restoring_.settled()) return "sessions are coming back from disk";
   if (evacuation_.status().what == Shedding::evacuation) return "its clients are sent to other nodes";
   if (cluster_.contact().is_impostor()) return "another node of this name is in the cluster";
   if (membership.was_removed() || (membership.stays_out() && config_.discovery.enabled()))

@@ -38,7 +38,7 @@ class Opening final : public ControlPart {
   /// Called once, when clients may come.
   std::function<void()> on_ready;
 
-  bool ready() const { return restoring_.over() && quarantine_.reason().empty() && over_; }
+  bool ready() const { return restoring_.settled() && quarantine_.reason().empty() && over_; }
   /// Why no clients are to be sent here although the node runs; empty: they are.
   std::string hindrance() const;
   /// The routes that have come are committed.

@@ -65,14 +65,18 @@ TEST_F(PartListTest, EachFrameComesToItsOwner) {
 }
 
 TEST_F(PartListTest, AllAreCalledInTheirOrder) {
+  const auto of_all = [&](const std::string& call) {
+    std::string calls;
+    for (std::size_t i = 1; i <= parts.size(); ++i) calls += call + std::to_string(i) + " ";
+    return calls;
+  };
   const PartList list(order, Logger());
   list.pass_on({"b@h", PeerCame{}}, now);
-  EXPECT_EQ(log, "peer1 peer2 peer3 peer4 peer5 peer6 ");
+  EXPECT_EQ(log, of_all("peer"));
   log.clear();
   list.write_rows(now);
   EXPECT_TRUE(list.answer_waiting(now)) << "one goes on, and the others are asked all the same";
-  EXPECT_EQ(log,
-            "write1 write2 write3 write4 write5 write6 answer1 answer2 answer3 answer4 answer5 answer6 ");
+  EXPECT_EQ(log, of_all("write") + of_all("answer"));
 }
 
 }  // namespace

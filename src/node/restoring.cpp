@@ -18,7 +18,8 @@ constexpr Duration meeting_time = std::chrono::seconds(10);
 void Restoring::load(StoreArea area, std::string_view key, std::string_view value) {
   if (area == about_store) return quarantine_.load(key, value);
   if (area == StoreArea::journal) {
-    if (!journal_.load(key, value)) quarantine_.unreadable_session(key, value);
+    const bool read = SessionCopies::owns(key) ? copies_.load(key, value) : journal_.load(key, value);
+    if (!read) quarantine_.unreadable_session(key, value);
     return;
   }
   const auto loaded = area == StoreArea::rows ? load_row(key, value) : load_session(key, value);
@@ -51,7 +52,8 @@ void Restoring::loaded(bool complete, Now now) {
   if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
   tables_.expire(now.wall, cluster_.deletions(now));
   const std::size_t sessions = keeper_.size() + journal_.loaded(grace(), now);
-  if (sessions == 0) return;
+  copies_.loaded(!quarantine_.reason().empty(), now);
+  if (sessions == 0) return copies_.restored(now);
   log_.info("{} sessions come back from disk", sessions);
   for (std::uint16_t i = 0; i < config_.workers; ++i) {
     workers_.insert(i);
@@ -67,6 +69,7 @@ void Restoring::handle(const SessionsRestored& m, Now) {
 bool Restoring::answer_waiting(Now now) {
   if (!std::exchange(routes_due_, false) || !over()) return false;
   journal_.routes_restored();
+  copies_.restored(now);
   for (const auto& event : std::exchange(deferred_, {})) event(now);
   return true;
 }

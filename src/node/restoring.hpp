@@ -16,6 +16,7 @@
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
+#include "node/copies/session_copies.hpp"
 #include "node/sessions/journal_store.hpp"
 #include "node/sessions/session_keeper.hpp"
 #include "node/tables/durable_tables.hpp"
@@ -28,13 +29,15 @@ namespace meshmq::node {
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
-            SessionKeeper& keeper, JournalStore& journal, Quarantine& quarantine, Logger log)
+            SessionKeeper& keeper, JournalStore& journal, SessionCopies& copies, Quarantine& quarantine,
+            Logger log)
       : config_(config),
         ports_(ports),
         cluster_(cluster),
         tables_(tables),
         keeper_(keeper),
         journal_(journal),
+        copies_(copies),
         quarantine_(quarantine),
         log_(log) {}
 
@@ -47,6 +50,8 @@ class Restoring final : public ControlPart {
   /// Events of links wait until over(): a peer that met this node sooner would drop its sessions' routes.
   void defer(std::function<void(Now)> event) { deferred_.push_back(std::move(event)); }
   bool over() const { return workers_.empty() && !routes_due_; }
+  /// The sessions are back, but for those that have woken elsewhere.
+  bool settled() const { return over() && copies_.ready(); }
 
  private:
   Duration grace() const;
@@ -59,6 +64,7 @@ class Restoring final : public ControlPart {
   DurableTables& tables_;
   SessionKeeper& keeper_;
   JournalStore& journal_;
+  SessionCopies& copies_;
   Quarantine& quarantine_;
   Logger log_;
   std::size_t unreadable_ = 0;

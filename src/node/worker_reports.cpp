@@ -1,5 +1,7 @@
 #include "node/worker_reports.hpp"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <utility>
 
@@ -33,6 +35,9 @@ void WorkerReports::handle(const Query& query, Now now) {
       break;
     case QueryKind::clients:
       reply.clients = clients.list(query.client_id);
+      for (broker::ClientInfo& client : reply.clients) {
+        if (client.durable) client.copies_at = fmt::format("{}", fmt::join(keepers_, ", "));
+      }
       break;
     case QueryKind::subscriptions:
       reply.subscriptions = clients.subscriptions();

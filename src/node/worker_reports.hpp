@@ -12,6 +12,7 @@ class WorkerReports {
   WorkerReports(const WorkerContext& worker, WorkerRouting& routing) : worker_(worker), routing_(routing) {}
 
   void handle(const Query& query, Now now);
+  void handle(const WhereaboutsChanged& m, Now) { keepers_ = m.now->keepers; }
 
  private:
   void explain(const Query& query, QueryReply& reply, Now now);
@@ -21,6 +22,7 @@ class WorkerReports {
 
   const WorkerContext worker_;
   WorkerRouting& routing_;
+  std::vector<std::string> keepers_;
 };
 
 }  // namespace meshmq::node

@@ -155,6 +155,7 @@ void WorkerRouting::deliver_own(const Parcel& parcel) {
   }
   if (is_slow_down(parcel)) return broker.pacing().slow_down(parcel.message->publisher(), now_);
   if (Receipts::are_in(parcel)) return receipts_.take(parcel);
+  if (LateMessages::are_in(*parcel.message)) return late_.take(*parcel.message, now_);
   if (parcel.ordinary()) broker.dispatcher().deliver(parcel.message, now_);
   if (parcel.picks) broker.shared().deliver(parcel.message, parcel.picks->picks(), now_);
 }
@@ -189,7 +190,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
 /// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
 /// that have lost their members here are the exception.
 void WorkerRouting::distribute(const Parcel& parcel) {
-  if (is_fence(parcel)) return to_workers(parcel);
+  if (is_fence(parcel) || LateMessages::are_in(*parcel.message)) return to_workers(parcel);
   if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
   match_.clear();
   if (parcel.ordinary()) routes_.match(parcel.message->topic(), match_);
@@ -215,11 +216,17 @@ void WorkerRouting::pass_on_slow_down(const Parcel& parcel) {
   worker_.broker.pacing().slow_down(client_id, now_);
 }
 
-void WorkerRouting::to_workers(const Parcel& fence) {
+void WorkerRouting::to_workers(const Parcel& parcel) {
   for (std::uint16_t i = 0; i < worker_.config.workers; ++i) {
-    if (i != worker_.self.value) send(Slot(i), fence, 0);
+    if (i != worker_.self.value) send(Slot(i), parcel, 0);
   }
-  deliver_own(fence);
+  deliver_own(parcel);
+}
+
+bool WorkerRouting::offer_here(const Parcel& late) {
+  receipts_.begin({SenderKind::late});
+  to_workers(late);
+  return receipts_.end();
 }
 
 void WorkerRouting::end_of_turn() {
@@ -244,6 +251,7 @@ void WorkerRouting::tick() {
 // ---------------------------------------------------------------- what is confirmed, and what is not
 
 void WorkerRouting::kept(Receipts::Sender sender) {
+  if (sender.kind == SenderKind::late) return late_.kept_here();
   sender.kind == SenderKind::link ? links_.kept(sender.id) : waits_.kept(sender.id);
 }
 
@@ -289,7 +297,13 @@ void WorkerRouting::handle(SubscribeDone& m, Now now) {
 
 void WorkerRouting::handle(JournalOpened& m, Now now) {
   outbox_.restore(std::move(m.outbox), now);
+  late_.restore(std::move(m.late));
   if (m.restoring) too_early_.emplace();
+}
+
+void WorkerRouting::handle(const WhereaboutsChanged& m, Now now) {
+  late_.set_whereabouts(m.now);
+  if (!too_early_) outbox_.tick(now);
 }
 
 void WorkerRouting::handle(const RoutesRestored&, Now now) {
@@ -317,6 +331,7 @@ void WorkerRouting::handle(const PeerUp& m, Now now) {
 void WorkerRouting::handle(const PeerDown& m, Now) {
   confirmed_.clear();
   links_.peer_down(m.slot, handed_back_);
+  outbox_.save(m.slot);
   take_back();
   settle_confirmed();
 }

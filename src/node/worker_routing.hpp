@@ -52,6 +52,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void handle(const RoutesRestored& m, Now now);
   void handle(UnmetMembers& m, Now) { outbox_.set_unmet(std::move(m.nodes)); }
   void handle(const AskForReceipts& m, Now now);
+  void handle(const WhereaboutsChanged& m, Now now);
+  void handle(LateInherited& m, Now) { late_.restore(std::move(m.parcels)); }
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
   void set_now(Now now) { now_ = now; }
@@ -85,7 +87,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void deliver_own(const Parcel& parcel);
   void distribute(const Parcel& parcel);
   void pass_on_slow_down(const Parcel& parcel);
-  void to_workers(const Parcel& fence);
+  void to_workers(const Parcel& parcel);
+  bool offer_here(const Parcel& late);
   void take_back();
   /// For members that are away. True: the outbox has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
@@ -96,7 +99,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
   ForwardLinks links_;
-  Outbox outbox_{worker_, links_};
+  LateMessages late_{worker_, links_, [this](const Parcel& parcel) { return offer_here(parcel); }};
+  Outbox outbox_{worker_, links_, late_};
   PublishWaits waits_{worker_, outbox_};
   Receipts receipts_{worker_, [this](Receipts::Sender sender) { kept(sender); }};
   SharedRouting shared_;

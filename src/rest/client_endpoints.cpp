@@ -48,7 +48,8 @@ Json row_of(const ApiServer& api, const std::string& node, const broker::ClientI
                        {"mqueue_len", c.queued},
                        {"max_mqueue", c.queue_max},
                        {"mqueue_dropped", c.dropped_msgs},
-                       {"kept", c.durable ? "disk" : "memory"},
+                       {"kept", c.kept()},
+                       {"copies_at", c.copies_at},
                        {"heap_size", 0},
                        {"reductions", 0},
                        {"mailbox_len", 0}};

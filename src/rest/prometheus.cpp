@@ -97,6 +97,22 @@ void add_sizes(Exposition& page, const Exposed& exposed) {
   }
 }
 
+void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
+  page.gauge("meshmq_sessions_durable", "Sessions that outlive a crash", stats.durable_sessions);
+  page.gauge("meshmq_sessions_copied", "Sessions that outlive the loss of this node",
+             stats.session_copies == 0 ? 0 : stats.durable_sessions);
+  page.gauge("meshmq_session_copies", "Other nodes that have a copy of them", stats.session_copies);
+  page.gauge("meshmq_session_copy_lag_seconds", "How far the slowest copy is behind",
+             std::chrono::duration<double>(stats.copy_lag).count());
+  page.counter("meshmq_sessions_woken_total", "Sessions that have woken here from a copy",
+               stats.sessions_woken);
+  page.gauge("meshmq_session_store_bytes", "Messages of durable sessions on disk", stats.session_store_bytes);
+  page.counter("meshmq_session_store_spared_total",
+               "Messages that all their readers had before they were written", stats.messages_spared);
+  page.histogram("meshmq_session_keeping_seconds",
+                 "From a batch of changes to the moment when disk and copies had it", stats.keeping_times);
+}
+
 void add_cluster(Exposition& page, const Exposed& exposed) {
   page.family("meshmq_cluster_nodes", "gauge", "Members of the cluster, as this node sees them");
   page.sample(exposed.cluster.running_nodes.size(), {{"state", "running"}});
@@ -108,7 +124,7 @@ void add_cluster(Exposition& page, const Exposed& exposed) {
   page.counter("meshmq_replicated_received_bytes_total", "Bytes of replicated tables received",
                exposed.control.replicated_bytes_received);
   page.gauge("meshmq_alarms_active", "Alarms that last", exposed.alarms);
-  page.gauge("meshmq_sessions_durable", "Sessions that outlive a crash", exposed.control.durable_sessions);
+  add_durable_sessions(page, exposed.control);
   page.gauge("meshmq_store_waiting_rows", "Changed rows that wait for the disk",
              exposed.control.store_waiting);
   page.gauge("meshmq_store_failing", "1 while the disk refuses writes, or is full but for the reserve",

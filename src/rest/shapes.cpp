@@ -210,7 +210,8 @@ constexpr Field client_state[] = {
     {"max_awaiting_rel", "integer", "0: no limit"},
     {"mqueue_len", "integer", "Messages that wait"},
     {"max_mqueue", "integer", "0: no limit"},
-    {"kept", "string", "disk: the session outlives a crash of its node; memory: it does not"},
+    {"kept", "string", "copy: the session outlives the loss of its node; disk: a crash; memory: neither"},
+    {"copies_at", "string", "The nodes that have a copy of it"},
     {"mqueue_dropped", "integer", "Messages lost because the queue was full"},
 };
 constexpr Field client_as_process[] = {

@@ -16,10 +16,18 @@ CommitThread::~CommitThread() {
 }
 
 void CommitThread::put(node::StoreBatch batch, Done done) {
+  submit({std::move(batch), std::move(done)});
+}
+
+void CommitThread::read(Reader reader) {
+  submit({{}, {}, std::move(reader)});
+}
+
+void CommitThread::submit(Submission submission) {
   {
     const std::lock_guard lock(mutex_);
     if (stopping_) return;
-    queue_.push_back({std::move(batch), std::move(done)});
+    queue_.push_back(std::move(submission));
   }
   wake_.notify_one();
 }
@@ -50,7 +58,7 @@ void CommitThread::run() {
   std::vector<Submission> taken;
   auto synced_at = std::chrono::steady_clock::now();
   while (take(taken)) {
-    if (!taken.empty()) commit(taken);
+    serve(taken);
     taken.clear();
     const auto now = std::chrono::steady_clock::now();
     if (!unsynced_ || options_.sync != SyncPolicy::interval || now - synced_at < options_.sync_interval)
@@ -62,7 +70,16 @@ void CommitThread::run() {
   database_.reset();
 }
 
-void CommitThread::commit(std::vector<Submission>& taken) {
+void CommitThread::serve(std::span<Submission> taken) {
+  while (!taken.empty()) {
+    std::size_t writes = 0;
+    while (writes < taken.size() && !taken[writes].reader) ++writes;
+    writes == 0 ? taken.front().reader(*database_) : commit(taken.first(writes));
+    taken = taken.subspan(std::max<std::size_t>(writes, 1));
+  }
+}
+
+void CommitThread::commit(std::span<Submission> taken) {
   batches_.clear();
   for (Submission& submission : taken) batches_.push_back(std::move(submission.batch));
   const Result<void> result = write();

@@ -42,6 +42,9 @@ class CommitThread {
   ~CommitThread();
 
   void put(node::StoreBatch batch, Done done);
+  /// `reader` runs on this thread, behind the batches that were put before. Must not block.
+  using Reader = std::function<void(const Database&)>;
+  void read(Reader reader);
   /// Writes what is left, syncs, closes the database and ends. What is put later is forgotten.
   void stop();
 
@@ -49,12 +52,15 @@ class CommitThread {
   struct Submission {
     node::StoreBatch batch;
     Done done;
+    Reader reader{};  ///< instead of both
   };
 
   void run();
   /// False: stopped, and nothing is left.
   bool take(std::vector<Submission>& taken);
-  void commit(std::vector<Submission>& taken);
+  void submit(Submission submission);
+  void serve(std::span<Submission> taken);
+  void commit(std::span<Submission> taken);
   Result<void> write();
   /// Of the disk, for operators; empty: there is room.
   std::string shortage();

@@ -4,8 +4,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <vector>
 
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
@@ -68,6 +70,24 @@ std::optional<Confirmed::Found> Confirmed::read(const std::string& path) {
   const Session session = session_of(path);
   if (!r.ok() || content != record(id, change, manifest_bytes) || id != session.id) return std::nullopt;
   return Found{change, content_of(session.manifest).size() < manifest_bytes};
+}
+
+void Confirmed::mend_torn_current(const std::string& path) {
+  const std::string current = content_of(path + "/CURRENT");
+  std::error_code error;
+  if (current.ends_with('\n') || !std::filesystem::exists(path + "/CURRENT", error)) return;
+  std::vector<std::string> manifests;
+  for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
+    const std::string name = entry.path().filename().string();
+    if (name.starts_with("MANIFEST-")) manifests.push_back(name + '\n');
+  }
+  if (manifests.size() != 1 || !manifests.front().starts_with(current)) return;
+  const std::string note = content_of(path + file_name);
+  ByteReader r(note);
+  (void)r.u64();
+  const std::uint64_t change = r.u64();
+  if (note == record(hash_bytes(manifests.front()), change, r.u64()))
+    std::ofstream(path + "/CURRENT") << manifests.front();
 }
 
 void Confirmed::begin(const std::string& path, std::uint64_t change) {

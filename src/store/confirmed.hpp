@@ -25,6 +25,8 @@ class Confirmed {
 
   /// Before the database is opened; nothing if it is not known.
   static std::optional<Found> read(const std::string& path);
+  /// A CURRENT that is cut short gets its end back, if the note proves which manifest it named.
+  static void mend_torn_current(const std::string& path);
   /// The session that is open now begins with this change. Without the file nothing is noted.
   void begin(const std::string& path, std::uint64_t change);
   void note(std::uint64_t change);

@@ -60,6 +60,7 @@ Database::Database(std::unique_ptr<Rocks> rocks) : path_(rocks->path), rocks_(st
 Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
+  Confirmed::mend_torn_current(path);
   if (is_headless(path))
     return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
   rocksdb::DBOptions options = database_options();
@@ -127,6 +128,31 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   return it->status().ok() ? Result<void>() : failure(it->status(), path_);
 }
 
+Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
+  if (!rocks_) return fail(Errc::io, "the disk refuses writes");
+  node::StorePage page;
+  for (const std::string& key : query.keys) {
+    std::string value;
+    const rocksdb::Status status = rocks_->db->Get({}, rocks_->of(query.area), key, &value);
+    if (!status.ok() && !status.IsNotFound()) return failure(status, path_);
+    page.rows.push_back({query.area, key, status.ok() ? std::optional(std::move(value)) : std::nullopt});
+  }
+  if (query.from >= query.to) return page;
+  rocksdb::ReadOptions options;
+  const rocksdb::Slice end = slice(query.to);
+  options.fill_cache = false;
+  options.iterate_upper_bound = &end;
+  const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(query.area)));
+  std::size_t bytes = 0;
+  for (it->Seek(query.from); it->Valid() && bytes < query.bytes_max; it->Next()) {
+    page.rows.push_back({query.area, it->key().ToString(), it->value().ToString()});
+    bytes += it->key().size() + it->value().size();
+  }
+  if (!it->status().ok()) return failure(it->status(), path_);
+  page.more = it->Valid();
+  return page;
+}
+
 /// RocksDB's own way on after an error, Resume(), may keep the log that has failed: the next write to it ends
 /// the process by an assertion.
 Result<void> Database::reopen() {
@@ -161,7 +187,8 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
         pending.Delete(family, slice(change.key));
       }
       // Rows of the journal count together: a message, and the id by which it is known when it comes again.
-      if (pending.GetDataSize() < write_bytes_max || change.area == node::StoreArea::journal) continue;
+      const bool together = change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
+      if (pending.GetDataSize() < write_bytes_max || together) continue;
       if (const auto status = flush(false); !status.ok()) return failure(status, path_);
     }
   }

@@ -62,6 +62,28 @@ class DatabaseTest : public ::testing::Test {
   std::filesystem::path path;
 };
 
+TEST_F(DatabaseTest, ATornCurrentIsMendedAndAChangedOneIsDamage) {
+  write(*open(), {{StoreArea::rows, "a", "1"}});
+  for (const std::uintmax_t size : {0, 8}) {
+    std::filesystem::resize_file(path / "CURRENT", size);
+    EXPECT_EQ(rows(*open(), StoreArea::rows), "a=1 ");
+  }
+  std::ofstream(path / "CURRENT") << "MANIFESX";
+  EXPECT_FALSE(Database::open(path, "a@h"));
+}
+
+TEST_F(DatabaseTest, ReadsPagesOfARangeAndSingleRows) {
+  const auto database = open();
+  const StoreBatch all{
+      {StoreArea::journal, "a", "1"}, {StoreArea::journal, "b", "2"}, {StoreArea::journal, "c", "3"}};
+  write(*database, all);
+  const node::StorePage first = database->read({.to = "c", .bytes_max = 1}).value();
+  EXPECT_TRUE(first.more && first.rows == StoreBatch{all[0]});
+  const node::StorePage rest = database->read({.from = first.next_key(), .to = "c"}).value();
+  EXPECT_TRUE(!rest.more && rest.rows == StoreBatch{all[1]});
+  EXPECT_EQ(database->read({.keys = {"c", "d"}})->rows, (StoreBatch{all[2], {StoreArea::journal, "d"}}));
+}
+
 TEST_F(DatabaseTest, KeepsAreasApartAndRowsInOrder) {
   {
     const auto database = open();

@@ -7,11 +7,13 @@ import json
 import os
 import pathlib
 import random
+import shutil
+import signal
 import time
 
 from device import Device
 from harness import BIN, SceneTest, eventually, main, wait_running
-from mqtt_client import Message
+from mqtt_client import PUBACK, Message, MqttError
 
 KILLS = int(os.environ.get("MESHMQ_KILLS", "3"))
 LONG_QUEUES = {"zone.external.max_mqueue_len": 1_000_000}
@@ -25,6 +27,10 @@ def sleeper(node, client_id="sleeper"):
 
 def waiting(node, count, client_id="sleeper"):
     return node.client(client_id, clean=False).receive_payloads(count)
+
+
+def puback(client, topic, payload):
+    return sum(client.wait_for(PUBACK, client.start_publish(topic, payload, 1)).body[2:3])
 
 
 def kept(node, client_id):
@@ -59,7 +65,7 @@ class UnderLoad(SceneTest):
             self.assertEqual([text for text, count in device.got.items() if count > 1 and text[0] == "2"], [])
             self.assertEqual(device.sessions_begun, 1)
 
-    def kills(self, nodes):
+    def kills(self, nodes, wandering=False):
         dice = random.Random(1)
 
         def kill(number):
@@ -71,7 +77,7 @@ class UnderLoad(SceneTest):
                 node.kill()
             node.start()
 
-        devices = [Device([nodes[n % len(nodes)]], f"d{n}", 1 + n % 2) for n in range(4)]
+        devices = [Device(nodes if wandering else [nodes[n % len(nodes)]], f"d{n}", 1 + n % 2) for n in range(4)]
         self.load(devices, kill, KILLS)
         self.assert_once(devices)
 
@@ -80,6 +86,9 @@ class UnderLoad(SceneTest):
 
     def test_kills_of_members(self):
         self.kills(self.scene.cluster(3, settings=LONG_QUEUES))
+
+    def test_kills_of_members_whose_clients_go_on_elsewhere(self):
+        self.kills(self.scene.cluster(3, settings=LONG_QUEUES), wandering=True)
 
     def test_a_rolling_restart(self):
         nodes = [self.scene.node(settings=LONG_QUEUES) for _ in range(3)]
@@ -131,7 +140,7 @@ class AfterAKill(SceneTest):
         self.assertEqual(waiting(node.start(), 2), ["one", "two"])
 
     def test_a_message_for_a_member_that_is_away_outlives_its_publishers_node(self):
-        home, other = self.scene.cluster(2)
+        home, other = self.scene.cluster(2, settings={"cluster.session_copies": 0})
         sleeper(home)
         home.kill()
         wait_running([other], [home])
@@ -154,6 +163,78 @@ class AfterAKill(SceneTest):
         node.ctl("alarms", "deactivate", "store_damaged")
         eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")
         self.assertGreater(int(waiting(node, 350)[-1]), 349)
+
+
+class Copies(SceneTest):
+    def cluster_with_sleeper(self, count, **settings):
+        nodes = self.scene.cluster(count, settings=LONG_QUEUES | settings)
+        sleeper(nodes[0])
+        eventually(lambda: kept(nodes[0], "sleeper") == "copy", "the session has a copy")
+        return nodes
+
+    def test_a_long_queue_outlives_two_nodes_and_stays_read(self):
+        first, second, third = self.cluster_with_sleeper(3)
+        payloads = [f"{n:0100}" for n in range(600)]
+        third.client("publisher").publish_all("q", payloads[:500])
+        first.kill()
+        wait_running([second, third], [first])
+        third.client("publisher").publish_all("q", payloads[500:])
+        second.wait_log("1 sessions of .* go on here")
+        second.kill()
+        reader = third.client("sleeper", clean=False)
+        self.assertTrue(reader.session_present)
+        self.assertEqual(reader.receive_payloads(600), payloads)
+        eventually(lambda: "session_copies_missing" in third.ctl("alarms", "list", "activated").out, "the alarm")
+        self.assertEqual(kept(third, "sleeper"), "disk")
+        reader.subscribe("other", qos=1)
+        reader.unsubscribe("q")
+        reader.disconnect()
+        publisher = first.start().client("publisher")
+        publisher.publish("q", "unsubscribed", qos=1)
+        publisher.publish("other", "new", qos=1)
+        self.assertEqual(waiting(first, 1), ["new"])
+
+    def test_a_lost_disk_is_no_loss_also_when_all_nodes_were_down(self):
+        home, keeper = self.cluster_with_sleeper(2)
+        home.client("publisher").publish("q", "one", qos=2)
+        sleeper(keeper, "syncs the keeper's disk")
+        keeper.process.send_signal(signal.SIGSTOP)
+        home.kill()
+        keeper.kill()
+        shutil.rmtree(home.directory / "data" / "sessions")
+        keeper.start()
+        self.assertEqual(waiting(home.start(), 1), ["one"])
+
+    def test_a_client_finds_its_session_while_its_node_is_silent(self):
+        home, _, third = self.cluster_with_sleeper(3, **{"node.net_ticktime": "3s"})
+        third.client("publisher").publish("q", "one", qos=2)
+        home.process.send_signal(signal.SIGSTOP)
+        self.assertEqual(waiting(third, 1), ["one"])
+        home.kill()
+
+    def test_publishers_are_refused_below_the_minimum_of_copies(self):
+        settings = {"cluster.session_copies_min": 1, "cluster.forward_ack_wait": "1s"}
+        home, keeper = self.cluster_with_sleeper(2, **settings)
+        keeper.kill()
+        wait_running([home], [keeper])
+        publisher = home.client("publisher", version=5)
+        self.assertEqual(puback(publisher, "q", "one"), 0x97)
+        keeper.start()
+        eventually(lambda: puback(publisher, "q", "two") == 0, "there is a copy again")
+
+    def test_all_nodes_refuse_what_a_full_store_would_have_to_drop(self):
+        home, other = self.cluster_with_sleeper(2, **{"node.session_store_max": "200KB"})
+        publisher = other.client("publisher", version=5)
+        payloads = [f"{n:01000}" for n in range(300)]
+        accepted = [text for text in payloads if puback(publisher, "q", text) == 0]
+        self.assertIn(len(accepted), range(150, 220))
+        self.assertEqual(puback(publisher, "elsewhere", "free"), 0x10)
+        with self.assertRaises((MqttError, OSError)):
+            other.client("old").publish("q", "refused", qos=1)
+        eventually(lambda: "node.session_store_max" in home.ctl("alarms", "list", "activated").out, "the alarm")
+        reader = other.client("sleeper", clean=False)
+        self.assertEqual(reader.receive_payloads(len(accepted)), accepted)
+        eventually(lambda: puback(publisher, "q", "room") == 0, "there is room again")
 
 
 if __name__ == "__main__":

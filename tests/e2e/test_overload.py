@@ -79,7 +79,8 @@ class Overload(SceneTest):
         self.assertEqual(good.receive().payload, b"two")
 
     def test_memory_of_a_peak_comes_back(self):
-        node = self.scene.node(settings={"zone.external.max_mqueue_bytes": "200MB"}).start()
+        settings = {"zone.external.max_mqueue_bytes": "200MB", "zone.external.session_store": "memory"}
+        node = self.scene.node(settings=settings).start()
         if re.search(r"lib[at]san", pathlib.Path(f"/proc/{node.process.pid}/maps").read_text()):
             self.skipTest("a sanitizer has a heap of its own")
         for name in ("peak", "stays"):

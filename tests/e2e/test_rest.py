@@ -140,7 +140,7 @@ class RestApi(SceneTest):
         everybody = api.call("list_clients")
         self.assertEqual([row["clientid"] for row in everybody["data"]], ["near", "far"])
         self.assertEqual(everybody["meta"], {"page": 1, "limit": 10000, "count": 2, "hasnext": False})
-        self.assertEqual(set(everybody["data"][1]), EMQX_CLIENT | {"kept"})
+        self.assertEqual(set(everybody["data"][1]), EMQX_CLIENT | {"kept", "copies_at"})
         second = api.call("list_clients", query={"_page": 2, "_limit": 1})
         self.assertEqual([row["clientid"] for row in second["data"]], ["far"])
         liked = api.call("list_clients", query={"_like_clientid": "^f", "username": "joe"})

@@ -186,7 +186,7 @@ class Takeover(SceneTest):
         self.nodes[0].kill()
         begun = time.monotonic()
         client = self.connect(1)
-        self.assertFalse(client.session_present)
+        self.assertTrue(client.session_present)
         self.assertLess(time.monotonic() - begun, 6)
 
 

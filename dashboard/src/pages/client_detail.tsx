@@ -208,7 +208,9 @@ export function ClientDetail({ id }: { id: string }) {
                     [t("clients.queueDropped"), count(client.mqueue_dropped)],
                     [
                       t("clients.kept"),
-                      t(client.kept === "disk" ? "clients.keptDisk" : "clients.keptMemory"),
+                      client.kept === "copy"
+                        ? `${t("clients.keptCopy")} ${client.copies_at}`
+                        : t(client.kept === "disk" ? "clients.keptDisk" : "clients.keptMemory"),
                     ],
                   ]}
                 />

@@ -49,7 +49,8 @@ Json client_json(const broker::ClientInfo& c) {
       {"awaiting_rel", c.awaiting_rel},   {"delivered_msgs", c.traffic.publishes_sent},
       {"enqueued_msgs", c.enqueued_msgs}, {"dropped_msgs", c.dropped_msgs},
       {"connected", c.connected},         {"created_at", c.created_at},
-      {"connected_at", c.connected_at},   {"kept", c.durable ? "disk" : "memory"},
+      {"connected_at", c.connected_at},   {"kept", c.kept()},
+      {"copies_at", c.copies_at},
   };
   if (c.disconnected_at != 0) members.emplace_back("disconnected_at", c.disconnected_at);
   const auto traffic = traffic_members(c);

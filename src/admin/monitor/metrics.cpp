@@ -39,6 +39,7 @@ constexpr Named table[] = {
     {"delivery.dropped.queue_full", &M::delivery_dropped_queue_full},
     {"delivery.dropped.too_large", &M::delivery_dropped_too_large},
     {"memory.refused", &M::memory_refused},
+    {"session_store.refused", &M::session_store_refused},
     {"messages.acked", &M::messages_acked},
     {"messages.delayed", &M::messages_delayed},
     {"messages.delivered", &M::messages_delivered},

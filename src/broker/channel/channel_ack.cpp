@@ -73,6 +73,7 @@ void Acknowledging::note_acknowledged(const Session& session, const InflightEntr
 }
 
 void Acknowledging::done(Session& session, InflightEntry& entry, Now now) {
+  if (session.journal) session.journal->prompt = now.mono - entry.sent_at < SessionJournal::reader_wait;
   world_.journal.acknowledge(session, entry.outgoing);
   session.inflight.remove(entry);
   ++world_.metrics.messages_acked;

@@ -45,7 +45,8 @@ void Publishing::intake_written(RowNumber row, Now now) {
   resume_reading(channel);
 }
 
-void Publishing::resume_intake(const JournalIntake& intake, Now now) {
+void Publishing::resume_intake(JournalIntake intake, Now now) {
+  if (intake.row == 0) intake.row = world_.journal.write(RowKind::intake, intake_value(intake));
   const PublishToken token = tokens_.next();
   tokens_.add({});
   if (route_intake(intake, token, now).settled) settled(token);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/hash.hpp"
 #include "broker/channel/publishing.hpp"
 #include "mqtt/payload_format.hpp"
 
@@ -16,6 +17,19 @@ namespace {
 
 PacketType ack_type(QoS qos) {
   return qos == QoS::at_least_once ? PacketType::puback : PacketType::pubrec;
+}
+
+/// The topic is left out: a repetition may name it where the first one had an alias.
+std::uint32_t fingerprint_of(const mqtt::Publish& packet) {
+  return static_cast<std::uint32_t>(hash_bytes(packet.payload)) | 1U;
+}
+
+/// A session that was out of reach may hold an id that its client has released elsewhere since.
+bool is_other_message(const Session& session, const mqtt::Publish& packet) {
+  if (!session.arrival) return false;
+  const std::uint32_t known = session.awaiting_rel.fingerprint(packet.packet_id);
+  return known != 0 &&
+         (known != fingerprint_of(packet) || (!packet.dup && session.arrival->lineage.is_woken()));
 }
 
 }  // namespace
@@ -40,8 +54,11 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const PublishTarget target = rules_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                                              {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
+  if (full_queues_ && acknowledged && feeds_full_queue(target.topic)) [[unlikely]]
+    return refuse_for_store(channel, packet);
   const bool intake = packet.qos == QoS::exactly_once && session.journal;
-  if (packet.qos == QoS::exactly_once) session.awaiting_rel.insert(packet.packet_id, now.mono);
+  if (packet.qos == QoS::exactly_once)
+    session.awaiting_rel.insert(packet.packet_id, now.mono, intake ? fingerprint_of(packet) : 0);
   const mqtt::MessagePtr message = mqtt::Message::make({.topic = target.topic,
                                                         .payload = packet.payload,
                                                         .properties = packet.properties,
@@ -196,6 +213,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   ++world_.metrics.packets_publish_error;
   ++world_.metrics.packets_publish_dropped;
   if (why == PublishRefusal::memory) ++world_.metrics.memory_refused;
+  if (why == PublishRefusal::session_store) ++world_.metrics.session_store_refused;
   ack->reason = ReasonCode::quota_exceeded;
   ack->refusal = why;
   // [MQTT5 4.13.2] A refused exchange is over.
@@ -260,6 +278,8 @@ Verdict Publishing::check_quota(const Channel& channel) {
 
 bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
   if (!channel.session->awaiting_rel.contains(packet.packet_id)) return false;
+  if (is_other_message(*channel.session, packet))
+    return !channel.session->awaiting_rel.erase(packet.packet_id);
   // [MQTT-4.3.3-2] A repetition is acknowledged like the first one. Without DUP it is another message under
   // an id that is still taken; only MQTT 5 can say so.
   const bool misused = channel.version == mqtt::Version::v5 && !packet.dup;

@@ -2,6 +2,8 @@
 // PUBLISH from clients: checks, routing, and acknowledgements in the right order at the right time.
 
 #include <cstdint>
+#include <memory>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "broker/channel/world.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/packet.hpp"
+#include "topic/topic_table.hpp"
 
 namespace meshmq::broker {
 
@@ -43,9 +46,13 @@ class Publishing {
   /// The disk has not taken the message in time. MQTT 5 is told so; MQTT 3 has no word for it, and waits on.
   void overdue(PublishToken token);
   /// A message that the node was routing when it crashed is routed anew, under its id.
-  void resume_intake(const JournalIntake& intake, Now now);
+  void resume_intake(JournalIntake intake, Now now);
   /// The connection ends: its client has no PUBREC for what is not routed yet, and sends that again.
   void cancel_intakes(Session& session);
+  /// [node.session_store_max] The queues of durable sessions that have at least so many bytes.
+  LongQueues long_queues(std::size_t bytes_min) const;
+  /// Messages of QoS 1 and 2 that match these are refused. `here`: this node is among the full ones.
+  void set_full_queues(const std::vector<std::string>& filters, bool here);
   /// Reads the client again, unless too many of its acknowledgements wait.
   void resume_reading(Channel& channel);
   /// What congested route() has room again.
@@ -95,6 +102,10 @@ class Publishing {
   RouteResult route_intake(const JournalIntake& intake, PublishToken token, Now now);
   void end_intake(PublishToken token, Session* publisher);
 
+  // --- channel_full_queues.cpp
+  bool feeds_full_queue(std::string_view topic) const;
+  Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet);
+
   struct PausedPublisher {
     ConnId conn;
     std::uint32_t generation;
@@ -104,6 +115,7 @@ class Publishing {
   Pacing& pacing_;
   PublishRules rules_;
   AckTokens tokens_;
+  std::unique_ptr<topic::TopicTable<int>> full_queues_;
   std::vector<PausedPublisher> paused_;
   std::unordered_map<RowNumber, UnroutedIntake> unrouted_;
   std::unordered_map<PublishToken, JournalIntake> unsettled_;

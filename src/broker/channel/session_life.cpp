@@ -57,6 +57,7 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
   session.peername = std::exchange(channel.peer->name, std::string());
   if (!channel.peer->identified()) channel.peer = nullptr;
   session.connected_at = now.wall;
+  if (session.arrival) session.arrival->lineage.client_came();
   session.disconnected_at = 0;
   session.traffic = channel.auth ? channel.auth->traffic : Traffic{};
   ++session.traffic.packets_received;  // CONNECT
@@ -71,8 +72,8 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
 
 void SessionLife::update_journal(Session& session) {
   SessionJournal& journal = world_.journal;
-  if (session.expiry_s == 0 || !session.zone->durable_sessions || !journal.begun())
-    return close_journal(session);
+  const bool durable = session.expiry_s != 0 && session.zone->durable_sessions && journal.begun();
+  if (!durable && !session.has_paged()) return close_journal(session);
   const bool is_new = !session.journal;
   is_new ? journal.open(session) : journal.change_head(session);
   session.journal->zone = static_cast<std::uint16_t>(world_.zones.index_of(*session.zone));
@@ -109,6 +110,7 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
   ++world_.metrics.client_disconnected;
   if (session.journal) {
     publishing_.cancel_intakes(session);
+    session.journal->prompt = false;
     session.journal->deferred.reset();
     session.journal->deferred_bytes = 0;
     world_.journal.change_head(session);

@@ -43,6 +43,13 @@ struct ClientInfo {
   Traffic traffic{};                      ///< of the last one on this node, if it is over
   std::optional<SocketTraffic> socket{};  ///< while it is connected
   bool durable = false;                   ///< the session outlives a crash
+  std::string copies_at{};                ///< the nodes that have a copy of it, with commas
+
+  /// The promise that the session has: docs/storage.md.
+  const char* kept() const {
+    if (!durable) return "memory";
+    return copies_at.empty() ? "disk" : "copy";
+  }
 };
 
 struct SubscriptionInfo {

@@ -50,6 +50,7 @@ struct Metrics {
   std::uint64_t packets_auth_received = 0;
   std::uint64_t packets_auth_sent = 0;
   std::uint64_t memory_refused = 0;  ///< of any kind, by node.memory_mark
+  std::uint64_t session_store_refused = 0;
   std::uint64_t messages_received = 0;
   std::uint64_t messages_sent = 0;
   std::uint64_t messages_publish = 0;

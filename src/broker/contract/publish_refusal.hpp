@@ -12,6 +12,7 @@ enum class PublishRefusal : std::uint8_t {
   memory,
   disk,
   session_store,
+  session_store_max,
   client_quota,
   overall_quota
 };
@@ -28,7 +29,10 @@ constexpr std::string_view to_string(PublishRefusal why) {
     case PublishRefusal::disk:
       return "the disk does not take it (alarm store_failing)";
     case PublishRefusal::session_store:
-      return "the disk does not take it (alarm session_store_full, zone.*.session_store)";
+      return "the disk does not take it (alarm session_store_full, zone.*.session_store), or a copy is "
+             "missing (cluster.session_copies_min)";
+    case PublishRefusal::session_store_max:
+      return "a queue that it would join has no more room on disk (node.session_store_max)";
     case PublishRefusal::client_quota:
       return "more messages than zone.*.quota.conn_messages_routing allows";
     case PublishRefusal::overall_quota:

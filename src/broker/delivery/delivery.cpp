@@ -16,10 +16,13 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
       diversion_->divert(session, {message, ids, grant.qos, grant.retain}, now)) {
     return true;
   }
+  if (session.journal && session.journal->taken && grant.group == nullptr &&
+      journal_.is_repetition(session, {message, ids}))
+    return true;
   if (grant.qos == QoS::at_most_once) return deliver_qos0(session, message, grant, ids, frames, now);
   outdate_retained(session, message->topic());
   if (!window_open(session)) {
-    enqueue(session, {message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}, now);
+    enqueue(session, grant.copy_of(message, ids), now);
     return true;
   }
   const PublishForm form{session.version, grant.qos, grant.retain};
@@ -29,8 +32,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
     drop(session, *message, Drop::too_large);
     return false;
   }
-  send(session, slot.frame,
-       put_in_flight(session, {message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}, now));
+  send(session, slot.frame, put_in_flight(session, grant.copy_of(message, ids), now));
   ++slot.sent;
   if (frames.observed()) [[unlikely]]
     observation_.sent(session, *message, grant.qos, frames.now());
@@ -43,11 +45,10 @@ bool Delivery::deliver_qos0(Session& session, const mqtt::MessagePtr& message, G
     const bool may_wait = keeps_qos0(session, message->topic());
     if (may_wait) {
       outdate_retained(session, message->topic());
-      enqueue(session, {message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}, now);
+      enqueue(session, grant.copy_of(message, ids), now);
       return true;
     }
-    if (keep_last_value(session, {message, ids, grant.qos, grant.retain, GroupNamePtr(grant.group)}))
-      return true;
+    if (keep_last_value(session, grant.copy_of(message, ids))) return true;
     drop(session, *message, Drop::qos0);
     return false;
   }
@@ -68,6 +69,7 @@ bool Delivery::deliver_qos0(Session& session, const mqtt::MessagePtr& message, G
 }
 
 void Delivery::deliver_late(Session& session, Outgoing outgoing, Now now) {
+  if (journal_.is_repetition(session, outgoing)) return;
   const bool qos0 = outgoing.qos == QoS::at_most_once;
   const bool at_once = qos0 ? has_room(session) && !qos0_waits(session) : window_open(session);
   outdate_retained(session, outgoing.message->topic(), outgoing.message->created_at());
@@ -209,7 +211,7 @@ void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
   if (observation_.watching()) observation_.queued(session, *outgoing.message);
   const mqtt::Message& message = *outgoing.message;
   const std::size_t limit = session.online ? 0 : zone.queue_messages_max;
-  journal_.queue(session, outgoing);
+  journal_.queue_last(session, outgoing);
   const Outgoing dropped = session.queue->push(std::move(outgoing), limit, priority);
   if (dropped.message) drop(session, dropped, Drop::queue_full);
   if (session.queue->bytes() <= queue_bytes_max(session)) [[likely]]
@@ -306,6 +308,7 @@ void Delivery::pump_parked(Session& session, Now now) {
 void Delivery::pump_queue(Session& session, Now now) {
   if (!session.queue) return;
   while (!session.queue->empty() && can_send(session, session.queue->front().qos)) {
+    if (session.queue->front().paged) return journal_.want_page(session);
     const mqtt::Message& message = *session.queue->front().message;
     if (message.created_at() >= session.connected_at) observation_.count(message, 1, now);
     send_fresh(session, session.queue->pop(), now);

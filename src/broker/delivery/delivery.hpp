@@ -53,6 +53,14 @@ class Delivery {
     mqtt::QoS qos = mqtt::QoS::at_most_once;  ///< already the smaller of message and subscription
     bool retain = false;
     GroupName* group = nullptr;  ///< by way of which it comes
+
+    Outgoing copy_of(const mqtt::MessagePtr& message, const SubscriptionIds& ids) const {
+      return {.message = message,
+              .subscription_ids = ids,
+              .qos = qos,
+              .retain = retain,
+              .group = GroupNamePtr(group)};
+    }
   };
   /// Hot path: a message that has just been published. Returns whether the session took it.
   bool deliver(Session& session, const mqtt::MessagePtr& message, Grant grant, const SubscriptionIds& ids,
@@ -73,6 +81,8 @@ class Delivery {
   void deliver_late(Session& session, Outgoing outgoing, Now now);
   /// Of each session, besides what its zone allows.
   void limit_queues(std::size_t bytes) { queue_bytes_max_ = bytes; }
+  /// [node.session_store_max] QoS 0 does not wait on a disk that is nearly full.
+  void set_store_full(bool full) { store_full_ = full; }
   Overload& overload() { return overload_; }
   const Overload& overload() const { return overload_; }
   /// Who takes the messages of sessions that move; set once, before any session moves.
@@ -128,6 +138,7 @@ class Delivery {
   /// Whether a message of QoS 0 that cannot be sent may wait.
   bool keeps_qos0(const Session& session, std::string_view topic) const {
     if (session.online) return qos0_waits(session) && queue_has_room(session, topic);
+    if (store_full_ && session.journal) return false;
     return session.zone->queue_store_qos0 || qos0_waits(session);
   }
   /// The session gets a message of this topic: no older one may follow, but what was accepted after `until`.
@@ -174,6 +185,7 @@ class Delivery {
   Observation& observation_;
   SessionJournal& journal_;
   bool upgrades_qos_;  ///< in some zone
+  bool store_full_ = false;
   Diversion* diversion_ = nullptr;
   Overload overload_;
   std::size_t queue_bytes_max_ = SIZE_MAX;

@@ -16,6 +16,8 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;
   }
+  if (!twice_.empty() && comes_again(*message)) [[unlikely]]
+    return deliver_again(message, now);
   frames_.begin(*message, observation_.looks_at(*message, now), now);
   recent_.add(*message, now.wall);
   fresh_.note(message);
@@ -28,6 +30,38 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   }
   observation_.count(*message, frames_.finish(), now);
   if (tally_.on) tally_.add(*message, count);
+  return count;
+}
+
+void Dispatcher::for_each_copy(const mqtt::MessagePtr& message,
+                               const std::function<void(Session&, Outgoing)>& take) {
+  subscriptions_.match(message->topic(), [&](SubscriberList& list) { merge(list, *message); });
+  for (const Copy& copy : copies_)
+    take(*copy.session, {message, SubscriptionIds(copy.subscription_id), copy.grant.qos, copy.grant.retain});
+  copies_.clear();
+}
+
+void Dispatcher::expect_twice(const std::vector<std::uint64_t>& ids) {
+  auto earlier = std::exchange(twice_, {});
+  for (const std::uint64_t id : ids) twice_[id] = earlier[id];
+  recent_.since(0, 0, [this](std::uint64_t id, mqtt::QoS) {
+    if (twice_.contains(id)) twice_[id] = true;
+  });
+}
+
+bool Dispatcher::comes_again(const mqtt::Message& message) {
+  const auto it = twice_.find(message.id());
+  return it != twice_.end() && std::exchange(it->second, true);
+}
+
+std::size_t Dispatcher::deliver_again(const mqtt::MessagePtr& message, Now now) {
+  frames_.begin(*message, false, now);
+  for (SubscriberList* list : lists_) merge(*list, *message);
+  std::erase_if(copies_, [](const Copy& copy) {
+    return !copy.session->journal || copy.grant.qos == mqtt::QoS::at_most_once;
+  });
+  const std::size_t count = fan_out_merged(message, now);
+  observation_.count(*message, frames_.finish(), now);
   return count;
 }
 

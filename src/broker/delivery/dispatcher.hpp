@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <unordered_map>
 #include <vector>
 
 #include "base/time.hpp"
@@ -33,6 +35,11 @@ class Dispatcher {
 
   /// Returns how many copies sessions took.
   std::size_t deliver(const mqtt::MessagePtr& message, Now now);
+  /// Calls take(session, copy) for each copy that the subscriptions make of a message.
+  void for_each_copy(const mqtt::MessagePtr& message, const std::function<void(Session&, Outgoing)>& take);
+  /// Messages with these ids, and no others, are routed by two nodes. Durable sessions know a repetition
+  /// themselves; the others get only the first one.
+  void expect_twice(const std::vector<std::uint64_t>& ids);
   /// What the session's own subscriptions make of this copy now. False: none of them wants it.
   bool reconsider(Session& session, Outgoing& outgoing);
   const RecentMessages& recent() const { return recent_; }
@@ -59,6 +66,8 @@ class Dispatcher {
     return {delivery_.qos_for(*subscriber.session, message.qos(), options.qos()),
             options.retain_as_published && message.retain()};
   }
+  bool comes_again(const mqtt::Message& message);
+  std::size_t deliver_again(const mqtt::MessagePtr& message, Now now);
   std::size_t fan_out(SubscriberList& list, const mqtt::MessagePtr& message, Now now);
   void merge(SubscriberList& list, const mqtt::Message& message);
   /// The copy with this identifier, new if the session has none yet.
@@ -72,8 +81,9 @@ class Dispatcher {
   PublishFrames frames_;
   RecentMessages recent_;
   FreshValues fresh_;
-  std::vector<SubscriberList*> lists_;  ///< scratch
-  std::vector<Copy> copies_;            ///< scratch
+  std::unordered_map<std::uint64_t, bool> twice_;  ///< and whether the first one has come
+  std::vector<SubscriberList*> lists_;             ///< scratch
+  std::vector<Copy> copies_;                       ///< scratch
   CopyTally tally_;
 };
 

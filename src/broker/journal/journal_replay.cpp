@@ -28,9 +28,11 @@ bool JournalReplay::load(std::string_view key, std::string_view value) {
     case RowKind::intake:
       return load_intake(row, r);
     case RowKind::outbox:
-      return load_outbox(row, r);
+    case RowKind::late:
+      return load_parcel(kind, row, r);
+    default:
+      return false;
   }
-  return false;
 }
 
 // ---------------------------------------------------------------- sessions
@@ -55,8 +57,10 @@ void JournalReplay::discard(std::string_view client_id) {
   garbage.push_back(row_key(RowKind::window, number));
   for (const auto& [filter, options] : old.subscriptions)
     garbage.push_back(row_key(RowKind::subscription, number, filter));
-  old.state->open.for_each([&](RowNumber row) {
-    if (result_.readers.release(row)) garbage.push_back(row_key(RowKind::message, row));
+  old.state->open.for_each([&](MessageRow message) {
+    if (!result_.readers.release(message.row)) return;
+    garbage.push_back(row_key(RowKind::message, message.row));
+    result_.message_bytes -= message.bytes;
   });
   sessions_.erase(number);
   by_client_.erase(it);
@@ -65,7 +69,7 @@ void JournalReplay::discard(std::string_view client_id) {
 bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   ReplayedSession replayed;
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
-  replayed.session->arrival = std::make_unique<Arrival>();
+  if (slice_ && hash_bytes(replayed.session->client_id) % slice_->parts != slice_->part) return true;
   replayed.state->number = number;
   replayed.stamp = r.rest();
   // An earlier head of the same client is the stub of a session that has left.
@@ -109,7 +113,8 @@ bool JournalReplay::load_taken(RowNumber row, ByteReader& r) {
     Loading* owner = loading(r.varint());
     const std::uint64_t id = r.u64();
     if (!r.ok()) return false;
-    if (owner != nullptr) owner->replayed.session->arrival->seen.insert(id);
+    if (owner != nullptr && owner->replayed.session->arrival->seen.insert(id).second)
+      owner->taken.push_back(id);
   }
   result_.taken.emplace_back(row, count);
   return true;
@@ -117,21 +122,23 @@ bool JournalReplay::load_taken(RowNumber row, ByteReader& r) {
 
 bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   ByteReader receivers(r.bytes32());
-  const auto message = mqtt::Message::decode(r.rest());
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
   std::uint32_t readers = 0;
+  mqtt::MessagePtr stand_in;
   while (!receivers.at_end()) {
     JournalReceiver receiver;
     if (!read_receiver(receivers, receiver)) return false;
     receiver.outgoing.message = *message;
     receiver.outgoing.row = row;
-    if (give(std::move(receiver))) result_.readers.set(row, ++readers);
+    if (give(std::move(receiver), stand_in)) result_.readers.set(row, ++readers);
   }
-  if (readers == 0) result_.garbage.push_back(row_key(RowKind::message, row));
+  if (readers != 0) result_.message_bytes += (*message)->footprint();
+  if (readers == 0 && !slice_) result_.garbage.push_back(row_key(RowKind::message, row));
   return true;
 }
 
-bool JournalReplay::give(JournalReceiver receiver) {
+bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
   Loading* owner = loading(receiver.session);
   if (owner == nullptr) return false;
   const RowNumber row = receiver.outgoing.row;
@@ -140,31 +147,39 @@ bool JournalReplay::give(JournalReceiver receiver) {
     return false;
   Session& session = *owner->replayed.session;
   if (receiver.provisional && !session.arrival->seen.insert(copy_id(receiver.outgoing)).second) return false;
-  owner->replayed.state->open.push_back(row);
+  if (receiver.provisional) session.arrival->inherited.push_back({copy_id(receiver.outgoing)});
+  owner->replayed.state->open.push_back({row, receiver.outgoing.message->footprint()});
+  queued_bytes_ += MessageQueue::bytes_of(*receiver.outgoing.message);
+  if (slice_) receiver.outgoing.row = 0;
   if (const auto sent = owner->sent.find(row); sent != owner->sent.end()) {
     sent->second = std::move(receiver.outgoing);
     return true;
   }
   if (!session.queue) session.queue = std::make_unique<MessageQueue>();
+  if (!slice_ && is_worth_paging(receiver.outgoing, session.queue->size(), session.queue->bytes()))
+    page_out(receiver.outgoing, stand_in);
   (void)session.queue->push(std::move(receiver.outgoing), 0);
   return true;
 }
 
 bool JournalReplay::load_intake(RowNumber row, ByteReader& r) {
   const auto due = static_cast<WallMillis>(r.u64());
-  const auto message = mqtt::Message::decode(r.rest());
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
   result_.intakes.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
   intake_ids_.insert((*message)->id());
   return true;
 }
 
-bool JournalReplay::load_outbox(RowNumber row, ByteReader& r) {
+bool JournalReplay::load_parcel(RowKind kind, RowNumber row, ByteReader& r) {
   const std::string_view node = r.bytes16();
-  const auto message = mqtt::Message::decode(r.rest());
+  const bool for_residents = kind == RowKind::late && r.u8() != 0;
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
-  // An intake is routed anew, to that node too.
-  if (intake_ids_.contains((*message)->id())) {
+  if (kind == RowKind::late) {
+    result_.late.push_back({row, std::string(node), *message, for_residents});
+  } else if (intake_ids_.contains((*message)->id())) {
+    // An intake is routed anew, to that node too.
     result_.garbage.push_back(row_key(RowKind::outbox, row));
   } else {
     result_.outbox.push_back({row, std::string(node), *message});
@@ -174,7 +189,7 @@ bool JournalReplay::load_outbox(RowNumber row, ByteReader& r) {
 
 // ---------------------------------------------------------------- behind the last row
 
-void JournalReplay::complete(Loading& loaded, Now now) {
+void JournalReplay::complete(Loading& loaded, Now now) const {
   Session& session = *loaded.replayed.session;
   const JournalWindow& window = loaded.window;
   loaded.replayed.state->finished_max = window.finished_max;
@@ -183,11 +198,19 @@ void JournalReplay::complete(Loading& loaded, Now now) {
     if (!outgoing.message && sent.state != InflightState::awaiting_pubcomp) continue;
     (void)session.inflight.restore(sent.packet_id, sent.state, std::move(outgoing), now.mono);
   }
-  for (const mqtt::PacketId id : window.awaiting_rel) session.awaiting_rel.insert(id, now.mono);
+  for (const auto& [id, fingerprint] : window.awaiting_rel)
+    session.awaiting_rel.insert(id, now.mono, fingerprint);
+  for (TakenId& taken : session.arrival->inherited) taken.at = now.wall;
+  for (const std::uint64_t id : loaded.taken)
+    (slice_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
   // The moment of a crash is not known: who was connected then counts as away from now on.
   const bool was_connected = session.disconnected_at == 0;
+  const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;
   session.inflight.set_last_id(
-      static_cast<mqtt::PacketId>(window.last_id + (was_connected ? skipped_ids : 0)));
+      static_cast<mqtt::PacketId>(window.last_id + (slice_ ? skipped_ids_of_copy : skipped)));
+  if (session.created_at > 0 && session.created_at < INT64_MAX / 2) session.created_at += clock_ahead();
+  if (session.disconnected_at > 0 && session.disconnected_at < INT64_MAX / 2)
+    session.disconnected_at += clock_ahead();
   if (session.disconnected_at <= 0 || session.disconnected_at > now.wall) session.disconnected_at = now.wall;
   session.detached_at = now.mono - Duration(now.wall - session.disconnected_at);
   loaded.replayed.head_changed = was_connected;

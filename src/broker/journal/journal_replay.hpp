@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -23,6 +24,7 @@ struct ReplayedSession {
   std::unique_ptr<Session> session = std::make_unique<Session>();
   std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
+  std::vector<TakenId> taken;
   std::string stamp;          ///< what the node has put behind its head
   bool head_changed = false;  ///< since it was read
 };
@@ -32,11 +34,20 @@ struct Replayed {
   std::vector<ReplayedSession> sessions;
   std::vector<JournalIntake> intakes;
   std::vector<JournalParcel> outbox;
+  std::vector<JournalParcel> late;
+  std::size_t message_bytes = 0;
   MessageReaders readers;
   std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
   std::vector<std::string> garbage;                      ///< keys of rows that nobody needs
   RowNumber row_max = 0;
   bool stopped = false;  ///< the node ended by a clean stop
+};
+
+/// A part of another node's journal: the client ids whose hash, divided by `parts`, leaves `part`.
+struct CopySlice {
+  std::uint64_t parts = 1;
+  std::uint64_t part = 0;
+  WallMillis clock_ahead = 0;  ///< of this node, compared with that one
 };
 
 /// Thread rule: one owner.
@@ -45,6 +56,16 @@ class JournalReplay {
   /// Packet ids of QoS 1 that were given before a crash may not be on disk: a late PUBACK must hit nothing.
   static constexpr mqtt::PacketId skipped_ids = 1000;
 
+  /// A copy's home may have gone on without it, and have given many more.
+  static constexpr mqtt::PacketId skipped_ids_of_copy = 20'011;
+
+  JournalReplay() = default;
+  /// Sessions of a copy have all their messages in memory, and no row numbers.
+  explicit JournalReplay(CopySlice slice) : slice_(slice) {}
+
+  std::size_t sessions() const { return sessions_.size(); }
+  /// The bytes of all queues so far, each as if it shared nothing.
+  std::size_t queued_bytes() const { return queued_bytes_; }
   /// Rows must come in the order of their keys. False: this one cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   const ReplayedSession* find(std::string_view client_id) const;
@@ -58,6 +79,7 @@ class JournalReplay {
     ReplayedSession replayed;
     JournalWindow window;
     std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
+    std::vector<std::uint64_t> taken{};
   };
 
   Loading* loading(RowNumber session);
@@ -67,11 +89,14 @@ class JournalReplay {
   bool load_taken(RowNumber row, ByteReader& r);
   bool load_message(RowNumber row, ByteReader& r);
   bool load_intake(RowNumber row, ByteReader& r);
-  bool load_outbox(RowNumber row, ByteReader& r);
+  bool load_parcel(RowKind kind, RowNumber row, ByteReader& r);
   /// Sessions that are over, or done with the message, get nothing: false.
-  bool give(JournalReceiver receiver);
-  static void complete(Loading& loaded, Now now);
+  bool give(JournalReceiver receiver, mqtt::MessagePtr& stand_in);
+  void complete(Loading& loaded, Now now) const;
+  WallMillis clock_ahead() const { return slice_ ? slice_->clock_ahead : 0; }
 
+  std::optional<CopySlice> slice_;
+  std::size_t queued_bytes_ = 0;
   std::unordered_map<RowNumber, Loading> sessions_;
   std::unordered_map<std::string, RowNumber, StringHash, std::equal_to<>> by_client_;
   std::unordered_set<std::uint64_t> intake_ids_;

@@ -10,6 +10,7 @@ namespace {
 constexpr unsigned head_clean_start = 1;
 constexpr unsigned head_bridge = 2;
 constexpr unsigned head_will = 4;
+constexpr unsigned head_lineage = 8;
 
 constexpr unsigned receiver_qos = 3;
 constexpr unsigned receiver_retain = 4;
@@ -36,11 +37,12 @@ std::string row_key(RowKind kind, RowNumber number, std::string_view suffix) {
 std::string head_value(const Session& session) {
   std::string value = new_row_value();
   ByteWriter w(value);
+  const bool has_moved = session.arrival && !session.arrival->lineage.empty();
   w.bytes16(session.client_id);
   w.bytes16(session.username);
-  w.u8(static_cast<std::uint8_t>(bit_if(session.clean_start, head_clean_start) |
-                                 bit_if(session.bridge, head_bridge) |
-                                 bit_if(session.will != nullptr, head_will)));
+  w.u8(static_cast<std::uint8_t>(
+      bit_if(session.clean_start, head_clean_start) | bit_if(session.bridge, head_bridge) |
+      bit_if(session.will != nullptr, head_will) | bit_if(has_moved, head_lineage)));
   w.u8(static_cast<std::uint8_t>(session.version));
   w.u16(session.journal->zone);
   w.u32(session.expiry_s);
@@ -48,6 +50,7 @@ std::string head_value(const Session& session) {
   w.u64(static_cast<std::uint64_t>(session.disconnected_at));
   w.varint(session.enqueued_count);
   w.varint(session.dropped_count);
+  if (has_moved) session.arrival->lineage.write(w);
   if (!session.will) return value;
   std::string will;
   session.will->message->encode(will);
@@ -69,6 +72,8 @@ bool read_head(ByteReader& r, Session& session, JournalState& state) {
   session.disconnected_at = static_cast<WallMillis>(r.u64());
   session.enqueued_count = r.varint();
   session.dropped_count = r.varint();
+  session.arrival = std::make_unique<Arrival>();
+  if ((flags & head_lineage) != 0) session.arrival->lineage.read(r);
   if ((flags & head_will) != 0) {
     const std::uint32_t delay_s = r.u32();
     auto will = mqtt::Message::decode(r.bytes32());
@@ -84,9 +89,9 @@ std::string window_value(Session& session) {
   ByteWriter w(value);
   w.varint(state.finished_max);
   std::size_t passed = 0;
-  while (passed < state.open.size() && state.open[passed] < state.finished_max) ++passed;
+  while (passed < state.open.size() && state.open[passed].row < state.finished_max) ++passed;
   w.varint(passed);
-  for (std::size_t i = 0; i < passed; ++i) w.varint(state.open[i]);
+  for (std::size_t i = 0; i < passed; ++i) w.varint(state.open[i].row);
   w.u16(session.inflight.last_id());
   w.varint(session.inflight.size());
   for (const InflightEntry* entry : session.inflight.in_order()) {
@@ -96,6 +101,7 @@ std::string window_value(Session& session) {
   }
   w.varint(session.awaiting_rel.size());
   session.awaiting_rel.for_each([&](mqtt::PacketId id) { w.u16(id); });
+  session.awaiting_rel.for_each([&](mqtt::PacketId id) { w.u32(session.awaiting_rel.fingerprint(id)); });
   return value;
 }
 
@@ -108,7 +114,9 @@ bool read_window(ByteReader& r, JournalWindow& window) {
     if (sent.packet_id == 0 || sent.state > InflightState::awaiting_pubcomp) return false;
     window.sent.push_back(sent);
   }
-  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) window.awaiting_rel.push_back(r.u16());
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left)
+    window.awaiting_rel.emplace_back(r.u16(), 0);
+  for (auto& [id, fingerprint] : window.awaiting_rel) fingerprint = r.at_end() ? 0 : r.u32();
   return r.ok() && std::is_sorted(window.open.begin(), window.open.end());
 }
 
@@ -143,6 +151,20 @@ std::string message_value(std::string_view receivers, const mqtt::Message& messa
   value.reserve(receivers.size() + message.footprint());
   ByteWriter(value).bytes32(receivers);
   message.encode(value);
+  return value;
+}
+
+mqtt::MessagePtr message_in(std::string_view value) {
+  ByteReader r(value);
+  if (r.u8() != journal_row_version) return {};
+  (void)r.bytes32();
+  return mqtt::Message::decode(r.rest()).value_or(mqtt::MessagePtr());
+}
+
+std::string late_value(const JournalParcel& parcel) {
+  std::string value = outbox_value(parcel.node, {});
+  ByteWriter(value).u8(parcel.for_residents ? 1 : 0);
+  parcel.message->encode(value);
   return value;
 }
 

@@ -24,6 +24,11 @@ enum class RowKind : std::uint8_t {
   message = 5,
   intake = 6,
   outbox = 7,
+  late = 8,
+  // The kinds from here on speak of this disk alone, and are in no copy.
+  position = 9,
+  fates = 10,
+  copy = 11,
 };
 /// The first byte of a value.
 inline constexpr char journal_row_version = 1;
@@ -50,10 +55,25 @@ struct JournalBatch {
   std::vector<Row> rows;
   std::vector<Head> heads;
   std::vector<std::pair<RowNumber, std::uint32_t>> readers;  ///< of new messages that have more than one
-  std::vector<RowNumber> released;                           ///< messages, once for each reader that is done
+  std::vector<MessageRow> released;                          ///< messages, once for each reader that is done
   RowNumber taken_row = 0;                                   ///< among `rows`; the node erases it in time
   std::size_t taken_count = 0;
-  std::size_t sessions = 0;  ///< durable ones of the worker
+  std::size_t message_bytes = 0;  ///< of the new messages
+  std::size_t spared = 0;         ///< messages that their readers had before they were written
+  std::size_t sessions = 0;       ///< durable ones of the worker
+};
+
+/// Messages of a queue that are to come back from the disk.
+struct QueuePage {
+  RowNumber session = 0;
+  std::string client_id;
+  std::vector<RowNumber> rows{};
+  std::vector<std::string> values{};  ///< of the rows, once they are read; empty: there is no such row
+};
+
+struct LongQueues {
+  std::vector<std::string> filters;  ///< that feed them
+  std::size_t longest_bytes = 0;     ///< of any queue
 };
 
 std::string head_value(const Session& session);
@@ -71,7 +91,7 @@ struct JournalWindow {
   std::vector<RowNumber> open;  ///< below `finished_max`, ascending
   mqtt::PacketId last_id = 0;
   std::vector<Sent> sent;
-  std::vector<mqtt::PacketId> awaiting_rel;
+  std::vector<std::pair<mqtt::PacketId, std::uint32_t>> awaiting_rel;  ///< with their fingerprints
 };
 std::string window_value(Session& session);
 [[nodiscard]] bool read_window(ByteReader& r, JournalWindow& window);
@@ -85,6 +105,8 @@ struct JournalReceiver {
 void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional);
 [[nodiscard]] bool read_receiver(ByteReader& r, JournalReceiver& receiver);
 std::string message_value(std::string_view receivers, const mqtt::Message& message);
+/// The message of such a value; nullptr: it holds none.
+mqtt::MessagePtr message_in(std::string_view value);
 
 /// A message of QoS 2 that a durable session's client has published, until all who need it have it.
 struct JournalIntake {
@@ -99,7 +121,9 @@ struct JournalParcel {
   RowNumber row = 0;
   std::string node;
   mqtt::MessagePtr message;
+  bool for_residents = false;  ///< of a late one: also for the sessions that are still at that node
 };
 std::string outbox_value(std::string_view node, std::string_view encoded_message);
+std::string late_value(const JournalParcel& parcel);
 
 }  // namespace meshmq::broker

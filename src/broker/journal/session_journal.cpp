@@ -7,13 +7,14 @@ namespace meshmq::broker {
 namespace {
 
 /// Messages are done with nearly in order, so the row is close to the front.
-bool remove_open(Ring<RowNumber>& open, RowNumber row) {
+std::optional<MessageRow> remove_open(Ring<MessageRow>& open, RowNumber row) {
   std::size_t at = 0;
-  while (at < open.size() && open[at] < row) ++at;
-  if (at == open.size() || open[at] != row) return false;
+  while (at < open.size() && open[at].row < row) ++at;
+  if (at == open.size() || open[at].row != row) return std::nullopt;
+  const MessageRow found = open[at];
   for (; at > 0; --at) open[at] = open[at - 1];
   open.pop_front();
-  return true;
+  return found;
 }
 
 }  // namespace
@@ -39,21 +40,30 @@ void SessionJournal::open(Session& session) {
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (entry->outgoing.message) queue(session, entry->outgoing);
   }
-  if (session.queue)
-    session.queue->number([&](const Outgoing& outgoing) { return add(session, outgoing, false); });
+  std::size_t messages = 0;
+  std::size_t bytes = 0;
+  const auto add_waiting = [&](Outgoing& outgoing) {
+    add_behind(session, outgoing, messages++, bytes);
+    bytes += whole_footprint(outgoing);
+  };
+  if (session.queue) session.queue->edit_front(SIZE_MAX, add_waiting);
   if (!session.inflight.empty() || session.awaiting_rel.size() != 0) change_window(session, Urgency::urgent);
 }
 
-void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> state) {
+void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> state,
+                            const std::vector<TakenId>& taken) {
+  for (const TakenId id : taken) remember(*state, id);
   sessions_[state->number] = &session;
   session.journal = std::move(state);
+  inherit(session);
 }
 
 void SessionJournal::close(Session& session) {
   const std::unique_ptr<JournalState> state = std::move(session.journal);
   if (!state) return;
   urgent_ = true;
-  state->open.for_each([this](RowNumber row) { release(row, false); });
+  state->open.for_each([this](MessageRow message) { release(message, false); });
+  if (state->taken) remembered_ -= state->taken->size();
   erase(RowKind::head, state->number);
   erase(RowKind::window, state->number);
   sessions_.erase(state->number);
@@ -108,7 +118,7 @@ RowNumber SessionJournal::write(RowKind kind, std::string value) {
 RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool provisional) {
   JournalState& state = *session.journal;
   // A second copy for the same session needs a number of its own.
-  const RowNumber newest = state.open.empty() ? state.number : state.open[state.open.size() - 1];
+  const RowNumber newest = state.open.empty() ? state.number : state.open[state.open.size() - 1].row;
   const bool joins = joinable_ > std::max(newest, state.finished_max) &&
                      unwritten_.back().message.get() == outgoing.message.get();
   if (!joins) unwritten_.push_back({next_row(), next_.number, outgoing.message});
@@ -116,15 +126,20 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool p
   joinable_ = stored.row;
   write_receiver(stored.receivers, state.number, outgoing, provisional);
   ++stored.readers;
-  state.open.push_back(stored.row);
+  state.open.push_back({stored.row, outgoing.message->footprint()});
   if (outgoing.qos == mqtt::QoS::at_most_once) return stored.row;
-  urgent_ = true;
+  const bool once = outgoing.qos == mqtt::QoS::exactly_once;
+  const bool unhurried = !once && !provisional && state.prompt && session.online;
+  if (unhurried) unhurried_ = stored.row;
+  urgent_ = urgent_ || !unhurried;
   if (std::exchange(last_owed_, stored.row) != stored.row) ++owed_rows_;
-  if (outgoing.qos == mqtt::QoS::exactly_once && !outgoing.group && !provisional) {
-    ByteWriter w(taken_);
-    w.varint(state.number);
-    w.u64(copy_id(outgoing));
-    ++next_.taken_count;
+  // Messages follow a session that moves while a member is away, or soon after.
+  const bool troubled = now_.mono + taken_wait / 2 < forgets_at_;
+  const bool may_come_again =
+      once || troubled ||
+      (session.moving != Moving::none && session.arrival && !session.arrival->lineage.empty());
+  if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0) {
+    if (remember(state, {copy_id(outgoing), now_.wall}) && once) write_taken(state, copy_id(outgoing));
   }
   return stored.row;
 }
@@ -138,9 +153,10 @@ void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
 void SessionJournal::finish(Session& session, RowNumber row, bool acknowledged) {
   change_window(session, Urgency::lazy);
   JournalState& state = *session.journal;
-  if (!remove_open(state.open, row)) return;
+  const std::optional<MessageRow> message = remove_open(state.open, row);
+  if (!message) return;
   state.finished_max = std::max(state.finished_max, row);
-  release(row, acknowledged);
+  release(*message, acknowledged);
 }
 
 SessionJournal::Unwritten* SessionJournal::find_unwritten(RowNumber row) {
@@ -149,9 +165,9 @@ SessionJournal::Unwritten* SessionJournal::find_unwritten(RowNumber row) {
   return it == unwritten_.end() || it->row != row ? nullptr : &*it;
 }
 
-void SessionJournal::release(RowNumber row, bool acknowledged) {
-  Unwritten* stored = find_unwritten(row);
-  if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(row);
+void SessionJournal::release(MessageRow message, bool acknowledged) {
+  Unwritten* stored = find_unwritten(message.row);
+  if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(message);
   if (stored == nullptr) return;
   // The session may take the message again in this turn, under another number.
   if (!acknowledged && stored->waiter) {
@@ -160,12 +176,14 @@ void SessionJournal::release(RowNumber row, bool acknowledged) {
   }
   if (--stored->readers != 0) return;
   stored->message = {};
+  if (acknowledged && stored->batch == next_.number) ++next_.spared;
   if (stored->waiter) due_.push_back(std::exchange(stored->waiter, nullptr));
 }
 
 // ---------------------------------------------------------------- waiting
 
 void SessionJournal::wait(Waiter waiter) {
+  urgent_ = urgent_ || unhurried_ != 0;
   if (!urgent_ && written_ + 1 >= next_.number) return due_.push_back(std::move(waiter));
   waiters_.emplace_back(urgent_ ? next_.number : next_.number - 1, std::move(waiter));
 }
@@ -201,6 +219,21 @@ void SessionJournal::run_waiters(Now now) {
 
 // ---------------------------------------------------------------- the disk
 
+bool SessionJournal::readers_are_late() {
+  joinable_ = 0;
+  while (!unwritten_.empty() && unwritten_.front().readers == 0) unwritten_.pop_front();
+  if (unwritten_.empty() || unwritten_.front().row > unhurried_) {
+    unhurried_ = 0;
+    unhurried_since_.clear();
+    return false;
+  }
+  auto& since = unhurried_since_;
+  if (since.empty() || since.back().second != now_.mono) since.emplace_back(0, now_.mono);
+  since.back().first = unhurried_;
+  while (since.front().first < unwritten_.front().row) since.pop_front();
+  return now_.mono - since.front().second >= reader_wait;
+}
+
 void SessionJournal::write_sessions() {
   for (const RowNumber number : std::exchange(urgent_sessions_, {})) {
     Session* session = find(number);
@@ -221,6 +254,7 @@ void SessionJournal::write_messages() {
     if (stored.batch != next_.number || stored.readers == 0) continue;
     next_.rows.push_back(
         {row_key(RowKind::message, stored.row), message_value(stored.receivers, *stored.message)});
+    next_.message_bytes += stored.message->footprint();
     if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
   }
   if (!taken_.empty()) next_.taken_row = write(RowKind::taken, new_row_value() + std::exchange(taken_, {}));
@@ -230,6 +264,8 @@ JournalBatch SessionJournal::take_batch(Now now) {
   write_sessions();
   write_messages();
   urgent_ = false;
+  unhurried_ = 0;
+  unhurried_since_.clear();
   under_way_since_ = now.mono;
   JournalBatch batch = std::exchange(next_, {});
   batch.sessions = sessions_.size();
@@ -255,6 +291,10 @@ void SessionJournal::confirm(BatchNumber batch) {
 }
 
 void SessionJournal::tick(Now now) {
+  now_ = now;
+  forget_taken(now);
+  // A process that has stood still cannot blame its disk.
+  if (now.mono - std::exchange(ticked_at_, now.mono) > patience / 2) under_way_since_ = now.mono;
   stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= patience;
   for (; !given_back_.empty() && given_back_.front().arrived <= now.mono; given_back_.pop_front()) {
     if (Session* session = find(given_back_.front().session))

@@ -35,6 +35,10 @@ class SessionJournal {
   using Waiter = std::function<void(Now)>;
   /// A batch that is under way for longer: the disk is full, or hangs.
   static constexpr Duration patience = std::chrono::seconds(5);
+  /// A message for prompt readers starts no batch for so long: they may spare the disk the write.
+  static constexpr Duration reader_wait{5};
+  /// Ids of messages are remembered until all members have run for so long: nobody sends them again then.
+  static constexpr Duration taken_wait = std::chrono::seconds(30);
 
   /// Sessions may be durable from now on. This worker's rows are numbered `first`, `first + step`, ...
   void begin(RowNumber first, std::uint16_t step);
@@ -45,7 +49,7 @@ class SessionJournal {
   // --- sessions; their subscriptions are written and erased by the caller
   void open(Session& session);
   /// The session has come back from these rows.
-  void reopen(Session& session, std::unique_ptr<JournalState> state);
+  void reopen(Session& session, std::unique_ptr<JournalState> state, const std::vector<TakenId>& taken = {});
   void close(Session& session);
   /// Names, times or the will have changed.
   void change_head(Session& session);
@@ -58,6 +62,10 @@ class SessionJournal {
   /// Sets Outgoing::row. `provisional`: see JournalReceiver.
   void queue(Session& session, Outgoing& outgoing, bool provisional = false) {
     if (session.journal) outgoing.row = add(session, outgoing, provisional);
+  }
+  /// As queue(), for the end of the session's queue: `outgoing` may become a stand-in.
+  void queue_last(Session& session, Outgoing& outgoing) {
+    if (session.journal) add_behind(session, outgoing, session.queue->size(), session.queue->bytes());
   }
   /// The message has a packet id, and is about to leave.
   void send(Session& session, InflightEntry& entry) {
@@ -75,6 +83,22 @@ class SessionJournal {
   void give_back(Session& session, const Outgoing& outgoing, Now now) {
     if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
   }
+
+  // --- messages that come twice, from a node that has crashed or by way of a former home: journal_taken.cpp
+  bool is_repetition(const Session& session, const Outgoing& outgoing);
+  /// The first copy of the message that is being dispatched may not be on disk yet.
+  void owe_earlier_copy() { owed_rows_ += begun() ? 2 : 0; }
+  /// Takes Arrival::inherited over.
+  void inherit(Session& session);
+  void set_all_members_run(bool all) { all_members_run_ = all; }
+
+  // --- queues that are on disk only: journal_pages.cpp
+  /// The next page is asked for, or all of a pinned queue.
+  void want_page(Session& session);
+  bool wants_pages() const { return !wanted_pages_.empty(); }
+  std::vector<QueuePage> take_wanted_pages() { return std::exchange(wanted_pages_, {}); }
+  /// Returns whose page it is; nullptr: the session is over.
+  Session* page_in(const QueuePage& page);
 
   // --- rows that belong to no session
   RowNumber write(RowKind kind, std::string value);
@@ -100,7 +124,10 @@ class SessionJournal {
   void run_waiters(Now now);
 
   // --- the disk
-  bool batch_is_due() const { return urgent_ && written_ + 1 == next_.number; }
+  bool batch_is_due(Now now) {
+    now_ = now;
+    return written_ + 1 == next_.number && (urgent_ || (!unwritten_.empty() && readers_are_late()));
+  }
   JournalBatch take_batch(Now now);
   /// The disk has all batches up to this one.
   void confirm(BatchNumber batch);
@@ -125,6 +152,7 @@ class SessionJournal {
     std::string receivers{};
     std::uint32_t readers = 0;  ///< of the receivers: those that still need it
     Waiter waiter{};
+    mqtt::MessagePtr stand_in{};
   };
 
   RowNumber next_row() { return std::exchange(next_row_, next_row_ + step_); }
@@ -132,9 +160,14 @@ class SessionJournal {
   Unwritten* find_unwritten(RowNumber row);
   void list(JournalState& state, Urgency urgency);
   RowNumber add(Session& session, const Outgoing& outgoing, bool provisional);
+  void add_behind(Session& session, Outgoing& outgoing, std::size_t messages_ahead, std::size_t bytes_ahead);
+  bool readers_are_late();
+  bool remember(JournalState& state, TakenId taken);
+  void write_taken(const JournalState& state, std::uint64_t id);
+  void forget_taken(Now now);
   void note_sent(Session& session, InflightEntry& entry);
   void finish(Session& session, RowNumber row, bool acknowledged);
-  void release(RowNumber row, bool acknowledged);
+  void release(MessageRow message, bool acknowledged);
   void write_sessions();
   void write_messages();
 
@@ -151,12 +184,23 @@ class SessionJournal {
   RowNumber last_owed_ = 0;
   std::string taken_;  ///< ids of the next batch's messages of QoS 2
 
-  std::deque<GivenBack> given_back_;
+  std::size_t remembered_ = 0;  ///< ids, of all sessions
+  std::vector<RowNumber> remembering_;
+  bool all_members_run_ = true;
+  TimePoint forgets_at_{};
 
+  std::deque<GivenBack> given_back_;
+  std::vector<QueuePage> wanted_pages_;
+
+  /// The newest message that waits for prompt readers, and that of each earlier millisecond.
+  RowNumber unhurried_ = 0;
+  std::deque<std::pair<RowNumber, TimePoint>> unhurried_since_;
+  Now now_;  ///< of the last turn
   JournalBatch next_;
   bool urgent_ = false;
   BatchNumber written_ = 0;
   TimePoint under_way_since_{};
+  TimePoint ticked_at_{};
   bool stuck_ = false;
   std::deque<std::pair<BatchNumber, Waiter>> waiters_;
   std::vector<Waiter> due_;

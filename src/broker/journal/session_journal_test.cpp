@@ -35,7 +35,7 @@ class Journal : public ::testing::Test {
     for (const JournalBatch::Head& head : batch.heads)
       disk[row_key(RowKind::head, head.session)] = head.value;
     for (const auto& [row, count] : batch.readers) readers.set(row, count);
-    for (const RowNumber row : batch.released) {
+    for (const auto& [row, bytes] : batch.released) {
       if (readers.release(row)) disk.erase(row_key(RowKind::message, row));
     }
     h->broker.life().journal_written(batch.number, h->now);
@@ -219,6 +219,52 @@ TEST_F(Journal, ADiskThatTakesNothingRefusesNewSubscriptions) {
   h->advance(SessionJournal::patience + std::chrono::seconds(1));
   h->show_reason_strings = true;
   EXPECT_NE(a.subscribes("t", 1).receives().find("session_store_full"), std::string::npos);
+}
+
+TEST_F(Journal, APromptReaderHasFiveMillisecondsToSpareTheWrite) {
+  SessionJournal& journal = h->broker.journal();
+  TestClient& a = reader("a");
+  comes("one", 1);
+  EXPECT_TRUE(journal.batch_is_due(h->now));
+  a.acks(PacketType::puback, 1);
+  write();
+  comes("two", 1);
+  EXPECT_FALSE(journal.batch_is_due(h->now));
+  h->now.mono += SessionJournal::reader_wait;
+  EXPECT_TRUE(journal.batch_is_due(h->now));
+  a.acks(PacketType::puback, 2);
+  EXPECT_FALSE(journal.batch_is_due(h->now));
+  EXPECT_EQ(journal.take_batch(h->now).spared, 1U);
+}
+
+TEST_F(Journal, TheEndOfALongQueueComesFromTheDiskAlsoAfterACrash) {
+  reader("a").vanishes();
+  for (int i = 0; i < 150; ++i) comes(std::string(40, 'x') + std::to_string(i), 0);
+  write();
+  crash();
+  TestClient& a = h->connecting(durable("a"));
+  write();
+  EXPECT_TRUE(a.receives().ends_with("x99'\n"));
+  QueuePage page = h->broker.journal().take_wanted_pages().at(0);
+  EXPECT_EQ(page.rows.size(), 50U);
+  for (const RowNumber row : page.rows) page.values.push_back(disk.at(row_key(RowKind::message, row)));
+  page.values.front().clear();
+  h->broker.transfer().page_in(page, h->now);
+  const std::string rest = a.receives();
+  EXPECT_EQ(std::count(rest.begin(), rest.end(), '\n'), 49);
+  EXPECT_TRUE(rest.ends_with("x149'\n"));
+}
+
+TEST_F(Journal, SlicesOfACopyHoldEachSessionOnce) {
+  for (int i = 0; i < 20; ++i) reader("c" + std::to_string(i));
+  std::size_t sessions = 0;
+  for (const CopySlice slice : {CopySlice{2, 0}, CopySlice{4, 1}, CopySlice{4, 3}}) {
+    JournalReplay replay(slice);
+    for (const auto& [key, value] : disk) ASSERT_TRUE(replay.load(key, value));
+    EXPECT_LT(replay.sessions(), 20U);
+    sessions += replay.sessions();
+  }
+  EXPECT_EQ(sessions, 20U);
 }
 
 TEST_F(Journal, RowsOfAnotherVersionAreRefusedAndChangedBytesBreakNothing) {

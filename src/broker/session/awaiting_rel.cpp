@@ -13,11 +13,11 @@ std::uint32_t seconds_of(TimePoint at) {
 
 }  // namespace
 
-void AwaitingRel::insert(mqtt::PacketId id, TimePoint now) {
+void AwaitingRel::insert(mqtt::PacketId id, TimePoint now, std::uint32_t fingerprint) {
   if ((size_ + 1) * 4 > capacity_ * 3) grow();
   Slot& slot = slots_[index_of(id)];
   if (!slot.taken) ++size_;
-  slot = {id, true, seconds_of(now)};
+  slot = {id, true, seconds_of(now), fingerprint};
 }
 
 bool AwaitingRel::erase(mqtt::PacketId id) {

@@ -10,14 +10,18 @@
 
 namespace meshmq::broker {
 
-/// The set that makes "exactly once": a PUBLISH whose id is in it has been taken already. Open addressing, 8
+/// The set that makes "exactly once": a PUBLISH whose id is in it has been taken already. Open addressing, 12
 /// bytes per slot, no memory before the first id. Outlives the connection. Limit: Config::awaiting_rel_max,
 /// kept by the caller; MQTT's own are 65,535 ids.
 class AwaitingRel {
  public:
   std::size_t size() const { return size_; }
   bool contains(mqtt::PacketId id) const { return capacity_ != 0 && slots_[index_of(id)].taken; }
-  void insert(mqtt::PacketId id, TimePoint now);
+  /// `fingerprint` tells the message from another one under this id; 0: it is not known.
+  void insert(mqtt::PacketId id, TimePoint now, std::uint32_t fingerprint = 0);
+  std::uint32_t fingerprint(mqtt::PacketId id) const {
+    return capacity_ == 0 ? 0 : slots_[index_of(id)].fingerprint;
+  }
   /// False if it was not there.
   bool erase(mqtt::PacketId id);
   /// In no order.
@@ -41,6 +45,7 @@ class AwaitingRel {
     mqtt::PacketId id = 0;  ///< may be 0 without mqtt.strict_mode
     bool taken = false;
     std::uint32_t inserted_s = 0;
+    std::uint32_t fingerprint = 0;
   };
   static constexpr std::uint32_t capacity_first = 8;
 

@@ -3,11 +3,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "broker/contract/frame.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ring.hpp"
+#include "broker/session/taken_ids.hpp"
 
 namespace meshmq::broker {
 
@@ -21,20 +23,29 @@ struct DeferredPacket {
   mqtt::PacketId packet_id = 0;
 };
 
+struct MessageRow {
+  RowNumber row = 0;
+  std::size_t bytes = 0;
+};
+
 struct JournalState {
   /// Packets to the client are deferred until the disk has this batch; 0: they leave at once.
   BatchNumber awaited = 0;
   RowNumber number = 0;
-  Ring<RowNumber> open;        ///< messages that the client has yet to acknowledge, ascending
+  Ring<MessageRow> open;       ///< messages that the client has yet to acknowledge, ascending
   RowNumber finished_max = 0;  ///< messages up to this one are done with, but for the open ones
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
   std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet
-  std::uint16_t zone = 0;          ///< whose limits its queue has after a start
+  std::unique_ptr<TakenIds> taken;
+  std::uint16_t zone = 0;  ///< whose limits its queue has after a start
   bool head_changed = false;
   bool window_changed = false;
   bool listed_urgent = false;
   bool listed_lazy = false;
+  bool prompt = false;   ///< the client's last PUBACK came within SessionJournal::reader_wait
+  bool reading = false;  ///< a page of the queue is asked for
+  bool pinned = false;   ///< the whole queue is wanted in memory
 };
 
 }  // namespace meshmq::broker

@@ -12,6 +12,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/queue_priorities.hpp"
 #include "broker/contract/ring.hpp"
+#include "broker/session/paged_message.hpp"
 #include "mqtt/types.hpp"
 
 namespace meshmq::broker {
@@ -43,7 +44,8 @@ class MessageQueue {
     Outgoing dropped;
     if (limit != 0 && line.messages.size() >= limit) dropped = pop_from(line);
     ++size_;
-    bytes_ += bytes_of(*outgoing.message);
+    bytes_ += whole_footprint(outgoing) + sizeof(Outgoing);
+    paged_count_ += outgoing.paged ? 1 : 0;
     if (outgoing.qos == mqtt::QoS::at_most_once) ++qos0_count_;
     line.messages.push_back(std::move(outgoing));
     return dropped;
@@ -83,13 +85,19 @@ class MessageQueue {
   void for_each(Visit&& visit) const {
     for (const Line& line : lines_) line.messages.for_each(visit);
   }
-  /// Sets Outgoing::row of each message to `row_of(outgoing)`.
-  template <class RowOf>
-  void number(RowOf&& row_of) {
+  /// Calls edit(outgoing) for the first `depth` messages of each line. It may number them, and page them in
+  /// or out.
+  template <class Edit>
+  void edit_front(std::size_t depth, Edit&& edit) {
     for (Line& line : lines_) {
-      for (std::size_t i = 0; i < line.messages.size(); ++i) line.messages[i].row = row_of(line.messages[i]);
+      for (std::size_t i = 0; i < std::min(depth, line.messages.size()); ++i) {
+        paged_count_ -= line.messages[i].paged ? 1 : 0;
+        edit(line.messages[i]);
+        paged_count_ += line.messages[i].paged ? 1 : 0;
+      }
     }
   }
+  bool has_paged() const { return paged_count_ != 0; }
   /// Takes out what the predicate wants, in order; the rest keeps its order.
   template <class Predicate>
   std::vector<Outgoing> take_if(Predicate&& wanted) {
@@ -158,7 +166,8 @@ class MessageQueue {
   Outgoing pop_from(Line& line) {
     Outgoing outgoing = line.messages.pop_front();
     --size_;
-    bytes_ -= bytes_of(*outgoing.message);
+    bytes_ -= whole_footprint(outgoing) + sizeof(Outgoing);
+    paged_count_ -= outgoing.paged ? 1 : 0;
     if (outgoing.qos == mqtt::QoS::at_most_once) --qos0_count_;
     return outgoing;
   }
@@ -166,6 +175,7 @@ class MessageQueue {
   std::vector<Line> lines_;  ///< the highest priority first
   std::size_t size_ = 0;
   std::size_t qos0_count_ = 0;
+  std::size_t paged_count_ = 0;
   std::size_t bytes_ = 0;
   TimePoint behind_since_{};
   bool given_up_ = false;

@@ -10,6 +10,8 @@
 
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
+#include "broker/session/lineage.hpp"
+#include "broker/session/taken_ids.hpp"
 
 namespace meshmq::broker {
 
@@ -74,6 +76,8 @@ struct Arrival {
   Delivered there;  ///< to those that it took in
   /// An older session is out of reach: what this one gets at QoS 2 is remembered until they become one.
   bool remember = false;
+  Lineage lineage;
+  std::vector<TakenId> inherited;  ///< until the journal here has them
 };
 
 /// Decides for sessions that move, before Delivery does anything.

@@ -2,9 +2,9 @@
 
 namespace meshmq::broker {
 
-void remember_waiting(Session& session) {
+void remember_waiting(Session& session, mqtt::QoS from) {
   const auto remember = [&](const Outgoing& outgoing) {
-    if (outgoing.qos == mqtt::QoS::exactly_once && !outgoing.group && outgoing.message->id() != 0)
+    if (outgoing.qos >= from && !outgoing.group && outgoing.message->id() != 0)
       session.arrival->seen.insert(copy_id(outgoing));
   };
   for (const InflightEntry* entry : session.inflight.in_order()) {

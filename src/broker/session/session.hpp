@@ -99,6 +99,7 @@ struct Session {
   /// Packets to its client wait for the disk.
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
+  bool has_paged() const { return queue && queue->has_paged(); }
   /// Gives back what a past burst needed. Called now and then.
   void trim() {
     if (!has_waiting()) queue.reset();
@@ -112,8 +113,8 @@ struct Session {
 // Allocations grow by 16 bytes.
 static_assert(sizeof(Session) <= 360);
 
-/// What waits at QoS 2 counts as got from now on, because it comes again if an older session elsewhere has it
-/// too. The session has an Arrival.
-void remember_waiting(Session& session);
+/// What waits at this QoS or above counts as got from now on, because it comes again if an older session
+/// elsewhere has it too. The session has an Arrival.
+void remember_waiting(Session& session, mqtt::QoS from = mqtt::QoS::exactly_once);
 
 }  // namespace meshmq::broker

@@ -27,7 +27,7 @@ Session& SessionTransfer::settle_in(const std::string& client_id, std::unique_pt
                                     Now now) {
   arriving->client_id = client_id;
   Session& session = world_.sessions.adopt(std::move(arriving));
-  session.zone = &world_.zones.zone(0);  // until its client is here
+  if (session.zone == nullptr) session.zone = &world_.zones.zone(0);  // until its client is here
   if (session.disconnected_at == 0) {
     session.detached_at = now.mono;
     session.disconnected_at = now.wall;
@@ -48,11 +48,19 @@ void SessionTransfer::take_in(Session& session, Session& other,
   if (session.moving == Moving::arriving) drain(session, now);
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
-  remember_waiting(session);
+  remember_waiting(session, mqtt::QoS::at_least_once);
+  for (const TakenId taken : arrival.inherited) arrival.seen.insert(taken.id);
+  for (const TakenId taken : other.arrival->inherited) {
+    other.arrival->seen.insert(taken.id);
+    arrival.inherited.push_back(taken);
+  }
+  arrival.lineage.unite(other.arrival->lineage);
   note_delivered(session, arrival.here);
   session.moving = Moving::arriving;
   arrival.buffering = true;
   arrival.relaying = true;
+  session.subscribed_at = std::max(session.subscribed_at, session.created_at);
+  session.created_at = std::min(session.created_at, other.created_at);
   session.enqueued_count += other.enqueued_count;
   session.dropped_count += other.dropped_count;
 
@@ -264,7 +272,15 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
     return true;
   }
   Arrival& arrival = *session.arrival;
-  if (session.moving == Moving::settled) return has_got(arrival, outgoing);
+  if (has_got(arrival, outgoing)) {
+    if (session.journal) world_.journal.owe_earlier_copy();
+    return true;
+  }
+  // The journal remembers nothing of QoS 0: follow() looks for the inverted id.
+  const bool downgraded = outgoing.qos == mqtt::QoS::at_most_once && message.qos() != outgoing.qos;
+  if (downgraded && !arrival.lineage.empty() && arrival.seen.size() < RecentMessages::capacity / 4)
+    arrival.seen.insert(~message.id());
+  if (session.moving == Moving::settled) return false;
   if (arrival.buffering) {
     arrival.buffered.push_back(provisional(session, outgoing));
     if (arrival.buffered.size() >= buffered_max) drain(session, now);
@@ -272,7 +288,7 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   }
   const bool remembers =
       arrival.relaying || (outgoing.qos == mqtt::QoS::exactly_once && arrival.seen.size() < remembered_max);
-  return remembers ? !note(arrival, outgoing) : has_got(arrival, outgoing);
+  return remembers && !note(arrival, outgoing);
 }
 
 }  // namespace meshmq::broker

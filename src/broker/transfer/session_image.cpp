@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::uint8_t image_version = 1;
 constexpr std::uint8_t resting_version = 2;
+constexpr std::uint8_t lineage_version = 3;
 constexpr std::uint8_t flag_clean_start = 1;
 constexpr std::uint8_t flag_bridge = 2;
 // Of a message; bits 0 and 1 are its QoS.
@@ -179,6 +180,21 @@ bool read_rest(ByteReader& r, Session& session, Now now, WallMillis clock_ahead)
   return true;
 }
 
+bool read_lineage(std::string_view image, Session& session, Now now, WallMillis clock_ahead) {
+  ByteReader whole(image);
+  if (whole.u8() != lineage_version) return true;
+  ByteReader r(whole.bytes32());
+  session.arrival->lineage.read(r);
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
+    const mqtt::PacketId id = r.u16();
+    session.awaiting_rel.insert(id, now.mono, r.u32());
+  }
+  while (r.ok() && !r.at_end())
+    session.arrival->inherited.push_back(
+        {r.u64(), static_cast<WallMillis>(r.u64() + static_cast<std::uint64_t>(clock_ahead))});
+  return r.ok();
+}
+
 bool known_version(std::uint8_t version) {
   return version == image_version || version == resting_version;
 }
@@ -202,8 +218,37 @@ std::string resting_image(Session& session, const RecentMessages* recent, Now no
   return image;
 }
 
-std::string_view image_owner(std::string_view image) {
+std::string with_lineage(std::string_view image, const Session& session, std::string_view home) {
+  std::string part;
+  ByteWriter w(part);
+  Lineage lineage = session.arrival ? session.arrival->lineage : Lineage();
+  lineage.leave(home);
+  lineage.write(w);
+  w.varint(session.awaiting_rel.size());
+  session.awaiting_rel.for_each([&](mqtt::PacketId id) {
+    w.u16(id);
+    w.u32(session.awaiting_rel.fingerprint(id));
+  });
+  const auto write_id = [&](TakenId taken) {
+    w.u64(taken.id);
+    w.u64(static_cast<std::uint64_t>(taken.at));
+  };
+  if (session.journal->taken) session.journal->taken->for_each(write_id);
+  std::string whole(1, lineage_version);
+  ByteWriter(whole).bytes32(part);
+  whole += image;
+  return whole;
+}
+
+std::string_view without_lineage(std::string_view image) {
   ByteReader r(image);
+  if (r.u8() != lineage_version) return image;
+  (void)r.bytes32();
+  return r.rest();
+}
+
+std::string_view image_owner(std::string_view image) {
+  ByteReader r(without_lineage(image));
   if (!known_version(r.u8())) return {};
   const std::string_view owner = r.bytes16();
   return r.ok() ? owner : std::string_view();
@@ -211,7 +256,7 @@ std::string_view image_owner(std::string_view image) {
 
 Result<std::vector<ImagedSubscription>> restore_session(std::string_view image, Session& session, Now now,
                                                         WallMillis clock_ahead) {
-  ByteReader r(image);
+  ByteReader r(without_lineage(image));
   const std::uint8_t version = r.u8();
   if (!known_version(version)) return fail(Errc::unsupported, "session image of an unknown version");
   (void)r.bytes16();
@@ -239,6 +284,7 @@ Result<std::vector<ImagedSubscription>> restore_session(std::string_view image, 
   const std::uint64_t seen = good ? r.varint() : 0;
   for (std::uint64_t i = 0; i < seen && r.ok(); ++i) session.arrival->seen.insert(r.u64());
   if (version == resting_version) good = good && read_rest(r, session, now, clock_ahead);
+  good = good && read_lineage(image, session, now, clock_ahead);
   if (!good || !r.ok() || !r.at_end()) return fail(Errc::malformed, "session image is damaged");
   return subscriptions;
 }

@@ -38,6 +38,10 @@ std::string session_image(Session& session, const RecentMessages* recent, Now no
 /// The same of a session that goes on waiting for its client: with its will, and the time since when it
 /// waits.
 std::string resting_image(Session& session, const RecentMessages* recent, Now now);
+/// The image of a durable session that leaves `home`, with where it has been and what it has taken.
+std::string with_lineage(std::string_view image, const Session& session, std::string_view home);
+/// The image for a node that knows no lineage.
+std::string_view without_lineage(std::string_view image);
 /// The client id in an image; empty if it is none.
 std::string_view image_owner(std::string_view image);
 /// Fills a fresh session and its arrival; the subscriptions are left to the caller. One that rests has

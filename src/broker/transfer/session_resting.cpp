@@ -53,13 +53,17 @@ Result<void> SessionTransfer::restore(std::string_view image, Duration grace, No
   return {};
 }
 
-void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now) {
+std::vector<ImagedSubscription> SessionTransfer::subscriptions_of(ReplayedSession& replayed) {
   std::vector<ImagedSubscription> subscriptions;
   for (auto& [filter, options] : replayed.subscriptions)
     subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
-  Session& session = wake(std::move(replayed.session), subscriptions, grace, now);
+  return subscriptions;
+}
+
+void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now) {
+  Session& session = wake(std::move(replayed.session), subscriptions_of(replayed), grace, now);
   session.zone = &world_.zones.zone(replayed.state->zone);
-  world_.journal.reopen(session, std::move(replayed.state));
+  world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
   if (replayed.head_changed) world_.journal.change_head(session);
 }
 

@@ -45,6 +45,7 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
   } else {
     image = resting_image(*session, recent, now);
   }
+  if (session->journal) image = with_lineage(image, *session, world_.config.node_name);
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
   // Of a group it is a member in one place only. What is picked for it here from now on finds another, or
   // waits until it is known where it went.
@@ -71,6 +72,7 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
 
 /// For take_back(): the new home may never get it.
 void SessionTransfer::keep(Session& stub, Outgoing outgoing) {
+  if (world_.journal.is_repetition(stub, outgoing)) return;
   if (stub.arrival && !stub.arrival->seen.insert(copy_id(outgoing)).second) return;
   if (outgoing.qos == mqtt::QoS::at_most_once && !stub.zone->queue_store_qos0) return;
   if (!stub.queue) stub.queue = std::make_unique<MessageQueue>();
@@ -152,11 +154,20 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
   auto arriving = std::make_unique<Session>();
   const auto subscriptions = restore_session(image, *arriving, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
+  arriving->client_id = client_id;
+  arrive(std::move(arriving), *subscriptions, newer, now);
+  return !subscriptions->empty();
+}
+
+Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
+                                 std::vector<ImagedSubscription> subscriptions, bool newer, Now now) {
+  const std::string client_id = arriving->client_id;
   std::optional<std::string> older;
   if (newer) older = export_image(client_id, now);
   Session* local = world_.sessions.find(client_id);
   if (local != nullptr) {
-    take_in(*local, *arriving, *subscriptions, now);
+    strip_if_twin(*local, *arriving, subscriptions);
+    take_in(*local, *arriving, subscriptions, now);
   } else {
     local = &settle_in(client_id, std::move(arriving), now);
   }
@@ -164,21 +175,23 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
   session.arrival->due = now.mono + buffering_max;
   buffering_.emplace_back(session.arrival->due, client_id);
   // It may have been here before: once its filters have a subscriber again, the stub may go.
-  subscribe_all(session, *subscriptions);
+  subscribe_all(session, subscriptions);
   if (older) {
     Session other;
-    const auto others = restore_session(*older, other, now);
+    auto others = restore_session(*older, other, now);
     MESHMQ_ASSERT(others, "it was written a moment ago");
+    strip_if_twin(session, other, *others);
     take_in(session, other, *others, now);
     subscribe_all(session, *others);
   }
   end_leaving(client_id);
   life_.update_journal(session);
+  world_.journal.inherit(session);
   if (!session.online) {
     life_.leave_will(session);
     world_.sessions.schedule(session);
   }
-  return !subscriptions->empty();
+  return session;
 }
 
 void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions) {

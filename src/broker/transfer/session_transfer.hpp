@@ -91,6 +91,18 @@ class SessionTransfer final : public Diversion {
   /// See SessionJournal::begin(). Sessions that have come back as images become durable.
   void begin_journal(RowNumber first);
 
+  // --- copies and paged queues: session_waking.cpp
+  /// As import(), for a session from the copy of another node's journal.
+  void wake_copy(ReplayedSession& replayed, bool newer, Now now);
+  /// A message that has waited for a node goes to the durable sessions that have left that node.
+  void follow(const JournalParcel& late, Now now);
+  /// The sessions that came from the disk end without a trace: their copies have woken elsewhere. Rows from
+  /// `first_row` on are not in those.
+  void give_up_restored(RowNumber first_row, Now now);
+  /// An image needs the whole queue in memory. Until it is there this is false, and the disk is asked.
+  bool load_queue(std::string_view client_id);
+  void page_in(const QueuePage& page, Now now);
+
   /// True if the token was one of ours.
   bool routes_done(SubscribeToken token);
 
@@ -101,6 +113,9 @@ class SessionTransfer final : public Diversion {
   }
 
  private:
+  Session& arrive(std::unique_ptr<Session> arriving, std::vector<ImagedSubscription> subscriptions,
+                  bool newer, Now now);
+  static std::vector<ImagedSubscription> subscriptions_of(ReplayedSession& replayed);
   Session& settle_in(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
   Session& wake(std::unique_ptr<Session> restored, const std::vector<ImagedSubscription>& subscriptions,
                 Duration grace, Now now);
@@ -108,6 +123,8 @@ class SessionTransfer final : public Diversion {
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
   void subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions);
   void take_in(Session& session, Session& other, const std::vector<ImagedSubscription>& of_other, Now now);
+  /// Leaves of a dormant copy of this very session only the messages that it still wants and has not got.
+  void strip_if_twin(Session& session, Session& other, std::vector<ImagedSubscription>& of_other);
   /// Since it came here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void forget_got_there(Session& session);

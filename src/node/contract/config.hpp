@@ -73,6 +73,10 @@ struct Config {
   /// node.memory_mark, in bytes; 0: a part of what the machine or the control group has
   std::uint64_t memory_mark = 0;
 
+  std::size_t session_copies = 1;       ///< cluster.session_copies
+  std::size_t session_copies_min = 0;   ///< cluster.session_copies_min
+  std::uint64_t session_store_max = 0;  ///< node.session_store_max, in bytes; 0 = no limit
+
   WatchLimits watches;  ///< trace.*, module.topic_metrics.*
 
   std::vector<ConfiguredUser> users;

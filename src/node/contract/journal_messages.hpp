@@ -9,6 +9,7 @@
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/journal/journal_rows.hpp"
+#include "cluster/slot.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::broker {
@@ -28,6 +29,22 @@ struct JournalChanges {
 struct JournalStored {
   StoreOutcome outcome;
 };
+struct JournalRead {
+  Result<StorePage> page;
+};
+/// A page goes to the control thread without its values, and comes back with them.
+struct PageTurn {
+  broker::WorkerIndex worker;
+  std::shared_ptr<broker::QueuePage> page;
+};
+/// A barrier goes to all workers, and comes back when what they were given before it is kept.
+struct JournalBarrier {
+  std::uint64_t number = 0;
+};
+/// Answer to ListLongQueues.
+struct LongQueuesListed {
+  broker::LongQueues queues;
+};
 /// Answer to AskForReceipts.
 struct AsksForReceipts {};
 /// Answer to SessionKeep.
@@ -42,6 +59,7 @@ struct JournalOpened {
   broker::RowNumber first_row = 0;
   bool restoring = false;  ///< no message may be routed here before RoutesRestored
   std::vector<broker::JournalParcel> outbox{};
+  std::vector<broker::JournalParcel> late{};
 };
 struct SessionReplayed {
   std::shared_ptr<broker::ReplayedSession> session;
@@ -51,7 +69,7 @@ struct SessionReplayed {
 struct RoutesRestored {};
 /// The node has met its cluster: what it was routing when it crashed is routed anew.
 struct ResumeIntake {
-  broker::JournalIntake intake;
+  broker::JournalIntake intake;  ///< row 0: it comes from a copy
 };
 struct JournalWritten {
   broker::BatchNumber batch = 0;
@@ -72,6 +90,46 @@ struct SessionKeep {
 /// The new home of a session has said so.
 struct SessionKeptElsewhere {
   std::string client_id;
+};
+
+/// A session from the copy of another node's journal; answered by SessionImported.
+struct SessionWoken {
+  std::string client_id;
+  std::shared_ptr<broker::ReplayedSession> session;
+  bool newer = false;  ///< than what is here
+};
+/// Messages that the home of such a copy kept for other nodes.
+struct LateInherited {
+  std::vector<broker::JournalParcel> parcels;
+};
+/// The sessions that came from this node's disk have woken elsewhere.
+struct GiveUpRestored {};
+/// See Dispatcher::expect_twice().
+struct ExpectTwice {
+  std::vector<std::uint64_t> ids;
+};
+/// What is known of where the cluster's durable sessions are: see LateMessages.
+struct Whereabouts {
+  bool any_durable = false;
+  bool complete = true;                   ///< every session is on a node that runs, and its routes are here
+  std::vector<std::string> unsure{};      ///< nodes whose routes may lack those of their sessions
+  std::vector<std::string> missing{};     ///< nodes whose sessions are not running anywhere
+  std::vector<std::string> woken{};       ///< nodes whose sessions run elsewhere
+  std::vector<cluster::Slot> audience{};  ///< running nodes that know late messages
+  std::vector<std::string> keepers{};     ///< of this node's copies
+
+  friend bool operator==(const Whereabouts&, const Whereabouts&) = default;
+};
+struct WhereaboutsChanged {
+  std::shared_ptr<const Whereabouts> now;
+};
+struct ListLongQueues {
+  std::size_t bytes_min = 0;
+};
+/// See Publishing::set_full_queues().
+struct FullQueues {
+  std::vector<std::string> filters;
+  bool here = false;
 };
 
 }  // namespace meshmq::node

@@ -224,7 +224,8 @@ using ToControl =
                  ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased,
                  SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed, WillLeft,
                  WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored, JournalChanges,
-                 JournalStored, AsksForReceipts, SessionKept, QuotaUsed>;
+                 JournalStored, AsksForReceipts, SessionKept, JournalRead, PageTurn, JournalBarrier,
+                 LongQueuesListed, QuotaUsed>;
 
 // ---------------------------------------------------------------- control -> worker
 
@@ -412,6 +413,8 @@ using ToWorker =
                  ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
                  SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
                  SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
-                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, QuotaUsed>;
+                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, PageTurn,
+                 JournalBarrier, SessionWoken, LateInherited, GiveUpRestored, ExpectTwice, WhereaboutsChanged,
+                 ListLongQueues, FullQueues, QuotaUsed>;
 
 }  // namespace meshmq::node

@@ -35,10 +35,27 @@ enum class PeerFrame : std::uint8_t {
   load = 57,
   fence = 64,
   quarantine = 72,
+  copy_report = 96,
+  copy_rows = 97,
+  copied = 98,
+  copy_released = 99,
+  wake = 100,
+  twice = 101,
+  full_queues = 104,
 };
 
 /// The part of the control thread to which a frame comes.
-enum class FrameOwner : std::uint8_t { nobody, sessions, calls, wills, loads, fences, quarantine };
+enum class FrameOwner : std::uint8_t {
+  nobody,
+  sessions,
+  calls,
+  wills,
+  loads,
+  fences,
+  quarantine,
+  copies,
+  store_limit
+};
 
 struct FrameRow {
   PeerFrame frame;
@@ -68,6 +85,13 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::load, FrameOwner::loads},
     {PeerFrame::fence, FrameOwner::fences},
     {PeerFrame::quarantine, FrameOwner::quarantine},
+    {PeerFrame::copy_report, FrameOwner::copies},
+    {PeerFrame::copy_rows, FrameOwner::copies},
+    {PeerFrame::copied, FrameOwner::copies},
+    {PeerFrame::copy_released, FrameOwner::copies},
+    {PeerFrame::wake, FrameOwner::copies},
+    {PeerFrame::twice, FrameOwner::copies},
+    {PeerFrame::full_queues, FrameOwner::store_limit},
 });
 
 /// nobody: the frame is empty, or of a later version.

@@ -55,7 +55,7 @@ class ControlPorts : public StorePort {
  public:
   virtual void to_worker(WorkerIndex worker, ToWorker message) = 0;
   /// The disk of durable sessions, which answers with JournalStored; nullptr: there is none.
-  virtual StorePort* journal_disk() { return nullptr; }
+  virtual JournalPort* journal_disk() { return nullptr; }
   /// Opens the control link to a node. Answered by Control::link_up() or Control::link_down().
   virtual void dial(const std::string& node) = 0;
   /// Ends the control link after what was sent has been written; Control::link_down() follows.

@@ -15,6 +15,7 @@ enum class StoreArea : std::uint8_t {
   rows = 0,      ///< of the last-writer-wins tables: DurableTables
   sessions = 1,  ///< of clients, as images: SessionKeeper
   journal = 3,   ///< of durable sessions, in a database of their own: JournalStore
+  copies = 4,    ///< of other nodes' journals, beside the own one: HeldCopies
 };
 
 /// One row written, or erased if there is no value.
@@ -43,6 +44,29 @@ class StorePort {
   virtual ~StorePort() = default;
   /// Hands a batch over. Answered by Control::stored(), in order.
   virtual void store(StoreBatch batch) = 0;
+};
+
+/// The rows with these keys or, without any, those in [from, to) until they have `bytes_max`.
+struct StoreQuery {
+  StoreArea area = StoreArea::journal;
+  std::string from{};
+  std::string to{};
+  std::vector<std::string> keys{};
+  std::size_t bytes_max = 1024 * 1024;
+};
+
+struct StorePage {
+  StoreBatch rows{};  ///< a key that was asked for and is missing has no value
+  bool more = false;
+
+  std::string next_key() const { return rows.back().key + '\0'; }
+};
+
+/// The disk of durable sessions. Writes and reads are done and answered in the order of the calls.
+class JournalPort : public StorePort {
+ public:
+  /// Answered by JournalRead.
+  virtual void read(StoreQuery query) = 0;
 };
 
 }  // namespace meshmq::node

@@ -1,5 +1,7 @@
 #include "node/forwarding/outbox.hpp"
 
+#include <algorithm>
+
 #include "broker/journal/session_journal.hpp"
 #include "node/contract/parcel_wire.hpp"
 
@@ -49,7 +51,9 @@ bool Outbox::save(const std::string& node, Box& box) {
       box.saved_until, [&](std::uint64_t number, std::string_view bytes, bool shared) {
         // What is for a group goes to another member when its node is down.
         const std::string_view message = shared ? ordinary_part(bytes) : bytes;
-        if (message.empty()) return;
+        const auto decoded = mqtt::Message::decode(message);
+        if (!decoded || LateMessages::are_in(**decoded)) return;
+        late_.keep(node, *decoded);
         box.saved.emplace_back(number, worker_.broker.journal().write(broker::RowKind::outbox,
                                                                       broker::outbox_value(node, message)));
       });
@@ -76,7 +80,11 @@ bool Outbox::save_overdue(Now now) {
 bool Outbox::keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now) {
   if (!enabled()) return false;
   bool saved = false;
+  for (const std::string& node : late_.unsure()) {
+    if (late_.keep(node, message)) saved = true;
+  }
   for (const std::string& node : unmet_) {
+    if (late_.keep(node, message)) saved = true;
     Box& box = boxes_[node];
     if (!box.slot) {
       if (keep_unsent(node, box, message)) saved = true;
@@ -106,7 +114,9 @@ bool Outbox::keep_unsent(const std::string& node, Box& box, const mqtt::MessageP
 void Outbox::tick(Now now) {
   const WallMillis oldest = now.wall - worker_.config.forward_keep.count();
   for (auto& [node, box] : boxes_) {
-    for (; !box.unsent.empty() && box.unsent.front().second->created_at() < oldest; box.unsent.pop_front()) {
+    const bool is_member = box.slot || std::ranges::count(unmet_, node) != 0;
+    for (; !box.unsent.empty() && (!is_member || box.unsent.front().second->created_at() < oldest);
+         box.unsent.pop_front()) {
       erase(box.unsent.front().first);
       box.unsent_bytes -= box.unsent.front().second->footprint();
       ++dropped_;
@@ -116,6 +126,8 @@ void Outbox::tick(Now now) {
       box.saved.pop_front();
     }
   }
+  late_.advance(
+      [this](const std::string& node) { return !boxes_.contains(node) || boxes_[node].saved.empty(); }, now);
 }
 
 }  // namespace meshmq::node

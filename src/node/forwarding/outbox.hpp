@@ -13,6 +13,7 @@
 #include "cluster/route_match.hpp"
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
+#include "node/forwarding/late_messages.hpp"
 
 namespace meshmq::node {
 
@@ -22,11 +23,12 @@ namespace meshmq::node {
 /// for. Thread rule: one owner.
 class Outbox {
  public:
-  Outbox(const WorkerContext& worker, ForwardLinks& links) : worker_(worker), links_(links) {}
+  Outbox(const WorkerContext& worker, ForwardLinks& links, LateMessages& late)
+      : worker_(worker), links_(links), late_(late) {}
 
   void restore(std::vector<broker::JournalParcel> parcels, Now now);
   void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
-  bool has_unmet() const { return !unmet_.empty(); }
+  bool has_unmet() const { return !unmet_.empty() || !late_.unsure().empty(); }
   /// Behind ForwardLinks::peer_up().
   void peer_up(const PeerUp& peer, Now now);
   void peer_gone(Slot slot);
@@ -36,7 +38,7 @@ class Outbox {
   /// As save(), for each node that has let cluster.forward_ack_wait pass.
   bool save_overdue(Now now);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
-  /// Erases what is acknowledged, or too old.
+  /// Erases what is acknowledged, or too old, and offers what is late.
   void tick(Now now);
   std::uint64_t dropped() const { return dropped_; }
 
@@ -56,6 +58,7 @@ class Outbox {
 
   const WorkerContext worker_;
   ForwardLinks& links_;
+  LateMessages& late_;
   std::map<std::string, Box> boxes_;  ///< by node
   std::vector<std::string> unmet_;
   std::uint64_t dropped_ = 0;

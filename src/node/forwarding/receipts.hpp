@@ -22,7 +22,7 @@ class Receipts {
  public:
   /// Who waits for a message.
   struct Sender {
-    enum class Kind : std::uint8_t { nobody, publisher, link, worker };
+    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late };
     Kind kind = Kind::nobody;
     std::uint64_t id = 0;  ///< token, frame or receipt
     std::uint16_t worker = 0;

@@ -24,7 +24,7 @@ namespace meshmq::node {
 /// Clients are sent away, sessions are handed over to running members, links are hung up, the sessions that
 /// are left are written down, and the disk has everything. No stage waits for ever. Thread rule: one owner.
 ///
-///     clients -> handover -> links -> sessions -> disk -> over
+///     clients -> handover -> copies -> links -> sessions -> disk -> over
 class CleanStop final : public ControlPart {
  public:
   static constexpr Duration worker_wait = std::chrono::seconds(5);
@@ -48,6 +48,9 @@ class CleanStop final : public ControlPart {
         log_(log),
         handover_(config, cluster, moves_, log) {}
 
+  /// Whether other nodes still need the copies that this one keeps for them.
+  std::function<bool()> is_needed = [] { return false; };
+
   void begin(Now now);
   bool begun() const { return stage_ != Stage::none; }
   bool over() const { return stage_ == Stage::over; }
@@ -57,7 +60,7 @@ class CleanStop final : public ControlPart {
   void write_rows(Now now) override;
 
  private:
-  enum class Stage : std::uint8_t { none, clients, handover, links, sessions, disk, over };
+  enum class Stage : std::uint8_t { none, clients, handover, copies, links, sessions, disk, over };
 
   void advance(Now now);
   void enter(Stage stage, Now now);

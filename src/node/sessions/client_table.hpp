@@ -1,6 +1,7 @@
 #pragma once
 // Who has the session of a client id, as far as this node has heard.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -15,6 +16,15 @@ using cluster::ClientKey;
 using cluster::ClientRow;
 using cluster::RowStamp;
 using cluster::Slot;
+
+/// A session that wakes from a copy is a little older than its original, which wins if that still runs. Its
+/// stamp keeps the time, and has a writer from a range that hashes of names do not hit.
+inline RowStamp woken_stamp(RowStamp original, std::uint64_t chance) {
+  return {original.time, std::min(original.writer, std::uint64_t{1} << 40) - 1 - chance % (1U << 20)};
+}
+inline bool is_woken(RowStamp stamp) {
+  return stamp.writer >> 39 == 1;
+}
 
 /// Nearly every key has one holder; several only while a session moves, or after a split. Thread rule: one
 /// owner.

@@ -45,7 +45,9 @@ void Fences::peer(const PeerEvent& event, Now) {
 }
 
 void Fences::end_if_passed() {
-  if (waiting_.empty()) on_passed(last_);
+  if (!waiting_.empty()) return;
+  passed_ = last_;
+  on_passed(last_);
 }
 
 void Fences::write_rows(Now now) {

@@ -39,6 +39,7 @@ class Fences final : public ControlPart {
     asked_ = true;
     return last_ + 1;
   }
+  bool has_passed(std::uint64_t round) const { return round <= passed_; }
   void handle(const FencePassed& m, Now now);
   void peer(const PeerEvent& event, Now now) override;
   void write_rows(Now now) override;
@@ -55,6 +56,7 @@ class Fences final : public ControlPart {
   cluster::Cluster& cluster_;
   bool asked_ = false;
   std::uint64_t last_ = 0;
+  std::uint64_t passed_ = 0;
   TimePoint begun_{};
   /// Of the round that is under way, by node: workers here that have not all of its fences.
   std::map<std::string, std::uint16_t, std::less<>> waiting_;

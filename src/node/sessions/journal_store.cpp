@@ -10,14 +10,10 @@ namespace meshmq::node {
 
 using broker::RowKind;
 
-namespace {
-
 ClientRow client_row_of(const broker::ReplayedSession& replayed) {
   ByteReader r(replayed.stamp);
   return {{r.u64(), r.u64()}, r.u64()};
 }
-
-}  // namespace
 
 JournalStore::JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster,
                            Sessions& sessions, Alarms& alarms, Logger log)
@@ -27,6 +23,7 @@ JournalStore::JournalStore(const Config& config, ControlPorts& ports, const clus
       sessions_(sessions),
       writer_(*this, log),
       disk_(writer_, alarms, "session_store_full"),
+      reads_(ports, log),
       sizes_(config.workers) {}
 
 std::size_t JournalStore::size() const {
@@ -51,6 +48,7 @@ bool JournalStore::supersedes(std::string_view client_id, RowStamp image) {
 std::size_t JournalStore::loaded(Duration grace, Now now) {
   if (ports_.journal_disk() == nullptr) return 0;
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+  disk_.tick(now);  // its patience counts from here
   open_workers(replayed);
   for (broker::ReplayedSession& session : replayed.sessions)
     restore(std::move(session), !replayed.stopped, grace);
@@ -61,6 +59,7 @@ std::size_t JournalStore::loaded(Duration grace, Now now) {
   if (replayed.stopped) erase(RowKind::stopped, 0);
   for (const auto& [row, ids] : replayed.taken) remember_taken(row, ids, now);
   readers_ = std::move(replayed.readers);
+  message_bytes_ = replayed.message_bytes;
   intakes_ = std::move(replayed.intakes);
   return size();
 }
@@ -72,9 +71,9 @@ void JournalStore::open_workers(broker::Replayed& replayed) {
   const bool restoring = !replayed.sessions.empty() || sessions_.keeper().size() != 0;
   for (std::uint16_t i = 0; i < workers; ++i) {
     JournalOpened opened{first + i, restoring};
-    for (const broker::JournalParcel& parcel : replayed.outbox) {
-      if (parcel.row % workers == i) opened.outbox.push_back(parcel);
-    }
+    const auto is_own = [&](const broker::JournalParcel& parcel) { return parcel.row % workers == i; };
+    std::ranges::copy_if(replayed.outbox, std::back_inserter(opened.outbox), is_own);
+    std::ranges::copy_if(replayed.late, std::back_inserter(opened.late), is_own);
     ports_.to_worker(WorkerIndex(i), std::move(opened));
   }
 }
@@ -103,6 +102,11 @@ void JournalStore::resume_intakes() {
   }
 }
 
+void JournalStore::give_up_restored() {
+  for (const broker::JournalIntake& intake : std::exchange(intakes_, {})) erase(RowKind::intake, intake.row);
+  tell_workers(ports_, config_.workers, GiveUpRestored{});
+}
+
 void JournalStore::note_stop() {
   if (size() != 0) writer_.write(StoreArea::journal, row_key(RowKind::stopped, 0), broker::new_row_value());
 }
@@ -124,7 +128,7 @@ void JournalStore::write_head(broker::JournalBatch::Head& head) {
 
 void JournalStore::handle(JournalChanges& m, Now now) {
   broker::JournalBatch& changes = *m.batch;
-  Batch batch{m.worker, changes.number};
+  Batch batch{m.worker, changes.number, now.mono};
   for (broker::JournalBatch::Row& row : changes.rows) {
     row.value ? writer_.write(StoreArea::journal, row.key, std::move(*row.value))
               : writer_.erase(StoreArea::journal, row.key);
@@ -134,28 +138,59 @@ void JournalStore::handle(JournalChanges& m, Now now) {
     if (sessions_.keeper().has(head.client_id)) batch.imaged.push_back(head.client_id);
   }
   for (const auto& [message, readers] : changes.readers) readers_.set(message, readers);
-  for (const broker::RowNumber message : changes.released) {
-    if (readers_.release(message)) erase(RowKind::message, message);
+  message_bytes_ += changes.message_bytes;
+  spared_ += changes.spared;
+  for (const broker::MessageRow message : changes.released) {
+    if (!readers_.release(message.row)) continue;
+    erase(RowKind::message, message.row);
+    message_bytes_ -= message.bytes;
   }
   if (changes.taken_row != 0) remember_taken(changes.taken_row, changes.taken_count, now);
   sizes_[m.worker.value] = changes.sessions;
   if (changes.sessions != 0) ask_for_receipts(true);
-  batches_.wait(std::move(batch), writer_.last());
+  batch.change = writer_.last();
+  batches_.push_back(std::move(batch));
+}
+
+void JournalStore::store(StoreBatch batch) {
+  feed_->writing(batch);
+  ports_.journal_disk()->store(std::move(batch));
+}
+
+void JournalStore::await_workers(std::function<void(Now)> passed) {
+  barriers_[++last_barrier_] = {config_.workers, std::move(passed)};
+  tell_workers(ports_, config_.workers, JournalBarrier{last_barrier_});
+}
+
+void JournalStore::handle(const JournalBarrier& m, Now now) {
+  if (--barriers_.at(m.number).first == 0) barriers_.extract(m.number).mapped().second(now);
+}
+
+void JournalStore::handle(PageTurn& m, Now) {
+  StoreQuery query;
+  for (const broker::RowNumber row : m.page->rows) query.keys.push_back(row_key(RowKind::message, row));
+  reads_.read(std::move(query), [this, turn = std::move(m)](StorePage& read, Now) {
+    for (StoreChange& row : read.rows) turn.page->values.push_back(std::move(row.value).value_or(""));
+    ports_.to_worker(turn.worker, turn);
+  });
 }
 
 void JournalStore::handle(JournalStored& m, Now now) {
   disk_.stored(m.outcome, now);
   writer_.stored(std::move(m.outcome), now);
+  if (!writer_.failing()) feed_->written(now);
 }
 
 bool JournalStore::answer_waiting(Now now) {
   writer_.end_of_turn(now);
   // A SUBACK waits for its batch: behind it no worker acknowledges a message without asking the others.
   if (unaware_workers_ != 0) return false;
-  batches_.open(now, [this](const Batch& batch, bool) {
+  for (; !batches_.empty() && batches_.front().change <= feed_->kept(); batches_.pop_front()) {
+    const Batch& batch = batches_.front();
+    keeping_times_.add_ms((now.mono - batch.since).count());
     for (const std::string& client_id : batch.imaged) sessions_.keeper().changed(client_id);
     ports_.to_worker(batch.worker, JournalWritten{batch.number});
-  });
+  }
   return false;
 }
 
@@ -172,11 +207,14 @@ void JournalStore::remember_taken(broker::RowNumber row, std::size_t ids, Now no
 
 void JournalStore::tick(Now now) {
   disk_.tick(now);
+  reads_.tick(now);
   if (size() + sessions_.keeper().size() == 0) ask_for_receipts(false);
   if (!cluster_.everybody_runs() || !intakes_.empty() || writer_.failing()) incomplete_at_ = now.mono;
   for (; !taken_.empty(); taken_.pop_front()) {
     const Taken& oldest = taken_.front();
-    if (taken_ids_ <= taken_max && std::max(oldest.since, incomplete_at_) + taken_wait > now.mono) return;
+    if (taken_ids_ <= taken_max &&
+        std::max(oldest.since, incomplete_at_) + broker::SessionJournal::taken_wait > now.mono)
+      return;
     erase(RowKind::taken, oldest.row);
     taken_ids_ -= oldest.ids;
   }

@@ -4,26 +4,42 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/histogram.hpp"
 #include "broker/journal/journal_replay.hpp"
+#include "broker/journal/session_journal.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/control_part.hpp"
+#include "node/sessions/journal_reads.hpp"
 #include "node/sessions/sessions.hpp"
-#include "node/tables/disk_gate.hpp"
 #include "node/tables/disk_watch.hpp"
 
 namespace meshmq::node {
 
-/// Workers' batches become one write, and each worker hears when the disk has its own. At a start the
+ClientRow client_row_of(const broker::ReplayedSession& replayed);
+
+/// The way of a journal's changes to its copies.
+class JournalFeed {
+ public:
+  virtual ~JournalFeed() = default;
+  /// The batch goes to the disk, and may get more rows.
+  virtual void writing(StoreBatch& batch) = 0;
+  virtual void written(Now now) = 0;
+  /// The newest change, as StoreWriter counts, that disk and copies have.
+  virtual std::uint64_t kept() const = 0;
+};
+
+/// Workers' batches become one write, and each worker hears when its own is kept. At a start the
 /// sessions go to the workers that are their homes now. Thread rule: one owner.
 class JournalStore final : public ControlPart, private StorePort {
  public:
-  /// Ids of messages of QoS 2 stay on disk until all members have run for so long: nobody sends them again.
-  static constexpr Duration taken_wait = std::chrono::seconds(30);
+  /// So many ids of messages stay on disk at most.
   static constexpr std::size_t taken_max = 1'000'000;
 
   JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster, Sessions& sessions,
@@ -40,7 +56,15 @@ class JournalStore final : public ControlPart, private StorePort {
   void routes_restored();
   /// The node has met its cluster.
   void resume_intakes();
+  /// What came from the disk has woken elsewhere.
+  void give_up_restored();
 
+  void set_feed(JournalFeed& feed) { feed_ = &feed; }
+  /// Calls `passed` when all that the workers have been given so far is kept.
+  void await_workers(std::function<void(Now)> passed);
+  void handle(const JournalBarrier& m, Now now);
+  void handle(JournalRead& m, Now now) { reads_.handle(m, now); }
+  void handle(PageTurn& m, Now now);
   void handle(JournalChanges& m, Now now);
   void handle(JournalStored& m, Now now);
   void handle(const AsksForReceipts&, Now) { --unaware_workers_; }
@@ -50,6 +74,13 @@ class JournalStore final : public ControlPart, private StorePort {
   /// The node has said goodbye: no other one publishes the wills of its sessions.
   void note_stop();
   std::size_t size() const;
+  std::size_t message_bytes() const { return message_bytes_; }
+  std::uint64_t spared_messages() const { return spared_; }
+  const Histogram& keeping_times() const { return keeping_times_; }
+  JournalReads& reads() { return reads_; }
+  /// A reason of its owner for the alarm session_store_full; empty: none.
+  void set_warning(std::string text) { disk_.set_warning(std::move(text)); }
+  StoreWriter& writer() { return writer_; }
   const StoreWriter& writer() const { return writer_; }
   const DiskWatch& disk() const { return disk_; }
 
@@ -57,6 +88,8 @@ class JournalStore final : public ControlPart, private StorePort {
   struct Batch {
     WorkerIndex worker;
     broker::BatchNumber number = 0;
+    TimePoint since{};
+    std::uint64_t change = 0;           ///< its last one
     std::vector<std::string> imaged{};  ///< client ids whose images it replaces
   };
   struct Taken {
@@ -65,7 +98,7 @@ class JournalStore final : public ControlPart, private StorePort {
     TimePoint since{};
   };
 
-  void store(StoreBatch batch) override { ports_.journal_disk()->store(std::move(batch)); }
+  void store(StoreBatch batch) override;
   void open_workers(broker::Replayed& replayed);
   void restore(broker::ReplayedSession replayed, bool crashed, Duration grace);
   void write_head(broker::JournalBatch::Head& head);
@@ -79,7 +112,15 @@ class JournalStore final : public ControlPart, private StorePort {
   Sessions& sessions_;
   StoreWriter writer_;
   DiskWatch disk_;
-  DiskGate<Batch> batches_{writer_};
+  JournalReads reads_;
+  JournalFeed* feed_ = nullptr;
+  std::deque<Batch> batches_;
+  /// Barriers by number: how many workers have not passed, and who waits.
+  std::map<std::uint64_t, std::pair<std::uint16_t, std::function<void(Now)>>> barriers_;
+  std::uint64_t last_barrier_ = 0;
+  std::size_t message_bytes_ = 0;
+  std::uint64_t spared_ = 0;
+  Histogram keeping_times_;
   std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>();
   bool readable_ = true;
   std::vector<broker::JournalIntake> intakes_;  ///< until the cluster is met

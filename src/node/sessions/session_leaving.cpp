@@ -13,6 +13,7 @@ void SessionMoves::answer(const std::string& node, RequestId request, Outcome ou
 }
 
 void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now now) {
+  if (suspended_) return (void)suspended_->emplace_back(node, f);
   ports_.observe(f.stamp);
   if (const auto it = claims_.find(f.client_id); it != claims_.end()) {
     if (f.stamp < it->second.stamp) return answer(node, f.request, Outcome::superseded);
@@ -38,7 +39,10 @@ void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now 
   const auto offered = offered_.find(f.client_id);
   const bool rests = offered != offered_.end() && offered->second == node;
   if (offered != offered_.end()) offered_.erase(offered);
-  const bool ends = f.clean_start && (f.void_before == 0 || own->second.stamp.time < f.void_before);
+  // A node that knows no copies takes the original's clean start for the end of the woken session.
+  const std::uint64_t begun =
+      own->second.stamp.time + (is_woken(own->second.stamp) && !ports_.knows_lineage(node) ? 1 : 0);
+  const bool ends = f.clean_start && (f.void_before == 0 || begun < f.void_before);
   const auto departure = rests ? broker::Departure::to_rest : broker::Departure::to_client;
   const Phase phase = !ends && is_behind(f.client_id, now) ? Phase::waiting : Phase::asked;
   exports_[f.client_id] = {node, f.request, departure, phase, now.mono, {}};
@@ -95,6 +99,7 @@ void SessionMoves::handle(SessionExported& m, Now now) {
 }
 
 bool SessionMoves::send_image(const Export& out, std::string_view image) {
+  if (!ports_.knows_lineage(out.node)) image = broker::without_lineage(image);
   bool sent = true;
   do {
     const std::string_view part = image.substr(0, image_part_bytes);
@@ -156,6 +161,11 @@ void SessionMoves::handle(const std::string& node, const wire::Refused& f, Now) 
 }
 
 void SessionMoves::take_back(const std::string& client_id) {
+  // A newer session may have been told that this one had moved: the row makes it ask again.
+  if (has_session(client_id) && newer_elsewhere(client_id)) {
+    ports_.withdraw_row(key_of(client_id));
+    ports_.publish_row(key_of(client_id), row_of(client_id));
+  }
   ports_.to_home(client_id, SessionTakeBack{client_id, arrivals_.contains(client_id)});
 }
 
@@ -243,7 +253,10 @@ void SessionMoves::tick_exports(Now now) {
     if (out.phase == Phase::sent && age >= adopt_wait) out.phase = Phase::adopted;
     if (out.phase == Phase::adopted && age >= settle_wait) settle(out);
     const Duration tail = closing_ ? last_tail_wait : tail_wait;
-    if (out.phase == Phase::caught_up && age >= tail && !out.awaits_kept) over.push_back(client_id);
+    if (out.phase != Phase::caught_up || out.awaits_kept) continue;
+    // A node that is cut off from the new home still sends here.
+    if (!closing_ && !ports_.seen_by_all(out.node)) out.since = now.mono;
+    if (now.mono - out.since >= tail) over.push_back(client_id);
   }
   // A node that hangs keeps all fences from passing.
   const auto settled = [&](const auto& waiting) {

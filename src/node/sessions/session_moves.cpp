@@ -48,19 +48,31 @@ void SessionMoves::ask_around(const std::string& client_id, Claim& claim) {
       ask(client_id, claim, out.node, claim.clean_start);
     }
   }
+  claim.without.clear();
+  ask_holders(client_id, claim);
+}
+
+void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
   const ClientKey key = key_of(client_id);
   const auto own = own_.find(key);
+  bool needs_copy = !claim.clean_start;
+  claim.awaits_copy = false;
   for (const ClientTable::Holder& holder : table_.holders(key)) {
     const std::string node(ports_.node_of(holder.slot));
     // What is older than ours is taken in later, without the client's having to wait.
     if (own != own_.end() && !own->second.over && holder.row.stamp < own->second.stamp) break;
-    if (node.empty()) continue;
+    if (node.empty() || std::ranges::count(claim.without, node) != 0) continue;
     if (ports_.running(node)) {
       ask_for_row(client_id, claim, node, holder.row);
-    } else {
-      claim.left_behind = true;
+      needs_copy = false;
+      continue;
     }
+    claim.left_behind = true;
+    if (needs_copy && ports_.wake_copy(node)) claim.awaits_copy = true;
+    // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
+    if (claim.awaits_copy && !claim.prolonged) return;
   }
+  if (needs_copy && own == own_.end() && ports_.wake_copy({})) claim.awaits_copy = true;
 }
 
 void SessionMoves::ask(const std::string& client_id, Claim& claim, const std::string& node,
@@ -172,6 +184,10 @@ void SessionMoves::handle(const std::string& node, const wire::Answer& f, Now no
     }
   } else if (f.outcome == Outcome::moved && claim.wanted() && ports_.running(f.node)) {
     ask(client_id, claim, f.node, claim.clean_start);
+  } else if (claim.wanted() && !claim.clean_start && claim.came.empty()) {
+    // The session may have woken elsewhere since the question.
+    claim.without.push_back(node);
+    ask_holders(client_id, claim);
   }
   advance(it, now);
 }
@@ -249,7 +265,8 @@ std::optional<RowStamp> SessionMoves::row_at(const std::string& node, ClientKey 
 
 /// As a CONNECT of that client would, but nobody waits.
 void SessionMoves::handle(const std::string& node, const wire::Offer& f, Now now) {
-  if (closing_ || declines_offers_ || claims_.contains(f.client_id) || has_session(f.client_id)) return;
+  if (closing_ || suspended_ || declines_offers_ || claims_.contains(f.client_id) || has_session(f.client_id))
+    return;
   // It may have been here a moment ago: then it comes back to its stub.
   if (exports_.contains(f.client_id) && !is_leaving(f.client_id)) return;
   Claim claim;
@@ -336,38 +353,6 @@ void SessionMoves::end_source(const std::string& client_id, const Source& source
 
 // ---------------------------------------------------------------- both
 
-/// False: later.
-bool SessionMoves::take_in_rivals(const std::string& client_id, Now now) {
-  const auto own = own_.find(key_of(client_id));
-  if (own == own_.end()) return true;
-  if (claims_.contains(client_id) || exports_.contains(client_id)) return false;
-  const auto arrival = arrivals_.find(client_id);
-  const auto still_relays = [&](const std::string& node) {
-    return arrival != arrivals_.end() &&
-           std::any_of(arrival->second.sources.begin(), arrival->second.sources.end(),
-                       [&](const Source& source) { return source.node == node; });
-  };
-  Claim claim;
-  claim.stamp = own->second.stamp;
-  claim.deadline = now.mono + answer_wait;
-  for (const ClientTable::Holder& holder : table_.holders(own->first)) {
-    const std::string node(ports_.node_of(holder.slot));
-    if (node.empty() || own->second.stamp < holder.row.stamp || still_relays(node)) continue;
-    if (ports_.running(node)) {
-      ask_for_row(client_id, claim, node, holder.row);
-    } else {
-      absent_rivals_[node].insert(client_id);
-    }
-  }
-  if (claim.pending()) {
-    ++taken_in_;
-    log_.info("Client '{}' has an older session at {} nodes: it is taken in here", client_id,
-              claim.asked.size());
-    claims_.emplace(client_id, std::move(claim));
-  }
-  return true;
-}
-
 void SessionMoves::message(const std::string& node, std::string_view bytes, Now now) {
   const auto frame = wire::decode(bytes);
   if (!frame) return log_.warning("From {}: {}", node, frame.error().message);
@@ -395,7 +380,13 @@ void SessionMoves::peer_down(const std::string& node, Now now) {
     claim.left_behind = claim.left_behind || lost > 0;
     if (lost > 0) alone.insert(client_id);
   }
-  for (const std::string& client_id : alone) advance(claims_.find(client_id), now);
+  if (suspended_) std::erase_if(*suspended_, [&](const auto& item) { return item.first == node; });
+  for (const std::string& client_id : alone) {
+    const auto it = claims_.find(client_id);
+    if (it->second.wanted() && !it->second.clean_start && ports_.wake_copy(node))
+      it->second.awaits_copy = true;
+    advance(it, now);
+  }
   std::vector<std::pair<Source, std::string>> ended;
   for (auto it = arrived_from_.lower_bound({node, 0}); it != arrived_from_.end() && it->first.node == node;
        ++it)
@@ -412,16 +403,19 @@ void SessionMoves::tick_claims(Now now) {
   for (const std::string& client_id : late) {
     const auto it = claims_.find(client_id);
     Claim& claim = it->second;
+    if (prolong(claim, now)) continue;
     if (!claim.asked.empty()) {
       log_.warning("Client '{}' goes on without its session: {} did not answer in time", client_id,
                    claim.asked.begin()->second.node);
       for (const auto& [request, ask] : claim.asked) claimed_by_.erase(request);
       claim.asked.clear();
+      rivals_.insert(client_id);
       claim.left_behind = true;
     }
     if (!claim.came.empty()) take_in_images(client_id, claim, now);
     claim.returning = false;
     claim.adopting = false;
+    claim.awaits_copy = false;
     go_on(it, now);
   }
 }
@@ -429,17 +423,7 @@ void SessionMoves::tick_claims(Now now) {
 void SessionMoves::tick(Now now) {
   tick_claims(now);
   tick_exports(now);
-  for (auto it = absent_rivals_.begin(); it != absent_rivals_.end();) {
-    const bool back = ports_.running(it->first);
-    if (back) rivals_.merge(it->second);
-    it = back ? absent_rivals_.erase(it) : std::next(it);
-  }
-  std::set<std::string> later;
-  for (std::size_t i = 0; i < pulls_per_tick && !rivals_.empty(); ++i) {
-    auto rival = rivals_.extract(rivals_.begin());
-    if (!take_in_rivals(rival.value(), now)) later.insert(std::move(rival));
-  }
-  rivals_.merge(later);
+  if (!suspended_) tick_rivals(now);
   for (const ClientKey key : std::exchange(over_, {})) forget_if_needless(key);
 }
 

@@ -41,6 +41,12 @@ class SessionMovesPorts {
   virtual WallMillis clock_ahead_of(const std::string&) const { return 0; }
   /// The node knows wire::Kept.
   virtual bool says_kept(const std::string&) const { return false; }
+  virtual bool knows_lineage(const std::string&) const { return false; }
+  /// Every running node has a link to this one, and so gets its routes.
+  virtual bool seen_by_all(const std::string&) const { return true; }
+  /// A client needs a session of this node, which does not answer; no name: of any that this process has
+  /// not met. True: a copy will wake, and SessionMoves::copies_changed() follows.
+  virtual bool wake_copy(const std::string&) { return false; }
   /// No member is out of reach.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;
@@ -85,6 +91,8 @@ class SessionMoves final : public cluster::ClientRows {
  public:
   /// For a holder's answer; then the client begins anew.
   static constexpr Duration answer_wait = std::chrono::seconds(5);
+  /// A client waits so much longer if the session has a copy.
+  static constexpr Duration copy_wait = std::chrono::seconds(7);
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// What has arrived moves on after this time, whatever its old home says.
   static constexpr Duration catch_up_wait = broker::SessionTransfer::buffering_max;
@@ -121,6 +129,16 @@ class SessionMoves final : public cluster::ClientRows {
   void tick(Now now);
   /// Before anything that has come is acknowledged.
   void end_of_turn();
+
+  // --- sessions that wake from a copy: session_rivals.cpp
+  /// A session whose namesake here is being exported has to come again later: false.
+  [[nodiscard]] bool wake(const std::string& home, const ClientRow& row, SessionWoken woken, Now now);
+  /// The messages that waited for the home of the woken sessions have come.
+  void end_waking(Now now);
+  void copies_changed(Now now);
+  /// No session leaves or is taken in until resume(): those from the disk may have woken elsewhere.
+  void suspend() { suspended_.emplace(); }
+  void resume(Now now);
 
   // --- the end of this node and its next beginning
   /// From now on nothing is taken in, and what leaves is not waited for long.
@@ -206,6 +224,9 @@ class SessionMoves final : public cluster::ClientRows {
     bool adopting = false;
     /// A node that may have the session cannot be asked, or did not answer.
     bool left_behind = false;
+    bool awaits_copy = false;
+    bool prolonged = false;            ///< until a holder that hangs is down
+    std::vector<std::string> without;  ///< nodes that have answered that they do not have it
     std::vector<Claimant> waiters;
     /// Let go on, not registered yet.
     std::vector<Claimant> granted;
@@ -218,7 +239,9 @@ class SessionMoves final : public cluster::ClientRows {
 
     /// False: nobody waits (any more); a session that has moved on is the business of its new home.
     bool wanted() const { return !waiters.empty() || !granted.empty(); }
-    bool pending() const { return returning || (adopting && wanted()) || !asked.empty() || !came.empty(); }
+    bool pending() const {
+      return returning || ((adopting || awaits_copy) && wanted()) || !asked.empty() || !came.empty();
+    }
     bool asks(const std::string& node) const {
       return std::any_of(asked.begin(), asked.end(),
                          [&](const auto& ask) { return ask.second.node == node; });
@@ -281,6 +304,7 @@ class SessionMoves final : public cluster::ClientRows {
 
   // --- new home
   void ask_around(const std::string& client_id, Claim& claim);
+  void ask_holders(const std::string& client_id, Claim& claim);
   void ask(const std::string& client_id, Claim& claim, const std::string& node, bool clean_start);
   /// `row`: what that node has.
   void ask_for_row(const std::string& client_id, Claim& claim, const std::string& node, const ClientRow& row);
@@ -297,6 +321,8 @@ class SessionMoves final : public cluster::ClientRows {
   void advance(Claims::iterator it, Now now);
   void take_in_images(const std::string& client_id, Claim& claim, Now now);
   bool take_in_rivals(const std::string& client_id, Now now);
+  void tick_rivals(Now now);
+  bool prolong(Claim& claim, Now now);
   void tick_claims(Now now);
   /// The client id; empty: none.
   std::string arrival_of(const std::string& node, RequestId request) const;
@@ -354,6 +380,9 @@ class SessionMoves final : public cluster::ClientRows {
   std::set<ClientKey> over_;
   std::vector<std::pair<std::string, wire::Behind>> behind_;  ///< to be told to these nodes
   std::map<std::string, std::string> offered_;                ///< client id -> to which node
+  std::vector<Source> waking_;
+  std::optional<std::vector<std::pair<std::string, wire::TakeOver>>>
+      suspended_;  ///< what was asked meanwhile
   bool closing_ = false;
   bool declines_offers_ = false;
   RequestId last_request_ = 0;

@@ -66,6 +66,7 @@ std::uint64_t SessionMoves::void_before(ClientKey key) const {
 
 std::uint64_t SessionMoves::void_before(ClientKey key, RowStamp older) const {
   std::uint64_t result = void_before(key);
+  if (is_woken(older)) return result;
   const auto ends_it = [&](const ClientRow& row) {
     return row.void_before == row.stamp.time && row.void_before == older.time && older < row.stamp;
   };
@@ -80,7 +81,7 @@ std::optional<ClientRow> SessionMoves::set(ClientKey key, Slot slot, const Clien
   if (on_row) on_row(key, ports_.node_of(slot), row.stamp);
   if (ports_.node_of(slot).empty()) return earlier;
   ports_.observe(row.stamp);
-  if (earlier != row && table_.is_contested(key)) {
+  if (earlier != row && !is_woken(row.stamp) && table_.is_contested(key)) {
     const ClientTable::Holder newest = table_.holders(key).front();
     if (row.stamp < newest.row.stamp && !ports_.node_of(newest.slot).empty())
       behind_.emplace_back(ports_.node_of(slot), wire::Behind{key, newest.row.stamp});

@@ -29,6 +29,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Fences& fences,
            StoreWriter& store, Logger log);
 
+  /// See SessionMovesPorts::wake_copy().
+  std::function<bool(const std::string& node)> on_copy_wanted;
+
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
   SessionKeeper& keeper() { return keeper_; }
@@ -63,6 +66,11 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   bool says_kept(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_kept);
   }
+  bool knows_lineage(const std::string& node) const override {
+    return cluster_.has_feature(node, cluster::wire::feature_copies);
+  }
+  bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
+  bool wake_copy(const std::string& node) override { return on_copy_wanted && on_copy_wanted(node); }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }

@@ -45,6 +45,19 @@ void WorkerSessions::adopted(std::string_view client_id) {
 
 // ---------------------------------------------------------------- moves
 
+template <class Message>
+bool WorkerSessions::is_put_off(Message& m, bool needs_queue) {
+  if (!put_off_.contains(m.client_id) && (!needs_queue || worker_.broker.transfer().load_queue(m.client_id)))
+    return false;
+  put_off_[m.client_id].emplace_back([this, m](Now now) mutable { handle(m, now); });
+  return true;
+}
+
+void WorkerSessions::handle(const MembersChanged& m, Now) {
+  alone_ = m.alone;
+  worker_.broker.journal().set_all_members_run(m.complete);
+}
+
 void WorkerSessions::handle(const ClaimDone& m, Now now) {
   worker_.broker.connecting().claim_done(broker::SessionToken(m.token), m.superseded, m.left_behind, now);
 }
@@ -54,6 +67,7 @@ void WorkerSessions::handle(const SessionKnown& m, Now) {
 }
 
 void WorkerSessions::handle(SessionExport& m, Now now) {
+  if (is_put_off(m, !m.discard)) return;
   broker::SessionTransfer& transfer = worker_.broker.transfer();
   std::optional<std::string> image;
   if (m.discard) {
@@ -66,6 +80,7 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
 }
 
 void WorkerSessions::handle(SessionImport& m, Now now) {
+  if (is_put_off(m, m.newer)) return;
   const auto imported = worker_.broker.transfer().import(m.image, now, m.newer, m.clock_ahead);
   if (imported) return worker_.ports.to_control(SessionImported{std::move(m.client_id), *imported});
   worker_.log.error("Session of client '{}' is lost on its way here: {}", m.client_id,
@@ -74,14 +89,17 @@ void WorkerSessions::handle(SessionImport& m, Now now) {
 }
 
 void WorkerSessions::handle(const SessionRelayed& m, Now now) {
+  if (is_put_off(m)) return;
   worker_.broker.transfer().relayed(m.client_id, m.bytes, m.how, now, m.clock_ahead);
 }
 
 void WorkerSessions::handle(const SessionCaughtUp& m, Now now) {
+  if (is_put_off(m)) return;
   worker_.broker.transfer().caught_up(m.client_id, now);
 }
 
 void WorkerSessions::handle(const SessionArrivalOver& m, Now now) {
+  if (is_put_off(m)) return;
   worker_.broker.transfer().arrival_over(m.client_id, now);
 }
 
@@ -137,6 +155,7 @@ void WorkerSessions::handle(const RestoreEnd&, Now) {
 
 void WorkerSessions::handle(const JournalOpened& m, Now) {
   restoring_ = m.restoring;
+  first_row_ = m.first_row;
   worker_.broker.transfer().begin_journal(m.first_row);
 }
 
@@ -153,6 +172,7 @@ void WorkerSessions::handle(const JournalWritten& m, Now now) {
 }
 
 void WorkerSessions::handle(SessionKeep& m, Now) {
+  if (is_put_off(m)) return;
   if (!worker_.broker.transfer().is_durable(m.client_id))
     return worker_.ports.to_control(std::move(m.answer));
   worker_.broker.journal().wait(
@@ -163,8 +183,47 @@ void WorkerSessions::handle(const SessionKeptElsewhere& m, Now) {
   worker_.broker.transfer().kept_elsewhere(m.client_id);
 }
 
+void WorkerSessions::handle(const PageTurn& m, Now now) {
+  worker_.broker.transfer().page_in(*m.page, now);
+  const auto waiting = put_off_.extract(m.page->client_id);
+  if (!waiting || at_rest_) return;
+  for (const auto& go_on : waiting.mapped()) go_on(now);
+  for (const JournalBarrier barrier : std::exchange(barriers_, {})) handle(barrier, now);
+}
+
+void WorkerSessions::handle(const JournalBarrier& m, Now) {
+  if (!put_off_.empty()) return barriers_.push_back(m);
+  worker_.broker.journal().wait([this, m](Now) { worker_.ports.to_control(m); });
+}
+
+void WorkerSessions::handle(const ListLongQueues& m, Now) {
+  worker_.ports.to_control(LongQueuesListed{worker_.broker.publishing().long_queues(m.bytes_min)});
+}
+
+void WorkerSessions::handle(const FullQueues& m, Now) {
+  worker_.broker.publishing().set_full_queues(m.filters, m.here);
+}
+
+void WorkerSessions::handle(SessionWoken& m, Now now) {
+  if (at_rest_ || is_put_off(m, m.newer)) return;
+  worker_.broker.transfer().wake_copy(*m.session, m.newer, now);
+  worker_.ports.to_control(SessionImported{std::move(m.client_id), true});
+}
+
+void WorkerSessions::handle(const GiveUpRestored&, Now now) {
+  if (!at_rest_) worker_.broker.transfer().give_up_restored(first_row_, now);
+}
+
+void WorkerSessions::handle(const ExpectTwice& m, Now) {
+  worker_.broker.dispatcher().expect_twice(m.ids);
+}
+
 void WorkerSessions::end_of_turn(Now now) {
-  if (worker_.broker.journal().batch_is_due()) send_batch(worker_.broker.journal().take_batch(now));
+  broker::SessionJournal& journal = worker_.broker.journal();
+  if (journal.batch_is_due(now)) send_batch(journal.take_batch(now));
+  if (!journal.wants_pages()) return;
+  for (broker::QueuePage& page : journal.take_wanted_pages())
+    worker_.ports.to_control(PageTurn{worker_.self, std::make_shared<broker::QueuePage>(std::move(page))});
 }
 
 void WorkerSessions::send_batch(broker::JournalBatch batch) {

@@ -1,7 +1,11 @@
 #pragma once
 // A worker's half of sessions that move, rest on the disk, and end with their node.
 
+#include <functional>
+#include <map>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "broker/contract/session_port.hpp"
 #include "node/contract/worker_context.hpp"
@@ -21,7 +25,7 @@ class WorkerSessions final : public broker::SessionPort {
   void adopted(std::string_view client_id) override;
 
   // --- from SessionMoves
-  void handle(const MembersChanged& m, Now) { alone_ = m.alone; }
+  void handle(const MembersChanged& m, Now now);
   void handle(const ClaimDone& m, Now now);
   void handle(const SessionKnown& m, Now now);
   void handle(SessionExport& m, Now now);
@@ -45,6 +49,14 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const JournalWritten& m, Now now);
   void handle(SessionKeep& m, Now now);
   void handle(const SessionKeptElsewhere& m, Now now);
+  void handle(const PageTurn& m, Now now);
+  void handle(const JournalBarrier& m, Now now);
+  void handle(const ListLongQueues& m, Now now);
+  void handle(const FullQueues& m, Now now);
+  // --- from SessionCopies
+  void handle(SessionWoken& m, Now now);
+  void handle(const GiveUpRestored& m, Now now);
+  void handle(const ExpectTwice& m, Now now);
   /// Hands the journal's next batch over, if one is due.
   void end_of_turn(Now now);
 
@@ -57,9 +69,15 @@ class WorkerSessions final : public broker::SessionPort {
   void say_goodbye();
 
  private:
+  /// A message that needs a session's whole queue waits for the disk, and later ones wait behind it: true.
+  template <class Message>
+  bool is_put_off(Message& m, bool needs_queue = false);
   void send_batch(broker::JournalBatch batch);
 
   const WorkerContext worker_;
+  std::map<std::string, std::vector<std::function<void(Now)>>> put_off_;  ///< by client id
+  std::vector<JournalBarrier> barriers_;                                  ///< behind those
+  broker::RowNumber first_row_ = 0;
   bool alone_ = true;  ///< there are no other nodes: nobody else can have a session
   bool owes_goodbye_ = false;
   bool at_rest_ = false;

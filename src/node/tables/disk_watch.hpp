@@ -35,8 +35,10 @@ class DiskWatch final : public ControlPart {
     // Only a write can tell that there is room again.
     if (store_.idle() && progress_ + probe_pause <= now.mono) store_.erase(about_store, "nothing");
     if (progress_ + hang_wait <= now.mono) too_late();
-    alarms_.set(alarm_, complaint(), now);
+    alarms_.set(alarm_, complaint().empty() ? warning_ : complaint(), now);
   }
+  /// A reason for the alarm that does not lie with the disk; empty: none.
+  void set_warning(std::string text) { warning_ = std::move(text); }
   /// Somebody has waited for the disk in vain.
   void too_late() {
     if (trouble_.empty()) trouble_ = "the disk does not end a write that is under way";
@@ -53,6 +55,7 @@ class DiskWatch final : public ControlPart {
   const char* alarm_;
   std::string trouble_;
   std::string shortage_;
+  std::string warning_;
   TimePoint progress_{};
 };
 

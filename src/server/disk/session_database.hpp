@@ -29,6 +29,9 @@ class SessionDatabase {
   void put(node::StoreBatch batch, store::CommitThread::Done done) {
     if (thread_) thread_->put(std::move(batch), std::move(done));
   }
+  void query(store::CommitThread::Reader reader) {
+    if (thread_) thread_->read(std::move(reader));
+  }
   void close() {
     if (thread_) thread_->stop();
   }

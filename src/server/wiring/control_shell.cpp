@@ -40,9 +40,19 @@ void ControlShell::store(node::StoreBatch batch) {
 
 void ControlShell::JournalDisk::store(node::StoreBatch batch) {
   shell.store_->sessions().put(std::move(batch), [this](node::StoreOutcome outcome) {
-    boost::asio::post(shell.io_, [this, stored = node::JournalStored{std::move(outcome)}]() mutable {
-      shell.event([&](node::Control& c) { c.handle(std::move(stored), net::read_clock()); });
-    });
+    answer(node::JournalStored{std::move(outcome)});
+  });
+}
+
+void ControlShell::JournalDisk::read(node::StoreQuery query) {
+  shell.store_->sessions().query([this, query = std::move(query)](const store::Database& database) {
+    answer(node::JournalRead{database.read(query)});
+  });
+}
+
+void ControlShell::JournalDisk::answer(node::ToControl message) {
+  boost::asio::post(shell.io_, [this, message = std::move(message)]() mutable {
+    shell.event([&](node::Control& c) { c.handle(std::move(message), net::read_clock()); });
   });
 }
 

@@ -72,7 +72,7 @@ class ControlShell final : public node::ControlPorts {
   void send(const std::string& node, std::string frame) override { mesh_->send(node, frame); }
   void save(std::string image) override { save_(image); }
   void store(node::StoreBatch batch) override;
-  node::StorePort* journal_disk() override { return &journal_disk_; }
+  node::JournalPort* journal_disk() override { return &journal_disk_; }
   void operation_done(node::OperationId operation, Result<void> result) override;
   void query_done(node::OperationId operation, std::vector<node::QueryReply> replies) override;
   void verified(node::OperationId operation, const cluster::VerifyReport& report) override;
@@ -95,9 +95,11 @@ class ControlShell final : public node::ControlPorts {
   }
 
  private:
-  struct JournalDisk final : node::StorePort {
+  struct JournalDisk final : node::JournalPort {
     explicit JournalDisk(ControlShell& owner) : shell(owner) {}
     void store(node::StoreBatch batch) override;
+    void read(node::StoreQuery query) override;
+    void answer(node::ToControl message);
     ControlShell& shell;
   };
 

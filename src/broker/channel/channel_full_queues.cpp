@@ -1,0 +1,51 @@
+// PUBLISH for queues that have no more room on disk. It is refused where it comes in, because nothing that
+// was acknowledged may be dropped.
+
+#include "broker/channel/publishing.hpp"
+#include "topic/shared_filter.hpp"
+
+namespace meshmq::broker {
+
+LongQueues Publishing::long_queues(std::size_t bytes_min) const {
+  LongQueues found;
+  world_.sessions.for_each([&](const Session& session) {
+    if (!session.journal || !session.has_waiting() || (session.online && !session.queue->is_behind())) return;
+    found.longest_bytes = std::max(found.longest_bytes, session.queue->bytes());
+    if (session.queue->bytes() < bytes_min) return;
+    for (const SubscriptionRef& ref : session.subscriptions)
+      found.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
+    if (!session.shared) return;
+    for (const SharedRef& ref : *session.shared) {
+      if (const auto group = topic::parse_shared(ref.group->name->text()))
+        found.filters.emplace_back(group->filter);
+    }
+  });
+  return found;
+}
+
+void Publishing::set_full_queues(const std::vector<std::string>& filters, bool here) {
+  world_.delivery.set_store_full(here);
+  full_queues_ = filters.empty() ? nullptr : std::make_unique<topic::TopicTable<int>>(world_.random.next());
+  for (const std::string& filter : filters) full_queues_->insert(filter);
+}
+
+bool Publishing::feeds_full_queue(std::string_view topic) const {
+  bool matched = false;
+  full_queues_->match(topic, [&](int) { matched = true; });
+  return matched;
+}
+
+Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet) {
+  constexpr PublishRefusal why = PublishRefusal::session_store_max;
+  ++world_.metrics.session_store_refused;
+  if (channel.version != mqtt::Version::v5)
+    return Fatal{mqtt::ReasonCode::quota_exceeded, to_string(why), CloseReason::limit};
+  const auto type =
+      packet.qos == mqtt::QoS::at_least_once ? mqtt::PacketType::puback : mqtt::PacketType::pubrec;
+  const PublishToken token = tokens_.next();
+  acknowledge(channel, {packet.packet_id, type, mqtt::ReasonCode::success, false});
+  (void)refused(token, why);
+  return std::nullopt;
+}
+
+}  // namespace meshmq::broker

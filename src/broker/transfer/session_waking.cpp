@@ -1,0 +1,90 @@
+// Sessions that wake from the copy of another node's journal, and queues that come back from the disk.
+
+#include <utility>
+
+#include "broker/journal/journal_replay.hpp"
+#include "broker/transfer/session_transfer.hpp"
+
+namespace meshmq::broker {
+
+void SessionTransfer::wake_copy(ReplayedSession& replayed, bool newer, Now now) {
+  replayed.session->zone = &world_.zones.zone(replayed.state->zone);
+  // No stub catches what was accepted earlier.
+  arrive(std::move(replayed.session), subscriptions_of(replayed), newer, now).arrived_at = 0;
+}
+
+void SessionTransfer::strip_if_twin(Session& session, Session& other,
+                                    std::vector<ImagedSubscription>& of_other) {
+  // Times of creation travel by the clocks of the nodes on their way.
+  constexpr WallMillis same_moment = 50;
+  const bool same_origin = other.created_at >= session.created_at - same_moment &&
+                           other.created_at <= session.created_at + same_moment;
+  const bool has_gone_on = !session.arrival || !session.arrival->lineage.is_dormant();
+  if (!same_origin || !has_gone_on || !other.arrival->lineage.is_dormant()) return;
+  of_other.clear();
+  std::unordered_set<std::uint64_t> dispatched;
+  // A session that has woken here does not know since when it gets what this worker dispatches.
+  const bool woken = session.arrival && session.arrival->lineage.is_woken() && session.arrived_at == 0;
+  world_.dispatcher.recent().since(woken ? session.subscribed_at : session.arrived_at + 1, session.arrived_at,
+                                   [&](std::uint64_t id, mqtt::QoS) { dispatched.insert(id); });
+  const auto is_needless = [&](Outgoing outgoing) {
+    if (outgoing.group) return false;
+    if (outgoing.qos == mqtt::QoS::at_most_once || dispatched.contains(outgoing.message->id())) return true;
+    return !world_.dispatcher.reconsider(session, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
+  };
+  if (other.queue) (void)other.queue->take_if(is_needless);
+  // What the twin has taken was never sent, and must not count as got.
+  *other.arrival = {};
+  if (!session.arrival) session.arrival = std::make_unique<Arrival>();
+  // The twin's stub may relay more; take_in() knows only what came since the last SUBSCRIBE.
+  world_.dispatcher.recent().since(session.subscribed_at, 0,
+                                   [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
+  session.arrival->seen.merge(dispatched);
+}
+
+void SessionTransfer::follow(const JournalParcel& late, Now now) {
+  const bool for_all = late.for_residents && late.node == world_.config.node_name;
+  world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
+    const bool meant =
+        (for_all && session.journal) || (session.arrival && session.arrival->lineage.was_at(late.node));
+    if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
+    if (late.message->created_at() < session.created_at - transit_max_ms) return;
+    if (session.arrival && session.arrival->seen.contains(~late.message->id())) return;
+    if (session.moving == Moving::leaving) {
+      world_.node.sessions.relay(session.client_id, outgoing);
+      keep(session, std::move(outgoing));
+    } else if (session.journal) {
+      world_.delivery.deliver_late(session, std::move(outgoing), now);
+    }
+  });
+}
+
+void SessionTransfer::give_up_restored(RowNumber first_row, Now now) {
+  for (const Session* listed : world_.sessions.sorted()) {
+    if (!listed->journal || listed->journal->number >= first_row || listed->connected_at != 0) continue;
+    Session& session = *world_.sessions.find(listed->client_id);
+    life_.drop_will(session);
+    // Groups get back only what the copy lacks.
+    for (InflightEntry* entry : session.inflight.in_order()) entry->outgoing.group = {};
+    if (session.queue)
+      (void)session.queue->take_if(
+          [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
+    life_.end(session, SessionEnd::discarded, now);
+  }
+}
+
+bool SessionTransfer::load_queue(std::string_view client_id) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !session->journal) return true;
+  session->journal->pinned = session->has_paged();
+  if (!session->journal->pinned) return true;
+  world_.journal.want_page(*session);
+  return false;
+}
+
+void SessionTransfer::page_in(const QueuePage& page, Now now) {
+  Session* session = world_.journal.page_in(page);
+  if (session != nullptr && session->online) world_.delivery.pump(*session, now);
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,142 @@
+#include "node/copies/copy_wire.hpp"
+
+namespace meshmq::node::copy_wire {
+
+namespace {
+
+void write_body(ByteWriter& w, const Report& f) {
+  w.u64(f.incarnation);
+  write_position(w, f.start);
+  for (const bool flag : {f.settled, f.seeding, f.has_room, f.any_durable}) w.u8(flag ? 1 : 0);
+  w.varint(f.copies.size());
+  for (const CopyInfo& copy : f.copies) {
+    w.bytes16(copy.home);
+    write_position(w, copy.position);
+    w.u8(static_cast<std::uint8_t>(copy.state));
+    w.u8(copy.exact ? 1 : 0);
+    w.u64(copy.included_by);
+  }
+  write_fates(w, f.fates);
+}
+void write_body(ByteWriter& w, const Rows& f) {
+  w.u64(f.copy);
+  w.u64(f.number);
+  w.u8(f.complete ? 1 : 0);
+  write_position(w, f.position);
+  w.bytes32(f.rows);
+}
+void write_body(ByteWriter& w, const Copied& f) {
+  w.u64(f.copy);
+  w.u64(f.number);
+}
+void write_body(ByteWriter& w, const Released& f) {
+  w.u64(f.copy);
+}
+void write_body(ByteWriter& w, const Wake& f) {
+  w.bytes16(f.home);
+}
+void write_body(ByteWriter& w, const Twice& f) {
+  for (const std::uint64_t id : f.ids) w.u64(id);
+}
+
+Report read_report(ByteReader& r) {
+  Report f{r.u64(), read_position(r), r.u8() != 0, r.u8() != 0, r.u8() != 0, r.u8() != 0};
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
+    f.copies.push_back({std::string(r.bytes16()), read_position(r), static_cast<CopyInfo::State>(r.u8()),
+                        r.u8() != 0, r.u64()});
+  }
+  f.fates = read_fates(r);
+  return f;
+}
+
+Twice read_twice(ByteReader& r) {
+  Twice f;
+  while (r.ok() && !r.at_end()) f.ids.push_back(r.u64());
+  return f;
+}
+
+Result<Frame> read_any(ByteReader& r) {
+  switch (read_frame(r)) {
+    case Report::kind:
+      return read_report(r);
+    case Rows::kind:
+      return Rows{r.u64(), r.u64(), r.u8() != 0, read_position(r), r.bytes32()};
+    case Copied::kind:
+      return Copied{r.u64(), r.u64()};
+    case Released::kind:
+      return Released{r.u64()};
+    case Wake::kind:
+      return Wake{std::string(r.bytes16())};
+    case Twice::kind:
+      return read_twice(r);
+    default:
+      return fail(Errc::unsupported, "unknown frame about copies");
+  }
+}
+
+}  // namespace
+
+std::string encode(const Frame& frame) {
+  std::string bytes;
+  ByteWriter w(bytes);
+  std::visit(
+      [&](const auto& f) {
+        write(w, f.kind);
+        write_body(w, f);
+      },
+      frame);
+  return bytes;
+}
+
+Result<Frame> decode(std::string_view bytes) {
+  ByteReader r(bytes);
+  Result<Frame> frame = read_any(r);
+  if (!r.ok()) return fail(Errc::malformed, "a frame about copies is cut short");
+  return frame;
+}
+
+void write_row(std::string& rows, const StoreChange& change) {
+  ByteWriter w(rows);
+  w.bytes32(change.key);
+  w.bytes32(change.value ? *change.value : std::string_view());
+}
+
+Result<StoreBatch> read_rows(std::string_view rows) {
+  StoreBatch batch;
+  for (ByteReader r(rows); !r.at_end();) {
+    batch.push_back({StoreArea::copies, std::string(r.bytes32())});
+    if (const std::string_view value = r.bytes32(); !value.empty()) batch.back().value = value;
+    if (!r.ok()) return fail(Errc::malformed, "rows of a copy are cut short");
+  }
+  return batch;
+}
+
+void write_position(ByteWriter& w, const LogPosition& position) {
+  w.u64(position.log);
+  w.u64(position.term);
+  w.u64(position.batch);
+}
+
+LogPosition read_position(ByteReader& r) {
+  return {r.u64(), r.u64(), r.u64()};
+}
+
+void write_fates(ByteWriter& w, const LogFates& fates) {
+  w.varint(fates.size());
+  for (const auto& [log, fate] : fates) {
+    w.bytes16(fate.home);
+    w.u64(fate.term);
+    write_position(w, {log, fate.woken.term, fate.woken.batch});
+  }
+}
+
+LogFates read_fates(ByteReader& r) {
+  LogFates fates;
+  for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
+    const LogFate fate{std::string(r.bytes16()), r.u64(), read_position(r)};
+    fates[fate.woken.log] = fate;
+  }
+  return fates;
+}
+
+}  // namespace meshmq::node::copy_wire

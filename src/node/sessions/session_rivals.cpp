@@ -1,0 +1,117 @@
+// A second session of one client id: from the other side of a split, or from a copy.
+
+#include <utility>
+
+#include "node/sessions/session_moves.hpp"
+
+namespace meshmq::node {
+
+/// A session that is on its way has to try later: false.
+bool SessionMoves::take_in_rivals(const std::string& client_id, Now now) {
+  const auto own = own_.find(key_of(client_id));
+  if (own == own_.end()) return true;
+  if (claims_.contains(client_id) || exports_.contains(client_id)) return false;
+  const auto arrival = arrivals_.find(client_id);
+  const auto still_relays = [&](const std::string& node) {
+    return arrival != arrivals_.end() &&
+           std::any_of(arrival->second.sources.begin(), arrival->second.sources.end(),
+                       [&](const Source& source) { return source.node == node; });
+  };
+  Claim claim;
+  claim.stamp = own->second.stamp;
+  claim.deadline = now.mono + answer_wait;
+  for (const ClientTable::Holder& holder : table_.holders(own->first)) {
+    const std::string node(ports_.node_of(holder.slot));
+    if (node.empty() || own->second.stamp < holder.row.stamp || still_relays(node)) continue;
+    if (ports_.running(node)) {
+      ask_for_row(client_id, claim, node, holder.row);
+    } else {
+      absent_rivals_[node].insert(client_id);
+    }
+  }
+  if (claim.pending()) {
+    ++taken_in_;
+    log_.info("Client '{}' has an older session at {} nodes: it is taken in here", client_id,
+              claim.asked.size());
+    claims_.emplace(client_id, std::move(claim));
+  }
+  return true;
+}
+
+void SessionMoves::tick_rivals(Now now) {
+  for (auto it = absent_rivals_.begin(); it != absent_rivals_.end();) {
+    const bool back = ports_.running(it->first);
+    if (back) rivals_.merge(it->second);
+    it = back ? absent_rivals_.erase(it) : std::next(it);
+  }
+  std::set<std::string> later;
+  for (std::size_t i = 0; i < pulls_per_tick && !rivals_.empty(); ++i) {
+    auto rival = rivals_.extract(rivals_.begin());
+    if (!take_in_rivals(rival.value(), now)) later.insert(std::move(rival));
+  }
+  rivals_.merge(later);
+}
+
+// ---------------------------------------------------------------- copies
+
+bool SessionMoves::wake(const std::string& home, const ClientRow& row, SessionWoken woken, Now now) {
+  const std::string client_id = woken.client_id;
+  const ClientKey key = key_of(client_id);
+  if (row.stamp.time < void_before(key)) return true;
+  if (const auto out = exports_.find(client_id); out != exports_.end()) {
+    if (!out->second.has_left() || out->second.awaits_kept) return false;
+    unregister_session(client_id);
+    end_export(out, true);
+  }
+  woken.newer = has_session(client_id) && row_of(client_id).stamp < row.stamp;
+  if (woken.newer && row_of(client_id).stamp.time < row.void_before)
+    ports_.to_home(client_id, SessionExport{client_id, true});
+  ports_.observe(row.stamp);
+  own_[key].void_before = std::max(own_[key].void_before, row.void_before);
+  Arrival& arrival = arrivals_[client_id];
+  arrival.stamp = register_session(client_id, row.stamp).stamp;
+  arrival.since = now.mono;
+  arrival.sources.push_back(waking_.emplace_back(Source{home, ++last_request_}));
+  arrived_from_[arrival.sources.back()] = client_id;
+  ports_.to_home(client_id, std::move(woken));
+  return true;
+}
+
+void SessionMoves::end_waking(Now now) {
+  for (const Source& source : std::exchange(waking_, {})) {
+    const std::string client_id = arrival_of(source.node, source.request);
+    if (client_id.empty()) continue;
+    end_source(client_id, source, now);
+    rivals_.insert(client_id);
+  }
+}
+
+void SessionMoves::copies_changed(Now now) {
+  std::set<std::string> waiting;
+  for (const auto& [client_id, claim] : claims_) {
+    if (claim.awaits_copy && claim.wanted()) waiting.insert(client_id);
+  }
+  for (const std::string& client_id : waiting) {
+    const auto it = claims_.find(client_id);
+    it->second.without.clear();
+    ask_holders(client_id, it->second);
+    advance(it, now);
+  }
+}
+
+/// A machine that has lost its power says nothing for node.net_ticktime, and only then its copy wakes.
+bool SessionMoves::prolong(Claim& claim, Now now) {
+  if (claim.clean_start || !claim.wanted() || std::exchange(claim.prolonged, true)) return false;
+  if (!claim.awaits_copy && (claim.asked.empty() || !ports_.wake_copy(claim.asked.begin()->second.node)))
+    return false;
+  claim.deadline = now.mono + copy_wait;
+  return true;
+}
+
+void SessionMoves::resume(Now now) {
+  const auto asked = std::exchange(suspended_, std::nullopt);
+  if (!asked) return;
+  for (const auto& [node, take_over] : *asked) handle(node, take_over, now);
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,45 @@
+#pragma once
+// [node.session_store_max] The bound of all durable queues of a node.
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "node/sessions/journal_store.hpp"
+
+namespace meshmq::node {
+
+/// A node that is nearly full names the filters of its longest queues, and all nodes refuse what is published
+/// to them. At the limit it names those of all queues. Thread rule: one owner.
+class StoreLimit final : public ControlPart {
+ public:
+  StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal)
+      : config_(config), ports_(ports), cluster_(cluster), journal_(journal) {}
+
+  void handle(LongQueuesListed& m, Now now);
+  FrameOwner frames() const override { return FrameOwner::store_limit; }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
+  void peer(const PeerEvent& event, Now now) override;
+  void write_rows(Now now) override;
+
+ private:
+  enum class Level : std::uint8_t { room, nearly_full, full };
+
+  Level level() const;
+  void ask_workers(std::size_t bytes_min);
+  void set_filters(const std::string& node, std::vector<std::string> filters);
+  void tell(const std::string& node);
+
+  const Config& config_;
+  ControlPorts& ports_;
+  cluster::Cluster& cluster_;
+  JournalStore& journal_;
+  Level level_ = Level::room;
+  TimePoint next_look_{};
+  std::size_t unanswered_ = 0;
+  bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters
+  broker::LongQueues listed_;
+  std::map<std::string, std::vector<std::string>> filters_;  ///< by node
+};
+
+}  // namespace meshmq::node
