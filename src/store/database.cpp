@@ -54,6 +54,29 @@ rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
                             : rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
 }
 
+node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query) {
+  node::StorePage page;
+  std::size_t bytes = 0;
+  for (it.Seek(query.from); it.Valid() && bytes < query.bytes_max; it.Next()) {
+    page.rows.push_back({query.area, it.key().ToString(), it.value().ToString()});
+    bytes += it.key().size() + it.value().size();
+  }
+  page.more = it.Valid();
+  return page;
+}
+
+/// One iterator serves all keys: Get() would read a large file's index anew for each, past the small cache.
+node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) {
+  node::StorePage page;
+  for (const std::string& key : query.keys) {
+    it.Seek(key);
+    if (!it.status().ok()) break;
+    page.rows.push_back({query.area, key});
+    if (it.Valid() && it.key() == key) page.rows.back().value = it.value().ToString();
+  }
+  return page;
+}
+
 }  // namespace
 
 Database::Database(std::unique_ptr<Rocks> rocks) : path_(rocks->path), rocks_(std::move(rocks)) {}
@@ -130,26 +153,14 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
 
 Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
   if (!rocks_) return fail(Errc::io, "the disk refuses writes");
-  node::StorePage page;
-  for (const std::string& key : query.keys) {
-    std::string value;
-    const rocksdb::Status status = rocks_->db->Get({}, rocks_->of(query.area), key, &value);
-    if (!status.ok() && !status.IsNotFound()) return failure(status, path_);
-    page.rows.push_back({query.area, key, status.ok() ? std::optional(std::move(value)) : std::nullopt});
-  }
-  if (query.from >= query.to) return page;
   rocksdb::ReadOptions options;
-  const rocksdb::Slice end = slice(query.to);
+  const std::string end = query.keys.empty() ? query.to : std::ranges::max(query.keys) + '\0';
+  const rocksdb::Slice bound = slice(end);
   options.fill_cache = false;
-  options.iterate_upper_bound = &end;
+  options.iterate_upper_bound = &bound;
   const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(query.area)));
-  std::size_t bytes = 0;
-  for (it->Seek(query.from); it->Valid() && bytes < query.bytes_max; it->Next()) {
-    page.rows.push_back({query.area, it->key().ToString(), it->value().ToString()});
-    bytes += it->key().size() + it->value().size();
-  }
+  node::StorePage page = query.keys.empty() ? read_range(*it, query) : read_keys(*it, query);
   if (!it->status().ok()) return failure(it->status(), path_);
-  page.more = it->Valid();
   return page;
 }
 
