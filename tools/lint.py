@@ -121,12 +121,18 @@ def was_clean(piece: Piece, build: pathlib.Path) -> bool:
     return stamp.exists() and stamp.read_text() == fingerprint(piece)
 
 
+def inclusion(path: pathlib.Path, number: int) -> str:
+    """Programs and drivers each have an entry point of the same name."""
+    renamed = "".join(f"#undef {name}\n#define {name} {name}_{number}\n" for name in ("main", "meshmq_driver"))
+    return f'{renamed}#include "{ROOT / path}"\n'
+
+
 def tidy(batch: list[Piece], build: pathlib.Path, commands: dict[str, str]) -> str:
     """The complaints about these files; empty if they are clean."""
     marks = [fingerprint(piece) for piece in batch]
     source = pathlib.Path(f"{stamp_of(batch[0], build)}.cpp")
     paths = enumerate(itertools.chain(*batch))
-    source.write_text("".join(f'#define main main_{n}\n#include "{ROOT / path}"\n#undef main\n' for n, path in paths))
+    source.write_text("".join(inclusion(path, n) for n, path in paths))
     flags = dict.fromkeys(flag for piece in batch for flag in flags_of(piece, commands))
     outcome = subprocess.run(["clang-tidy", "-quiet", source, "--", *flags], cwd=ROOT, capture_output=True, text=True)
     if len(batch) > 1 and "[clang-diagnostic-error]" in outcome.stdout:
