@@ -67,7 +67,7 @@ std::span<const Key> keys();
 std::span<const Key> zone_keys();
 /// Who may come in and do what; those without a dot count in every zone.
 std::span<const Key> access_keys();
-/// Those of backends of authentication, whose Key::apply is backend_setting().
+/// Keys of backends of authentication, whose Key::apply is backend_setting().
 std::span<const Key> backend_keys();
 std::span<const Key> database_keys();
 void backend_setting(Target& t, const Value& v);

@@ -17,7 +17,7 @@ namespace meshmq::access::db {
 /// Connections are made when jobs need them. Who submits bounds the queue. Thread rule: one owner.
 class Pool {
  public:
-  /// Both run on a thread of the pool. `work` runs once more if a kept connection turns out to be dead.
+  /// A job runs on a thread of the pool. `work` runs once more if a kept connection turns out to be dead.
   struct Job {
     std::function<Result<void>(Connection&)> work;
     std::function<void(const Result<void>&)> done;

@@ -44,7 +44,7 @@ class Throttling {
   void reconfigured();
 
   /// An operator's limits for one connection; where they have none its zone's hold. Every worker is told.
-  /// False: the client is not connected to this one.
+  /// A client that is not connected here gives false.
   bool set_rates(std::string_view client_id, const RateLimits& limits);
   bool set_quota(std::string_view client_id, const RateLimits& limits);
 
@@ -80,7 +80,7 @@ class Throttling {
   const RateLimit* exceeded_rate(const Client& client, bool publishes, Now now) const;
   const RateLimit* exceeded_quota(const Channel& channel, Client& client, Now now);
   void charge_routing(Client& client, std::uint64_t copies, Now now);
-  /// False: the publisher is not connected to this worker.
+  /// A publisher that is not connected to this worker gives false.
   bool charge_publisher(std::string_view client_id, std::uint64_t copies, Now now);
   Decision hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now);
   void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view fate,

@@ -51,7 +51,7 @@ inline std::optional<char> whole_placeholder(std::string_view text, std::string_
   return text[1];
 }
 
-/// Those of `letters` that occur as placeholders anywhere in `text`, for AuthTemplate::placeholders.
+/// The `letters` that occur as placeholders anywhere in `text`, for AuthTemplate::placeholders.
 inline std::string placeholders_in(std::string_view text, std::string_view letters) {
   std::string found;
   for (const char letter : letters) {
