@@ -27,7 +27,7 @@ Result<const Driver*> open_library(const std::string& name) {
   void* library = ::dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   void* entry = library == nullptr ? nullptr : ::dlsym(library, "meshmq_driver");
   if (entry == nullptr) return fail(Errc::not_found, ::dlerror());
-  const Driver* driver = reinterpret_cast<decltype(&meshmq_driver)>(entry)();
+  const Driver* driver = reinterpret_cast<const Driver* (*)()>(entry)();
   if (std::string_view(driver->version) != boundary_version)
     return fail(Errc::unsupported, path + " belongs to another version of MeshMQ");
   return driver;
