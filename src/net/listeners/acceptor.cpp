@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "net/io/clock.hpp"
 #include "net/io/socket_address.hpp"
 
 namespace meshmq::net {
@@ -40,7 +41,7 @@ void Acceptor::pause(Duration duration) {
 
 void Acceptor::on_ready() {
   const Now now = loop_.turn();
-  for (int i = 0; i < accepts_per_turn_max; ++i) {
+  for (std::uint64_t left = share_.take(monotonic_us()); left > 0; --left) {
     switch (accept_one(now)) {
       case Outcome::accepted:
         break;
@@ -53,6 +54,7 @@ void Acceptor::on_ready() {
         return pause(shared_->rate.pause());
     }
   }
+  share_.used_up(monotonic_us());
 }
 
 Acceptor::Outcome Acceptor::accept_one(Now now) {

@@ -15,6 +15,7 @@
 #include "net/connection/listener_ledger.hpp"
 #include "net/io/unique_fd.hpp"
 #include "net/listeners/accept_rate.hpp"
+#include "net/listeners/accept_share.hpp"
 #include "net/listeners/listener.hpp"
 #include "net/loop/worker_loop.hpp"
 
@@ -67,7 +68,6 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   bool may_log(Now now);
 
   static constexpr Duration failure_pause{200};
-  static constexpr int accepts_per_turn_max = 64;
 
   WorkerLoop& loop_;
   UniqueFd fd_;
@@ -75,6 +75,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   std::optional<Poller::Watcher> watcher_;  ///< from start() to stop()
   Readiness watched_;
   bool scarce_ = false;  ///< the last client has got the last descriptor for clients
+  AcceptShare share_;
   TimePoint log_next_{};
 };
 

@@ -26,6 +26,7 @@
 #include "server/process/daemon.hpp"
 #include "server/process/heap_trimmer.hpp"
 #include "server/settings/configuration.hpp"
+#include "server/settings/descriptors.hpp"
 #include "server/settings/translate_config.hpp"
 #include "server/wiring/node_process.hpp"
 
@@ -131,6 +132,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
   config::Loaded& loaded = configured.loaded;
   const OwnLines lines(loaded.config);
   raise_descriptor_limit(lines);
+  reserve_descriptors();
   const auto fail_with = [&](const std::string& why) {
     failed(why);
     return exit_failure;

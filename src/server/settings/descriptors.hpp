@@ -12,4 +12,8 @@ struct DescriptorMarks {
 /// By the limit that this process has now.
 DescriptorMarks descriptor_marks();
 
+/// Has the kernel make room for the descriptors of clients. Once a process has threads, each doubling of that
+/// table stops the worker that accepts for some 10 ms.
+void reserve_descriptors();
+
 }  // namespace meshmq::server
