@@ -3,6 +3,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "cluster/routine_frame.hpp"
+
 namespace meshmq::cluster::wire {
 
 namespace {
@@ -465,6 +467,11 @@ std::string encode(const Frame& frame) {
       },
       frame);
   return out;
+}
+
+bool is_routine(std::string_view frame) {
+  const std::uint8_t kind = ByteReader(frame).u8();
+  return kind == kind_of<Digest>() || kind == kind_of<SharedDigest>();
 }
 
 Result<Frame> decode(std::string_view bytes) {

@@ -109,11 +109,11 @@ void Link::close(LinkError error, std::string detail) {
   });
 }
 
-void Link::tick(Now now) {
+void Link::tick(Now now, Duration earlier) {
   if (closed_) return;
   if (timer_.dead(now)) return close(LinkError::timed_out, "no sign of life within the tick time");
   if (hanging_up_ && hang_up_until_ <= now.mono) return close(LinkError::closed, "hung up");
-  if (timer_.tick_due(now) && queued_.empty() && writing_.empty()) {
+  if (timer_.tick_due({now.mono + earlier, now.wall}) && queued_.empty() && writing_.empty()) {
     timer_.sent(now);
     send(erldist::tick_frame);
   }

@@ -35,7 +35,10 @@ class Link : public std::enable_shared_from_this<Link> {
   /// Ends after what is queued has been written.
   void hang_up();
   void close(cluster::LinkError error, std::string detail);
-  void tick(Now now);
+  /// A sign of life goes so much `earlier` than it is due: for an owner that calls rarely.
+  void tick(Now now, Duration earlier = Duration(0));
+  /// Whether no deadline is near.
+  bool at_ease(Now now) const { return lively(now) && !hanging_up_; }
   const erldist::RemoteIdentity& peer() const { return peer_; }
   bool lively(Now now) const { return !closed_ && timer_.lively(now); }
 

@@ -31,6 +31,7 @@ namespace {
 
 constexpr std::string_view control_process = "meshmq_cluster";
 constexpr auto tick_interval = std::chrono::milliseconds(250);
+constexpr auto easy_tick_interval = std::chrono::seconds(1);
 /// A real Erlang node ticks every quarter of its own net_ticktime (60 s unless told otherwise).
 constexpr Duration foreign_tick_time = std::chrono::seconds(75);
 constexpr std::size_t handshakes_max = 256;
@@ -97,6 +98,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   void control_frame(const std::string& node, std::string_view body);
   void foreign_frame(std::uint64_t id, std::string_view body);
   void dial_done(const std::string& node, tl::expected<Called, DialError> result);
+  Duration tick_pace(Now now) const;
   void arm_timer();
   erldist::Identity identity(const std::string& name, std::uint64_t extra_flags) const {
     return {name, options_.cookie, erldist::flag::ours | extra_flags, epmd_ ? epmd_->creation() : creation_};
@@ -169,14 +171,25 @@ void Mesh::Impl::stop() {
   incoming_.clear();
 }
 
+Duration Mesh::Impl::tick_pace(Now now) const {
+  const auto at_ease = [&](const auto& item) { return item.second->at_ease(now); };
+  const bool easy = options_.tick_time >= 8 * easy_tick_interval && incoming_.empty() &&
+                    std::all_of(links_.begin(), links_.end(), at_ease);
+  return easy ? easy_tick_interval : tick_interval;
+}
+
 void Mesh::Impl::arm_timer() {
   const bool alone = links_.empty() && foreign_.empty() && incoming_.empty();
   if (alone || std::exchange(ticking_, true)) return;
-  timer_.expires_after(tick_interval);
+  // The clock's next multiple is when the thread's other timers wake it too.
+  const Now from = read_now();
+  const Duration pace = tick_pace(from);
+  timer_.expires_at(std::chrono::steady_clock::time_point((from.mono.time_since_epoch() / pace + 1) * pace));
   timer_.async_wait([self = shared_from_this()](error_code error) {
     if (error || self->stopped_) return;
     const Now now = read_now();
-    for (const auto& [node, link] : std::map(self->links_)) link->tick(now);
+    const Duration earlier = self->tick_pace(now) - tick_interval;
+    for (const auto& [node, link] : std::map(self->links_)) link->tick(now, earlier);
     for (const auto& [id, f] : self->foreign_) f.link->tick(now);
     for (const auto& [caller, incoming] : std::map(self->incoming_)) {
       incoming->handshake->tick(now);

@@ -48,7 +48,7 @@ TEST(Poller, AnEarlierAlarmOvertakesALaterOne) {
 TEST(TickPace, SlowsDownAfterFiveQuietSecondsUntilSomethingHappens) {
   TickPace pace(Duration(100));
   for (int i = 0; i < 49; ++i) ASSERT_EQ(pace.next(), Duration(100));
-  EXPECT_EQ(pace.next(), Duration(500));
+  EXPECT_EQ(pace.next(), Duration(1000));
   EXPECT_TRUE(pace.stir());
   EXPECT_EQ(pace.next(), Duration(100));
   EXPECT_FALSE(pace.stir());

@@ -9,12 +9,12 @@
 
 namespace meshmq::net {
 
-/// Ticks come at their usual interval until nothing has happened for `idle_after`, then twice a second.
+/// Ticks come at their usual interval until nothing has happened for `idle_after`, then once a second.
 /// Thread rule: one owner.
 class TickPace {
  public:
   static constexpr Duration idle_after = std::chrono::seconds(5);
-  static constexpr Duration idle_interval{500};
+  static constexpr Duration idle_interval{1000};
 
   explicit TickPace(Duration interval) : interval_(interval) {}
 

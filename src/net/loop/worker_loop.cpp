@@ -188,6 +188,7 @@ void WorkerLoop::end_turn() {
   left_over_ = busy();
   link_count_.set(links_.size());
   turns_.add();
+  if (links_.has_read()) link_turns_.add();
   turn_ended_us_ = monotonic_us();
   turn_times_.add(turn_ended_us_ - turn_began_us_);
   busy_us_.add(turn_ended_us_ - turn_began_us_);
@@ -283,6 +284,7 @@ WorkerThreadStats WorkerLoop::stats() const {
           .links = link_count_.get(),
           .mailbox_messages = load_.messages(),
           .turns = turns_.get(),
+          .link_turns = link_turns_.get(),
           .busy_us = busy_us_.get(),
           .solo_us = solo_us_.get(),
           .bytes_received = c.bytes_received.get(),

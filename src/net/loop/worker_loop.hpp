@@ -52,6 +52,7 @@ class WorkerLoop final : public WorkerScope,
   bool lie_down();
   /// Handles what the poller has collected, the mail, and what was left over.
   void take_turn();
+  bool mail() const;
   bool stopping() const { return stopping_; }
   std::uint64_t turn_ended_us() const { return turn_ended_us_; }
 
@@ -114,7 +115,6 @@ class WorkerLoop final : public WorkerScope,
     return connections_.dirty() || taken_at_ < taken_messages_.size() || orders_at_ < taken_orders_.size() ||
            worker_->has_work();
   }
-  bool mail() const;
   void handle_events();
   void read_mail();
   void read_orders();
@@ -173,6 +173,7 @@ class WorkerLoop final : public WorkerScope,
   std::size_t orders_at_ = 0;  ///< how many orders have been carried out
 
   Counter turns_;
+  Counter link_turns_;
   Counter busy_us_;
   Counter solo_us_;
   Counter link_count_;

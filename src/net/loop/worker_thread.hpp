@@ -47,8 +47,9 @@ struct WorkerThreadStats {
   std::size_t links = 0;
   std::size_t mailbox_messages = 0;
   std::uint64_t turns = 0;
-  std::uint64_t busy_us = 0;  ///< spent in turns
-  std::uint64_t solo_us = 0;  ///< in those that served one client alone, the same as before
+  std::uint64_t link_turns = 0;  ///< those that read a frame of another node
+  std::uint64_t busy_us = 0;     ///< spent in turns
+  std::uint64_t solo_us = 0;     ///< in those that served one client alone, the same as before
   std::uint64_t bytes_received = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t receive_calls = 0;

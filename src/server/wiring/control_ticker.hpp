@@ -45,8 +45,7 @@ class ControlTicker {
     std::uint64_t received = 0;
     for (const net::WorkerThread* worker : workers_) {
       const net::WorkerThreadStats stats = worker->stats();
-      if (stats.links > 0) return true;
-      received += stats.bytes_received;
+      received += stats.bytes_received + stats.link_turns;
     }
     return std::exchange(received_, received) != received;
   }

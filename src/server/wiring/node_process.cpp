@@ -19,6 +19,7 @@
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
 #include "base/assert.hpp"
+#include "cluster/routine_frame.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
 #include "net/io/clock.hpp"
@@ -122,7 +123,8 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
     shell_.event([&](node::Control& c) { c.link_up(node, net::read_clock()); });
   }
   void link_frame(const std::string& node, std::string_view frame) override {
-    shell_.event([&](node::Control& c) { c.link_frame(node, frame, net::read_clock()); });
+    if (!cluster::wire::is_routine(frame)) ticker_.stir();
+    shell_.routine([&](node::Control& c) { c.link_frame(node, frame, net::read_clock()); });
   }
   void link_down(const std::string& node, cluster::LinkError error, const std::string& detail) override {
     log_.debug("Link to {} down: {} ({})", node, to_string(error), detail);
