@@ -38,8 +38,18 @@ class OriginLog {
       ++dropped_;
       ++first_;
     }
-    if (begin_of(dropped_) > bytes_.size() / 4 || dropped_ > size()) erase_dropped();
+    erase_dropped();
     return last();
+  }
+  /// Forgets the entries up to `seq`, which is last() at most, and gives the memory of a peak back.
+  void drop_through(std::uint64_t seq) {
+    if (seq < first_) return;
+    dropped_ += seq + 1 - first_;
+    first_ = seq + 1;
+    erase_dropped();
+    if (heads_.size() > heads_.capacity() / 4) return;
+    heads_.shrink_to_fit();
+    bytes_.shrink_to_fit();
   }
   /// Number of the newest entry; 0 if there never was one.
   std::uint64_t last() const { return first_ + size() - 1; }
@@ -70,6 +80,7 @@ class OriginLog {
   }
   void erase_dropped() {
     const std::size_t bytes = begin_of(dropped_);
+    if (bytes <= bytes_.size() / 4 && dropped_ <= size()) return;
     bytes_.erase(0, bytes);
     heads_.erase(heads_.begin(), heads_.begin() + static_cast<std::ptrdiff_t>(dropped_));
     for (Head& head : heads_) head.at -= bytes;

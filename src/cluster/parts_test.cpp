@@ -2,6 +2,7 @@
 
 #include "cluster/forward.hpp"
 #include "cluster/route_table.hpp"
+#include "cluster/routine_frame.hpp"
 #include "cluster/slot_set_pool.hpp"
 #include "cluster/wire.hpp"
 
@@ -18,6 +19,41 @@ TEST(OriginLog, KeepsItsNewestEntriesAsTheyWere) {
     if (n <= 10) continue;
     EXPECT_FALSE(log.holds_after(n - 11));
     for (std::uint64_t kept = n - 9; kept <= n; ++kept) ASSERT_TRUE(log.at(kept) == entry(kept)) << kept;
+  }
+}
+
+TEST(OriginLog, KeepsItsNumbersWhenOldEntriesAreDropped) {
+  OriginLog log(100);
+  for (int n = 1; n <= 50; ++n) log.append({.key = std::to_string(n), .value = {}});
+  for (const std::uint64_t seq : {3U, 45U}) {
+    log.drop_through(seq);
+    log.drop_through(seq - 2);
+    EXPECT_FALSE(log.holds_after(seq - 1));
+    EXPECT_EQ(log.at(seq + 1).key, std::to_string(seq + 1));
+  }
+  log.drop_through(50);
+  EXPECT_TRUE(log.holds_after(50));
+  EXPECT_EQ(log.append({}), 51U);
+}
+
+TEST(RoutineFrame, DigestsAreRoutineAndChangesAreNot) {
+  EXPECT_TRUE(wire::is_routine(wire::encode(wire::Digest{})));
+  EXPECT_TRUE(wire::is_routine(wire::encode(wire::SharedDigest{})));
+  EXPECT_FALSE(wire::is_routine(wire::encode(wire::Append{})));
+  EXPECT_FALSE(wire::is_routine({}));
+}
+
+TEST(RouteTable, ExactTopicsOfAnyLengthComeAndGo) {
+  RouteTable table;
+  table.set_live(Slot(1), true);
+  for (const std::size_t length : {1U, 255U, 256U, 65535U}) {
+    const std::string topic(length, 't');
+    EXPECT_TRUE(table.add(topic, Slot(1)));
+    RouteMatch out;
+    table.match(topic, out);
+    EXPECT_TRUE(out.slots.contains(Slot(1))) << length;
+    EXPECT_TRUE(table.remove(topic, Slot(1)));
+    EXPECT_EQ(table.size(), 0U);
   }
 }
 

@@ -415,6 +415,10 @@ bool Replicator::end_of_turn() {
 }
 
 void Replicator::tick(Now now) {
+  // History is for peers that lack it. One that is down has acknowledged nothing; a new one gets a snapshot.
+  std::uint64_t everywhere = log_.last();
+  for (const auto& [node, peer] : peers_) everywhere = std::min(everywhere, peer.out.acknowledged);
+  log_.drop_through(everywhere);
   for (auto& [node, peer] : peers_) {
     Incoming& in = peer.in;
     if (!peer.up || !in.sync_requested || in.snapshot) {

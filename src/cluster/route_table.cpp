@@ -12,13 +12,44 @@ std::string_view filter_of(std::string_view group) {
   return shared ? shared->filter : std::string_view();
 }
 
+bool is_packed(std::string_view filter) {
+  return filter.size() <= PackedMap::key_bytes_max && !topic::has_wildcard(filter);
+}
+
 }  // namespace
 
+RouteTable::Row RouteTable::unpack(std::string_view value) {
+  return value.empty() ? Row() : take_packed<Row>(value);
+}
+
+RouteTable::Row RouteTable::row_of(std::string_view filter) const {
+  if (is_packed(filter)) return unpack(topics_.find(filter));
+  const Row* row = filters_.find(filter);
+  return row == nullptr ? Row() : *row;
+}
+
+void RouteTable::store(std::string_view filter, Row row) {
+  if (is_packed(filter)) {
+    topics_.set(filter, row.empty() ? std::string_view() : as_packed(row));
+  } else if (row.empty()) {
+    filters_.erase(filter);
+  } else {
+    filters_.insert(filter).first = row;
+  }
+}
+
+void RouteTable::for_each_row(const std::function<void(std::string_view, const Row&)>& visit) const {
+  topics_.for_each([&](std::string_view topic, std::string_view value) { visit(topic, unpack(value)); });
+  filters_.for_each(visit);
+}
+
 void RouteTable::match(std::string_view topic, RouteMatch& out) const {
-  filters_.match(topic, [&](const Row& row) {
+  const auto take = [&](const Row& row) {
     out.slots.unite(sets_.get(row.slots));
     if (row.groups != 0) groups_.match(row.groups, live_, out);
-  });
+  };
+  if (const std::string_view value = topics_.find(topic); !value.empty()) take(unpack(value));
+  if (!filters_.empty()) filters_.match(topic, take);
   if (some_away_) {
     out.away.unite(out.slots);
     out.away.intersect(away_);
@@ -27,54 +58,54 @@ void RouteTable::match(std::string_view topic, RouteMatch& out) const {
 }
 
 bool RouteTable::match_group(std::string_view group, RouteMatch& out) const {
-  const Row* row = filters_.find(filter_of(group));
-  return row != nullptr && row->groups != 0 && groups_.match(row->groups, group, live_, out);
+  const Row row = row_of(filter_of(group));
+  return row.groups != 0 && groups_.match(row.groups, group, live_, out);
 }
 
 bool RouteTable::add(std::string_view filter, Slot slot) {
-  Row& row = filters_.insert(filter).first;
+  Row row = row_of(filter);
   if (sets_.get(row.slots).contains(slot)) return false;
   row.slots = sets_.with(row.slots, slot);
+  store(filter, row);
   return true;
 }
 
 bool RouteTable::remove(std::string_view filter, Slot slot) {
-  Row* row = filters_.find(filter);
-  if (row == nullptr || !sets_.get(row->slots).contains(slot)) return false;
-  row->slots = sets_.without(row->slots, slot);
-  if (row->empty()) filters_.erase(filter);
+  Row row = row_of(filter);
+  if (!sets_.get(row.slots).contains(slot)) return false;
+  row.slots = sets_.without(row.slots, slot);
+  store(filter, row);
   return true;
 }
 
 void RouteTable::for_each(const std::function<void(std::string_view, const SlotSet&)>& visit) const {
-  filters_.for_each([&](std::string_view filter, const Row& row) {
+  for_each_row([&](std::string_view filter, const Row& row) {
     if (row.slots != 0) visit(filter, sets_.get(row.slots));
   });
 }
 
 SlotSet RouteTable::slots_of(std::string_view filter) const {
-  const Row* row = filters_.find(filter);
-  return row == nullptr ? SlotSet() : sets_.get(row->slots);
+  return sets_.get(row_of(filter).slots);
 }
 
 bool RouteTable::set_group(std::string_view group, const GroupSlot& slot) {
   if (slot.weight == group_weight(group, slot.slot)) return false;
   const std::string_view filter = filter_of(group);
   if (filter.empty()) return false;
-  Row& row = filters_.insert(filter).first;
+  Row row = row_of(filter);
   row.groups = groups_.set(row.groups, group, slot);
-  if (row.empty()) filters_.erase(filter);
+  store(filter, row);
   return true;
 }
 
 topic::GroupWeight RouteTable::group_weight(std::string_view group, Slot slot) const {
-  const Row* row = filters_.find(filter_of(group));
-  const GroupSlot* found = row == nullptr ? nullptr : groups_.find(row->groups, group, slot);
+  const Row row = row_of(filter_of(group));
+  const GroupSlot* found = groups_.find(row.groups, group, slot);
   return found == nullptr ? topic::GroupWeight() : found->weight;
 }
 
 void RouteTable::for_each_group(const std::function<void(std::string_view, const GroupSlot&)>& visit) const {
-  filters_.for_each([&](std::string_view, const Row& row) {
+  for_each_row([&](std::string_view, const Row& row) {
     if (row.groups != 0) groups_.for_each(row.groups, visit);
   });
 }

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "base/packed_map.hpp"
 #include "cluster/group_table.hpp"
 #include "cluster/routes.hpp"
 #include "cluster/slot_set_pool.hpp"
@@ -16,7 +17,9 @@ namespace meshmq::cluster {
 class RouteTable final : public RouteReader, public RouteWriter {
  public:
   /// `seed` keys the hashes: clients choose the filters. A secret of the process, outside of tests.
-  explicit RouteTable(std::uint64_t seed = 0) : filters_(seed) {}
+  explicit RouteTable(std::uint64_t seed = 0) : topics_(seed), filters_(seed) {}
+  /// Exact topics take memory once in two tables that get the same changes: see PackedMap.
+  void share_with(const RouteTable& twin) { topics_.share_with(twin.topics_); }
 
   void match(std::string_view topic, RouteMatch& out) const override;
   bool match_group(std::string_view group, RouteMatch& out) const override;
@@ -33,7 +36,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   void commit() override {}
 
   /// Distinct filters.
-  std::size_t size() const { return filters_.size(); }
+  std::size_t size() const { return topics_.size() + filters_.size(); }
 
  private:
   struct Row {
@@ -42,7 +45,14 @@ class RouteTable final : public RouteReader, public RouteWriter {
     bool empty() const { return slots == 0 && groups == 0; }
   };
 
-  topic::TopicTable<Row> filters_;
+  static Row unpack(std::string_view value);
+  /// An empty row stands for none, in both.
+  Row row_of(std::string_view filter) const;
+  void store(std::string_view filter, Row row);
+  void for_each_row(const std::function<void(std::string_view, const Row&)>& visit) const;
+
+  PackedMap topics_;
+  topic::TopicTable<Row> filters_;  ///< wildcards, and topics that are too long to be packed
   SlotSetPool sets_;
   GroupTable groups_;
   SlotSet live_;

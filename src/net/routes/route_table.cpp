@@ -61,6 +61,8 @@ bool SharedRouteReader::match_group(std::string_view group, cluster::RouteMatch&
 
 SharedRouteTable::SharedRouteTable(std::size_t readers, std::uint64_t seed)
     : copies_{cluster::RouteTable(seed), cluster::RouteTable(seed)}, current_(&copies_[0]) {
+  copies_[0].share_with(copies_[1]);
+  copies_[1].share_with(copies_[0]);
   readers_.reserve(readers);
   for (std::size_t i = 0; i < readers; ++i) readers_.push_back(std::make_unique<SharedRouteReader>(*this));
 }

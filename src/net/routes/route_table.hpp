@@ -53,8 +53,8 @@ class alignas(128) SharedRouteReader final : public cluster::RouteReader {
 
 /// Two copies of one table. Changes go to the copy that nobody reads and to a list; commit() shows that copy
 /// to the readers, waits until the last batch on the other one has ended, and repeats the list there. Thread
-/// rule: all of RouteWriter belongs to the control thread; each reader to its worker. Memory: twice the
-/// routes.
+/// rule: all of RouteWriter belongs to the control thread; each reader to its worker. Memory: exact topics
+/// once, wildcards twice.
 class SharedRouteTable final : public cluster::RouteWriter {
  public:
   /// Readers are numbered from 0 and live as long as the table.
