@@ -15,8 +15,8 @@ namespace {
 ClientInfo describe(const World& world, const Session& session) {
   const Config& zone = session.zone == nullptr ? world.zones.zone(0) : *session.zone;
   ClientInfo info{.client_id = session.client_id,
-                  .username = session.username,
-                  .peername = session.peername,
+                  .username = session.username.str(),
+                  .peername = session.peername.str(),
                   .clean_start = session.clean_start,
                   .keepalive_s = session.keepalive_s,
                   .session_expiry_interval_s = session.expiry_s,
@@ -121,8 +121,8 @@ void Clients::review(std::string_view client_id, const Review& judge, Now now) {
     const Session& session = *channel.session;
     const ReasonCode reason =
         judge({.client_id = session.client_id,
-               .username = session.username,
-               .peername = session.peername,
+               .username = session.username.str(),
+               .peername = session.peername.str(),
                .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
     if (reason == ReasonCode::success) return;
     const LogContext whom = about(session);

@@ -47,7 +47,7 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
   if (!channel.zone->enable_acl) return !topic::is_system(topic);
   ++metrics_.client_check_acl;
   const std::string address =
-      address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername);
+      address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername.view());
   const AclClient client{client_id, username, address};
   Standing* standing = standing_of(channel);
   if (standing == nullptr) return count(make(*channel.zone, client)->may_publish(topic));

@@ -129,7 +129,7 @@ Verdict Authenticating::begin_again(Channel& channel, const mqtt::Auth& packet) 
     return Fatal{ReasonCode::protocol_error, "AUTH begins anew during an authentication"};
   ask(channel, {.client_id = channel.session->client_id,
                 .username = channel.auth->username,
-                .peername = channel.session->peername,
+                .peername = channel.session->peername.str(),
                 .method = channel.auth->method,
                 .data = text(packet.authentication_data),
                 .again = true});
@@ -203,7 +203,8 @@ void Authenticating::count(const Admission& admission) {
 
 void Authenticating::refused(const Channel& channel, std::string_view client_id, std::string_view username,
                              const Admission& admission) {
-  const std::string& peer = channel.session == nullptr ? channel.peer->name : channel.session->peername;
+  const std::string_view peer =
+      channel.session == nullptr ? channel.peer->name : channel.session->peername.view();
   world_.log.about({client_id, peer, {}}, LogLevel::warning,
                    "client '{}' ({}) with user name '{}' is refused: {} ({})", client_id, peer, username,
                    admission.why, mqtt::to_string(admission.reason));

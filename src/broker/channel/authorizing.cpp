@@ -139,8 +139,8 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
   standing.asking = purpose;
   const Session& session = *channel.session;
   AdmissionRequest request{.client_id = session.client_id,
-                           .username = session.username,
-                           .peername = session.peername,
+                           .username = session.username.str(),
+                           .peername = session.peername.str(),
                            .zone = standing.zone,
                            .purpose = purpose,
                            .port = channel.listener_port,

@@ -27,7 +27,7 @@ std::vector<std::pair<std::string, Json>> common(const Session& session, const C
           {"proto_ver", static_cast<int>(channel.version)},
           {"sockport", channel.listener_port},
           {"ts", now.wall},
-          {"username", session.username.empty() ? std::string("undefined") : session.username}};
+          {"username", session.username.empty() ? std::string("undefined") : session.username.str()}};
 }
 
 }  // namespace

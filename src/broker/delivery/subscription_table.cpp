@@ -6,38 +6,13 @@
 
 namespace meshmq::broker {
 
-SubscriberList::~SubscriberList() {
-  if (capacity_ != 0) delete[] many;
-}
-
-void SubscriberList::add(Subscriber subscriber) {
-  const std::uint32_t room = capacity_ == 0 ? 1 : capacity_;
-  if (size_ == room) {
-    const std::uint32_t capacity = room * 2;
-    auto* larger = new Subscriber[capacity];
-    std::copy_n(data(), size_, larger);
-    if (capacity_ != 0) delete[] many;
-    many = larger;
-    capacity_ = capacity;
-  }
-  data()[size_++] = subscriber;
-}
-
 void SubscriberList::remove(std::uint32_t index) {
-  MESHMQ_ASSERT(index < size_, "no such subscriber");
-  Subscriber* all_of_them = data();
-  const Subscriber last = all_of_them[--size_];
-  if (index != size_) {
-    all_of_them[index] = last;
-    last.session->subscriptions[last.position].index = index;
-  }
-  if (capacity_ < 8 || size_ > capacity_ / 4) return;
-  const std::uint32_t capacity = capacity_ / 2;
-  auto* smaller = new Subscriber[capacity];
-  std::copy_n(many, size_, smaller);
-  delete[] many;
-  many = smaller;
-  capacity_ = capacity;
+  MESHMQ_ASSERT(index < size(), "no such subscriber");
+  const Subscriber last = all_.back();
+  all_.pop_back();
+  if (index == size()) return;
+  all_[index] = last;
+  last.session->subscriptions[last.position].index = index;
 }
 
 SubscriptionTable::Subscribed SubscriptionTable::subscribe(Session& session, std::string_view filter,

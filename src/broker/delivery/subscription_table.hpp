@@ -43,17 +43,16 @@ struct Subscriber {
 /// meaning.
 class SubscriberList {
  public:
-  SubscriberList() : one() {}
-  ~SubscriberList();
+  SubscriberList() = default;
   SubscriberList(const SubscriberList&) = delete;
   SubscriberList& operator=(const SubscriberList&) = delete;
 
-  std::span<Subscriber> all() { return {data(), size_}; }
-  std::size_t size() const { return size_; }
-  bool empty() const { return size_ == 0; }
-  Subscriber& operator[](std::size_t i) { return data()[i]; }
+  std::span<Subscriber> all() { return {all_.begin(), all_.size()}; }
+  std::size_t size() const { return all_.size(); }
+  bool empty() const { return all_.empty(); }
+  Subscriber& operator[](std::size_t i) { return all_[i]; }
 
-  void add(Subscriber subscriber);
+  void add(Subscriber subscriber) { all_.push_back(subscriber); }
   /// Fills the gap with the last one and tells that one's session where it is now.
   void remove(std::uint32_t index);
 
@@ -66,14 +65,7 @@ class SubscriberList {
   }
 
  private:
-  Subscriber* data() { return capacity_ == 0 ? &one : many; }
-
-  union {
-    Subscriber one;
-    Subscriber* many;
-  };
-  std::uint32_t size_ = 0;
-  std::uint32_t capacity_ = 0;  ///< of many; 0: one is used
+  OneOrMany<Subscriber> all_;
   SubscribeToken route_pending_;
 };
 

@@ -7,8 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "base/short_text.hpp"
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
+#include "broker/contract/one_or_many.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/traffic.hpp"
 #include "broker/session/awaiting_rel.hpp"
@@ -73,9 +75,9 @@ struct Session {
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint64_t serial = 0;    ///< age order; ties of time are broken by it
-  std::string username;
-  std::string peername;  ///< of the last connection
-  std::vector<SubscriptionRef> subscriptions;
+  ShortText username;
+  ShortText peername;  ///< of the last connection
+  OneOrMany<SubscriptionRef> subscriptions;
   std::unique_ptr<std::vector<SharedRef>> shared;  ///< absent: member of no group
   AwaitingRel awaiting_rel;
   std::unique_ptr<PendingWill> will;
@@ -111,7 +113,7 @@ struct Session {
 };
 
 // Allocations grow by 16 bytes.
-static_assert(sizeof(Session) <= 360);
+static_assert(sizeof(Session) <= 328);
 
 /// What waits at this QoS or above counts as got from now on, because it comes again if an older session
 /// elsewhere has it too. The session has an Arrival.

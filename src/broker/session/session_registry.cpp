@@ -19,7 +19,7 @@ Session* SessionRegistry::find(std::string_view client_id) const {
 
 Session& SessionRegistry::create(std::string_view client_id, WallMillis now) {
   auto session = std::make_unique<Session>();
-  session->client_id = client_id;
+  session->client_id = std::string(client_id);  // assigning the view would leave room to grow
   session->serial = next_serial_++;
   session->created_at = now;
   const bool is_new = by_id_.insert(session.get()).second;

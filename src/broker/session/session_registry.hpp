@@ -1,12 +1,12 @@
 #pragma once
 // All sessions of one worker by client id, and when the absent ones end.
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <string_view>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -65,7 +65,7 @@ class SessionRegistry {
     }
   };
 
-  std::unordered_set<Session*, IdHash, IdEqual> by_id_;
+  boost::unordered_flat_set<Session*, IdHash, IdEqual> by_id_;
   std::map<std::pair<TimePoint, std::uint64_t>, Session*> deadlines_;
   std::uint64_t next_serial_ = 1;
 };

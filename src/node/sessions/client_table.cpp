@@ -1,40 +1,74 @@
 #include "node/sessions/client_table.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <string>
 
 namespace meshmq::node {
 
+namespace {
+
+constexpr std::size_t holder_bytes = sizeof(Slot) + sizeof(ClientRow);
+
+ClientTable::Holder take_holder(std::string_view& bytes) {
+  return {take_packed<Slot>(bytes), take_packed<ClientRow>(bytes)};
+}
+
+}  // namespace
+
 std::optional<ClientRow> ClientTable::set(ClientKey key, Slot slot, const ClientRow& row) {
-  const auto [first, last] = rows_.equal_range(key);
-  const auto it = std::find_if(first, last, [&](const auto& item) { return item.second.slot == slot; });
-  if (it != last) return std::exchange(it->second.row, row);
-  rows_.emplace(key, Holder{slot, row});
-  return std::nullopt;
+  return exchange(key, slot, row);
 }
 
 std::optional<ClientRow> ClientTable::erase(ClientKey key, Slot slot) {
-  const auto [first, last] = rows_.equal_range(key);
-  const auto it = std::find_if(first, last, [&](const auto& item) { return item.second.slot == slot; });
-  if (it == last) return std::nullopt;
-  const ClientRow row = it->second.row;
-  rows_.erase(it);
-  return row;
+  return exchange(key, slot, std::nullopt);
+}
+
+std::optional<ClientRow> ClientTable::exchange(ClientKey key, Slot slot,
+                                               const std::optional<ClientRow>& row) {
+  std::optional<ClientRow> earlier;
+  std::string packed;
+  if (row) packed.append(as_packed(slot)).append(as_packed(*row));
+  for (std::string_view rest = holders_.find(as_packed(key)); !rest.empty();) {
+    const Holder holder = take_holder(rest);
+    if (holder.slot == slot) {
+      earlier = holder.row;
+    } else {
+      packed.append(as_packed(holder.slot)).append(as_packed(holder.row));
+    }
+  }
+  holders_.set(as_packed(key), packed);
+  if (row) ++size_;
+  if (earlier) --size_;
+  return earlier;
+}
+
+std::size_t ClientTable::holder_count(ClientKey key) const {
+  return holders_.find(as_packed(key)).size() / holder_bytes;
 }
 
 std::vector<ClientTable::Holder> ClientTable::holders(ClientKey key) const {
   std::vector<Holder> result;
-  const auto [first, last] = rows_.equal_range(key);
-  for (auto it = first; it != last; ++it) result.push_back(it->second);
+  for (std::string_view rest = holders_.find(as_packed(key)); !rest.empty();)
+    result.push_back(take_holder(rest));
   std::sort(result.begin(), result.end(),
             [](const Holder& a, const Holder& b) { return a.row.stamp > b.row.stamp; });
   return result;
 }
 
+void ClientTable::for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const {
+  holders_.for_each([&](std::string_view packed_key, std::string_view rest) {
+    const auto key = take_packed<ClientKey>(packed_key);
+    while (!rest.empty()) {
+      const Holder holder = take_holder(rest);
+      visit(key, holder.slot, holder.row);
+    }
+  });
+}
+
 void ClientTable::for_each(Slot slot, const cluster::ClientRows::Visit& visit) const {
-  for (const auto& [key, holder] : rows_) {
-    if (holder.slot == slot) visit(key, holder.row);
-  }
+  for_each_row([&](ClientKey key, Slot holder, const ClientRow& row) {
+    if (holder == slot) visit(key, row);
+  });
 }
 
 }  // namespace meshmq::node

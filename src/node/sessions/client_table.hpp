@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <unordered_map>
 #include <vector>
 
+#include "base/packed_map.hpp"
 #include "cluster/client_rows.hpp"
 
 namespace meshmq::node {
@@ -40,15 +40,18 @@ class ClientTable {
   /// The newest first.
   std::vector<Holder> holders(ClientKey key) const;
   void for_each(Slot slot, const cluster::ClientRows::Visit& visit) const;
-  void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const {
-    for (const auto& [key, holder] : rows_) visit(key, holder.slot, holder.row);
-  }
-  bool contains(ClientKey key) const { return rows_.contains(key); }
-  bool is_contested(ClientKey key) const { return rows_.count(key) > 1; }
-  std::size_t size() const { return rows_.size(); }
+  void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const;
+  bool contains(ClientKey key) const { return holder_count(key) > 0; }
+  bool is_contested(ClientKey key) const { return holder_count(key) > 1; }
+  std::size_t size() const { return size_; }
 
  private:
-  std::unordered_multimap<ClientKey, Holder> rows_;
+  std::size_t holder_count(ClientKey key) const;
+  /// Returns the row that `row` takes the place of.
+  std::optional<ClientRow> exchange(ClientKey key, Slot slot, const std::optional<ClientRow>& row);
+
+  PackedMap holders_;  ///< all of one key in one value
+  std::size_t size_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -29,9 +29,9 @@ void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now 
     return answer(node, f.request, same ? Outcome::none : Outcome::moved, same ? "" : out.node);
   }
   const auto own = own_.find(key_of(f.client_id));
-  if (own == own_.end()) return answer(node, f.request, Outcome::none);
-  if (f.stamp < own->second.stamp) return answer(node, f.request, Outcome::superseded);
-  if (own->second.over) {
+  if (!own) return answer(node, f.request, Outcome::none);
+  if (f.stamp < own->stamp) return answer(node, f.request, Outcome::superseded);
+  if (own->over) {
     // The newer session knows by now what is void.
     unregister_session(f.client_id);
     return answer(node, f.request, Outcome::none);
@@ -40,8 +40,7 @@ void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now 
   const bool rests = offered != offered_.end() && offered->second == node;
   if (offered != offered_.end()) offered_.erase(offered);
   // A node that knows no copies takes the original's clean start for the end of the woken session.
-  const std::uint64_t begun =
-      own->second.stamp.time + (is_woken(own->second.stamp) && !ports_.knows_lineage(node) ? 1 : 0);
+  const std::uint64_t begun = own->stamp.time + (is_woken(own->stamp) && !ports_.knows_lineage(node) ? 1 : 0);
   const bool ends = f.clean_start && (f.void_before == 0 || begun < f.void_before);
   const auto departure = rests ? broker::Departure::to_rest : broker::Departure::to_client;
   const Phase phase = !ends && is_behind(f.client_id, now) ? Phase::waiting : Phase::asked;
@@ -182,7 +181,7 @@ bool SessionMoves::newer_elsewhere(const std::string& client_id) const {
   const ClientKey key = key_of(client_id);
   const auto own = own_.find(key);
   const auto holders = table_.holders(key);
-  return own == own_.end() || (!holders.empty() && holders.front().row.stamp > own->second.stamp);
+  return !own || (!holders.empty() && holders.front().row.stamp > own->stamp);
 }
 
 void SessionMoves::lost_new_home(const std::string& node) {
@@ -220,21 +219,21 @@ void SessionMoves::take_back_all() {
 
 void SessionMoves::restore(const std::string& client_id, const ClientRow& row) {
   const ClientKey key = key_of(client_id);
-  own_[key] = {.stamp = row.stamp, .void_before = row.void_before, .client_id = client_id};
+  own_.put(key, {.stamp = row.stamp, .void_before = row.void_before, .client_id = client_id});
   ports_.observe(row.stamp);
   ports_.publish_row(key, row);
 }
 
 ClientRow SessionMoves::row_of(std::string_view client_id) const {
   const auto own = own_.find(key_of(client_id));
-  return own == own_.end() ? ClientRow{} : ClientRow{own->second.stamp, own->second.void_before};
+  return own ? ClientRow{own->stamp, own->void_before} : ClientRow{};
 }
 
 std::vector<std::string> SessionMoves::client_ids() const {
   std::vector<std::string> result;
-  for (const auto& [key, own] : own_) {
+  own_.for_each([&](const OwnSession& own) {
     if (!own.over && !is_leaving(own.client_id)) result.push_back(own.client_id);
-  }
+  });
   std::sort(result.begin(), result.end());
   return result;
 }

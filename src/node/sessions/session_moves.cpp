@@ -60,7 +60,7 @@ void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
   for (const ClientTable::Holder& holder : table_.holders(key)) {
     const std::string node(ports_.node_of(holder.slot));
     // What is older than ours is taken in later, without the client's having to wait.
-    if (own != own_.end() && !own->second.over && holder.row.stamp < own->second.stamp) break;
+    if (own && !own->over && holder.row.stamp < own->stamp) break;
     if (node.empty() || std::ranges::count(claim.without, node) != 0) continue;
     if (ports_.running(node)) {
       ask_for_row(client_id, claim, node, holder.row);
@@ -72,7 +72,7 @@ void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
     // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
     if (claim.awaits_copy && !claim.prolonged) return;
   }
-  if (needs_copy && own == own_.end() && ports_.wake_copy({})) claim.awaits_copy = true;
+  if (needs_copy && !own && ports_.wake_copy({})) claim.awaits_copy = true;
 }
 
 void SessionMoves::ask(const std::string& client_id, Claim& claim, const std::string& node,
@@ -156,11 +156,7 @@ void SessionMoves::handle(SessionRegistered& m, Now now) {
   if (on_change) on_change(m.client_id);
   const Claimant claimant{m.worker, m.token};
   const bool granted = it != claims_.end() && claimants_.contains(claimant);
-  Own& own = register_session(m.client_id, granted ? it->second.stamp : ports_.next_stamp(now));
-  if (m.clean_start && own.void_before < own.stamp.time) {
-    own.void_before = own.stamp.time;
-    ports_.publish_row(key_of(m.client_id), {own.stamp, own.void_before});
-  }
+  register_session(m.client_id, granted ? it->second.stamp : ports_.next_stamp(now), m.clean_start);
   if (granted) forget(it, claimant, now);
 }
 
@@ -221,7 +217,7 @@ void SessionMoves::take_in_images(const std::string& client_id, Claim& claim, No
   std::stable_sort(claim.came.begin(), claim.came.end(),
                    [](const auto& x, const auto& y) { return y.second.row < x.second.row; });
   const auto own = own_.find(key_of(client_id));
-  bool newer = own != own_.end() && own->second.stamp < claim.came.front().second.row;
+  bool newer = own && own->stamp < claim.came.front().second.row;
   Arrival& arrival = arrivals_[client_id];
   arrival.stamp = claim.stamp;
   arrival.since = now.mono;

@@ -23,6 +23,7 @@
 #include "cluster/client_rows.hpp"
 #include "node/contract/messages.hpp"
 #include "node/sessions/client_table.hpp"
+#include "node/sessions/own_sessions.hpp"
 #include "node/sessions/session_wire.hpp"
 
 namespace meshmq::node {
@@ -187,7 +188,7 @@ class SessionMoves final : public cluster::ClientRows {
   std::optional<RowStamp> newest_running(std::string_view client_id) const;
   bool has_session(std::string_view client_id) const {
     const auto own = own_.find(key_of(client_id));
-    return own != own_.end() && !own->second.over;
+    return own && !own->over;
   }
   void kick(const std::string& node, std::string_view client_id);
   /// Calls visit(client id) for each id that is asked to be kicked here.
@@ -278,24 +279,17 @@ class SessionMoves final : public cluster::ClientRows {
 
     bool has_left() const { return phase >= Phase::sent; }
   };
-  struct Own {
-    RowStamp stamp;
-    /// A clean start: what was there before is not to come back. A time, as in the row.
-    std::uint64_t void_before = 0;
-    std::string client_id;
-    /// The session has ended. Its row stays as long as another node, out of reach, has one that it made void.
-    bool over = false;
-  };
   using Claims = std::unordered_map<std::string, Claim>;
   using Arrivals = std::unordered_map<std::string, Arrival>;
   using Exports = std::unordered_map<std::string, Export>;
 
-  Own& register_session(const std::string& client_id, RowStamp stamp);
+  /// Returns the stamp that it has now.
+  RowStamp register_session(const std::string& client_id, RowStamp stamp, bool clean_start = false);
   void unregister_session(std::string_view client_id);
   /// The session has ended here, not moved.
   void end_own(std::string_view client_id);
   /// Another node has a session that this one made void.
-  bool voids_others(ClientKey key, const Own& own) const;
+  bool voids_others(ClientKey key, const OwnSession& own) const;
   void forget_if_needless(ClientKey key);
   /// Sessions of before then are over, as far as the rows tell.
   std::uint64_t void_before(ClientKey key) const;
@@ -363,7 +357,7 @@ class SessionMoves final : public cluster::ClientRows {
   std::uint64_t key_seed_;
   Logger log_;
   ClientTable table_;
-  std::unordered_map<ClientKey, Own> own_;
+  OwnSessions own_;
   Claims claims_;
   std::unordered_map<RequestId, std::string> claimed_by_;  ///< request -> client id
   Arrivals arrivals_;

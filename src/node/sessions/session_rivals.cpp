@@ -9,7 +9,7 @@ namespace meshmq::node {
 /// A session that is on its way has to try later: false.
 bool SessionMoves::take_in_rivals(const std::string& client_id, Now now) {
   const auto own = own_.find(key_of(client_id));
-  if (own == own_.end()) return true;
+  if (!own) return true;
   if (claims_.contains(client_id) || exports_.contains(client_id)) return false;
   const auto arrival = arrivals_.find(client_id);
   const auto still_relays = [&](const std::string& node) {
@@ -18,11 +18,11 @@ bool SessionMoves::take_in_rivals(const std::string& client_id, Now now) {
                        [&](const Source& source) { return source.node == node; });
   };
   Claim claim;
-  claim.stamp = own->second.stamp;
+  claim.stamp = own->stamp;
   claim.deadline = now.mono + answer_wait;
-  for (const ClientTable::Holder& holder : table_.holders(own->first)) {
+  for (const ClientTable::Holder& holder : table_.holders(key_of(client_id))) {
     const std::string node(ports_.node_of(holder.slot));
-    if (node.empty() || own->second.stamp < holder.row.stamp || still_relays(node)) continue;
+    if (node.empty() || own->stamp < holder.row.stamp || still_relays(node)) continue;
     if (ports_.running(node)) {
       ask_for_row(client_id, claim, node, holder.row);
     } else {
@@ -67,9 +67,11 @@ bool SessionMoves::wake(const std::string& home, const ClientRow& row, SessionWo
   if (woken.newer && row_of(client_id).stamp.time < row.void_before)
     ports_.to_home(client_id, SessionExport{client_id, true});
   ports_.observe(row.stamp);
-  own_[key].void_before = std::max(own_[key].void_before, row.void_before);
+  OwnSession own = own_.find(key).value_or(OwnSession());
+  own.void_before = std::max(own.void_before, row.void_before);
+  own_.put(key, own);
   Arrival& arrival = arrivals_[client_id];
-  arrival.stamp = register_session(client_id, row.stamp).stamp;
+  arrival.stamp = register_session(client_id, row.stamp);
   arrival.since = now.mono;
   arrival.sources.push_back(waking_.emplace_back(Source{home, ++last_request_}));
   arrived_from_[arrival.sources.back()] = client_id;

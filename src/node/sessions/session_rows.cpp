@@ -7,26 +7,31 @@
 
 namespace meshmq::node {
 
-SessionMoves::Own& SessionMoves::register_session(const std::string& client_id, RowStamp stamp) {
+RowStamp SessionMoves::register_session(const std::string& client_id, RowStamp stamp, bool clean_start) {
   const ClientKey key = key_of(client_id);
-  Own& own = own_[key];
+  OwnSession own = own_.find(key).value_or(OwnSession());
   own.stamp = std::max(own.stamp, stamp);
   own.over = false;
-  own.void_before = void_before(key);
-  if (own.client_id != client_id) own.client_id = client_id;
+  own.void_before = std::max(void_before(key), clean_start ? own.stamp.time : 0);
+  own.client_id = client_id;
+  own_.put(key, own);
   ports_.publish_row(key, {own.stamp, own.void_before});
-  if (table_.contains(key)) rivals_.insert(client_id);
-  return own;
+  // The table has this node's own row too.
+  for (const ClientTable::Holder& holder : table_.holders(key)) {
+    if (!ports_.node_of(holder.slot).empty()) rivals_.insert(client_id);
+  }
+  return own.stamp;
 }
 
 void SessionMoves::unregister_session(std::string_view client_id) {
   const ClientKey key = key_of(client_id);
-  if (own_.erase(key) == 0) return;
+  if (!own_.find(key)) return;
+  own_.erase(key);
   ports_.withdraw_row(key);
   if (on_change) on_change(client_id);
 }
 
-bool SessionMoves::voids_others(ClientKey key, const Own& own) const {
+bool SessionMoves::voids_others(ClientKey key, const OwnSession& own) const {
   const auto holders = table_.holders(key);
   return std::any_of(holders.begin(), holders.end(), [&](const ClientTable::Holder& holder) {
     return !ports_.node_of(holder.slot).empty() && holder.row.stamp.time < own.void_before;
@@ -35,17 +40,18 @@ bool SessionMoves::voids_others(ClientKey key, const Own& own) const {
 
 void SessionMoves::end_own(std::string_view client_id) {
   const ClientKey key = key_of(client_id);
-  const auto own = own_.find(key);
-  if (own == own_.end()) return;
-  own->second.over = true;
+  auto own = own_.find(key);
+  if (!own) return;
+  own->over = true;
+  own_.put(key, *own);
   if (on_change) on_change(client_id);
   forget_if_needless(key);
 }
 
 void SessionMoves::forget_if_needless(ClientKey key) {
   const auto own = own_.find(key);
-  if (own == own_.end() || !own->second.over || voids_others(key, own->second)) return;
-  own_.erase(own);
+  if (!own || !own->over || voids_others(key, *own)) return;
+  own_.erase(key);
   ports_.withdraw_row(key);
 }
 
@@ -57,7 +63,7 @@ std::optional<ClientRow> SessionMoves::erase(ClientKey key, Slot slot) {
 
 std::uint64_t SessionMoves::void_before(ClientKey key) const {
   const auto own = own_.find(key);
-  std::uint64_t result = own == own_.end() ? 0 : own->second.void_before;
+  std::uint64_t result = own ? own->void_before : 0;
   for (const ClientTable::Holder& holder : table_.holders(key)) {
     result = std::max(result, holder.row.void_before);
   }
@@ -71,7 +77,7 @@ std::uint64_t SessionMoves::void_before(ClientKey key, RowStamp older) const {
     return row.void_before == row.stamp.time && row.void_before == older.time && older < row.stamp;
   };
   const auto own = own_.find(key);
-  bool same_time = own != own_.end() && ends_it({own->second.stamp, own->second.void_before});
+  bool same_time = own && ends_it({own->stamp, own->void_before});
   for (const ClientTable::Holder& holder : table_.holders(key)) same_time = same_time || ends_it(holder.row);
   return same_time ? std::max(result, older.time + 1) : result;
 }
@@ -87,7 +93,7 @@ std::optional<ClientRow> SessionMoves::set(ClientKey key, Slot slot, const Clien
       behind_.emplace_back(ports_.node_of(slot), wire::Behind{key, newest.row.stamp});
   }
   const auto own = own_.find(key);
-  if (own != own_.end() && row.stamp < own->second.stamp) rivals_.insert(own->second.client_id);
+  if (own && row.stamp < own->stamp) rivals_.insert(own->client_id);
   return earlier;
 }
 
@@ -99,9 +105,9 @@ void SessionMoves::end_of_turn() {
 
 void SessionMoves::handle(const std::string&, const wire::Behind& f, Now now) {
   ports_.observe(f.newer);
-  const auto own = own_.find(f.key);
-  if (own == own_.end() || own->second.over || f.newer < own->second.stamp) return;
-  const std::string& client_id = own->second.client_id;
+  auto own = own_.find(f.key);
+  if (!own || own->over || f.newer < own->stamp) return;
+  const std::string& client_id = own->client_id;
   // Who has heard of it has let the stamps decide.
   const auto holders = table_.holders(f.key);
   if (!holders.empty() && f.newer <= holders.front().row.stamp) return;
@@ -109,10 +115,12 @@ void SessionMoves::handle(const std::string&, const wire::Behind& f, Now now) {
   if (const auto claim = claims_.find(client_id); claim != claims_.end() && claim->second.wanted())
     claim->second.stamp = ports_.next_stamp(now);
   if (!ports_.connack_waits(f.key)) return;
-  const bool clean_start = own->second.void_before == own->second.stamp.time;
-  own->second.stamp = ports_.next_stamp(now);
-  if (clean_start) own->second.void_before = own->second.stamp.time;
-  ports_.publish_row(f.key, {own->second.stamp, own->second.void_before});
+  const bool clean_start = own->void_before == own->stamp.time;
+  own->stamp = ports_.next_stamp(now);
+  if (clean_start) own->void_before = own->stamp.time;
+  own_.put(f.key, *own);
+  ports_.publish_row(f.key, {own->stamp, own->void_before});
+  rivals_.insert(client_id);
   ports_.wait_anew(f.key, now);
 }
 

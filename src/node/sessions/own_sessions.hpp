@@ -1,0 +1,51 @@
+#pragma once
+// The sessions of this node, as its control thread knows them.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/packed_map.hpp"
+#include "cluster/client_rows.hpp"
+
+namespace meshmq::node {
+
+struct OwnSession {
+  cluster::RowStamp stamp;
+  /// A clean start: what was there before is not to come back. A time, as in the row.
+  std::uint64_t void_before = 0;
+  /// The session has ended. Its row stays as long as another node, out of reach, has one that it made void.
+  bool over = false;
+  std::string client_id;
+};
+
+/// Hands out copies: a change counts when it is put(). Thread rule: one owner.
+class OwnSessions {
+ public:
+  std::optional<OwnSession> find(cluster::ClientKey key) const {
+    const std::string_view value = sessions_.find(as_packed(key));
+    return value.empty() ? std::nullopt : std::optional(unpack(value));
+  }
+  void put(cluster::ClientKey key, const OwnSession& own) {
+    std::string value;
+    value.reserve(sizeof own + own.client_id.size());
+    value.append(as_packed(own.stamp)).append(as_packed(own.void_before)).append(as_packed(own.over));
+    sessions_.set(as_packed(key), value.append(own.client_id));
+  }
+  void erase(cluster::ClientKey key) { sessions_.set(as_packed(key), {}); }
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    sessions_.for_each([&](std::string_view, std::string_view value) { visit(unpack(value)); });
+  }
+
+ private:
+  static OwnSession unpack(std::string_view value) {
+    return {take_packed<cluster::RowStamp>(value), take_packed<std::uint64_t>(value),
+            take_packed<bool>(value), std::string(value)};
+  }
+
+  PackedMap sessions_;
+};
+
+}  // namespace meshmq::node
