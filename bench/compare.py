@@ -34,6 +34,8 @@ REST_SECONDS = 8
 IDLE_CONNECTIONS = 15_000
 JOIN_SUBSCRIPTIONS = 100_000
 JOIN_CONNECTIONS = 100
+HELD_SUBSCRIPTIONS = JOIN_SUBSCRIPTIONS // 2
+REPLICATED_ROUTES = 5 * HELD_SUBSCRIPTIONS
 
 
 class Bench:
@@ -57,6 +59,9 @@ class Bench:
 
     def any_broker(self, title: str, line: str) -> AnyBroker:
         return AnyBroker(self._new_directory("broker"), title, line)
+
+    def bare_relay(self) -> AnyBroker:
+        return self.any_broker("bare relay", f"{shlex.quote(str(self.generator.with_name('bare_relay')))} {{port}}")
 
     def dist_tls(self):
         """Path of an ssl_dist_optfile whose nodes verify each other; None without the openssl command."""
@@ -136,8 +141,7 @@ def compare(bench, rows, makers, certificate=None, pieces=1):
 
 
 def paced(bench: Bench) -> list[str]:
-    relay = f"{shlex.quote(str(bench.generator.with_name('bare_relay')))} {{port}}"
-    makers = [*bench.contenders(), ("bare relay", lambda: bench.any_broker("bare relay", relay))]
+    makers = [*bench.contenders(), ("bare relay", bench.bare_relay)]
     return ["## Everyday rates", "", "The bare relay makes the system calls of a message and little else: the floor.",
             "", *compare(bench, loads.PACED, makers)]
 
@@ -231,7 +235,7 @@ def memory(bench):
 
 
 def idle(bench, connections, certificate=None, rounds=1):
-    makers = bench.contenders(tcp=certificate is None)
+    makers = bench.contenders(tcp=False) if certificate else [*bench.contenders(), ("bare relay", bench.bare_relay)]
     words = ("connect", "--connections", connections, *(["--tls"] if certificate else []))
     results = {title: [] for title, _ in makers}
     for title, maker in makers * rounds:
@@ -260,6 +264,34 @@ def rest(bench: Bench) -> list[str]:
                  f"{(one.wakes() - wakes[title]) / REST_SECONDS:.1f}"] for title, one in brokers.items()]
     return ["## At rest", "", f"{IDLE_CONNECTIONS:,} clients come and go.", "",
             *table(["broker", "MB at the start", "with them", f"{2 * REST_SECONDS} s later", "wakes per second"], rows)]
+
+
+def member(bench: Bench) -> list[str]:
+    """What it costs a node to have a peer."""
+    builds = [("MeshMQ", None), *bench.options.build]
+    return ["## A member of a cluster", "",
+            f"One of two nodes: at rest, then while the other has {REPLICATED_ROUTES:,} subscriptions of each kind. "
+            "Filters have some 23 bytes; private anonymous memory.", "",
+            *table(["broker", "wakes per second", "bytes per exact route", "per wildcard route"],
+                   [[title, *member_costs(bench, programs)] for title, programs in builds])]
+
+
+def member_costs(bench: Bench, programs: str | None) -> list[str]:
+    with contextlib.ExitStack() as running:
+        origin, replica = (running.enter_context(bench.node(name, programs=programs)) for name in ("b1", "b2"))
+        replica.ctl("cluster", "join", origin.name)
+        time.sleep(REST_SECONDS)
+        wakes = replica.wakes()
+        time.sleep(REST_SECONDS)
+        cells = [f"{(replica.wakes() - wakes) / REST_SECONDS:.1f}"]
+        for kinds, extra in enumerate(((), ("--wildcard",)), 1):
+            before = replica.private_bytes()
+            for _ in range(REPLICATED_ROUTES // HELD_SUBSCRIPTIONS):
+                running.callback(running.enter_context(subscribe_many(bench, [origin], extra)).terminate)
+            wait_until(lambda: replica.number("stats", "routes.count") == kinds * REPLICATED_ROUTES, "all routes")
+            time.sleep(REST_SECONDS)
+            cells.append(count((replica.private_bytes() - before) / REPLICATED_ROUTES))
+    return cells
 
 
 def join(bench):
@@ -301,8 +333,8 @@ def join(bench):
 
 
 def subscribe_many(bench, nodes, extra):
-    """Starts a generator that holds half of the subscriptions; returns when all are acknowledged."""
-    per_connection = JOIN_SUBSCRIPTIONS // 2 // JOIN_CONNECTIONS
+    """Starts a generator that holds HELD_SUBSCRIPTIONS; returns when all are acknowledged."""
+    per_connection = HELD_SUBSCRIPTIONS // JOIN_CONNECTIONS
     command = [bench.generator, "connect", "--connections", JOIN_CONNECTIONS, "--subscriptions", per_connection,
                "--hold", 3600, "--settle", 0, *extra]
     command += ["--sub-to", ",".join(f"127.0.0.1:{node.port}" for node in nodes)]
@@ -313,7 +345,7 @@ def subscribe_many(bench, nodes, extra):
 
 
 PARTS = {part.__name__: part
-         for part in (paced, pair, throughput, tls, websocket, retained, mesh, syscalls, memory, rest, join)}
+         for part in (paced, pair, throughput, tls, websocket, retained, mesh, syscalls, memory, rest, member, join)}
 
 
 def titled(text: str) -> tuple[str, str]:
@@ -341,7 +373,7 @@ def main():
     if skipped - PARTS.keys():
         parser.error(f"no such part: {', '.join(sorted(skipped - PARTS.keys()))}")
     if options.only == "mosquitto":
-        skipped |= {"mesh", "syscalls", "join"}
+        skipped |= {"mesh", "syscalls", "member", "join"}
     if options.only != "meshmq" and Mosquitto.program() is None:
         parser.error("mosquitto is not installed (--only meshmq does without)")
 
