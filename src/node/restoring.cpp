@@ -51,8 +51,9 @@ void Restoring::loaded(bool complete, Now now) {
   quarantine_.loaded(now);
   if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
   tables_.expire(now.wall, cluster_.deletions(now));
-  const std::size_t sessions = keeper_.size() + journal_.loaded(grace(), now);
-  copies_.loaded(!quarantine_.reason().empty(), now);
+  const bool damaged = !quarantine_.reason().empty();
+  const std::size_t sessions = keeper_.size() + journal_.loaded(damaged, grace(), now);
+  copies_.loaded(damaged, now);
   if (sessions == 0) return copies_.restored(now);
   log_.info("{} sessions come back from disk", sessions);
   for (std::uint16_t i = 0; i < config_.workers; ++i) {

@@ -235,6 +235,8 @@ void SessionCopies::report() {
   census_.note(own_fate, context_.journal.size() != 0);
   copy_wire::Report report{incarnation_,     feeds_.start(), feeds_.settled(),
                            feeds_.seeding(), has_room_,      census_.any_durable()};
+  // A damaged disk may lack rows of any term, so it makes no copy needless.
+  if (damaged_) report.start.term = 0;
   for (const auto& [id, copy] : held_.all()) {
     if (copy.complete) report.copies.push_back(copy);
   }

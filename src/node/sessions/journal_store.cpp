@@ -45,13 +45,25 @@ bool JournalStore::supersedes(std::string_view client_id, RowStamp image) {
   return false;
 }
 
-std::size_t JournalStore::loaded(Duration grace, Now now) {
+/// Any row of it may be missing, so it knows no better than its copy what was subscribed and what was got.
+void JournalStore::distrust(broker::ReplayedSession& replayed) const {
+  broker::Arrival& arrival = *replayed.session->arrival;
+  arrival.lineage.wake_from(config_.name);
+  arrival.seen.clear();
+  replayed.taken.clear();
+  replayed.head_changed = true;
+  remember_waiting(*replayed.session);
+}
+
+std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   if (ports_.journal_disk() == nullptr) return 0;
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
   disk_.tick(now);  // its patience counts from here
   open_workers(replayed);
-  for (broker::ReplayedSession& session : replayed.sessions)
+  for (broker::ReplayedSession& session : replayed.sessions) {
+    if (damaged && !cluster_.membership().alone()) distrust(session);
     restore(std::move(session), !replayed.stopped, grace);
+  }
   ask_for_receipts(size() + sessions_.keeper().size() != 0);
   // What seems to belong to nobody may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();

@@ -52,7 +52,7 @@ class JournalStore final : public ControlPart, private StorePort {
   /// gives its own up.
   bool supersedes(std::string_view client_id, RowStamp image);
   /// Returns how many sessions have come back. `grace`: as in SessionRestore.
-  std::size_t loaded(Duration grace, Now now);
+  std::size_t loaded(bool damaged, Duration grace, Now now);
   void routes_restored();
   /// The node has met its cluster.
   void resume_intakes();
@@ -100,6 +100,7 @@ class JournalStore final : public ControlPart, private StorePort {
 
   void store(StoreBatch batch) override;
   void open_workers(broker::Replayed& replayed);
+  void distrust(broker::ReplayedSession& replayed) const;
   void restore(broker::ReplayedSession replayed, bool crashed, Duration grace);
   void write_head(broker::JournalBatch::Head& head);
   void erase(broker::RowKind kind, broker::RowNumber row);
