@@ -25,6 +25,8 @@ bool is_headless(const std::string& path) {
   if (std::filesystem::exists(path + "/CURRENT", error)) return false;
   for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
     const std::string name = entry.path().filename().string();
+    // The first manifest stands before there is a CURRENT, and says nothing yet.
+    if (name == "MANIFEST-000001") continue;
     if (name.starts_with("MANIFEST") || name.ends_with(".sst") || name.ends_with(".log")) return true;
   }
   return false;
@@ -118,9 +120,10 @@ Result<void> Database::check(const std::string& node) {
   std::string found;
   const rocksdb::Status status = rocks_->db->Get({}, format_key, &found);
   if (status.IsNotFound()) {
-    const node::StoreBatch batch{{node::about_store, format_key, std::to_string(format)}};
-    if (auto begun = write({&batch, 1}, Sync::no); !begun) return begun;
-    return set_owner(node);
+    const node::StoreBatch batch{{node::about_store, format_key, std::to_string(format)},
+                                 {node::about_store, node_key, node}};
+    owner_ = node;
+    return write({&batch, 1}, Sync::yes);
   }
   if (!status.ok()) return failure(status, path_);
   int number = 0;

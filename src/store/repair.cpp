@@ -44,19 +44,6 @@ std::error_code copy_files(const fs::path& from, const fs::path& to, Copy how) {
   return error;
 }
 
-std::string free_name(const std::string& path) {
-  const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
-  std::tm utc{};
-  ::gmtime_r(&now, &utc);
-  char stamp[32];
-  std::strftime(stamp, sizeof stamp, "%Y%m%d-%H%M%S", &utc);
-  const std::string first = path + ".damaged-" + stamp;
-  std::string result = first;
-  std::error_code error;
-  for (int i = 2; fs::exists(result, error); ++i) result = fmt::format("{}-{}", first, i);
-  return result;
-}
-
 /// Halfway between two keys, as if they were fractions.
 std::string between(std::string a, std::string b) {
   const std::size_t size = std::max(a.size(), b.size()) + 1;
@@ -222,6 +209,19 @@ Result<Repaired> count(const std::string& path, const std::string& node, const s
 
 }  // namespace
 
+std::string dated_name(const std::string& path) {
+  const std::time_t now = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());
+  std::tm utc{};
+  ::gmtime_r(&now, &utc);
+  char stamp[32];
+  std::strftime(stamp, sizeof stamp, "%Y%m%d-%H%M%S", &utc);
+  const std::string first = path + "-" + stamp;
+  std::string result = first;
+  std::error_code error;
+  for (int i = 2; fs::exists(result, error); ++i) result = fmt::format("{}-{}", first, i);
+  return result;
+}
+
 void keep_files(const std::string& path) {
   std::error_code error;
   // A repair has ended between its last two steps.
@@ -264,7 +264,7 @@ Result<Repaired> repair(const std::string& path, const std::string& node, const 
   }
   auto result = count(fresh, node, damage);
   if (!result) return result;
-  result->kept = free_name(path);
+  result->kept = dated_name(path + ".damaged");
   fs::rename(before, result->kept, error);
   if (!error) fs::rename(path, work, error);
   if (!error) fs::rename(fresh, path, error);

@@ -14,6 +14,9 @@ namespace meshmq::store {
 void keep_files(const std::string& path);
 void forget_kept_files(const std::string& path);
 
+/// `<path>-<time>`, which no file has yet.
+std::string dated_name(const std::string& path);
+
 struct Repaired {
   std::string kept;  ///< where the damaged files are
   std::size_t rows = 0;

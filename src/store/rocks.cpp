@@ -55,7 +55,7 @@ rocksdb::DBOptions database_options() {
   options.max_open_files = 256;
   options.info_log = std::make_shared<Silence>();
   options.listeners.push_back(std::make_shared<NoRecovery>());
-  options.max_bgerror_resume_count = 0;
+  options.max_bgerror_resume_count = 0;  // last_opening.cpp knows this version by it
   options.bytes_per_sync = 1024 * 1024;
   return options;
 }

@@ -315,7 +315,7 @@ class SceneTest(unittest.TestCase):
 
     def tearDown(self):
         result = self._outcome.result
-        failed = any(test is self for test, _ in result.failures + result.errors)
+        failed = any(getattr(test, "test_case", test) is self for test, _ in result.failures + result.errors)
         problems = self.scene.close()
         if failed or problems:
             print(self.scene.logs(), f"kept: {self.scene.directory}", sep="\n", flush=True)

@@ -8,6 +8,7 @@
 #include "net/io/clock.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "server/disk/former_name.hpp"
+#include "store/last_opening.hpp"
 #include "store/repair.hpp"
 
 namespace meshmq::server {
@@ -36,6 +37,9 @@ Result<std::unique_ptr<NodeStore>> NodeStore::open(const config::Config& config,
 }
 
 Result<void> NodeStore::open(bool known) {
+  if (store::opened_by_version_without_journal(path_)) {
+    if (auto moved = sessions_.set_aside(); !moved) return moved;
+  }
   store::keep_files(path_);
   const bool missing = known && !std::filesystem::exists(path_ + "/CURRENT");
   auto opened = store::Database::open(path_, node_);

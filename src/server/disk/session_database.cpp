@@ -1,13 +1,33 @@
 #include "server/disk/session_database.hpp"
 
+#include <fmt/format.h>
+
+#include <filesystem>
+
 #include "store/repair.hpp"
 
 namespace meshmq::server {
+
+Result<void> SessionDatabase::set_aside() {
+  std::error_code error;
+  if (!std::filesystem::exists(path_, error)) return {};
+  const std::string directory = std::filesystem::path(path_).parent_path();
+  const std::string aside = store::dated_name(directory + ".stale");
+  std::filesystem::remove(reserve_, error);
+  std::filesystem::rename(directory, aside, error);
+  if (error) return fail(Errc::io, fmt::format("cannot rename the stale {}: {}", directory, error.message()));
+  log_.warning("{} is stale: a version without durable sessions has run here since. It is set aside as {}",
+               directory, aside);
+  return {};
+}
 
 Result<void> SessionDatabase::read(node::Control& control, std::string& last) {
   auto opened = store::Database::open(path_, node_);
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
   database_ = std::move(*opened);
+  // Copies are not read again until they wake, and then their home cannot give another.
+  auto copies = database_->for_each(node::StoreArea::copies, [](std::string_view, std::string_view) {});
+  if (!copies) return copies;
   const auto visit = [&](std::string_view key, std::string_view value) {
     last = key;
     control.load(node::StoreArea::journal, key, value);

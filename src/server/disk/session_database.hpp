@@ -22,6 +22,8 @@ class SessionDatabase {
   SessionDatabase(const std::string& directory, std::string node, Logger log)
       : path_(directory + "/store"), reserve_(directory + "/reserve"), node_(std::move(node)), log_(log) {}
 
+  /// The files get another name, because clients have gone on without them. Before load().
+  Result<void> set_aside();
   /// Opens it, and gives all rows to the core: of a damaged one those that can be had.
   Result<void> load(node::Control& control, const NoteDamage& note);
   void begin(store::CommitOptions options);
