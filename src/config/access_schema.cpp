@@ -139,7 +139,7 @@ constexpr Key access_table[] = {
     {"auth.max_pending",
      Type::integer,
      at_once,
-     "1000",
+     "10000",
      "Clients whose passwords are checked at a time, and as many in SCRAM; others are told that the server "
      "is busy",
      node_access<&N::auth_pending_max>,

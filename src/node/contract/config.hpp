@@ -81,7 +81,7 @@ struct Config {
 
   std::vector<ConfiguredUser> users;
   sasl::PasswordHashing password_hashing;            ///< auth.mnesia.password_hash, auth.argon2.*
-  std::size_t auth_pending_max = 1000;               ///< auth.max_pending: clients that wait for an answer
+  std::size_t auth_pending_max = 10'000;             ///< auth.max_pending: clients that wait for an answer
   Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: for each of them
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
   AuthCacheSettings auth_cache;
