@@ -5,6 +5,7 @@ import pathlib
 import signal
 
 from harness import SceneTest, eventually, eventually_equal, main
+from mqtt_client import PUBACK
 from scram import Scram
 
 BAD_PASSWORD = 0x86
@@ -121,20 +122,47 @@ class Defaults(SceneTest):
 
 
 class Start(SceneTest):
-    def test_the_very_first_clients_are_checked(self):
-        """Of many workers some have not run yet when the port could open."""
-        node = self.scene.node(settings={"node.workers": 32, "auth.user.1.username": "u", "auth.user.1.password": "p"})
-        node.settings["listener.tcp.external"] = f"{node.address}:1883"
+    """Of many workers some have not run yet when the port could open."""
+
+    def first_clients(self, node, workers, **login):
+        node.settings |= {"node.workers": workers, "listener.tcp.external": f"{node.address}:1883"}
         node.ports = {"listener.tcp.external": 1883}
+        node.launch()
+        clients = []
+        while len(clients) < 16 and node.running:
+            with contextlib.suppress(ConnectionRefusedError):
+                clients.append(node.open(f"c{len(clients)}", version=5))
+                clients[-1].start_connect(**login)
+                clients[-1].start_publish("t", "x", qos=1)
+        return clients
+
+    def test_the_very_first_clients_are_checked(self):
+        node = self.scene.node(settings={"auth.user.1.username": "u", "auth.user.1.password": "p"})
         for _ in range(5):
-            node.launch()
-            clients = []
-            while len(clients) < 16 and node.running:
-                with contextlib.suppress(ConnectionRefusedError):
-                    clients.append(node.open(f"c{len(clients)}", version=5))
-                    clients[-1].start_connect(username="u", password="wrong")
+            clients = self.first_clients(node, 32, username="u", password="wrong")
             self.assertEqual([client.wait_connack() != 0 for client in clients], [True] * 16)
             node.kill()
+
+    def assert_holds_at_once(self, words, code):
+        """An operator has said it while the node was away. At the second start it comes from the disk."""
+        node, other = self.scene.cluster(2, settings={"auth.argon2.memory": "64KB"})
+        node.kill()
+        other.ctl(*words.split())
+        for ending in ([other, node], [node]):
+            clients = self.first_clients(node, 8, username="u", password="wrong")
+            codes = [client.wait_connack() or sum(client.wait_for(PUBACK).body[2:3]) for client in clients]
+            self.assertEqual(codes, [code] * 16)
+            for one in ending:
+                one.stop()
+
+    def test_a_ban_holds_for_them(self):
+        self.assert_holds_at_once("banned add username u 0", BANNED)
+
+    def test_a_password_holds_for_them(self):
+        self.assert_holds_at_once("user add u p", BAD_PASSWORD)
+
+    def test_a_rule_holds_for_them(self):
+        self.assert_holds_at_once("acl add username u t pub deny", NOT_AUTHORIZED)
 
 
 class Cluster(SceneTest):
