@@ -21,18 +21,23 @@ endfunction()
 
 set(src ${CMAKE_SOURCE_DIR}/src)
 add_library(fuzzed_config INTERFACE)
+add_library(fuzzed_jwt INTERFACE)
 add_library(fuzzed_wire INTERFACE)
 if(MESHMQ_FUZZ)
   # Only what the fuzzers need of the larger rooms is compiled by clang.
   file(GLOB config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
   target_sources(fuzzed_config INTERFACE ${config_sources})
+  target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
+                                      ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(
     fuzzed_wire
     INTERFACE ${src}/cluster/forward.cpp ${src}/cluster/membership.cpp ${src}/cluster/wire.cpp
+              ${src}/node/copies/copy_wire.cpp
               ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/session_wire.cpp ${src}/node/wills/will_rows.cpp)
 else()
   target_link_libraries(fuzzed_config INTERFACE meshmq_config)
+  target_link_libraries(fuzzed_jwt INTERFACE meshmq_access)
   target_link_libraries(fuzzed_wire INTERFACE meshmq_node)
   add_test(NAME fuzz.replay COMMAND ${CMAKE_SOURCE_DIR}/fuzz/run.py ${CMAKE_BINARY_DIR} --replay)
   set_tests_properties(fuzz.replay PROPERTIES LABELS unit TIMEOUT 300)
@@ -47,12 +52,15 @@ meshmq_fuzzer(scram DEPS meshmq_sasl)
 meshmq_fuzzer(websocket DEPS meshmq_front)
 meshmq_fuzzer(erlang DEPS meshmq_erldist)
 meshmq_fuzzer(cluster_wire DEPS meshmq_broker fuzzed_wire)
+meshmq_fuzzer(journal DEPS meshmq_broker)
+meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
 add_executable(
   fuzz_seeds
   seeds.cpp
+  durable_seeds.cpp
   wire_seeds.cpp
   ${src}/mqtt/testing/packet_generator.cpp
   ${src}/mqtt/testing/packet_text.cpp)

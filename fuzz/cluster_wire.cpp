@@ -7,6 +7,7 @@
 #include "cluster/wire.hpp"
 #include "fuzz.hpp"
 #include "mqtt/message.hpp"
+#include "node/copies/copy_wire.hpp"
 #include "node/exclusive/exclusive_rows.hpp"
 #include "node/sessions/session_wire.hpp"
 #include "node/wills/will_rows.hpp"
@@ -47,15 +48,33 @@ void run_message(std::string_view bytes) {
       });
 }
 
-void run_session_image(std::string_view bytes) {
+void run_session_image(std::string_view bytes, WallMillis clock_ahead) {
   const ExactCopy copy(bytes);
-  (void)broker::image_owner(copy.bytes());
+  const Now now{TimePoint(Duration(1000)), 1000};
   broker::Session session;
-  (void)broker::restore_session(copy.bytes(), session, {TimePoint(Duration(1000)), 1000});
+  session.client_id = broker::image_owner(copy.bytes());
+  if (!broker::restore_session(copy.bytes(), session, now, clock_ahead)) return;
+  session.journal = std::make_unique<broker::JournalState>();
+  const std::string plain = broker::resting_image(session, nullptr, now);
+  const std::string moving = broker::with_lineage(plain, session, "a@10.0.0.1");
+  FUZZ_CHECK(broker::without_lineage(moving) == plain);
+  broker::Session arrived;
+  FUZZ_CHECK(broker::restore_session(moving, arrived, now).has_value());
+  FUZZ_CHECK(arrived.arrival->lineage.was_at("a@10.0.0.1"));
+  FUZZ_CHECK(arrived.inflight.size() == session.inflight.size());
+  FUZZ_CHECK(arrived.awaiting_rel.size() == session.awaiting_rel.size());
+}
+
+void run_copied_rows(std::string_view bytes) {
+  check_round_trip(bytes, node::copy_wire::read_rows, [](const node::StoreBatch& batch) {
+    std::string rows;
+    for (const node::StoreChange& change : batch) node::copy_wire::write_row(rows, change);
+    return rows;
+  });
 }
 
 void run(Input input) {
-  const std::size_t what = input.below(8);
+  const std::size_t what = input.below(11);
   const std::string_view bytes = input.rest();
   switch (what) {
     case 0:
@@ -72,11 +91,17 @@ void run(Input input) {
     case 4:
       return run_message(bytes);
     case 5:
-      return run_session_image(bytes);
+      return run_session_image(bytes, -500);
     case 6:
       return check_round_trip(bytes, node::decode_will, node::encode_will);
-    default:
+    case 7:
       return check_round_trip(bytes, node::decode_claim, node::encode_claim);
+    case 8:
+      return check_round_trip(bytes, node::copy_wire::decode, node::copy_wire::encode);
+    case 9:
+      return run_copied_rows(bytes);
+    default:
+      return run_session_image(bytes, 500);
   }
 }
 

@@ -105,6 +105,23 @@ void add_front(Seeds& seeds) {
   seeds.add("websocket", "\4\x10\3abc\xC0\0\x30\x80\1"s + std::string(130, 'x'));
 }
 
+void add_jwt(Seeds& seeds) {
+  seeds.add("jwt", std::string(1, '\0') + "eyJhbGciOiJIUzI1NiJ9.e30.c2ln");
+  const std::string issued =
+      "\1" + counted(R"({"alg":"HS256","kid":"a"})") + R"({"sub":"ann","aud":["mqtt"],)";
+  seeds.add("jwt", issued + R"("exp":2e3,"nbf":"5","iat":1,"acl":{"pub":["a/%c"],"sub":["eq #"],"all":[]}})");
+  seeds.add("jwt", issued + R"("acl":[{"permission":"allow","action":"publish","topic":"${username}/#"}]})");
+  seeds.add("jwt", "\1" + counted(R"({"alg":"none","crit":[]})") + "{}");
+  const std::string keys = "\2" + counted(std::string(64, 's')) + R"({"keys":[{"kty":)";
+  // The generator of P-256.
+  const std::string x = R"("x":"axfR8uEsQkf4vOblY6RA8ncDfYEt6zOg9KE5RdiYwpY"}]})";
+  const std::string y = R"("y":"T-NC4v4af5uO5-tKfA-eFivOM1drMV7Oy7ZAaDe_UfU",)";
+  seeds.add("jwt", keys + R"("EC","alg":"ES256","crv":"P-256",)" + y + x);
+  seeds.add("jwt", keys + R"("OKP","alg":"EdDSA","crv":"Ed25519",)" + x);
+  seeds.add("jwt", keys + R"("RSA","alg":"PS256","e":"AQAB","n":")" + std::string(85, 'x') + R"(Q"}]})");
+  seeds.add("jwt", keys + R"("oct","alg":"HS512","use":"sig","k":"c2ln"}]})");
+}
+
 void add_config(Seeds& seeds) {
   seeds.add("config", "node.name = meshmq@127.0.0.1\nnode.cookie = secret\nnode.workers = 2\n");
   seeds.add("config", "listener.tcp.external = 0.0.0.0:1883\nlistener.tcp.external.max_connections = 10\n");
@@ -130,6 +147,8 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_front(seeds);
   meshmq::fuzz::add_scram(seeds);
   meshmq::fuzz::add_config(seeds);
+  meshmq::fuzz::add_jwt(seeds);
+  meshmq::fuzz::add_durable_seeds(seeds);
   meshmq::fuzz::add_wire_seeds(seeds);
   return 0;
 }

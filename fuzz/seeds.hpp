@@ -2,6 +2,7 @@
 // Where first inputs go.
 
 #include <filesystem>
+#include <string>
 #include <string_view>
 
 namespace meshmq::fuzz {
@@ -18,6 +19,13 @@ class Seeds {
   int number_ = 0;
 };
 
+/// The form that Input::text() reads.
+inline std::string counted(std::string_view text) {
+  return static_cast<char>(text.size()) + std::string(text);
+}
+
+/// For fuzz_journal and fuzz_cluster_wire.
+void add_durable_seeds(Seeds& seeds);
 /// For fuzz_cluster_wire and fuzz_erlang.
 void add_wire_seeds(Seeds& seeds);
 

@@ -1,0 +1,94 @@
+// First inputs about durable sessions: a journal, frames about its copy, an image with a lineage.
+
+#include "broker/journal/journal_rows.hpp"
+#include "broker/transfer/session_image.hpp"
+#include "node/copies/copy_wire.hpp"
+#include "seeds.hpp"
+
+namespace meshmq::fuzz {
+
+namespace {
+
+using namespace std::string_literals;
+using broker::RowKind;
+
+broker::Outgoing outgoing_of(broker::RowNumber row) {
+  broker::Outgoing outgoing;
+  outgoing.qos = mqtt::QoS::exactly_once;
+  outgoing.message = mqtt::Message::make({.topic = "t", .payload = "x", .qos = outgoing.qos});
+  outgoing.subscription_ids.add(7);
+  outgoing.row = row;
+  return outgoing;
+}
+
+void make_busy(broker::Session& session) {
+  session.client_id = "c";
+  session.journal = std::make_unique<broker::JournalState>();
+  session.arrival = std::make_unique<broker::Arrival>();
+  session.arrival->lineage.wake_from("b@10.0.0.2");
+  session.will = std::make_unique<broker::PendingWill>(broker::PendingWill{outgoing_of(0).message, 5});
+  session.awaiting_rel.insert(9, {}, 77);
+  (void)session.inflight.restore(1, broker::InflightState::awaiting_pubrec, outgoing_of(3), {});
+  session.queue = std::make_unique<broker::MessageQueue>();
+  (void)session.queue->push(outgoing_of(4), 0);
+}
+
+void add_journal(Seeds& seeds, broker::Session& session) {
+  std::string rows;
+  const auto add = [&](RowKind kind, char number, const std::string& value) {
+    rows += {static_cast<char>(kind), number};
+    if (kind == RowKind::subscription) rows += counted("t/#");
+    rows += counted(value);
+  };
+  const broker::Outgoing outgoing = outgoing_of(3);
+  std::string receivers;
+  for (const char number : {'\1', '\2'}) {
+    session.client_id = std::to_string(number);
+    add(RowKind::head, number, head_value(session));
+    add(RowKind::subscription, number, "\1\x20\0\0\7"s);
+    add(RowKind::window, number, window_value(session));
+    write_receiver(receivers, static_cast<broker::RowNumber>(number), outgoing, number == 2);
+  }
+  for (const char number : {'\3', '\4'})
+    add(RowKind::message, number, broker::message_value(receivers, *outgoing.message));
+  std::string encoded;
+  outgoing.message->encode(encoded);
+  add(RowKind::taken, 5, "\1\1\0\0\0\0\0\0\0\7"s);
+  add(RowKind::intake, 6, broker::intake_value({6, outgoing.message}));
+  add(RowKind::outbox, 7, broker::outbox_value("b", encoded));
+  add(RowKind::late, 8, broker::late_value({8, "b", outgoing.message}));
+  for (const std::string& how : {"\0\0\0"s, "\0\0"s + counted("1"), "\1\x7F\0"s, "\2\x80\0"s})
+    seeds.add("journal", how + rows);
+}
+
+void add_copy_frames(Seeds& seeds) {
+  namespace wire = node::copy_wire;
+  std::string rows;
+  wire::write_row(rows, {node::StoreArea::journal, "key", "value"});
+  wire::write_row(rows, {node::StoreArea::journal, "erased"});
+  seeds.add("cluster_wire", "\x09" + rows);
+  const node::LogPosition position{1, 2, 3};
+  const std::vector<wire::Frame> frames = {
+      wire::Report{.start = position, .copies = {{"b", position}}, .fates = {{1, {"b", 2, position}}}},
+      wire::Rows{1, 2, true, position, rows},
+      wire::Copied{1, 2},
+      wire::Released{1},
+      wire::Wake{"b"},
+      wire::Twice{{1, 2}},
+  };
+  for (const wire::Frame& frame : frames) seeds.add("cluster_wire", "\x08" + wire::encode(frame));
+}
+
+}  // namespace
+
+void add_durable_seeds(Seeds& seeds) {
+  broker::Session session;
+  make_busy(session);
+  const std::string image = resting_image(session, nullptr, {TimePoint(Duration(1000)), 1000});
+  for (const char* kind : {"\x05", "\x0A"})
+    seeds.add("cluster_wire", kind + with_lineage(image, session, "a"));
+  add_journal(seeds, session);
+  add_copy_frames(seeds);
+}
+
+}  // namespace meshmq::fuzz
