@@ -125,9 +125,12 @@ void PackedMap::replace(std::size_t bucket, std::initializer_list<std::string_vi
 void PackedMap::add_bucket() {
   const std::size_t added = buckets_.size();
   buckets_.emplace_back();
+  std::string_view rows = rows_of(parent_bucket(added));
   std::string staying;
   std::string moving;
-  for (std::string_view rows = rows_of(parent_bucket(added)); !rows.empty();) {
+  staying.reserve(rows.size());
+  moving.reserve(rows.size());
+  while (!rows.empty()) {
     const PackedRow row = take_row(rows);
     (bucket_of(hash_bytes(row.key, seed_)) == added ? moving : staying) += row.whole;
   }

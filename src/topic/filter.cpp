@@ -35,6 +35,11 @@ bool has_valid_size_and_text(std::string_view topic) {
   return !topic.empty() && topic.size() <= topic_bytes_max && is_valid_utf8(topic);
 }
 
+/// find_first_of() would call memchr() for every byte.
+bool has_wildcard_sign(std::string_view text) {
+  return text.find('+') != std::string_view::npos || text.find('#') != std::string_view::npos;
+}
+
 bool is_whole_level(std::string_view filter, std::size_t at) {
   return (at == 0 || filter[at - 1] == '/') && (at + 1 == filter.size() || filter[at + 1] == '/');
 }
@@ -52,7 +57,7 @@ bool is_valid_utf8(std::string_view text) {
 }
 
 bool is_valid_name(std::string_view name) {
-  return has_valid_size_and_text(name) && name.find_first_of("+#") == std::string_view::npos;
+  return has_valid_size_and_text(name) && !has_wildcard_sign(name);
 }
 
 bool is_valid_filter(std::string_view filter) {
@@ -65,6 +70,7 @@ bool is_valid_filter(std::string_view filter) {
 }
 
 bool has_wildcard(std::string_view filter) {
+  if (!has_wildcard_sign(filter)) return false;
   for (std::size_t at = 0; at < filter.size(); ++at) {
     if ((filter[at] == '+' || filter[at] == '#') && is_whole_level(filter, at)) return true;
   }

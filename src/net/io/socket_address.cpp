@@ -11,20 +11,25 @@
 
 namespace meshmq::net {
 
+namespace {
+
+/// inet_ntop() goes through sprintf(), which a storm of clients feels.
+std::string format_ipv4(const std::uint8_t* bytes, in_port_t port) {
+  return fmt::format("{}.{}.{}.{}:{}", +bytes[0], +bytes[1], +bytes[2], +bytes[3], ntohs(port));
+}
+
+}  // namespace
+
 std::string format_address(const sockaddr_storage& address) {
-  char text[INET6_ADDRSTRLEN] = "";
   if (address.ss_family == AF_INET) {
     const auto& v4 = reinterpret_cast<const sockaddr_in&>(address);
-    inet_ntop(AF_INET, &v4.sin_addr, text, sizeof text);
-    return fmt::format("{}:{}", text, ntohs(v4.sin_port));
+    return format_ipv4(reinterpret_cast<const std::uint8_t*>(&v4.sin_addr), v4.sin_port);
   }
   if (address.ss_family == AF_UNIX) return reinterpret_cast<const sockaddr_un&>(address).sun_path;
   if (address.ss_family != AF_INET6) return "unknown";
   const auto& v6 = reinterpret_cast<const sockaddr_in6&>(address);
-  if (IN6_IS_ADDR_V4MAPPED(&v6.sin6_addr)) {
-    inet_ntop(AF_INET, v6.sin6_addr.s6_addr + 12, text, sizeof text);
-    return fmt::format("{}:{}", text, ntohs(v6.sin6_port));
-  }
+  if (IN6_IS_ADDR_V4MAPPED(&v6.sin6_addr)) return format_ipv4(v6.sin6_addr.s6_addr + 12, v6.sin6_port);
+  char text[INET6_ADDRSTRLEN] = "";
   inet_ntop(AF_INET6, &v6.sin6_addr, text, sizeof text);
   return fmt::format("[{}]:{}", text, ntohs(v6.sin6_port));
 }

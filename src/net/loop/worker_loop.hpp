@@ -52,7 +52,6 @@ class WorkerLoop final : public WorkerScope,
   bool lie_down();
   /// Handles what the poller has collected, the mail, and what was left over.
   void take_turn();
-  bool mail() const;
   bool stopping() const { return stopping_; }
   std::uint64_t turn_ended_us() const { return turn_ended_us_; }
 
@@ -115,6 +114,7 @@ class WorkerLoop final : public WorkerScope,
     return connections_.dirty() || taken_at_ < taken_messages_.size() || orders_at_ < taken_orders_.size() ||
            worker_->has_work();
   }
+  bool mail() const;
   void handle_events();
   void read_mail();
   void read_orders();

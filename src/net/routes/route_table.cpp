@@ -84,7 +84,7 @@ bool SharedRouteTable::remove(std::string_view filter, cluster::Slot slot) {
   // Recorded first: `filter` may lie in the table that is about to drop it.
   record(Kind::remove, filter, {.slot = slot});
   if (unread().remove(filter, slot)) return true;
-  filters_.resize(filters_.size() - changes_.back().filter_size);
+  filters_.erase(filters_.size() - changes_.back().filter_size);
   changes_.pop_back();
   return false;
 }
