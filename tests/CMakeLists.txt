@@ -90,6 +90,8 @@ meshmq_e2e_test(installing)
 meshmq_e2e_test(extensions)
 meshmq_e2e_test(storage threads)
 meshmq_e2e_test(durable threads)
+meshmq_e2e_test(durable_faults)
+meshmq_e2e_test(earlier_data)
 meshmq_e2e_test(wills threads)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.
