@@ -7,12 +7,14 @@ Writes bench/ACCESS.md.
 """
 
 import argparse
+import collections
 import contextlib
 import http.server
 import json
 import os
 import pathlib
 import resource
+import selectors
 import socket
 import statistics
 import subprocess
@@ -26,7 +28,8 @@ from brokers import BenchError, MeshNode, free_port, wait_until
 from report import ROOT, Report, add_out, place
 from restart import connect, packet, text
 
-CLIENTS, POOL, QUERY_SECONDS = 10_000, 64, 0.05
+CLIENTS, QUERY_SECONDS, RETRY_SECONDS = 10_000, 0.05, 1
+DEFAULT_CONN_RATE, DEFAULT_POOL, LARGE_POOL = 10_000, 8, 64
 ROUNDS = 3
 Settings = dict[str, object]
 
@@ -35,7 +38,7 @@ Settings = dict[str, object]
 def node_with(programs: pathlib.Path, settings: Settings) -> Iterator[MeshNode]:
     with tempfile.TemporaryDirectory(prefix="meshmq-access-") as name:
         node = MeshNode(pathlib.Path(name) / "node", programs, "access", free_port())
-        node.settings = {"auth.max_pending": CLIENTS, "auth.timeout": "1m", **settings}
+        node.settings = {"listener.tcp.external.max_conn_rate": DEFAULT_CONN_RATE, **settings}
         with node:
             yield node
 
@@ -48,7 +51,7 @@ def slow_postgres() -> Iterator[Settings]:
     with tempfile.TemporaryDirectory(prefix="meshmq-access-") as data:
         subprocess.run([*as_user, programs / "initdb", "--no-sync", "-Ubench", data], capture_output=True, check=True)
         where = ["-h", "127.0.0.1", "-p", port]
-        command = [*as_user, str(programs / "postgres"), "-D", data, "-k", data, "-N", str(3 * POOL), *where]
+        command = [*as_user, str(programs / "postgres"), "-D", data, "-k", data, "-N", str(3 * LARGE_POOL), *where]
         with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
             try:
                 wait_until(lambda: subprocess.call([programs / "pg_isready", "-q", *where]) == 0, "PostgreSQL answers")
@@ -56,7 +59,6 @@ def slow_postgres() -> Iterator[Settings]:
                     "auth.pgsql.server": f"127.0.0.1:{port}",
                     "auth.pgsql.username": "bench",
                     "auth.pgsql.database": "postgres",
-                    "auth.pgsql.pool": POOL,
                     "auth.pgsql.password_hash": "plain",
                     "auth.pgsql.auth_query": f"select cast('%u' as text) from pg_sleep({QUERY_SECONDS})",
                 }
@@ -73,67 +75,95 @@ class Agreeing(http.server.BaseHTTPRequestHandler):
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
 
 
-def echo_until(port: int, stop: synchronize.Event, results: "SimpleQueue[float]") -> None:
-    """A connected client's messages to itself, in a process of its own; tells the p99 of their times in ms."""
+def echo_until(port: int, stop: synchronize.Event, results: "SimpleQueue[list[float]]") -> None:
+    """A connected client's messages to itself, in a process of its own; tells their times in ms."""
     times: list[float] = []
     with connect(port, b"echo") as client:
         client.sendall(packet(0x82, b"\0\1" + text(b"echo") + b"\0"))
         client.recv(5)
-        results.put(0)
+        results.put([])
         while not stop.wait(0.001):
             start = time.perf_counter()
             client.sendall(packet(0x30, text(b"echo")))
             client.recv(8)
             times.append((time.perf_counter() - start) * 1000)
-    results.put(statistics.quantiles(times, n=100, method="inclusive")[98])
+    results.put(times)
 
 
-def all_come_in(port: int, names: int, sockets: contextlib.ExitStack) -> None:
-    clients = []
-    for number in range(CLIENTS):
-        name = text(b"u%d" % (number % names))
-        clients.append(sockets.enter_context(socket.create_connection(("127.0.0.1", port), 60)))
-        clients[-1].sendall(packet(0x10, text(b"MQTT") + b"\4\xc2\0\0" + text(b"c%d" % number) + name + name))
-    if refused := sum(client.recv(4) != b"\x20\2\0\0" for client in clients):
-        raise BenchError(f"{refused} clients were refused")
-
-
-def storm(node: MeshNode, names: int) -> tuple[float, float]:
-    """Seconds until all are in, and the p99 of a connected client meanwhile. Without names nobody comes."""
+@contextlib.contextmanager
+def probing(port: int, times: list[float]) -> Iterator[None]:
     stop = Event()
-    results: SimpleQueue[float] = SimpleQueue()
-    Process(target=echo_until, args=(node.port, stop, results), daemon=True).start()
+    results: SimpleQueue[list[float]] = SimpleQueue()
+    Process(target=echo_until, args=(port, stop, results), daemon=True).start()
     results.get()
-    with contextlib.ExitStack() as sockets:
-        start = time.perf_counter()
-        if names:
-            all_come_in(node.port, names, sockets)
-        else:
-            time.sleep(2)
-        stop.set()
-        seconds, p99 = time.perf_counter() - start, results.get()
-    return seconds, p99
+    yield
+    stop.set()
+    times += results.get()
+
+
+def all_come_in(port: int, names: int, sockets: contextlib.ExitStack) -> int:
+    """Returns how often a client was told to try again."""
+    due, refusals = collections.deque((0.0, number) for number in range(CLIENTS)), 0
+    waiting = sockets.enter_context(selectors.DefaultSelector())
+    while due or waiting.get_map():
+        while due and due[0][0] <= time.monotonic():
+            number = due.popleft()[1]
+            name = text(b"u%d" % (number % names))
+            client = sockets.enter_context(socket.create_connection(("127.0.0.1", port), 60))
+            client.sendall(packet(0x10, text(b"MQTT") + b"\4\xc2\0\0" + text(b"c%d" % number) + name + name))
+            waiting.register(client, selectors.EVENT_READ, (client, number))
+        for key, _ in waiting.select(0.01):
+            client, number = waiting.unregister(key.fd).data
+            if (answer := client.recv(4)) == b"\x20\2\0\0":
+                continue
+            refusals += 1
+            if answer != b"\x20\2\0\3" or refusals > 20 * CLIENTS:
+                raise BenchError(f"refusal {refusals}: {answer!r}")
+            client.close()
+            due.append((time.monotonic() + RETRY_SECONDS, number))
+    return refusals
+
+
+def spread(times: list[float]) -> str:
+    return f"{statistics.quantiles(times, n=100, method='inclusive')[98]:.2f} ({max(times):.1f})"
+
+
+def storm(node: MeshNode, names: int) -> list[str]:
+    """The last cells of a row. Without names nobody comes."""
+    here: list[float] = []
+    beside: list[float] = []
+    with node_with(node.programs, {}) as idle, contextlib.ExitStack() as sockets:
+        with probing(node.port, here), probing(idle.port, beside):
+            start = time.perf_counter()
+            if names:
+                refusals = all_come_in(node.port, names, sockets)
+                cells = [f"{time.perf_counter() - start:.2f} s", f"{refusals:,}"]
+            else:
+                time.sleep(2)
+                cells = ["", ""]
+    return [*cells, spread(here), spread(beside)]
 
 
 def storms(report: Report, programs: pathlib.Path) -> None:
     report.section(
         f"A storm of {CLIENTS:,} clients",
-        f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. The pool has {POOL} connections, which are
-        opened during the storm, and `auth.max_pending` is {CLIENTS}. Clients connect as fast as one script can.
-        One query is for the connected client.""",
+        f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. Settings are the defaults, with a pool of
+        {DEFAULT_POOL} unless the row says otherwise. Clients connect as fast as one script can; one that is told to try
+        again does so after {RETRY_SECONDS} s.
+        A connected client, which costs one query, sends itself a message, waits for it and pauses 1 ms. The control
+        does the same at an idle node meanwhile: its delay is the machine's. Both show p99 (longest) in ms.""",
     )
-    report.table("storm", "queries", "the database needs", "all are in after", "p99 of a connected client")
-    with node_with(programs, {}) as node:
-        report.row("none", "", "", "", f"{storm(node, 0)[1]:.2f} ms")
-        seconds, p99 = storm(node, 1)
-        report.row("without a backend", "", "", f"{seconds:.2f} s", f"{p99:.2f} ms")
+    report.table("storm", "queries", "the database needs", "all are in after", "retries", "connected client", "control")
+    for title, names in (("none", 0), ("without a backend", 1)):
+        with node_with(programs, {}) as node:
+            report.row(title, "", "", *storm(node, names))
     with slow_postgres() as keys:
-        for names in (10, 1000, CLIENTS):
-            with node_with(programs, keys) as node:
-                seconds, p99 = storm(node, names)
+        for names, pool in ((10, 0), (1000, 0), (CLIENTS, LARGE_POOL), (CLIENTS, 0)):
+            with node_with(programs, keys | ({"auth.pgsql.pool": pool} if pool else {})) as node:
+                cells = storm(node, names)
                 queries = node.number("metrics", "auth.pgsql.queries")
-            needed = -(-names // POOL) * QUERY_SECONDS
-            report.row(f"{names:,} user names", f"{queries:,}", f"{needed:.2f} s", f"{seconds:.2f} s", f"{p99:.2f} ms")
+            title = f"{names:,} user names" + (f", pool of {pool}" if pool else "")
+            report.row(title, f"{queries:,}", f"{-(-names // (pool or DEFAULT_POOL)) * QUERY_SECONDS:.2f} s", *cells)
 
 
 def load(programs: pathlib.Path, settings: Settings, *words: object) -> dict[str, float]:
