@@ -9,6 +9,7 @@ Writes bench/CLUSTER.md.
 
 import argparse
 import pathlib
+import socket
 import statistics
 import struct
 import tempfile
@@ -192,10 +193,17 @@ def measure_sessions(cluster, table, count):
     node = cluster.nodes[0]
     before = [private_bytes(one.pid) for one in cluster.nodes]
     begin = time.monotonic()
-    for n in range(count):
-        connect(node.port, b"session-%d" % n, clean=False).close()
+    for first in range(0, count, 200):
+        clients = [socket.create_connection(("127.0.0.1", node.port)) for _ in range(min(200, count - first))]
+        for n, client in enumerate(clients, first):
+            client.sendall(packet(0x10, text(b"MQTT") + bytes([4, 0, 0, 0]) + text(b"session-%d" % n)))
+        for client in clients:
+            assert client.recv(4)[3] == 0
+            # A reset frees the port at once.
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            client.close()
     seconds = time.monotonic() - begin
-    table.row(f"{count:,} clients that come and leave a session, one by one", f"{count / seconds:,.0f} a second")
+    table.row(f"{count:,} clients that come and leave a session, 200 at a time", f"{count / seconds:,.0f} a second")
     grown = [(private_bytes(one.pid) - old) / count for one, old in zip(cluster.nodes, before, strict=True)]
     figure = f"{grown[0]:.0f} / {statistics.mean(grown[1:]):.0f} bytes"
     table.row("memory of each on its node / on another node", figure)
