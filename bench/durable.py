@@ -1,118 +1,106 @@
 #!/usr/bin/env python3
-"""What durable sessions cost: on disk, in memory, and with mosquitto that saves after every change.
+"""What durable sessions cost: on disk, in memory, and with Debian's mosquitto, RabbitMQ and NATS.
 
-usage: durable.py [--bin DIRECTORY] [--out FILE]
+usage: durable.py [--bin DIRECTORY] [--patience SECONDS] [--out FILE]
 
-Writes bench/DURABLE.md.
+Writes bench/DURABLE.md. The packages rabbitmq-server and nats-server are measured if they are installed.
 """
 
 import argparse
 import concurrent.futures
 import contextlib
-import json
 import pathlib
-import re
+import resource
+import signal
 import socket
-import struct
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+import traceback
+from collections.abc import Callable
+from functools import partial
+from typing import TypeVar
 
-from brokers import Broker, MeshNode, Mosquitto, free_port
+from brokers import BenchError, MeshNode, free_port
+from durable_brokers import AnyDurable, installed, started
+from durable_loads import connected, half_asleep, kills, publishes, put_to_sleep, restart_time, sleeping, slow_reader
 from report import ROOT, Report, add_out, place
-from restart import PAYLOAD, connect, kill, packet, publish_all, text, timed
+from restart import kill, packet, publish_all, text
 
-KINDS = ("disk", "memory", "mosquitto")
-RESTORED_SESSIONS = 100_000
+KILLS = 10
 LOST_SESSIONS = 10_000
 LOST_MESSAGES = 5
+WITHOUT_QOS_2 = ("RabbitMQ", "NATS")
+Figure = TypeVar("Figure")
 
 
-@contextlib.contextmanager
-def started(kind: str, programs: pathlib.Path) -> Iterator[MeshNode | Mosquitto]:
-    broker: MeshNode | Mosquitto
-    with tempfile.TemporaryDirectory(prefix="meshmq-durable-") as name:
-        directory = pathlib.Path(name) / kind
-        if kind == "mosquitto":
-            broker = Mosquitto(directory)
-            broker.persistence = (
-                f"persistence true\npersistence_location {directory}/\nautosave_on_changes true\nautosave_interval 1"
-            )
-        else:
-            broker = MeshNode(directory, programs, kind, free_port())
-            broker.settings = {"zone.external.session_store": kind, "zone.external.max_mqueue_len": 0}
-        with broker:
-            yield broker
+class TooSlow(Exception):
+    """A load has taken longer than --patience."""
 
 
-def put_to_sleep(broker: Broker, topics: list[bytes]) -> None:
-    """A session for each topic; a hundred share one write of the disk."""
-    for first in range(0, len(topics), 100):
-        clients = [connect(broker.port, b"c%d" % n, clean=False) for n in range(first, min(first + 100, len(topics)))]
-        for client, topic in zip(clients, topics[first : first + 100], strict=True):
-            client.sendall(packet(0x82, b"\0\1" + text(topic) + b"\1"))
-        for client in clients:
-            client.recv(5)
-            client.sendall(b"\xe0\0")
-        for client in clients:
-            client.recv(1)
-            client.close()
+def give_up(*_: object) -> None:
+    raise TooSlow
 
 
-def publishes(topics: list[bytes]) -> list[bytes]:
-    return [packet(0x32, text(topic) + struct.pack(">H", n % 65535 + 1) + PAYLOAD) for n, topic in enumerate(topics)]
+def measure(kind: str, options: argparse.Namespace, load: Callable[[AnyDurable], Figure]) -> Figure | str:
+    """The figure of a fresh broker, or why there is none."""
+    signal.signal(signal.SIGALRM, give_up)
+    try:
+        with started(kind, options.bin) as broker, contextlib.ExitStack() as afterwards:
+            afterwards.callback(kill, broker)
+            afterwards.callback(signal.alarm, 0)
+            signal.alarm(options.patience)
+            return load(broker)
+    except TooSlow:
+        return "unfinished"
+    except (OSError, AssertionError, IndexError, BenchError, subprocess.CalledProcessError):
+        traceback.print_exc()
+    return "failed"
 
 
-def written(broker: Broker) -> int:
-    return int(re.findall(r"\nwrite_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text())[0])
+def ratio(above: float | str, below: float | str) -> str:
+    return "" if isinstance(above, str) or isinstance(below, str) else f"{above / below:.2f}"
 
 
-def sleeping(broker: Broker, sessions: int, count: int, window: int) -> tuple[float, float]:
-    put_to_sleep(broker, [b"t"] * sessions)
-    before = written(broker)
-    seconds = publish_all(broker.port, publishes([b"t"] * count), window)
-    return count / seconds, (written(broker) - before) / count
-
-
-def connected(broker: Broker, programs: pathlib.Path, qos: int, clean: bool) -> tuple[float, float]:
-    put_to_sleep(broker, [b"elsewhere"])
-    before = written(broker)
-    command = [programs / "meshmq_bench", "p2p", "-c", 20, "-q", qos, "--window", 20, "-d", 2, "--clean", int(clean)]
-    done = subprocess.run([*map(str, command), "-p", str(broker.port), "--json"], capture_output=True, check=True)
-    result = json.loads(done.stdout)
-    return result["delivered"] / result["seconds"], (written(broker) - before) / result["delivered"]
-
-
-def compare(report: Report, programs: pathlib.Path) -> None:
-    loads: dict[str, Callable[[Broker], tuple[float, float]]] = {
+def compare(report: Report, options: argparse.Namespace) -> None:
+    loads: dict[str, Callable[[AnyDurable], tuple[float, float]]] = {
         "QoS 1 to a sleeping session, window 1": lambda broker: sleeping(broker, 1, 2000, 1),
         "QoS 1 to a sleeping session, window 100": lambda broker: sleeping(broker, 1, 4000, 100),
+        "QoS 1 to a client that answers in 1 ms, 32 at a time": slow_reader,
         "QoS 1 to 1,000 sleeping sessions, window 1": lambda broker: sleeping(broker, 1000, 100, 1),
-        "20 connected pairs, QoS 1, window 20": lambda broker: connected(broker, programs, 1, False),
-        "20 connected pairs, QoS 2, window 20": lambda broker: connected(broker, programs, 2, False),
-        "20 clean pairs beside a sleeping session, QoS 1": lambda broker: connected(broker, programs, 1, True),
+        "QoS 1 to 10,000 sessions, half asleep, window 1": lambda broker: half_asleep(broker, 10_000),
+        "20 connected pairs, QoS 1, window 20": lambda broker: connected(broker, options.bin, 1, False),
+        "20 connected pairs, QoS 2, window 20": lambda broker: connected(broker, options.bin, 2, False),
+        "20 clean pairs beside a sleeping session, QoS 1": lambda broker: connected(broker, options.bin, 1, True),
     }
-    report.table("messages a second (bytes written for each)", *KINDS, "disk / memory", "disk / mosquitto")
+    kinds = ["disk", "memory", *installed()]
+    report.table("messages a second (bytes written for each)", *kinds, *(f"disk / {kind}" for kind in kinds[1:]))
     for title, load in loads.items():
-        figures = []
-        for kind in KINDS:
-            with started(kind, programs) as broker:
-                figures.append(load(broker))
-        ratios = [f"{figures[0][0] / rate:.2f}" for rate, _ in figures[1:]]
-        report.row(title, *(f"{rate:,.0f} ({size:,.0f})" for rate, size in figures), *ratios)
+        unable = WITHOUT_QOS_2 if "QoS 2" in title else ()
+        measured = {kind: measure(kind, options, load) for kind in kinds if kind not in unable}
+        figures = [measured.get(kind, "no QoS 2") for kind in kinds]
+        rates: list[float | str] = [one if isinstance(one, str) else one[0] for one in figures]
+        cells = [one if isinstance(one, str) else f"{one[0]:,.1f} ({one[1]:,.0f})" for one in figures]
+        report.row(title, *cells, *(ratio(rates[0], rate) for rate in rates[1:]))
 
 
-def restore(report: Report, programs: pathlib.Path) -> None:
-    report.section("Start after kill -9")
-    report.table(f"{RESTORED_SESSIONS:,} sessions", "until clients are accepted")
-    topics = [b"s/%d" % n for n in range(RESTORED_SESSIONS)]
-    with started("disk", programs) as node:
-        put_to_sleep(node, topics)
-        for messages in (0, 10):
-            publish_all(node.port, publishes(topics * messages), 100)
-            kill(node)
-            report.row(f"with {messages} messages each", f"{timed(node.start):.2f} s")
+def crash(report: Report, options: argparse.Namespace) -> None:
+    about = "A publisher sends 32 messages of QoS 1 to a connected session, waits for their PUBACKs and pauses 5 ms."
+    report.section(f"{KILLS} times kill -9", about)
+    report.table("messages", "acknowledged", "of these lost", "repeated")
+    for kind in ("disk", *installed()):
+        counts = measure(kind, options, partial(kills, count=KILLS))
+        report.row(kind, *([counts, "", ""] if isinstance(counts, str) else [f"{count:,}" for count in counts]))
+
+
+def restore(report: Report, options: argparse.Namespace) -> None:
+    report.section("Start after kill -9", "Each session has 10 messages.")
+    kinds = ["disk", *installed()]
+    report.table("until a client has its queue", *kinds, *(f"{kind} / disk" for kind in kinds[1:]))
+    for sessions in (2000, 100_000):
+        times = [measure(kind, options, partial(restart_time, sessions=sessions, messages=10)) for kind in kinds]
+        cells = [one if isinstance(one, str) else f"{one:.2f} s" for one in times]
+        report.row(f"{sessions:,} sessions", *cells, *(ratio(one, times[0]) for one in times[1:]))
 
 
 def time_to_queue(port: int, number: int) -> float:
@@ -150,12 +138,20 @@ def lose_node(report: Report, programs: pathlib.Path) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
+    parser.add_argument("--patience", type=int, default=120, metavar="SECONDS", help="for one load on one broker")
     add_out(parser)
     options = parser.parse_args()
-    about = f"One node, one round, 100 bytes, MQTT 3.1.1; mosquitto {Mosquitto.version()} with `autosave_on_changes`."
-    report = Report("Durable sessions", about)
-    compare(report, options.bin)
-    restore(report, options.bin)
+    files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    report = Report(
+        "Durable sessions",
+        f"""One node, one round, 100 bytes, MQTT 3.1.1. `disk` and `memory` are MeshMQ's `session_store`. The others:
+        {", ".join(map(" ".join, installed().items()))}. mosquitto has `autosave_on_changes`. A load is unfinished
+        if it takes more than {options.patience} s with the making of its sessions.""",
+    )
+    compare(report, options)
+    crash(report, options)
+    restore(report, options)
     lose_node(report, options.bin)
     report.write(place(options, "DURABLE.md"))
 

@@ -8,7 +8,6 @@ Writes bench/RESTART.md.
 
 import argparse
 import pathlib
-import select
 import signal
 import socket
 import struct
@@ -58,7 +57,6 @@ def publish_all(port, packets, window):
             chunk = packets[sent : sent + room]
             connection.sendall(b"".join(chunk))
             sent += len(chunk)
-        select.select([connection], [], [], 30)
         rest += connection.recv(1 << 16)
         acknowledged += len(rest) // 4
         rest = rest[len(rest) // 4 * 4 :]
