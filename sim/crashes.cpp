@@ -180,6 +180,7 @@ void Crashes::come_to_rest() {
 }
 
 Outcome Crashes::run() {
+  note(fmt::format("{} nodes, {} copies", names_.size(), copies_));
   warm_up_cluster();
   rough_until_ = scheduler.now_us() + rough_time_;
   scheduler.after(300_ms, [this] { misfortune(); });

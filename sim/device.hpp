@@ -23,7 +23,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
   Device(std::string id, mqtt::Version version, std::string filter, Listener listener)
       : id_(std::move(id)), version_(version), filter_(std::move(filter)), listener_(std::move(listener)) {}
 
-  /// SubscribeControl at QoS 2, unless its session has that already.
+  /// The device subscribes at QoS 2, unless its session has that already.
   void connect(const std::shared_ptr<Process>& process);
   void vanish();
   void publish(MessageId message, const std::string& topic, mqtt::QoS qos);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sim/trace.hpp"
 
 namespace meshmq::sim {
 
@@ -300,6 +301,8 @@ void Process::drop_clients() {
 // ---------------------------------------------------------------- links
 
 void Process::to_worker(node::WorkerIndex worker, node::ToWorker message) {
+  if (const std::string text = universe_.traces() ? describe(message) : ""; !text.empty())
+    universe_.log(name(), LogLevel::debug, text);
   auto shared = std::make_shared<node::ToWorker>(std::move(message));
   later(last_to_worker_[worker.value], [this, worker, shared] {
     shells_[worker.value]->run([&](node::Worker& w, Now n) { w.handle(std::move(*shared), n); });

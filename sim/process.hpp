@@ -56,6 +56,7 @@ class Universe {
   /// What a provider of discovery tells this node now.
   virtual Result<cluster::Discovered> discover() = 0;
   virtual void log(const std::string& node, LogLevel level, std::string_view text) = 0;
+  virtual bool traces() const { return false; }
   Scheduler scheduler;
 };
 

@@ -35,6 +35,7 @@ class Scenario : public Universe {
   void operation_done(const std::string&, node::OperationId, const Result<void>&) override {}
   Result<cluster::Discovered> discover() override { return cluster::Discovered{}; }
   void log(const std::string& node, LogLevel level, std::string_view text) override;
+  bool traces() const override { return verbose_; }
 
  protected:
   Scenario(std::uint64_t seed, bool verbose)

@@ -27,18 +27,24 @@ class Scheduler {
   using Action = std::function<void()>;
 
   void at(Micros when, Action action) {
-    events_.push({when < now_ ? now_ : when, next_++, std::move(action)});
+    if (free_.empty()) {
+      free_.push_back(static_cast<std::uint32_t>(actions_.size()));
+      actions_.emplace_back();
+    }
+    actions_[free_.back()] = std::move(action);
+    events_.push({when < now_ ? now_ : when, next_++, free_.back()});
+    free_.pop_back();
   }
   void after(Micros delay, Action action) { at(now_ + delay, std::move(action)); }
 
   void run_until(Micros end) {
     while (!events_.empty() && events_.top().when <= end) {
-      // The queue gives out const references only; the action is moved out of an element about to be popped.
-      Event event = std::move(const_cast<Event&>(events_.top()));
+      const Event event = events_.top();
       events_.pop();
+      free_.push_back(event.action);
       now_ = event.when;
       ++executed_;
-      event.action();
+      std::exchange(actions_[event.action], nullptr)();
     }
     now_ = end;
   }
@@ -50,16 +56,18 @@ class Scheduler {
  private:
   struct Event {
     Micros when;
-    std::uint64_t order;
-    Action action;
+    std::uint32_t order;
+    std::uint32_t action;  ///< in actions_: small events are quick to sort
     bool operator<(const Event& other) const {
       return when != other.when ? when > other.when : order > other.order;
     }
   };
 
   std::priority_queue<Event> events_;
+  std::vector<Action> actions_;
+  std::vector<std::uint32_t> free_;
   Micros now_ = 0;
-  std::uint64_t next_ = 0;
+  std::uint32_t next_ = 0;
   std::uint64_t executed_ = 0;
 };
 

@@ -1,0 +1,37 @@
+#include "sim/trace.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <boost/core/demangle.hpp>
+#include <typeinfo>
+#include <variant>
+
+namespace meshmq::sim {
+
+namespace {
+
+template <class Message>
+std::string description_of([[maybe_unused]] const Message& m) {
+  std::string text;
+  if constexpr (requires { m.client_id; }) {
+    const std::string type = boost::core::demangle(typeid(m).name());
+    text = type.substr(type.rfind(':') + 1) + " " + m.client_id;
+  }
+  if constexpr (requires { m.newer; }) text += m.newer ? " (newer)" : "";
+  return text;
+}
+
+std::string description_of(const node::WhereaboutsChanged& m) {
+  return fmt::format("unsure [{}] missing [{}] woken [{}] keepers [{}]{}", fmt::join(m.now->unsure, " "),
+                     fmt::join(m.now->missing, " "), fmt::join(m.now->woken, " "),
+                     fmt::join(m.now->keepers, " "), m.now->complete ? " complete" : "");
+}
+
+}  // namespace
+
+std::string describe(const node::ToWorker& message) {
+  return std::visit([](const auto& m) { return description_of(m); }, message);
+}
+
+}  // namespace meshmq::sim
