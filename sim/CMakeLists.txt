@@ -23,7 +23,7 @@ endfunction()
 
 meshmq_sim_test(
   seeds SEEDS 1000
-  FIXED 21 55 61 110 239 303 331
+  FIXED 21 55 61 110 239 303 331 2492 2566 4749
         344 461 678 821 884 1085 1320 1985 2139 2265 2912 5044 6134 6375 10782 10847 11458 11892 14370
         14385 16462 20077 20079 23915 25895 30437 900434)
 meshmq_sim_test(three_nodes OPTIONS --nodes 3 FIXED 211190)
@@ -34,8 +34,10 @@ meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 146 1391 1575 4
 meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
-meshmq_sim_test(crashes SEEDS 200 OPTIONS --crashes FIXED 60 94 118 184 226 236)
-meshmq_sim_test(losses SEEDS 300 OPTIONS --losses FIXED 11 14 26 31 68 106 135 289 442 462)
+meshmq_sim_test(crashes SEEDS 200 OPTIONS --crashes FIXED 60 94 118 184 226 236 2166 2180 2401 2798 2927 3071 3347 3493 6294 8687)
+meshmq_sim_test(
+  losses SEEDS 300 OPTIONS --losses
+  FIXED 11 14 26 31 68 106 135 289 442 462 2017 2113 2149 2283 2584 2788 3060 3456)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)
 meshmq_sim_test(balance SEEDS 20 OPTIONS --balance)
 meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 159 228 746 1244)

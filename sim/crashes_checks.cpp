@@ -25,6 +25,7 @@ void Crashes::check_messages(Faults& faults) {
   for (const User& user : users_) {
     if (!user.device->ready() || user.device->in_flight() != 0)
       faults.push_back(user.device->id() + " is never answered");
+    if (user.device->unreleased() != 0) faults.push_back(user.device->id() + " holds a packet id for ever");
   }
 }
 

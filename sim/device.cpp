@@ -8,6 +8,12 @@
 
 namespace meshmq::sim {
 
+namespace {
+
+constexpr std::size_t payload_bytes = 40;  ///< large enough to be paged
+
+}  // namespace
+
 void Device::connect(const std::shared_ptr<Process>& process) {
   process_ = process;
   connection_ = process->connect(shared_from_this());
@@ -41,7 +47,7 @@ void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos)
 
 void Device::transmit(const Sent& sent, bool again) {
   if (sent.released) return send(mqtt::Ack{.type = mqtt::PacketType::pubrel, .packet_id = sent.packet_id});
-  const std::string payload = fmt::format("{:<40}", sent.message);  // large enough to be paged
+  const std::string payload = fmt::format("{:<{}}", sent.message, payload_bytes);
   mqtt::Publish packet{.topic = sent.topic, .payload = payload, .qos = sent.qos};
   packet.packet_id = sent.packet_id;
   packet.dup = again;
@@ -75,6 +81,7 @@ void Device::handle(const mqtt::Suback& packet) {
 }
 
 void Device::handle(const mqtt::Publish& packet) {
+  if (packet.payload.size() != payload_bytes) return listener_.violated("gets a wrong payload");
   const MessageId message = std::stoull(std::string(packet.payload));
   const bool once = packet.qos == mqtt::QoS::exactly_once;
   send(mqtt::Ack{.type = once ? mqtt::PacketType::pubrec : mqtt::PacketType::puback,

@@ -33,6 +33,8 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
   bool idle() const { return connection_ == nullptr; }
   bool ready() const { return ready_; }
   bool subscribed() const { return subscribed_; }
+  /// Packet ids of QoS 2 that it has received and that no PUBREL has freed.
+  std::size_t unreleased() const { return unreleased_.size(); }
   std::size_t in_flight() const { return sent_.size(); }
 
   void bytes(const std::string& data) override;

@@ -108,6 +108,7 @@ int main(int argc, char** argv) {
     for (std::size_t i = 0; i < outcome.violations.size() && i < 5; ++i) {
       std::printf("  %s\n", outcome.violations[i].c_str());
     }
+    (void)std::fflush(stdout);
     if (failed >= 20) break;
   }
   const double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();

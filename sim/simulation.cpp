@@ -85,7 +85,6 @@ void Simulation::build() {
     config.log_entries_max = random_.percent(50) ? 10 : 1000;
     config.forward_keep = std::chrono::seconds(600);
     config.autoclean = weather_.cleaning ? autoclean : Duration(0);
-    config.broker.late_messages_max = config.forward_keep;
     if (options_.discovery) config.discovery.provider = "static";
     config.broker.shared_strategy = strategy;
     config.broker.shared_dispatch_ack = dispatch_ack;

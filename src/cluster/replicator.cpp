@@ -124,6 +124,14 @@ void Replicator::give_up(std::uint64_t entry) {
 
 // ---------------------------------------------------------------- peers
 
+std::vector<std::string> Replicator::late_peers() const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, peer] : peers_) {
+    if (peer.up && peer.out.acknowledged < peer.out.given_up) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 void Replicator::peer_up(const std::string& node, Slot slot, Now now) {
   Peer& peer = peers_[node];
   peer.slot = slot;

@@ -65,6 +65,7 @@ class Replicator {
   std::uint64_t acknowledged_by_all() const;
   /// Somebody has waited for this entry in vain: peers that do not have it are late until they do.
   void give_up(std::uint64_t entry);
+  std::vector<std::string> late_peers() const;
 
   // --- peers
   void peer_up(const std::string& node, Slot slot, Now now);

@@ -24,6 +24,7 @@ broker::Config broker_config(const Config& config) {
   broker::Config result = config.broker;
   result.node_name = config.name;
   result.server_reference = config.server_reference;
+  result.late_messages_max = config.forward_keep;
   return result;
 }
 

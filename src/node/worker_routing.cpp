@@ -180,6 +180,8 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
     const bool lasts = parcel.message->qos() != mqtt::QoS::at_most_once;
     if (lasts) receipts_.begin({SenderKind::link, links_.last_frame()});
     distribute(parcel);
+    if (lasts && parcel.ordinary() && late_.keep_if_straggler(parcel.message))
+      worker_.broker.journal().owe_earlier_copy();
     if (lasts && receipts_.end()) links_.await_disk();
   }
   received_.clear();

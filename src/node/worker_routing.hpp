@@ -53,6 +53,7 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void handle(UnmetMembers& m, Now) { outbox_.set_unmet(std::move(m.nodes)); }
   void handle(const AskForReceipts& m, Now now);
   void handle(const WhereaboutsChanged& m, Now now);
+  void handle(const ExpectStragglers&, Now now) { late_.expect_stragglers(now); }
   void handle(LateInherited& m, Now) { late_.restore(std::move(m.parcels)); }
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`

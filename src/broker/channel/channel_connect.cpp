@@ -94,6 +94,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
   configure(session, channel, packet, now);
   if (channel.left_behind) remember_messages(session);
   life_.attach(session, channel, now);
+  if (channel.left_behind && session.journal && !present) session.inflight.diverge(world_.random.next());
   announce_session(channel, packet.clean_start, erases);
   world_.log.about(about(session), LogLevel::debug, "client '{}' ({}) connected, session {}",
                    session.client_id, session.peername, present ? "resumed" : "new");

@@ -232,7 +232,8 @@ void Publishing::overdue(PublishToken token) {
   const Channel* channel = world_.channels.find(target->conn, target->generation);
   const bool can_hear =
       channel != nullptr && channel->session != nullptr && channel->version == mqtt::Version::v5;
-  if (!can_hear) return tokens_.set_aside(token);
+  // An intake that is routed cannot be refused: a client that misses the refusal would have it routed again.
+  if (!can_hear || unsettled_.contains(token)) return tokens_.set_aside(token);
   (void)refused(token, PublishRefusal::session_store);
 }
 

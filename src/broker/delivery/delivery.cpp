@@ -137,11 +137,22 @@ void Delivery::resume(Session& session, Now now) {
   session.inflight.park_all();
   // PUBRELs are no part of the client's Receive Maximum; they go at once, in their order.
   for (InflightEntry* entry : session.inflight.in_order()) {
+    // A session that has moved may bring a step of QoS 2 that no disk has.
+    if (entry->state != InflightState::awaiting_puback && session.arrival)
+      journal_.change_window(session, Urgency::awaited);
     if (entry->state != InflightState::awaiting_pubcomp) continue;
     session.inflight.unpark(*entry, now.mono);
     send_pubrel(session, entry->packet_id);
   }
   pump(session, now);
+}
+
+void Delivery::release(Session& session, mqtt::PacketId packet_id, Now now) {
+  if (!session.inflight.restore(packet_id, InflightState::awaiting_pubcomp, {}, now.mono)) return;
+  journal_.change_window(session, session.online ? Urgency::awaited : Urgency::urgent);
+  if (!session.online) return;
+  session.inflight.unpark(*session.inflight.find(packet_id), now.mono);
+  send_pubrel(session, packet_id);
 }
 
 void Delivery::retry(Session& session, TimePoint sent_before, Now now) {

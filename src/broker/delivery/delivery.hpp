@@ -93,6 +93,8 @@ class Delivery {
   /// [MQTT-4.4.0-1] After CONNACK with session present: unacknowledged packets again, in order, then what
   /// waits.
   void resume(Session& session, Now now);
+  /// The client may hold this packet id from another instance of its session, and would hold it for ever.
+  void release(Session& session, mqtt::PacketId packet_id, Now now);
   /// Sends the packets that have waited for what the disk has by now, and what has waited for them.
   void send_deferred(Session& session, Now now);
   /// Sends again what a 3.x client has not acknowledged since `sent_before`.

@@ -146,8 +146,12 @@ bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
   if (row <= window.finished_max && !std::binary_search(window.open.begin(), window.open.end(), row))
     return false;
   Session& session = *owner->replayed.session;
-  if (receiver.provisional && !session.arrival->seen.insert(copy_id(receiver.outgoing)).second) return false;
-  if (receiver.provisional) session.arrival->inherited.push_back({copy_id(receiver.outgoing)});
+  if (receiver.provisional) {
+    const std::uint64_t id = copy_id(receiver.outgoing);
+    if (!session.arrival->seen.insert(id).second && !owner->sent.contains(row)) return false;
+    owner->taken.push_back(id);
+    owner->replayed.state->provisional_max = row;
+  }
   owner->replayed.state->open.push_back({row, receiver.outgoing.message->footprint()});
   queued_bytes_ += MessageQueue::bytes_of(*receiver.outgoing.message);
   if (slice_) receiver.outgoing.row = 0;
@@ -200,14 +204,12 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   }
   for (const auto& [id, fingerprint] : window.awaiting_rel)
     session.awaiting_rel.insert(id, now.mono, fingerprint);
-  for (TakenId& taken : session.arrival->inherited) taken.at = now.wall;
   for (const std::uint64_t id : loaded.taken)
     (slice_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
   // The moment of a crash is not known: who was connected then counts as away from now on.
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;
-  session.inflight.set_last_id(
-      static_cast<mqtt::PacketId>(window.last_id + (slice_ ? skipped_ids_of_copy : skipped)));
+  session.inflight.set_last_id(static_cast<mqtt::PacketId>(window.last_id + skipped));
   if (session.created_at > 0 && session.created_at < INT64_MAX / 2) session.created_at += clock_ahead();
   if (session.disconnected_at > 0 && session.disconnected_at < INT64_MAX / 2)
     session.disconnected_at += clock_ahead();

@@ -56,9 +56,6 @@ class JournalReplay {
   /// Packet ids of QoS 1 that were given before a crash may not be on disk: a late PUBACK must hit nothing.
   static constexpr mqtt::PacketId skipped_ids = 1000;
 
-  /// A copy's home may have gone on without it, and have given many more.
-  static constexpr mqtt::PacketId skipped_ids_of_copy = 20'011;
-
   JournalReplay() = default;
   /// Sessions of a copy have all their messages in memory, and no row numbers.
   explicit JournalReplay(CopySlice slice) : slice_(slice) {}

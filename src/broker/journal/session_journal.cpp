@@ -146,6 +146,8 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool p
 
 void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row == 0) queue(session, entry.outgoing);
+  if (entry.outgoing.row <= session.journal->provisional_max)
+    write_taken(*session.journal, copy_id(entry.outgoing));
   // [MQTT-4.3.3-2] The client knows a repetition by its packet id: after a crash it must be the same.
   change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
 }

@@ -53,6 +53,13 @@ class Journal : public ::testing::Test {
     h->run();
     for (const JournalIntake& intake : replayed.intakes) h->broker.publishing().resume_intake(intake, h->now);
   }
+  /// The test goes on at another node, where this session arrives.
+  void arrives(const std::string& image) {
+    disk.clear();
+    crash();
+    ASSERT_TRUE(h->broker.transfer().import(image, h->now));
+    h->run();
+  }
   TestClient& reader(std::string_view id) {
     TestClient& client = h->connect(durable(id)).subscribes("t", 2);
     write();
@@ -141,6 +148,57 @@ TEST_F(Journal, AcknowledgementsOutOfOrderLeaveTheRightMessages) {
   crash();
   EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=1 dup payload='one'",
                                   "PUBLISH topic='t' id=3 qos=1 dup payload='three'"));
+}
+
+TEST_F(Journal, WhatAnArrivingSessionHoldsBackOutlivesSeveralCrashesAndComesOnce) {
+  reader("a");
+  arrives(h->broker.transfer().export_image("a", h->now).value());
+  comes("one", 2);
+  for (int i = 0; i < 2; ++i) {
+    write();
+    crash();
+  }
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=2 payload='one'"));
+  crash();
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=2 dup payload='one'"));
+  h->connecting(durable("a")).acks(PacketType::pubrec, 1);
+  write();
+  crash();
+  comes("one", 2);
+  EXPECT_EQ(waits_for("a"), lines("PUBREL id=1"));
+}
+
+TEST_F(Journal, WhatAnArrivingSessionHoldsBackMovesOnWithItsPayloads) {
+  reader("a");
+  arrives(h->broker.transfer().export_image("a", h->now).value());
+  const std::string filler(100, 'x');
+  for (int i = 0; i < 150; ++i) comes(filler + std::to_string(i), 1);
+  ASSERT_TRUE(h->broker.transfer().load_queue("a"));
+  EXPECT_NE(h->broker.transfer().export_image("a", h->now).value().find(filler + "149"), std::string::npos);
+}
+
+TEST_F(Journal, AStepOfQos2ThatHasMovedWaitsForTheNewDisk) {
+  reader("a");
+  comes("one", 2);
+  arrives(h->broker.transfer().export_image("a", h->now).value());
+  TestClient& a = h->connecting(durable("a"));
+  EXPECT_EQ(a.receives().find("PUBLISH"), std::string::npos);
+  write();
+  EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' id=1 qos=2 dup payload='one'"));
+}
+
+TEST_F(Journal, PacketIdsOfAnOlderSessionAreReleased) {
+  TestClient& old = reader("a");
+  comes("one", 2);
+  write();
+  old.acks(PacketType::pubrec, 1);
+  const std::string image = h->broker.transfer().export_image("a", h->now).value();
+  disk.clear();
+  crash();
+  TestClient& a = reader("a");
+  ASSERT_TRUE(h->broker.transfer().import(image, h->now));
+  write();
+  EXPECT_EQ(a.receives(), lines("PUBREL id=1"));
 }
 
 TEST_F(Journal, WhatAFullQueueDropsGoesFromTheDisk) {

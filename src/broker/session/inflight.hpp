@@ -62,6 +62,12 @@ class Inflight {
   /// The id that was given last: the next ones follow it.
   mqtt::PacketId last_id() const { return last_id_; }
   void set_last_id(mqtt::PacketId id) { last_id_ = id; }
+  /// Another instance of the session may have gone on from the same id, and its client would take a message
+  /// under one of those for a repetition. Ids go on far from here, and from those of any third instance.
+  void diverge(std::uint64_t chance) {
+    constexpr std::uint64_t distance_min = 8192;
+    last_id_ = static_cast<mqtt::PacketId>(last_id_ + distance_min + chance % (65'536 - 2 * distance_min));
+  }
   /// An entry of another node, parked, behind all others. False if the id is taken.
   [[nodiscard]] bool restore(mqtt::PacketId packet_id, InflightState state, Outgoing outgoing, TimePoint now);
 

@@ -34,6 +34,9 @@ struct JournalState {
   RowNumber number = 0;
   Ring<MessageRow> open;       ///< messages that the client has yet to acknowledge, ascending
   RowNumber finished_max = 0;  ///< messages up to this one are done with, but for the open ones
+  /// The newest provisional row that came from the disk. Its id is written when it is sent: an id on disk
+  /// voids a provisional row that is not in the window.
+  RowNumber provisional_max = 0;
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
   std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet

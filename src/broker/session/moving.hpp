@@ -55,6 +55,11 @@ inline std::uint64_t copy_id(const Outgoing& outgoing) {
   return outgoing.message->id() + (ids.empty() ? 0 : ids.front() * 0x9E3779B97F4A7C15);
 }
 
+/// The id of a copy that went out at QoS 0, of which the journal remembers nothing.
+inline std::uint64_t downgraded_id(const mqtt::Message& message) {
+  return ~message.id();
+}
+
 /// What was delivered to a session: `ids` tell what came to its node, `filters` which of that it got.
 struct Delivered {
   std::unordered_set<std::uint64_t> ids;

@@ -54,6 +54,7 @@ void SessionTransfer::take_in(Session& session, Session& other,
     other.arrival->seen.insert(taken.id);
     arrival.inherited.push_back(taken);
   }
+  const bool durable = session.journal || !arrival.lineage.empty() || !other.arrival->lineage.empty();
   arrival.lineage.unite(other.arrival->lineage);
   note_delivered(session, arrival.here);
   session.moving = Moving::arriving;
@@ -67,6 +68,8 @@ void SessionTransfer::take_in(Session& session, Session& other,
   std::vector<Outgoing> waiting;
   for (InflightEntry* entry : other.inflight.in_order()) {
     if (entry->state != InflightState::awaiting_pubcomp) waiting.push_back(std::move(entry->outgoing));
+    if (durable && entry->state != InflightState::awaiting_puback)
+      world_.delivery.release(session, entry->packet_id, now);
   }
   while (other.has_waiting()) waiting.push_back(other.queue->pop());
   std::unordered_set<std::uint64_t> got = other.arrival->seen;
@@ -103,7 +106,9 @@ void SessionTransfer::forget_got_there(Session& session) {
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (!entry->outgoing.message || !got_there(arrival, entry->outgoing)) continue;
     world_.journal.drop(session, entry->outgoing);
-    session.inflight.remove(*entry);
+    // The client may hold the id.
+    const bool owes_pubrel = entry->state == InflightState::awaiting_pubrec && !arrival.lineage.empty();
+    owes_pubrel ? session.inflight.received(*entry, entry->sent_at) : session.inflight.remove(*entry);
   }
   if (!session.has_waiting()) return;
   const auto got = [&](const Outgoing& outgoing) { return got_there(arrival, outgoing); };
@@ -112,7 +117,9 @@ void SessionTransfer::forget_got_there(Session& session) {
 
 /// At QoS 0 rather nothing than twice.
 bool SessionTransfer::got_directly(const Arrival& arrival, const Outgoing& outgoing) {
-  if (outgoing.group) return false;
+  if (outgoing.group || arrival.here.filters.empty()) return false;
+  if (outgoing.qos == mqtt::QoS::at_most_once && arrival.seen.contains(downgraded_id(*outgoing.message)))
+    return true;
   if (outgoing.qos != mqtt::QoS::at_most_once && !arrival.here.ids.contains(outgoing.message->id()))
     return false;
   return matches_one_of(arrival.here.filters, outgoing.message->topic());
@@ -177,7 +184,11 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
   if (session == nullptr) {
     // It has moved on, or is over.
     const auto it = leaving_.find(client_id);
-    if (it != leaving_.end()) world_.node.sessions.relay(client_id, outgoing);
+    if (it == leaving_.end()) return;
+    world_.node.sessions.relay(client_id, outgoing);
+    Session& stub = *it->second.stub;
+    if (stub.journal && !outgoing.group && world_.dispatcher.reconsider(stub, outgoing))
+      keep(stub, std::move(outgoing));
     return;
   }
   // Without an arrival it is another one: the client began anew.
@@ -276,10 +287,9 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
     if (session.journal) world_.journal.owe_earlier_copy();
     return true;
   }
-  // The journal remembers nothing of QoS 0: follow() looks for the inverted id.
   const bool downgraded = outgoing.qos == mqtt::QoS::at_most_once && message.qos() != outgoing.qos;
   if (downgraded && !arrival.lineage.empty() && arrival.seen.size() < RecentMessages::capacity / 4)
-    arrival.seen.insert(~message.id());
+    arrival.seen.insert(downgraded_id(message));
   if (session.moving == Moving::settled) return false;
   if (arrival.buffering) {
     arrival.buffered.push_back(provisional(session, outgoing));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "broker/delivery/shared_groups.hpp"
 
 namespace meshmq::broker {
@@ -69,6 +70,7 @@ bool read_messages(ByteReader& r, Session& session, WallMillis clock_ahead) {
 }  // namespace
 
 void write_outgoing(ByteWriter& w, const Outgoing& outgoing) {
+  MESHMQ_ASSERT(!outgoing.paged, "a stand-in has no payload");
   const auto ids = outgoing.subscription_ids.values();
   w.u8(static_cast<std::uint8_t>(static_cast<unsigned>(outgoing.qos) | (outgoing.retain ? flag_retain : 0U) |
                                  (outgoing.group ? flag_group : 0U)));

@@ -63,6 +63,7 @@ std::vector<ImagedSubscription> SessionTransfer::subscriptions_of(ReplayedSessio
 void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now) {
   Session& session = wake(std::move(replayed.session), subscriptions_of(replayed), grace, now);
   session.zone = &world_.zones.zone(replayed.state->zone);
+  if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
   world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
   if (replayed.head_changed) world_.journal.change_head(session);
 }

@@ -19,6 +19,8 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
                                                          Departure departure) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr) return std::nullopt;
+  // Messages that are queued from here on are part of the image, and must stay in memory.
+  if (session->journal) session->journal->pinned = true;
   if (session->online) {
     closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
                    ReasonCode::session_taken_over, now);
@@ -45,7 +47,10 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
   } else {
     image = resting_image(*session, recent, now);
   }
-  if (session->journal) image = with_lineage(image, *session, world_.config.node_name);
+  if (session->journal) {
+    image = with_lineage(image, *session, world_.config.node_name);
+    session->journal->pinned = false;
+  }
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
   // Of a group it is a member in one place only. What is picked for it here from now on finds another, or
   // waits until it is known where it went.
@@ -133,6 +138,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   }
   if (leaving.departure == Departure::to_client) leaving.stub->detached_at = now.mono;
   Session& session = world_.sessions.adopt(std::move(leaving.stub));
+  if (session.journal) session.inflight.diverge(world_.random.next());
   for (const ImagedSubscription& group : leaving.groups) join_group(session, group);
   end_departure(client_id, leaving.groups);
   life_.update_journal(session);

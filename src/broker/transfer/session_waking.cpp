@@ -9,6 +9,7 @@ namespace meshmq::broker {
 
 void SessionTransfer::wake_copy(ReplayedSession& replayed, bool newer, Now now) {
   replayed.session->zone = &world_.zones.zone(replayed.state->zone);
+  replayed.session->inflight.diverge(world_.random.next());
   // No stub catches what was accepted earlier.
   arrive(std::move(replayed.session), subscriptions_of(replayed), newer, now).arrived_at = 0;
 }
@@ -34,8 +35,10 @@ void SessionTransfer::strip_if_twin(Session& session, Session& other,
   };
   if (other.queue) (void)other.queue->take_if(is_needless);
   // What the twin has taken was never sent, and must not count as got.
-  *other.arrival = {};
+  const Lineage lineage = std::exchange(*other.arrival, {}).lineage;
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
+  // A session that has moved may be the older one, and lack what waits for the twin's homes.
+  if (!session.arrival->lineage.empty()) other.arrival->lineage = lineage;
   // The twin's stub may relay more; take_in() knows only what came since the last SUBSCRIBE.
   world_.dispatcher.recent().since(session.subscribed_at, 0,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
@@ -49,7 +52,7 @@ void SessionTransfer::follow(const JournalParcel& late, Now now) {
         (for_all && session.journal) || (session.arrival && session.arrival->lineage.was_at(late.node));
     if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
     if (late.message->created_at() < session.created_at - transit_max_ms) return;
-    if (session.arrival && session.arrival->seen.contains(~late.message->id())) return;
+    if (session.arrival && session.arrival->seen.contains(downgraded_id(*late.message))) return;
     if (session.moving == Moving::leaving) {
       world_.node.sessions.relay(session.client_id, outgoing);
       keep(session, std::move(outgoing));

@@ -108,11 +108,14 @@ struct GiveUpRestored {};
 struct ExpectTwice {
   std::vector<std::uint64_t> ids;
 };
+/// See LateMessages::expect_stragglers().
+struct ExpectStragglers {};
 /// What is known of where the cluster's durable sessions are: see LateMessages.
 struct Whereabouts {
   bool any_durable = false;
   bool complete = true;                   ///< every session is on a node that runs, and its routes are here
   std::vector<std::string> unsure{};      ///< nodes whose routes may lack those of their sessions
+  std::vector<std::string> unheard{};     ///< nodes whose new routes do not come here: see PartialCuts
   std::vector<std::string> missing{};     ///< nodes whose sessions are not running anywhere
   std::vector<std::string> woken{};       ///< nodes whose sessions run elsewhere
   std::vector<cluster::Slot> audience{};  ///< running nodes that know late messages

@@ -414,7 +414,7 @@ using ToWorker =
                  SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
                  SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
                  JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, PageTurn,
-                 JournalBarrier, SessionWoken, LateInherited, GiveUpRestored, ExpectTwice, WhereaboutsChanged,
-                 ListLongQueues, FullQueues, QuotaUsed>;
+                 JournalBarrier, SessionWoken, LateInherited, GiveUpRestored, ExpectTwice, ExpectStragglers,
+                 WhereaboutsChanged, ListLongQueues, FullQueues, QuotaUsed>;
 
 }  // namespace meshmq::node

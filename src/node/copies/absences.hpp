@@ -24,6 +24,8 @@ class Absences {
       node.since = node.seen = now.mono;
       node.lost = went->lost;
     }
+    if (std::holds_alternative<PeerForgotten>(event.what) && !std::exchange(node.forgotten, true))
+      node.since = now.mono;
     if (const auto* missed = std::get_if<PeerMissed>(&event.what)) {
       node.closed = node.closed || (node.lost && missed->error == LinkError::closed);
       const bool nobody_there =
@@ -56,7 +58,7 @@ class Absences {
     const auto it = nodes_.find(name);
     return it == nodes_.end() ? 0 : it->second.incarnation;
   }
-  /// How long the node has been there, or away.
+  /// How long the node has been there, away, or no member.
   Duration age_of(const std::string& name, Now now) { return now.mono - of(name, now).since; }
 
  private:
@@ -68,6 +70,7 @@ class Absences {
     bool lost = false;
     bool closed = false;
     bool dead = false;
+    bool forgotten = false;
   };
 
   Node& of(const std::string& name, Now now) {

@@ -17,6 +17,10 @@ void write_body(ByteWriter& w, const Report& f) {
     w.u64(copy.included_by);
   }
   write_fates(w, f.fates);
+  for (const auto& [from, to] : f.cuts) {
+    w.bytes16(from);
+    w.bytes16(to);
+  }
 }
 void write_body(ByteWriter& w, const Rows& f) {
   w.u64(f.copy);
@@ -46,6 +50,10 @@ Report read_report(ByteReader& r) {
                         r.u8() != 0, r.u64()});
   }
   f.fates = read_fates(r);
+  while (r.ok() && !r.at_end()) {
+    const std::string_view from = r.bytes16();
+    f.cuts.emplace(from, r.bytes16());
+  }
   return f;
 }
 

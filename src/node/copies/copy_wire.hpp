@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -57,6 +58,9 @@ struct CopyInfo {
   LogPosition reach() const { return {position.log, position.term, exact ? UINT64_MAX : position.batch}; }
 };
 
+/// Pairs of running nodes: the first one's routes do not reach the second.
+using Cuts = std::set<std::pair<std::string, std::string>>;
+
 namespace copy_wire {
 
 /// A node's own journal and the copies that it keeps; sent to all whenever it changes.
@@ -70,6 +74,7 @@ struct Report {
   bool any_durable = false;  ///< some node has had a durable session
   std::vector<CopyInfo> copies{};
   LogFates fates{};
+  Cuts cuts{};
 };
 /// Changed rows, or rows of the snapshot. The pieces of one batch count together.
 struct Rows {

@@ -15,6 +15,7 @@ SessionCopies::SessionCopies(const CopyContext& context, std::uint64_t incarnati
       waking_(context_, held_, census_, moves_, fences) {
   context_.journal.set_feed(feeds_);
   sessions.on_copy_wanted = [this](const std::string& home) { return wake_copy(home); };
+  sessions.lacks_rows = [this] { return rows_are_missing(); };
   waking_.on_twice = [this](const copy_wire::Twice& twice, Now now) {
     context_.broadcast(twice);
     hear({}, twice, now);
@@ -140,8 +141,11 @@ void SessionCopies::peer(const PeerEvent& event, Now now) {
   census_.peer_down(event.node);
   feeds_.peer_down(event.node, now);
   held_.detach(event.node);
-  if (context_.cluster.membership().is_member(event.node)) return;
-  // A node that leaves takes its sessions along.
+  // A node that leaves takes its sessions along. One that another has removed may be dead, unnoticed here.
+  const cluster::MemberRecords& records = context_.cluster.membership().records();
+  const auto record = records.find(event.node);
+  if (record != records.end() && (record->second.is_member() || record->second.stamp.writer != event.node))
+    return;
   for (auto it = held_.all().begin(); it != held_.all().end();) {
     const auto& [id, copy] = *it++;
     if (copy.home == event.node && copy.state == CopyInfo::State::resting) held_.erase(id);
@@ -169,6 +173,18 @@ bool SessionCopies::wake_copy(const std::string& home) {
   });
 }
 
+bool SessionCopies::rows_are_missing() {
+  if (!census_.any_durable() || !told_ || (told_->complete && !review_due_)) return false;
+  return census_.any_copy([&](const CopyInfo& copy) {
+    const copy_wire::Report* home = census_.report_of(copy.home);
+    const bool is_back =
+        home != nullptr ? copy.included_by != home->incarnation : context_.knows_copies(copy.home);
+    // A copy that cannot wake must not hold up all clients.
+    return (is_back || !context_.cluster.membership().is_member(copy.home)) &&
+           absences_.age_of(copy.home, now_) < SessionMoves::answer_wait;
+  });
+}
+
 // ---------------------------------------------------------------- standing checks
 
 void SessionCopies::write_rows(Now now) {
@@ -186,6 +202,7 @@ void SessionCopies::review(Now now) {
   review_due_ = false;
   reviewed_at_ = now.mono;
   feeds_.choose(candidates(), now);
+  cuts_.review(now);
   if (context_.changed) report();
   for (auto it = held_.all().begin(); it != held_.all().end();) {
     auto& [id, copy] = *it++;
@@ -216,7 +233,11 @@ void SessionCopies::judge(CopyId id, HeldCopy& copy, Now now) {
     return held_.erase(id);
   const copy_wire::Report* home = census_.home_of(copy);
   if (home != nullptr && (copy.included_by == home->incarnation || home->start.includes(copy.position))) {
-    if (std::exchange(copy.included_by, home->incarnation) != home->incarnation) context_.changed = true;
+    if (std::exchange(copy.included_by, home->incarnation) != home->incarnation) {
+      // The home goes on from its last batch, which nobody had been promised and the copy may lack.
+      copy.exact = copy.exact && home->start == copy.position;
+      context_.changed = true;
+    }
     if (home->settled && !home->seeding) held_.erase(id);
     return;
   }
@@ -240,6 +261,7 @@ void SessionCopies::report() {
   for (const auto& [id, copy] : held_.all()) {
     if (copy.complete) report.copies.push_back(copy);
   }
+  report.cuts = cuts_.known();
   census_.hear(context_.config.name, report);
   report.fates = census_.fates();
   context_.broadcast(report);
@@ -248,6 +270,7 @@ void SessionCopies::report() {
 void SessionCopies::tick(Now now) {
   if (stage_ == Stage::off) return;
   if (!told_->complete || reviewed_at_ + std::chrono::seconds(1) <= now.mono) review_due_ = true;
+  if (!cuts_.known().empty() || !context_.cluster.replicator().late_peers().empty()) review_due_ = true;
   const bool has_room = !ending_ && context_.journal.disk().complaint().empty();
   if (std::exchange(has_room_, has_room) != has_room) context_.changed = true;
   if (std::erase_if(twice_, [&](const auto& item) { return item.second <= now.mono; }) != 0)

@@ -10,6 +10,7 @@
 #include "node/copies/copy_feeds.hpp"
 #include "node/copies/copy_waking.hpp"
 #include "node/copies/held_copies.hpp"
+#include "node/copies/partial_cuts.hpp"
 
 namespace meshmq::node {
 
@@ -60,6 +61,7 @@ class SessionCopies final : public ControlPart {
   void judge(CopyId id, HeldCopy& copy, Now now);
   void report();
   bool wake_copy(const std::string& home);
+  bool rows_are_missing();
   std::vector<std::uint64_t> twice_ids() const;
   void watch_copies(Now now);
 
@@ -76,6 +78,7 @@ class SessionCopies final : public ControlPart {
   HeldCopies held_{context_};
   CopyCensus census_{context_};
   Absences absences_{context_};
+  PartialCuts cuts_{context_, census_, absences_};
   CopyWaking waking_;
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;

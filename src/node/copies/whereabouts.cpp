@@ -6,6 +6,7 @@ namespace meshmq::node {
 
 Whereabouts SessionCopies::whereabouts(Now now) {
   Whereabouts found{.any_durable = census_.any_durable(), .keepers = feeds_.keepers()};
+  found.unsure = found.unheard = cuts_.unheard();
   for (const auto& [node, record] : context_.cluster.membership().records())
     context_.cluster.running(node) ? locate_running(node, found, now) : locate_absent(node, found);
   for (const auto& [keeper, report] : census_.reports()) {

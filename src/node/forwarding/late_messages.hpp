@@ -29,8 +29,16 @@ class LateMessages {
   void restore(std::vector<broker::JournalParcel> parcels);
   void set_whereabouts(std::shared_ptr<const Whereabouts> whereabouts);
   const std::vector<std::string>& unsure() const { return whereabouts_->unsure; }
+  const std::vector<std::string>& unheard() const { return whereabouts_->unheard; }
   /// A message that is written has to be waited for: true.
   bool keep(const std::string& node, const mqtt::MessagePtr& message);
+  /// Sessions have left this node's disk while a link stood still. What is held up there now is late when it
+  /// comes: their stubs relay from memory only.
+  void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
+  bool keep_if_straggler(const mqtt::MessagePtr& message) {
+    return message->created_at() < stragglers_before_ && !are_in(*message) &&
+           keep(worker_.config.name, message);
+  }
   /// `has_all(node)`: nothing waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
   void kept_here() { --unkept_here_; }
@@ -44,6 +52,8 @@ class LateMessages {
  private:
   /// No client can publish to it [MQTT-1.5.4-2].
   static constexpr std::string_view late_topic{"$\0late", 6};
+  /// Half of SessionMoves::settle_wait; the other half is for the error of clocks.
+  static constexpr WallMillis held_up_min = 100;
 
   struct Box {
     std::deque<broker::JournalParcel> parcels;
@@ -65,6 +75,7 @@ class LateMessages {
   std::map<std::string, Box> boxes_;
   std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
   std::size_t unkept_here_ = 0;
+  WallMillis stragglers_before_ = 0;
 };
 
 }  // namespace meshmq::node

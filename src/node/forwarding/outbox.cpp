@@ -84,15 +84,21 @@ bool Outbox::keep_for_unmet(const mqtt::MessagePtr& message, const cluster::Rout
     if (late_.keep(node, message)) saved = true;
   }
   for (const std::string& node : unmet_) {
-    if (late_.keep(node, message)) saved = true;
-    Box& box = boxes_[node];
-    if (!box.slot) {
-      if (keep_unsent(node, box, message)) saved = true;
-    } else if (!match.slots.contains(*box.slot) && !match.away.contains(*box.slot)) {
-      if (links_.keep(*box.slot, {message}, now) && save(node, box)) saved = true;
-    }
+    if (keep_unrouted(node, message, match, now)) saved = true;
+  }
+  for (const std::string& node : late_.unheard()) {
+    if (std::ranges::count(unmet_, node) == 0 && keep_unrouted(node, message, match, now)) saved = true;
   }
   return saved;
+}
+
+bool Outbox::keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
+                           const cluster::RouteMatch& match, Now now) {
+  const bool late = late_.keep(node, message);
+  Box& box = boxes_[node];
+  if (!box.slot) return keep_unsent(node, box, message) || late;
+  const bool routed = match.slots.contains(*box.slot) || match.away.contains(*box.slot);
+  return (!routed && links_.keep(*box.slot, {message}, now) && save(node, box)) || late;
 }
 
 bool Outbox::keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message) {

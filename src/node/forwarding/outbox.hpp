@@ -53,6 +53,8 @@ class Outbox {
 
   bool enabled() const;
   bool save(const std::string& node, Box& box);
+  bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
+                     const cluster::RouteMatch& match, Now now);
   bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);
   void erase(broker::RowNumber row);
 

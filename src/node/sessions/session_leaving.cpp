@@ -128,9 +128,11 @@ void SessionMoves::handle(const std::string& node, const wire::Adopted& f, Now n
   it->second.phase = Phase::adopted;
   it->second.since = now.mono;
   unsettled_.emplace_back(ports_.ask_for_fence(), Source{node, f.request});
+  if (it->second.awaits_kept) it->second.fence = unsettled_.back().first;
 }
 
 void SessionMoves::fence_passed(std::uint64_t round) {
+  fence_passed_ = round;
   while (!unsettled_.empty() && unsettled_.front().first <= round) {
     const auto [node, request] = unsettled_.front().second;
     unsettled_.pop_front();
@@ -243,20 +245,31 @@ bool SessionMoves::is_leaving(const std::string& client_id) const {
   return it != exports_.end() && it->second.has_left();
 }
 
+/// A node that hangs, or is cut off from the new home, still sends here.
+bool SessionMoves::stub_is_needed(Export& out, Now now) {
+  if (closing_) return now.mono - out.since < last_tail_wait;
+  if (!ports_.seen_by_all(out.node)) out.since = now.mono;
+  const bool fenced = out.fence <= fence_passed_;
+  if (!fenced) ports_.ask_for_fence();
+  return now.mono - out.since < (fenced ? tail_wait : unfenced_tail_wait);
+}
+
 void SessionMoves::tick_exports(Now now) {
+  bool unfenced = false;
   std::vector<std::string> over;
   std::vector<std::string> waited;
   for (auto& [client_id, out] : exports_) {
     if (out.phase == Phase::waiting && !is_behind(client_id, now)) waited.push_back(client_id);
     const Duration age = now.mono - out.since;
     if (out.phase == Phase::sent && age >= adopt_wait) out.phase = Phase::adopted;
-    if (out.phase == Phase::adopted && age >= settle_wait) settle(out);
-    const Duration tail = closing_ ? last_tail_wait : tail_wait;
-    if (out.phase != Phase::caught_up || out.awaits_kept) continue;
-    // A node that is cut off from the new home still sends here.
-    if (!closing_ && !ports_.seen_by_all(out.node)) out.since = now.mono;
-    if (now.mono - out.since >= tail) over.push_back(client_id);
+    if (out.phase == Phase::adopted && age >= settle_wait) {
+      unfenced = unfenced || out.awaits_kept;
+      settle(out);
+    }
+    if (out.phase == Phase::caught_up && !out.awaits_kept && !stub_is_needed(out, now))
+      over.push_back(client_id);
   }
+  if (unfenced) ports_.expect_stragglers();
   // A node that hangs keeps all fences from passing.
   const auto settled = [&](const auto& waiting) {
     const auto out = export_of(waiting.second.node, waiting.second.request);

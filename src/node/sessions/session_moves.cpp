@@ -15,6 +15,7 @@ void SessionMoves::handle(SessionClaim& m, Now now) {
   Claim& claim = it->second;
   claim.stamp = ports_.next_stamp(now);
   claim.clean_start = claim.clean_start || m.clean_start;
+  claim.for_client = true;
   claim.waiters.emplace_back(m.worker, m.token);
   claimants_[{m.worker, m.token}] = m.client_id;
   // Whoever waits for us is older now. Who waits must never be waited for by somebody older.
@@ -43,9 +44,6 @@ void SessionMoves::ask_around(const std::string& client_id, Claim& claim) {
       out.phase = Phase::returning;
       claim.returning = true;
       return;
-    } else {
-      // It may be over there, and a newer one somewhere else: the rows tell.
-      ask(client_id, claim, out.node, claim.clean_start);
     }
   }
   claim.without.clear();
@@ -55,24 +53,24 @@ void SessionMoves::ask_around(const std::string& client_id, Claim& claim) {
 void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
   const ClientKey key = key_of(client_id);
   const auto own = own_.find(key);
-  bool needs_copy = !claim.clean_start;
-  claim.awaits_copy = false;
+  claim.awaits_copy = needs_copy(client_id, claim);
+  claim.left_behind = claim.left_behind || claim.awaits_copy;
+  // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
+  if (claim.awaits_copy && !claim.prolonged) return;
+  // It may be over there, and a newer one somewhere else: the rows tell.
+  if (is_leaving(client_id) && claim.without.empty())
+    ask(client_id, claim, exports_.at(client_id).node, claim.clean_start);
   for (const ClientTable::Holder& holder : table_.holders(key)) {
     const std::string node(ports_.node_of(holder.slot));
     // What is older than ours is taken in later, without the client's having to wait.
     if (own && !own->over && holder.row.stamp < own->stamp) break;
-    if (node.empty() || std::ranges::count(claim.without, node) != 0) continue;
+    if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
     if (ports_.running(node)) {
       ask_for_row(client_id, claim, node, holder.row);
-      needs_copy = false;
-      continue;
+    } else {
+      claim.left_behind = true;
     }
-    claim.left_behind = true;
-    if (needs_copy && ports_.wake_copy(node)) claim.awaits_copy = true;
-    // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
-    if (claim.awaits_copy && !claim.prolonged) return;
   }
-  if (needs_copy && !own && ports_.wake_copy({})) claim.awaits_copy = true;
 }
 
 void SessionMoves::ask(const std::string& client_id, Claim& claim, const std::string& node,
@@ -180,10 +178,10 @@ void SessionMoves::handle(const std::string& node, const wire::Answer& f, Now no
     }
   } else if (f.outcome == Outcome::moved && claim.wanted() && ports_.running(f.node)) {
     ask(client_id, claim, f.node, claim.clean_start);
-  } else if (claim.wanted() && !claim.clean_start && claim.came.empty()) {
+  } else if (claim.wanted() && !claim.clean_start) {
     // The session may have woken elsewhere since the question.
-    claim.without.push_back(node);
-    ask_holders(client_id, claim);
+    claim.without.emplace(node, asked.row);
+    if (claim.came.empty()) ask_holders(client_id, claim);
   }
   advance(it, now);
 }
@@ -202,6 +200,7 @@ void SessionMoves::handle(const std::string& node, const wire::Image& f, Now now
 }
 
 void SessionMoves::advance(Claims::iterator it, Now now) {
+  if (it->second.asked.empty() && !it->second.came.empty()) refuse_outdated_images(it->first, it->second);
   if (it->second.asked.empty() && !it->second.came.empty()) take_in_images(it->first, it->second, now);
   if (!it->second.pending()) go_on(it, now);
 }
@@ -379,8 +378,8 @@ void SessionMoves::peer_down(const std::string& node, Now now) {
   if (suspended_) std::erase_if(*suspended_, [&](const auto& item) { return item.first == node; });
   for (const std::string& client_id : alone) {
     const auto it = claims_.find(client_id);
-    if (it->second.wanted() && !it->second.clean_start && ports_.wake_copy(node))
-      it->second.awaits_copy = true;
+    Claim& claim = it->second;
+    if (claim.wanted() && !claim.clean_start && ports_.wake_copy(node)) claim.awaits_copy = true;
     advance(it, now);
   }
   std::vector<std::pair<Source, std::string>> ended;

@@ -48,6 +48,10 @@ class SessionMovesPorts {
   /// A client needs a session of this node, which does not answer; no name: of any that this process has
   /// not met. True: a copy will wake, and SessionMoves::copies_changed() follows.
   virtual bool wake_copy(const std::string&) { return false; }
+  /// A copy is about to wake whose home has no rows for its sessions, or outdated ones.
+  virtual bool rows_are_missing() { return false; }
+  /// Durable sessions have left before all had come that was sent here for them.
+  virtual void expect_stragglers() {}
   /// No member is out of reach.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;
@@ -105,6 +109,8 @@ class SessionMoves final : public cluster::ClientRows {
   static constexpr Duration tail_wait = std::chrono::seconds(5);
   /// The same at the end of this node: its links are read to their end anyway.
   static constexpr Duration last_tail_wait = std::chrono::seconds(1);
+  /// A node that keeps fences from passing is down by then, or only far away.
+  static constexpr Duration unfenced_tail_wait = std::chrono::seconds(15);
   static constexpr std::size_t image_part_bytes = 256 * 1024;
 
   /// `key_seed` is secret and the same on all nodes of a cluster.
@@ -225,9 +231,11 @@ class SessionMoves final : public cluster::ClientRows {
     bool adopting = false;
     /// A node that may have the session cannot be asked, or did not answer.
     bool left_behind = false;
+    bool for_client = false;  ///< which may have given up since
     bool awaits_copy = false;
-    bool prolonged = false;            ///< until a holder that hangs is down
-    std::vector<std::string> without;  ///< nodes that have answered that they do not have it
+    bool prolonged = false;  ///< until a holder that hangs is down
+    /// Rows of nodes that have answered that they do not have it.
+    std::set<std::pair<std::string, RowStamp>> without;
     std::vector<Claimant> waiters;
     /// Let go on, not registered yet.
     std::vector<Claimant> granted;
@@ -276,6 +284,7 @@ class SessionMoves final : public cluster::ClientRows {
     std::vector<std::pair<std::string, wire::TakeOver>> queue{};
     /// Only this node's disk has it for certain: it comes back if its new home is lost.
     bool awaits_kept = false;
+    std::uint64_t fence = 0;  ///< the stub of a durable session stays until this one has passed
 
     bool has_left() const { return phase >= Phase::sent; }
   };
@@ -298,6 +307,9 @@ class SessionMoves final : public cluster::ClientRows {
 
   // --- new home
   void ask_around(const std::string& client_id, Claim& claim);
+  /// The newest instance of the session is in a copy that will wake.
+  bool needs_copy(const std::string& client_id, const Claim& claim);
+  void refuse_outdated_images(const std::string& client_id, Claim& claim);
   void ask_holders(const std::string& client_id, Claim& claim);
   void ask(const std::string& client_id, Claim& claim, const std::string& node, bool clean_start);
   /// `row`: what that node has.
@@ -338,6 +350,7 @@ class SessionMoves final : public cluster::ClientRows {
   bool newer_elsewhere(const std::string& client_id) const;
   void lost_new_home(const std::string& node);
   void settle(Export& out);
+  bool stub_is_needed(Export& out, Now now);
   void tick_exports(Now now);
 
   void handle(const std::string& node, const wire::TakeOver& f, Now now);
@@ -366,6 +379,7 @@ class SessionMoves final : public cluster::ClientRows {
   std::map<Source, std::string> exported_to_;  ///< new home and its request
   /// The fences that adopted ones wait for, in order.
   std::deque<std::pair<std::uint64_t, Source>> unsettled_;
+  std::uint64_t fence_passed_ = 0;
   std::map<Claimant, std::string> claimants_;  ///< those in claims_
   /// Client ids of which an older session may be elsewhere.
   std::set<std::string> rivals_;

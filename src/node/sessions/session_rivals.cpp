@@ -88,6 +88,32 @@ void SessionMoves::end_waking(Now now) {
   }
 }
 
+bool SessionMoves::needs_copy(const std::string& client_id, const Claim& claim) {
+  if (claim.clean_start) return false;
+  if (ports_.rows_are_missing()) return true;
+  const bool is_here = has_session(client_id) && !is_leaving(client_id);
+  for (const ClientTable::Holder& holder : table_.holders(key_of(client_id))) {
+    if (is_here && holder.row.stamp < row_of(client_id).stamp) break;
+    const std::string node(ports_.node_of(holder.slot));
+    if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
+    if (ports_.running(node)) return false;
+    if (ports_.wake_copy(node)) return true;
+  }
+  return !is_here && claim.came.empty() && ports_.wake_copy({});
+}
+
+/// An old home takes a session back when the new one dies. Here it would become newer than the copy, which
+/// knows better.
+void SessionMoves::refuse_outdated_images(const std::string& client_id, Claim& claim) {
+  const bool any_lost = std::ranges::any_of(claim.came, [](const auto& item) { return item.second.lost; });
+  if (!claim.for_client || claim.prolonged || any_lost || !needs_copy(client_id, claim)) return;
+  for (const auto& [request, asked] : std::exchange(claim.came, {})) {
+    claimed_by_.erase(request);
+    (void)ports_.send_to_peer(asked.node, encode(wire::Refused{request}));
+  }
+  claim.awaits_copy = true;
+}
+
 void SessionMoves::copies_changed(Now now) {
   std::set<std::string> waiting;
   for (const auto& [client_id, claim] : claims_) {

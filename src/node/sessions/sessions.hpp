@@ -31,6 +31,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
 
   /// See SessionMovesPorts::wake_copy().
   std::function<bool(const std::string& node)> on_copy_wanted;
+  /// See SessionMovesPorts::rows_are_missing().
+  std::function<bool()> lacks_rows;
 
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
@@ -71,6 +73,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
   bool wake_copy(const std::string& node) override { return on_copy_wanted && on_copy_wanted(node); }
+  bool rows_are_missing() override { return lacks_rows && lacks_rows(); }
+  void expect_stragglers() override { tell_workers(ports_, config_.workers, ExpectStragglers{}); }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }

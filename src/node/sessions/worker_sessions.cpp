@@ -13,9 +13,9 @@
 namespace meshmq::node {
 
 bool WorkerSessions::claim(broker::SessionToken token, std::string_view client_id, bool clean_start) {
-  if (!alone_)
-    worker_.ports.to_control(SessionClaim{worker_.self, token.value, std::string(client_id), clean_start});
-  return alone_;
+  if (alone_ && !copy_may_wake_) return true;
+  worker_.ports.to_control(SessionClaim{worker_.self, token.value, std::string(client_id), clean_start});
+  return false;
 }
 
 void WorkerSessions::unclaim(broker::SessionToken token) {

@@ -26,6 +26,7 @@ class WorkerSessions final : public broker::SessionPort {
 
   // --- from SessionMoves
   void handle(const MembersChanged& m, Now now);
+  void handle(const WhereaboutsChanged& m, Now) { copy_may_wake_ = m.now->any_durable && !m.now->complete; }
   void handle(const ClaimDone& m, Now now);
   void handle(const SessionKnown& m, Now now);
   void handle(SessionExport& m, Now now);
@@ -78,7 +79,8 @@ class WorkerSessions final : public broker::SessionPort {
   std::map<std::string, std::vector<std::function<void(Now)>>> put_off_;  ///< by client id
   std::vector<JournalBarrier> barriers_;                                  ///< behind those
   broker::RowNumber first_row_ = 0;
-  bool alone_ = true;  ///< there are no other nodes: nobody else can have a session
+  bool alone_ = true;           ///< there are no other nodes: nobody else can have a session
+  bool copy_may_wake_ = false;  ///< that of the last other node, too
   bool owes_goodbye_ = false;
   bool at_rest_ = false;
   bool restoring_ = false;

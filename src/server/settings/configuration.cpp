@@ -40,7 +40,6 @@ void complete(config::Config& config) {
   node::Config& node = config.node;
   if (node.workers == 0) node.workers = usable_cores();
   node.broker.worker_count = node.workers;
-  node.broker.late_messages_max = node.forward_keep;
   node.client_key_seed = hash_bytes(config.mesh.cookie);
 }
 
