@@ -66,8 +66,11 @@ class Journal : public ::testing::Test {
     return client.ignores();
   }
   void comes(std::string_view payload, int qos) {
-    h->delivers(
-        {.topic = "t", .payload = payload, .qos = static_cast<mqtt::QoS>(qos), .id = hash_bytes(payload)});
+    h->delivers({.topic = "t",
+                 .payload = payload,
+                 .qos = static_cast<mqtt::QoS>(qos),
+                 .created_at = h->now.wall,
+                 .id = hash_bytes(payload)});
   }
   /// What a client that is back gets behind CONNACK.
   std::string waits_for(std::string_view id) {
