@@ -65,6 +65,7 @@ class Samples(SceneTest):
     def test_a_journal_of_format_1(self) -> None:
         """The publisher had a will, and had not released its packet 1. `reader` had not acknowledged that message."""
         node = self.node_on("journal-format-1", "killed")
+        self.assertEqual(node.client("mourner", clean=False).receive_payloads(1), ["will"])
         publisher = node.client("publisher", clean=False)
         publisher.send_packet(PUBLISH, DUP_QOS_2, binary("q") + struct.pack(">H", 1) + b"unreleased")
         publisher.finish_publish(1, 2)
@@ -78,7 +79,6 @@ class Samples(SceneTest):
         for version in (4, 5):
             self.assertEqual(node.client(f"sleeper{version}", version, clean=False).receive_payloads(152), queue)
         self.assertEqual(node.client("member", clean=False).receive_payloads(2), ["job", "new"])
-        self.assertEqual(node.client("mourner", clean=False).receive_payloads(1), ["will"])
 
     def test_sessions_are_set_aside_once_if_a_version_without_them_has_run(self) -> None:
         node = self.node_on("journal-format-1", "gone-back")

@@ -90,10 +90,12 @@ void Poller::at(TimePoint time, std::function<void()> alarm) {
 
 void Poller::set_timer() {
   if (alarms_.empty()) return;
-  const auto ms = alarms_.begin()->first.time_since_epoch().count();
+  // The time is relative, because libfaketime shifts absolute ones of the monotonic clock too.
+  const std::int64_t due_us = alarms_.begin()->first.time_since_epoch().count() * 1000;
+  const std::int64_t us = std::max<std::int64_t>(due_us - static_cast<std::int64_t>(monotonic_us()), 1);
   const itimerspec when{.it_interval = {},
-                        .it_value = {.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1'000'000}};
-  ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &when, nullptr);
+                        .it_value = {.tv_sec = us / 1'000'000, .tv_nsec = us % 1'000'000 * 1000}};
+  ::timerfd_settime(timer_.get(), 0, &when, nullptr);
 }
 
 void Poller::sound_alarms() {
