@@ -13,7 +13,7 @@ namespace meshmq {
 
 namespace {
 
-// Both are averages over all buckets.
+// Limits below are averages over all buckets.
 constexpr std::size_t bucket_rows_min = 2;
 constexpr std::size_t bucket_rows_max = 4;
 

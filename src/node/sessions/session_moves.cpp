@@ -57,7 +57,7 @@ void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
   claim.left_behind = claim.left_behind || claim.awaits_copy;
   // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
   if (claim.awaits_copy && !claim.prolonged) return;
-  // It may be over there, and a newer one somewhere else: the rows tell.
+  // The session may be at its new home, and a newer one somewhere else: the rows tell.
   if (is_leaving(client_id) && claim.without.empty())
     ask(client_id, claim, exports_.at(client_id).node, claim.clean_start);
   for (const ClientTable::Holder& holder : table_.holders(key)) {
