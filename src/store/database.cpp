@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <charconv>
 #include <filesystem>
+#include <future>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "base/bytes.hpp"
 #include "node/tables/quarantine_notes.hpp"
 #include "store/rocks.hpp"
 
@@ -65,6 +67,17 @@ node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query)
   }
   page.more = it.Valid();
   return page;
+}
+
+/// The next keys and values, each behind its length; empty at the end.
+std::string read_packed(rocksdb::Iterator& it) {
+  constexpr std::size_t packed_bytes = 512 * 1024;
+  std::string rows;
+  for (ByteWriter w(rows); it.Valid() && rows.size() < packed_bytes; it.Next()) {
+    w.bytes32(it.key().ToStringView());
+    w.bytes32(it.value().ToStringView());
+  }
+  return rows;
 }
 
 /// One iterator serves all keys: Get() would read a large file's index anew for each, past the small cache.
@@ -148,8 +161,15 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(area)));
   after.empty() ? it->SeekToFirst() : it->Seek(slice(after));
   if (it->Valid() && !after.empty() && it->key() == slice(after)) it->Next();
-  for (; it->Valid(); it->Next()) {
-    visit({it->key().data(), it->key().size()}, {it->value().data(), it->value().size()});
+  // Another thread reads ahead, where one can be had: a start waits for this loop.
+  for (std::string rows = read_packed(*it); !rows.empty();) {
+    const auto policy = it->Valid() ? std::launch::async | std::launch::deferred : std::launch::deferred;
+    std::future<std::string> next = std::async(policy, [&it] { return read_packed(*it); });
+    for (ByteReader r(rows); !r.at_end();) {
+      const std::string_view key = r.bytes32();
+      visit(key, r.bytes32());
+    }
+    rows = next.get();
   }
   return it->status().ok() ? Result<void>() : failure(it->status(), path_);
 }
