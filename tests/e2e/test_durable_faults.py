@@ -131,6 +131,15 @@ class FlippedBytes(SceneTest):
                     self.assertIn("sessions/store is damaged", node.ctl("alarms", "list", "activated").out)
             node.kill()
 
+    def test_a_running_node_says_what_it_cannot_read(self) -> None:
+        node = self.scene.node()
+        sleeper(node.start())
+        node.client("publisher").publish_all("q", [os.urandom(1000).hex() for _ in range(300)], qos=1)
+        node.kill()
+        flip(node.start(), "*.sst", 0.7)
+        node.client("sleeper", clean=False).receive_payloads(100)
+        eventually(lambda: "session_store_damaged" in node.ctl("alarms", "list", "activated").out, "the alarm")
+
     def pair_that_is_down(self) -> list[Node]:
         """The keeper dies first, so its copy has not woken."""
         home, keeper = nodes = self.scene.cluster(2)

@@ -7,16 +7,17 @@
 #include <vector>
 
 #include "base/log.hpp"
+#include "node/contract/alarms.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {
 
-/// A read that fails is tried again for ever. Thread rule: one owner.
+/// A read that fails is tried again for ever. Only a start repairs damage. Thread rule: one owner.
 class JournalReads {
  public:
   using Done = std::function<void(StorePage&, Now)>;
 
-  JournalReads(ControlPorts& ports, Logger log) : ports_(ports), log_(log) {}
+  JournalReads(ControlPorts& ports, Alarms& alarms, Logger log) : ports_(ports), alarms_(alarms), log_(log) {}
 
   void read(StoreQuery query, Done done) {
     ports_.journal_disk()->read(query);
@@ -28,6 +29,9 @@ class JournalReads {
     const bool was_failing = std::exchange(failing_, !m.page);
     if (m.page) return first.second(*m.page, now);
     if (!was_failing) log_.critical("Sessions cannot be read: {}. It is tried again", m.page.error().message);
+    if (m.page.error().code == Errc::malformed)
+      alarms_.set("session_store_damaged", m.page.error().message + "; restart this node, which repairs it",
+                  now);
     failed_.push_back(std::move(first));
   }
   void tick(Now now) {
@@ -40,6 +44,7 @@ class JournalReads {
   using Read = std::pair<StoreQuery, Done>;
 
   ControlPorts& ports_;
+  Alarms& alarms_;
   Logger log_;
   std::deque<Read> under_way_;
   std::vector<Read> failed_;

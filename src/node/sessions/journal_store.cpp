@@ -23,7 +23,7 @@ JournalStore::JournalStore(const Config& config, ControlPorts& ports, const clus
       sessions_(sessions),
       writer_(*this, log),
       disk_(writer_, alarms, "session_store_full"),
-      reads_(ports, log),
+      reads_(ports, alarms, log),
       sizes_(config.workers) {}
 
 std::size_t JournalStore::size() const {
