@@ -8,6 +8,7 @@ Writes bench/ACCESS.md.
 
 import argparse
 import collections
+import concurrent.futures
 import contextlib
 import http.server
 import json
@@ -31,6 +32,7 @@ from restart import connect, packet, text
 CLIENTS, QUERY_SECONDS, RETRY_SECONDS = 10_000, 0.05, 1
 DEFAULT_CONN_RATE, DEFAULT_POOL, LARGE_POOL = 10_000, 8, 64
 ROUNDS = 3
+*OTHER_CORES, NODE_CORE = sorted(os.sched_getaffinity(0))
 Settings = dict[str, object]
 
 
@@ -41,6 +43,18 @@ def node_with(programs: pathlib.Path, settings: Settings) -> Iterator[MeshNode]:
         node.settings = {"listener.tcp.external.max_conn_rate": DEFAULT_CONN_RATE, **settings}
         with node:
             yield node
+
+
+def pin(pid: int, cores: list[int]) -> None:
+    """Threads and processes that are started later inherit the cores."""
+    for thread in os.listdir(f"/proc/{pid}/task"):
+        with contextlib.suppress(ProcessLookupError):
+            os.sched_setaffinity(int(thread), cores or [NODE_CORE])
+
+
+def give_way() -> None:
+    """The calling thread runs only when no other wants its core."""
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
 
 
 @contextlib.contextmanager
@@ -55,6 +69,7 @@ def slow_postgres() -> Iterator[Settings]:
         with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
             try:
                 wait_until(lambda: subprocess.call([programs / "pg_isready", "-q", *where]) == 0, "PostgreSQL answers")
+                pin(server.pid, OTHER_CORES)
                 yield {
                     "auth.pgsql.server": f"127.0.0.1:{port}",
                     "auth.pgsql.username": "bench",
@@ -133,10 +148,15 @@ def storm(node: MeshNode, names: int) -> list[str]:
     here: list[float] = []
     beside: list[float] = []
     with node_with(node.programs, {}) as idle, contextlib.ExitStack() as sockets:
+        pin(node.pid, [NODE_CORE])
+        for pid in (idle.pid, os.getpid()):
+            pin(pid, OTHER_CORES)
+        sockets.callback(pin, os.getpid(), [*OTHER_CORES, NODE_CORE])
+        script = sockets.enter_context(concurrent.futures.ThreadPoolExecutor(1, initializer=give_way))
         with probing(node.port, here), probing(idle.port, beside):
             start = time.perf_counter()
             if names:
-                refusals = all_come_in(node.port, names, sockets)
+                refusals = script.submit(all_come_in, node.port, names, sockets).result()
                 cells = [f"{time.perf_counter() - start:.2f} s", f"{refusals:,}"]
             else:
                 time.sleep(2)
@@ -149,7 +169,8 @@ def storms(report: Report, programs: pathlib.Path) -> None:
         f"A storm of {CLIENTS:,} clients",
         f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. Settings are the defaults, with a pool of
         {DEFAULT_POOL} unless the row says otherwise. Clients connect as fast as one script can; one that is told to try
-        again does so after {RETRY_SECONDS} s.
+        again does so after {RETRY_SECONDS} s. The node has one core to itself. All else shares the others, where the
+        script has the lowest priority.
         A connected client, which costs one query, sends itself a message, waits for it and pauses 1 ms. The control
         does the same at an idle node meanwhile: its delay is the machine's. Both show p99 (longest) in ms.""",
     )

@@ -1,6 +1,6 @@
 // The floor under every broker: the system calls that a message needs, and next to nothing else. One thread
 // passes each PUBLISH on, as it is, to the one subscriber of its topic. No sessions, no checks: this serves
-// the paced loads of meshmq_bench on the loopback, and nobody else.
+// the loads of meshmq_bench on the loopback, and nobody else.
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

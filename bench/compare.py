@@ -153,7 +153,9 @@ def pair(bench: Bench) -> list[str]:
 
 
 def throughput(bench):
-    return ["## Full load", "", *compare(bench, loads.SATURATED, bench.contenders())]
+    with_relay = [*bench.contenders(), ("bare relay", bench.bare_relay)]
+    return ["## Full load", "", *compare(bench, loads.TO_MANY, bench.contenders()), "",
+            *compare(bench, loads.TO_ONE, with_relay)]
 
 
 def tls(bench):
