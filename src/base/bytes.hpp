@@ -2,12 +2,32 @@
 // Bytes on the wire. Borrowed bytes are a std::string_view, owned ones a std::string; all integers
 // big-endian.
 
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <string>
 #include <string_view>
 
 namespace meshmq {
+
+/// Turns the machine's order of bytes into the wire's, and back.
+constexpr std::uint64_t big_endian(std::uint64_t value) {
+  return std::endian::native == std::endian::big ? value : __builtin_bswap64(value);
+}
+
+/// Writes the lowest N bytes of `value`, and returns what lies behind them.
+template <unsigned N>
+char* put_integer(char* to, std::uint64_t value) {
+  const std::uint64_t raw = big_endian(value << (64 - 8 * N));
+  std::memcpy(to, &raw, N);
+  return to + N;
+}
+
+inline char* put_bytes(char* to, std::string_view bytes) {
+  if (!bytes.empty()) std::memcpy(to, bytes.data(), bytes.size());
+  return to + bytes.size();
+}
 
 /// Reads from the front of borrowed bytes. After the first short read ok() is false and every value is 0 or
 /// empty, so a decoder may read a whole structure and check once.
@@ -19,6 +39,11 @@ class ByteReader {
   std::uint16_t u16() { return static_cast<std::uint16_t>(integer<2>()); }
   std::uint32_t u32() { return static_cast<std::uint32_t>(integer<4>()); }
   std::uint64_t u64() { return integer<8>(); }
+  /// Milliseconds, cut to two million years: sums of what a disk or a peer says must not overflow.
+  std::int64_t time() {
+    constexpr std::int64_t bound = std::int64_t{1} << 56;
+    return std::clamp(static_cast<std::int64_t>(u64()), -bound, bound);
+  }
 
   std::string_view bytes(std::size_t count) {
     if (count > rest_.size()) {
@@ -53,9 +78,10 @@ class ByteReader {
   template <unsigned N>
   std::uint64_t integer() {
     const std::string_view raw = bytes(N);
+    if (raw.empty()) return 0;
     std::uint64_t value = 0;
-    for (const char c : raw) value = value << 8 | static_cast<std::uint8_t>(c);
-    return value;
+    std::memcpy(&value, raw.data(), N);
+    return big_endian(value) >> (64 - 8 * N);
   }
 
   std::string_view rest_;
@@ -88,16 +114,14 @@ class ByteWriter {
     u8(static_cast<std::uint8_t>(v));
   }
   /// Overwrites four bytes written earlier, e.g. a length that is known only now.
-  void patch_u32(std::size_t at, std::uint32_t v) {
-    for (unsigned i = 0; i < 4; ++i) out_[at + i] = static_cast<char>(v >> (24 - 8 * i));
-  }
+  void patch_u32(std::size_t at, std::uint32_t v) { put_integer<4>(&out_[at], v); }
   std::size_t size() const { return out_.size(); }
 
  private:
   template <unsigned N>
   void integer(std::uint64_t v) {
     char raw[N];
-    for (unsigned i = 0; i < N; ++i) raw[i] = static_cast<char>(v >> (8 * (N - 1 - i)));
+    put_integer<N>(raw, v);
     out_.append(raw, N);
   }
 

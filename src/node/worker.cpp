@@ -148,6 +148,7 @@ void Worker::tick(Now now) {
   parts_->routing.set_now(now);
   if (parts_->sessions.at_rest() || parts_->sessions.restoring()) return;
   parts_->routing.tick();
+  parts_->sessions.tick(now);
   parts_->broker.tick(now);
 }
 

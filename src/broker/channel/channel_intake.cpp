@@ -25,8 +25,7 @@ void Publishing::cancel_intakes(Session& session) {
     const auto cancelled = unrouted_.extract(row);
     session.awaiting_rel.erase(cancelled.mapped().packet_id);
     (void)tokens_.take(cancelled.mapped().token);
-    world_.journal.erase(RowKind::intake, row);
-    world_.journal.change_window(session, Urgency::urgent);
+    world_.journal.cancel_intake(session, row);
   }
 }
 
@@ -45,8 +44,16 @@ void Publishing::intake_written(RowNumber row, Now now) {
   resume_reading(channel);
 }
 
+void Publishing::inherit_intake(const JournalIntake& intake) {
+  RowNumber& row = inherited_[intake.message->id()];
+  if (row == 0) row = world_.journal.write(RowKind::intake, intake_value(intake));
+}
+
 void Publishing::resume_intake(JournalIntake intake, Now now) {
-  if (intake.row == 0) intake.row = world_.journal.write(RowKind::intake, intake_value(intake));
+  if (intake.row == 0) {
+    inherit_intake(intake);
+    intake.row = inherited_.extract(intake.message->id()).mapped();
+  }
   const PublishToken token = tokens_.next();
   tokens_.add({});
   if (route_intake(intake, token, now).settled) settled(token);

@@ -47,6 +47,8 @@ class Publishing {
   void overdue(PublishToken token);
   /// A message that the node was routing when it crashed is routed anew, under its id.
   void resume_intake(JournalIntake intake, Now now);
+  /// Writes that of a copy together with its packet id, which a crash must not leave on disk alone.
+  void inherit_intake(const JournalIntake& intake);
   /// The connection ends: its client has no PUBREC for what is not routed yet, and sends that again.
   void cancel_intakes(Session& session);
   /// [node.session_store_max] The queues of durable sessions that have at least so many bytes.
@@ -118,6 +120,7 @@ class Publishing {
   std::unique_ptr<topic::TopicTable<int>> full_queues_;
   std::vector<PausedPublisher> paused_;
   std::unordered_map<RowNumber, UnroutedIntake> unrouted_;
+  std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< intakes by their ids, until they are resumed
   std::unordered_map<PublishToken, JournalIntake> unsettled_;
 };
 

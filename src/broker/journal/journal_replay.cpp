@@ -167,10 +167,13 @@ bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
 }
 
 bool JournalReplay::load_intake(RowNumber row, ByteReader& r) {
-  const auto due = static_cast<WallMillis>(r.u64());
+  const auto due = r.time();
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
   result_.intakes.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
+  if (const auto publisher = by_client_.find((*message)->publisher());
+      slice_ && publisher != by_client_.end())
+    sessions_.at(publisher->second).replayed.intakes.push_back(result_.intakes.back());
   intake_ids_.insert((*message)->id());
   return true;
 }
@@ -210,9 +213,8 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;
   session.inflight.set_last_id(static_cast<mqtt::PacketId>(window.last_id + skipped));
-  if (session.created_at > 0 && session.created_at < INT64_MAX / 2) session.created_at += clock_ahead();
-  if (session.disconnected_at > 0 && session.disconnected_at < INT64_MAX / 2)
-    session.disconnected_at += clock_ahead();
+  if (session.created_at > 0) session.created_at += clock_ahead();
+  if (session.disconnected_at > 0) session.disconnected_at += clock_ahead();
   if (session.disconnected_at <= 0 || session.disconnected_at > now.wall) session.disconnected_at = now.wall;
   session.detached_at = now.mono - Duration(now.wall - session.disconnected_at);
   loaded.replayed.head_changed = was_connected;

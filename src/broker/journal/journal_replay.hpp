@@ -25,8 +25,9 @@ struct ReplayedSession {
   std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
   std::vector<TakenId> taken;
-  std::string stamp;          ///< what the node has put behind its head
-  bool head_changed = false;  ///< since it was read
+  std::vector<JournalIntake> intakes;  ///< of a copy: those of its client
+  std::string stamp;                   ///< what the node has put behind its head
+  bool head_changed = false;           ///< since it was read
 };
 
 /// All that a journal holds.

@@ -68,8 +68,8 @@ bool read_head(ByteReader& r, Session& session, JournalState& state) {
   session.version = static_cast<mqtt::Version>(r.u8());
   state.zone = r.u16();
   session.expiry_s = r.u32();
-  session.created_at = static_cast<WallMillis>(r.u64());
-  session.disconnected_at = static_cast<WallMillis>(r.u64());
+  session.created_at = r.time();
+  session.disconnected_at = r.time();
   session.enqueued_count = r.varint();
   session.dropped_count = r.varint();
   session.arrival = std::make_unique<Arrival>();

@@ -100,6 +100,14 @@ class SessionJournal {
   /// Returns whose page it is; nullptr: the session is over.
   Session* page_in(const QueuePage& page);
 
+  // --- intakes whose client has gone before they were routed
+  void cancel_intake(Session& session, RowNumber row) {
+    erase(RowKind::intake, row);
+    change_window(session, Urgency::urgent);
+    session.journal->cancelling = next_.number;
+  }
+  bool is_cancelling(const Session& session) const { return session.journal->cancelling > written_; }
+
   // --- rows that belong to no session
   RowNumber write(RowKind kind, std::string value);
   void erase(RowKind kind, RowNumber row) { next_.rows.push_back({row_key(kind, row)}); }

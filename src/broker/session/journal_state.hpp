@@ -40,6 +40,7 @@ struct JournalState {
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
   std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet
+  BatchNumber cancelling = 0;      ///< the last one that erases such a message
   std::unique_ptr<TakenIds> taken;
   std::uint16_t zone = 0;  ///< whose limits its queue has after a start
   bool head_changed = false;

@@ -90,6 +90,8 @@ void SessionTransfer::take_in(Session& session, Session& other,
 }
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {
+  // The ids of an earlier merge hold for the filters of that time alone.
+  if (session.journal) delivered.ids.clear();
   world_.dispatcher.recent().since(std::max({session.created_at, session.arrived_at, session.subscribed_at}),
                                    session.arrived_at,
                                    [&](std::uint64_t id, mqtt::QoS) { delivered.ids.insert(id); });

@@ -115,7 +115,8 @@ namespace {
 std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages* recent, Now now) {
   std::vector<std::uint64_t> seen;
   // What has passed it by here may wait in an older session that is out of reach.
-  const bool incomplete = session.arrival && session.arrival->remember;
+  // A durable session cannot know that there is none; its journal says exactly what it has got at QoS 2.
+  const bool incomplete = session.journal || (session.arrival && session.arrival->remember);
   if (recent != nullptr) {
     const WallMillis oldest = std::max(now.wall - transit_max_ms, session.subscribed_at);
     recent->since(oldest, session.arrived_at, [&](std::uint64_t id, mqtt::QoS qos) {
@@ -169,7 +170,7 @@ void write_rest(ByteWriter& w, const Session& session, Now now) {
 }
 
 bool read_rest(ByteReader& r, Session& session, Now now, WallMillis clock_ahead) {
-  session.disconnected_at = static_cast<WallMillis>(r.u64()) + clock_ahead;
+  session.disconnected_at = r.time() + clock_ahead;
   // Not in the future, whatever became of the clock.
   const bool known = session.disconnected_at > 0 && session.disconnected_at <= now.wall;
   const WallMillis away = known ? now.wall - session.disconnected_at : 0;
@@ -191,9 +192,7 @@ bool read_lineage(std::string_view image, Session& session, Now now, WallMillis 
     const mqtt::PacketId id = r.u16();
     session.awaiting_rel.insert(id, now.mono, r.u32());
   }
-  while (r.ok() && !r.at_end())
-    session.arrival->inherited.push_back(
-        {r.u64(), static_cast<WallMillis>(r.u64() + static_cast<std::uint64_t>(clock_ahead))});
+  while (r.ok() && !r.at_end()) session.arrival->inherited.push_back({r.u64(), r.time() + clock_ahead});
   return r.ok();
 }
 
@@ -268,7 +267,7 @@ Result<std::vector<ImagedSubscription>> restore_session(std::string_view image, 
   session.bridge = (flags & flag_bridge) != 0;
   session.version = static_cast<mqtt::Version>(r.u8());
   session.expiry_s = r.u32();
-  session.created_at = static_cast<WallMillis>(r.u64()) + clock_ahead;
+  session.created_at = r.time() + clock_ahead;
   (void)r.u64();
   session.enqueued_count = r.u64();
   session.dropped_count = r.u64();

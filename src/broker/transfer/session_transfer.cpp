@@ -63,6 +63,19 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
   return image;
 }
 
+bool SessionTransfer::cancel_intakes(std::string_view client_id, Now now) {
+  constexpr Duration disk_wait = std::chrono::seconds(1);
+  const Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !session->journal) return true;
+  if (session->online && (!session->journal->intakes.empty() || world_.journal.is_cancelling(*session))) {
+    closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
+                   ReasonCode::session_taken_over, now);
+    return cancel_intakes(client_id, now);
+  }
+  return !world_.journal.is_cancelling(*session) || world_.journal.stuck() ||
+         session->detached_at + disk_wait <= now.mono;
+}
+
 bool SessionTransfer::discard(std::string_view client_id, Now now) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr) return false;
@@ -214,6 +227,7 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSu
       filters.push_back({wanted.filter, false, false});
       continue;
     }
+    if (session.journal) session.subscribed_at = world_.dispatcher.recent().end();
     const bool add_route =
         world_.subscriptions.subscribe(session, wanted.filter, wanted.options, token).add_route;
     filters.push_back({wanted.filter, add_route, false});

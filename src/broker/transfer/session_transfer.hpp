@@ -101,6 +101,9 @@ class SessionTransfer final : public Diversion {
   void give_up_restored(RowNumber first_row, Now now);
   /// An image needs the whole queue in memory. Until it is there this is false, and the disk is asked.
   bool load_queue(std::string_view client_id);
+  /// The client sends an unrouted message of QoS 2 again elsewhere, and a crash here would route it too.
+  /// So this ends its connection, and is false until the disk has erased the message, a second at most.
+  bool cancel_intakes(std::string_view client_id, Now now);
   void page_in(const QueuePage& page, Now now);
 
   /// True if the token was one of ours.

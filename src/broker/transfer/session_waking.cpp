@@ -26,7 +26,10 @@ void SessionTransfer::strip_if_twin(Session& session, Session& other,
   std::unordered_set<std::uint64_t> dispatched;
   // A session that has woken here does not know since when it gets what this worker dispatches.
   const bool woken = session.arrival && session.arrival->lineage.is_woken() && session.arrived_at == 0;
-  world_.dispatcher.recent().since(woken ? session.subscribed_at : session.arrived_at + 1, session.arrived_at,
+  // One that takes the twin's place has got none of it.
+  const bool is_new_here = woken || leaving_.contains(session.client_id);
+  world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : session.arrived_at + 1,
+                                   session.arrived_at,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.insert(id); });
   const auto is_needless = [&](Outgoing outgoing) {
     if (outgoing.group) return false;

@@ -376,18 +376,20 @@ void SessionMoves::peer_down(const std::string& node, Now now) {
     if (lost > 0) alone.insert(client_id);
   }
   if (suspended_) std::erase_if(*suspended_, [&](const auto& item) { return item.first == node; });
-  for (const std::string& client_id : alone) {
-    const auto it = claims_.find(client_id);
-    Claim& claim = it->second;
-    if (claim.wanted() && !claim.clean_start && ports_.wake_copy(node)) claim.awaits_copy = true;
-    advance(it, now);
-  }
   std::vector<std::pair<Source, std::string>> ended;
   for (auto it = arrived_from_.lower_bound({node, 0}); it != arrived_from_.end() && it->first.node == node;
        ++it)
     ended.emplace_back(*it);
   for (const auto& [source, client_id] : ended) end_source(client_id, source, now);
   lost_new_home(node);
+  // Clients go on last: a session that is taken back must be there when its CONNECT is handled.
+  for (const std::string& client_id : alone) {
+    const auto it = claims_.find(client_id);
+    if (it == claims_.end()) continue;
+    Claim& claim = it->second;
+    if (claim.wanted() && !claim.clean_start && ports_.wake_copy(node)) claim.awaits_copy = true;
+    advance(it, now);
+  }
 }
 
 void SessionMoves::tick_claims(Now now) {
@@ -398,7 +400,7 @@ void SessionMoves::tick_claims(Now now) {
   for (const std::string& client_id : late) {
     const auto it = claims_.find(client_id);
     Claim& claim = it->second;
-    if (prolong(claim, now)) continue;
+    if (prolong(client_id, claim, now)) continue;
     if (!claim.asked.empty()) {
       log_.warning("Client '{}' goes on without its session: {} did not answer in time", client_id,
                    claim.asked.begin()->second.node);

@@ -328,7 +328,7 @@ class SessionMoves final : public cluster::ClientRows {
   void take_in_images(const std::string& client_id, Claim& claim, Now now);
   bool take_in_rivals(const std::string& client_id, Now now);
   void tick_rivals(Now now);
-  bool prolong(Claim& claim, Now now);
+  bool prolong(const std::string& client_id, Claim& claim, Now now);
   void tick_claims(Now now);
   /// The client id; empty: none.
   std::string arrival_of(const std::string& node, RequestId request) const;

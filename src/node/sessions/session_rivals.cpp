@@ -128,10 +128,12 @@ void SessionMoves::copies_changed(Now now) {
 }
 
 /// A machine that has lost its power says nothing for node.net_ticktime, and only then its copy wakes.
-bool SessionMoves::prolong(Claim& claim, Now now) {
+bool SessionMoves::prolong(const std::string& client_id, Claim& claim, Now now) {
   if (claim.clean_start || !claim.wanted() || std::exchange(claim.prolonged, true)) return false;
-  if (!claim.awaits_copy && (claim.asked.empty() || !ports_.wake_copy(claim.asked.begin()->second.node)))
-    return false;
+  const bool copy_wakes =
+      claim.awaits_copy || (!claim.asked.empty() && ports_.wake_copy(claim.asked.begin()->second.node));
+  // A new session would end the stub, which may be all that any disk has.
+  if (!copy_wakes && !(is_leaving(client_id) && exports_.at(client_id).awaits_kept)) return false;
   claim.deadline = now.mono + copy_wait;
   return true;
 }

@@ -67,8 +67,13 @@ void WorkerSessions::handle(const SessionKnown& m, Now) {
 }
 
 void WorkerSessions::handle(SessionExport& m, Now now) {
-  if (is_put_off(m, !m.discard)) return;
   broker::SessionTransfer& transfer = worker_.broker.transfer();
+  if (!m.discard && !put_off_.contains(m.client_id) && !transfer.cancel_intakes(m.client_id, now)) {
+    put_off_.try_emplace(m.client_id);
+    cancelling_.push_back(m.client_id);
+    worker_.broker.journal().wait([this, id = m.client_id](Now at) { resume(id, at); });
+  }
+  if (is_put_off(m, !m.discard)) return;
   std::optional<std::string> image;
   if (m.discard) {
     transfer.discard(m.client_id, now);
@@ -185,7 +190,16 @@ void WorkerSessions::handle(const SessionKeptElsewhere& m, Now) {
 
 void WorkerSessions::handle(const PageTurn& m, Now now) {
   worker_.broker.transfer().page_in(*m.page, now);
-  const auto waiting = put_off_.extract(m.page->client_id);
+  resume(m.page->client_id, now);
+}
+
+void WorkerSessions::tick(Now now) {
+  for (const std::string& client_id : std::exchange(cancelling_, {})) resume(client_id, now);
+}
+
+/// A message that still has to wait is put off again.
+void WorkerSessions::resume(const std::string& client_id, Now now) {
+  const auto waiting = put_off_.extract(client_id);
   if (!waiting || at_rest_) return;
   for (const auto& go_on : waiting.mapped()) go_on(now);
   for (const JournalBarrier barrier : std::exchange(barriers_, {})) handle(barrier, now);
@@ -206,6 +220,8 @@ void WorkerSessions::handle(const FullQueues& m, Now) {
 
 void WorkerSessions::handle(SessionWoken& m, Now now) {
   if (at_rest_ || is_put_off(m, m.newer)) return;
+  for (const broker::JournalIntake& intake : m.session->intakes)
+    worker_.broker.publishing().inherit_intake(intake);
   worker_.broker.transfer().wake_copy(*m.session, m.newer, now);
   worker_.ports.to_control(SessionImported{std::move(m.client_id), true});
 }

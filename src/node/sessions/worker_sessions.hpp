@@ -60,6 +60,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const ExpectTwice& m, Now now);
   /// Hands the journal's next batch over, if one is due.
   void end_of_turn(Now now);
+  void tick(Now now);
 
   /// The routes of sessions that come from the disk are missing: a message would pass them by.
   bool restoring() const { return restoring_; }
@@ -73,11 +74,13 @@ class WorkerSessions final : public broker::SessionPort {
   /// A message that needs a session's whole queue waits for the disk, and later ones wait behind it: true.
   template <class Message>
   bool is_put_off(Message& m, bool needs_queue = false);
+  void resume(const std::string& client_id, Now now);
   void send_batch(broker::JournalBatch batch);
 
   const WorkerContext worker_;
   std::map<std::string, std::vector<std::function<void(Now)>>> put_off_;  ///< by client id
   std::vector<JournalBarrier> barriers_;                                  ///< behind those
+  std::vector<std::string> cancelling_;  ///< put off by SessionTransfer::cancel_intakes()
   broker::RowNumber first_row_ = 0;
   bool alone_ = true;           ///< there are no other nodes: nobody else can have a session
   bool copy_may_wake_ = false;  ///< that of the last other node, too
