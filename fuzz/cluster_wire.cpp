@@ -2,7 +2,7 @@
 // unchanged.
 
 #include "broker/transfer/session_image.hpp"
-#include "cluster/forward.hpp"
+#include "cluster/forward_wire.hpp"
 #include "cluster/membership.hpp"
 #include "cluster/wire.hpp"
 #include "fuzz.hpp"

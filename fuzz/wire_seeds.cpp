@@ -88,9 +88,9 @@ void add_images(Seeds& seeds) {
   seeds.add("cluster_wire", of_kind(2, sender.link_up()));
   seeds.add("cluster_wire", of_kind(2, cluster::encode_forward_welcome(9)));
   (void)sender.welcome(0);
-  sender.push_numbered(1, false, {}, [](std::string& out) { out += "one"; });
-  sender.push_unnumbered(false, [](std::string& out) { out += "two"; });
-  seeds.add("cluster_wire", of_kind(2, std::string(sender.take_frame(5))));
+  sender.push_numbered(1, {}, mqtt::Message::make({.topic = "one"}));
+  sender.push_unnumbered(mqtt::Message::make({.topic = "two"}));
+  seeds.add("cluster_wire", of_kind(2, in_one_piece(sender.take_frame(5))));
 
   const auto message = mqtt::Message::make({.topic = "t/1",
                                             .payload = "payload",

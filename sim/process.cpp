@@ -96,9 +96,12 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
   void dial(cluster::Slot slot, const std::string& node) override {
     process_.dial_forward(index_, slot, node);
   }
-  std::size_t link_send(node::LinkId link, std::string_view frame) override {
-    process_.network_.send(link.value, process_.name(), std::string(frame));
+  std::size_t link_send(node::LinkId link, Gathered frame) override {
+    process_.network_.send(link.value, process_.name(), in_one_piece(frame));
     return 0;
+  }
+  void turn_at(TimePoint time) override {
+    process_.after((time - process_.now().mono).count() * 1_ms, [this] { run([](node::Worker&, Now) {}); });
   }
   void link_close(node::LinkId link) override { process_.network_.hang_up(link.value, process_.name()); }
 

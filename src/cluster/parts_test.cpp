@@ -1,6 +1,5 @@
 #include <gtest/gtest.h>
 
-#include "cluster/forward.hpp"
 #include "cluster/route_table.hpp"
 #include "cluster/routine_frame.hpp"
 #include "cluster/slot_set_pool.hpp"
@@ -176,114 +175,6 @@ TEST(ControlWire, GoldenBytesOfVersionOne) {
   EXPECT_EQ(wire::encode(wire::Ack{1, 2}), std::string("\x0a\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x02", 17));
   EXPECT_EQ(wire::encode(wire::Append{1, 2, {{LogEntry::Table::routes, true, "t/#", ""}}}),
             std::string("\x07\0\0\0\0\0\0\0\x01\0\0\0\0\0\0\0\x02\x01\x81\x03t/#\0", 24));
-}
-
-class Forwarding : public ::testing::Test {
- protected:
-  std::string numbered(const std::string& text, ForwardToken token = 0) {
-    sender.push_numbered(token, false, now, [&](std::string& out) { out += text; });
-    return text;
-  }
-  void unnumbered(const std::string& text) {
-    sender.push_unnumbered(false, [&](std::string& out) { out += text; });
-  }
-  /// "first_seq: message message"
-  static std::string show(std::string_view bytes) {
-    if (bytes.empty()) return "";
-    const auto frame = decode_forward_frame(bytes);
-    if (!frame) return frame.error().message;
-    std::string result = std::to_string(frame->seq) + ":";
-    for (const auto& [is_numbered, is_shared, message] : frame->messages) {
-      result += (is_numbered ? " #" : " ") + std::string(message);
-    }
-    return result;
-  }
-
-  Now now{TimePoint(Duration(1000)), 0};
-  ForwardSender sender{{.incarnation = 1, .node = "a@h", .worker = 0}, std::chrono::seconds(60)};
-};
-
-TEST_F(Forwarding, NothingLeavesBeforeTheWelcome) {
-  numbered("m1");
-  EXPECT_EQ(sender.take_frame(), "");
-  const auto hello = decode_forward_frame(sender.link_up());
-  ASSERT_TRUE(hello.has_value());
-  EXPECT_EQ(hello->hello.node, "a@h");
-  EXPECT_EQ(sender.take_frame(), "");
-  sender.welcome(0);
-  EXPECT_EQ(show(sender.take_frame()), "1: #m1");
-  EXPECT_EQ(sender.take_frame(), "");
-}
-
-TEST_F(Forwarding, AcknowledgedMessagesSettleInOrder) {
-  sender.link_up();
-  sender.welcome(0);
-  numbered("m1", 11);
-  unnumbered("q");
-  numbered("m2", 12);
-  EXPECT_EQ(show(sender.take_frame()), "1: #m1 q #m2");
-  EXPECT_EQ(sender.acknowledge(1), std::vector<ForwardToken>{11});
-  EXPECT_EQ(sender.acknowledge(1), std::vector<ForwardToken>{});
-  numbered("m3", 13);
-  EXPECT_EQ(show(sender.take_frame()), "3: #m3");
-  EXPECT_EQ(sender.acknowledge(3), (std::vector<ForwardToken>{12, 13}));
-  EXPECT_EQ(sender.queued_bytes(), 0U);
-}
-
-TEST_F(Forwarding, AFreshLinkResendsWhatTheReceiverDoesNotHave) {
-  sender.link_up();
-  sender.welcome(0);
-  numbered("m1", 11);
-  numbered("m2", 12);
-  sender.take_frame();
-  numbered("m3", 13);
-  sender.link_down();
-  numbered("m4", 14);
-  unnumbered("q");
-  sender.link_up();
-  EXPECT_EQ(sender.welcome(1), std::vector<ForwardToken>{11});
-  EXPECT_EQ(show(sender.take_frame()), "2: #m2 #m3 #m4 q");
-  EXPECT_EQ(sender.acknowledge(4), (std::vector<ForwardToken>{12, 13, 14}));
-}
-
-TEST_F(Forwarding, WhatHasGatheredLeavesInFramesOfBoundedSize) {
-  sender.link_up();
-  const std::string big(ForwardSender::frame_bytes * 2 / 3, 'x');
-  for (int i = 0; i < 5; ++i) numbered(big);
-  unnumbered("q");
-  numbered("m6");
-  sender.welcome(0);
-  EXPECT_EQ(show(sender.take_frame()), "1: #" + big + " #" + big);
-  EXPECT_EQ(show(sender.take_frame()), "3: #" + big + " #" + big);
-  EXPECT_EQ(show(sender.take_frame()), "5: #" + big + " #m6 q");
-  EXPECT_EQ(sender.take_frame(), "");
-  numbered("m7");
-  EXPECT_EQ(show(sender.take_frame()), "7: #m7");
-  sender.acknowledge(7);
-  EXPECT_EQ(sender.queued_bytes(), 0U);
-}
-
-TEST_F(Forwarding, WhatWaitsTooLongForANodeIsDroppedAndTold) {
-  numbered("m1", 11);
-  now.mono += std::chrono::seconds(30);
-  numbered("m2", 12);
-  now.mono += std::chrono::seconds(31);
-  EXPECT_EQ(sender.expire(now), std::vector<ForwardToken>{11});
-  sender.link_up();
-  sender.welcome(0);
-  EXPECT_EQ(show(sender.take_frame()), "2: #m2");
-}
-
-TEST_F(Forwarding, GarbageIsRefused) {
-  EXPECT_FALSE(decode_forward_frame("").has_value());
-  EXPECT_FALSE(decode_forward_frame("\x09").has_value());
-  sender.link_up();
-  sender.welcome(0);
-  numbered("m1");
-  const std::string frame(sender.take_frame());
-  for (std::size_t n = 18; n < frame.size(); ++n) {
-    EXPECT_FALSE(decode_forward_frame(std::string_view(frame).substr(0, n)).has_value()) << n;
-  }
 }
 
 }  // namespace

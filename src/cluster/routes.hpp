@@ -16,6 +16,8 @@ class RouteReader {
   /// Adds to `out` every live destination whose filters match `topic`, every group with such, and the
   /// destinations that were live once and are away.
   virtual void match(std::string_view topic, RouteMatch& out) const = 0;
+  /// Matches for a caller that routes nothing by the answer, so no commit waits for the end of its turn.
+  virtual void peek(std::string_view topic, RouteMatch& out) const { match(topic, out); }
   /// Adds the group with this name, `$share/<group>/<filter>`, if it has a live destination. Returns whether
   /// it has any, live or not.
   virtual bool match_group(std::string_view group, RouteMatch& out) const = 0;

@@ -113,9 +113,9 @@ HealRecord read_heal(ByteReader& r) {
   HealRecord heal;
   heal.id = r.u64();
   heal.coordinator = r.bytes16();
-  heal.split_at = static_cast<WallMillis>(r.u64());
-  heal.met_at = static_cast<WallMillis>(r.u64());
-  heal.healed_at = static_cast<WallMillis>(r.u64());
+  heal.split_at = r.time();
+  heal.met_at = r.time();
+  heal.healed_at = r.time();
   const std::uint64_t views = r.varint();
   for (std::uint64_t i = 0; i < views && r.ok(); ++i) heal.views.push_back(read_names(r));
   const std::uint64_t nodes = r.varint();
@@ -268,7 +268,7 @@ void read(ByteReader& r, Goodbye& f) {
 }
 void read(ByteReader& r, HealReport& f) {
   f.view = read_names(r);
-  f.split_at = static_cast<WallMillis>(r.u64());
+  f.split_at = r.time();
 }
 void read(ByteReader& r, HealBegin& f) {
   f.heal = read_heal(r);
@@ -289,7 +289,7 @@ void read(ByteReader& r, Message& f) {
 void read(ByteReader& r, SharedDigest& f) {
   for (std::uint64_t& digest : f.digests) digest = r.u64();
   if (!r.ok() || r.at_end()) return;
-  f.sent_at = static_cast<WallMillis>(r.u64());
+  f.sent_at = r.time();
   f.heard = read_heard(r);
 }
 void read(ByteReader& r, SharedRequest& f) {
@@ -318,7 +318,7 @@ void read(ByteReader& r, Hello& f) {
   f.records = read_records(r);
   f.open = r.u8() != 0;
   f.features = r.u64();
-  if (r.ok() && !r.at_end()) f.sent_at = static_cast<WallMillis>(r.u64());
+  if (r.ok() && !r.at_end()) f.sent_at = r.time();
 }
 void read(ByteReader& r, View& f) {
   f.cluster = ClusterId(r.u64());

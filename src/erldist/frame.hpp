@@ -59,6 +59,21 @@ class FrameReader {
     return {};
   }
 
+  /// The front of `bytes`, without a frame that has only begun: keeping that one spares feed() a copy.
+  std::string_view without_partial(std::string_view bytes) const {
+    if (!partial_.empty()) return bytes;
+    std::string_view rest = bytes;
+    for (; rest.size() >= 4; rest.remove_prefix(4 + length(rest))) {
+      if (length(rest) > frame_bytes_max_) return bytes;
+      if (rest.size() < 4 + length(rest)) break;
+    }
+    return bytes.substr(0, bytes.size() - rest.size());
+  }
+  /// The bytes that such a frame lacks; 0 while its length is not known.
+  static std::size_t missing_in(std::string_view begun) {
+    return begun.size() < 4 ? 0 : 4 + length(begun) - begun.size();
+  }
+
  private:
   static std::size_t length(std::string_view bytes) {
     std::size_t value = 0;

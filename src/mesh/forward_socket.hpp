@@ -1,11 +1,16 @@
 #pragma once
 // A forwarding connection of a worker: the socket that dial_forward() or forward_accepted() handed over.
 
+#include <sys/uio.h>
+
 #include <cstddef>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "base/byte_buffer.hpp"
+#include "base/gathered.hpp"
 #include "base/time.hpp"
 #include "erldist/frame.hpp"
 #include "mesh/mesh.hpp"
@@ -34,17 +39,18 @@ class ForwardSocket {
 
   void read(Now now, const Receiver& receiver);
   /// Writes at once, from where the payload lies; only what the kernel does not take is copied.
-  void send(std::string_view payload, Now now);
+  void send(Gathered payload, Now now);
   void write();
   /// Returns how often it wants to be called.
   Duration tick(Now now);
 
  private:
+  void handle_input(const Receiver& receiver);
   void decrypt(std::string_view bytes, const Receiver& receiver);
   void handle(std::string_view bytes, const Receiver& receiver);
-  void put(std::string_view head, std::string_view payload, Now now);
-  void encrypt(std::string_view head, std::string_view payload);
-  std::size_t transmit(std::string_view head, std::string_view payload);
+  void put(std::string_view head, Gathered payload, Now now);
+  void encrypt(std::string_view head, Gathered payload);
+  std::size_t transmit(std::string_view head, Gathered payload);
 
   AdoptedSocket socket_;
   Duration tick_time_;
@@ -52,8 +58,10 @@ class ForwardSocket {
   erldist::BinaryReceiver binaries_;
   erldist::FrameReader reader_;
   erldist::TickTimer ticks_;
-  std::string head_;    ///< scratch
-  std::string queued_;  ///< as the socket takes it: encrypted where there is TLS
+  ByteBuffer input_;          ///< a frame stays here until it is whole
+  std::vector<iovec> parts_;  ///< scratch
+  std::string head_;          ///< scratch
+  std::string queued_;        ///< as the socket takes it: encrypted where there is TLS
   std::size_t written_ = 0;
   bool broken_ = false;
 };

@@ -237,7 +237,13 @@ class ForwardingLink : public MeshTest {
 
 TEST_F(ForwardingLink, CarriesMoreThanASocketTakes) {
   std::vector<std::string> sent;
-  for (char i = 0; i < 100; ++i) out->send(sent.emplace_back(200'000, i), now);
+  for (std::size_t i = 0; i < 100; ++i) {
+    // Frames have up to more parts than one write takes, and more bytes than one read.
+    const std::string part = std::to_string(i) + std::string(300, 'x');
+    const std::vector<std::string_view> parts(1 + i * 13, part);
+    sent.push_back(in_one_piece(parts));
+    out->send(parts, now);
+  }
   EXPECT_GT(out->queued(), 0U);
   const auto all_came = [&] {
     out->write();

@@ -1,6 +1,5 @@
 #include "mqtt/message.hpp"
 
-#include <cstring>
 #include <new>
 
 #include "base/assert.hpp"
@@ -13,11 +12,6 @@ namespace {
 constexpr std::uint8_t wire_qos_mask = 0x03;
 constexpr std::uint8_t wire_retain = 0x04;
 constexpr std::uint8_t wire_has_expiry = 0x08;
-
-char* append(char* to, std::string_view bytes) {
-  if (!bytes.empty()) std::memcpy(to, bytes.data(), bytes.size());
-  return to + bytes.size();
-}
 
 }  // namespace
 
@@ -33,10 +27,10 @@ Message::Message(const MessageParts& parts)
       qos_(parts.qos),
       retain_(parts.retain) {
   char* to = const_cast<char*>(data());
-  to = append(to, parts.topic);
-  to = append(to, parts.payload);
-  to = append(to, parts.properties);
-  append(to, parts.publisher);
+  to = put_bytes(to, parts.topic);
+  to = put_bytes(to, parts.payload);
+  to = put_bytes(to, parts.properties);
+  put_bytes(to, parts.publisher);
 }
 
 MessagePtr Message::make(const MessageParts& parts) {
@@ -86,19 +80,33 @@ MessagePtr Message::with_id(std::uint64_t id) const {
   return make(changed);
 }
 
-void Message::encode(std::string& out) const {
-  ByteWriter w(out);
+std::size_t Message::encoded_size() const {
+  constexpr std::size_t fixed = 1 + 8 + 8 + 2 + 2 + 1;
+  std::size_t size = fixed + (expiry_s_ != no_expiry ? 4 : 0) + size_of_parts();
+  for (std::uint32_t rest = properties_size_; rest >= 0x80; rest >>= 7) ++size;
+  return size;
+}
+
+char* Message::encode_head(char* to) const {
   const bool has_expiry = expiry_s_ != no_expiry;
-  w.u8(static_cast<std::uint8_t>(static_cast<std::uint8_t>(qos_) | (retain_ ? wire_retain : 0) |
-                                 (has_expiry ? wire_has_expiry : 0)));
-  if (has_expiry) w.u32(expiry_s_);
-  w.u64(static_cast<std::uint64_t>(created_at_));
-  w.u64(id_);
-  w.bytes16(topic());
-  w.bytes16(publisher());
-  w.varint(properties_size_);
-  w.bytes(properties());
-  w.bytes(payload());
+  *to++ = static_cast<char>(static_cast<std::uint8_t>(qos_) | (retain_ ? wire_retain : 0) |
+                            (has_expiry ? wire_has_expiry : 0));
+  if (has_expiry) to = put_integer<4>(to, expiry_s_);
+  to = put_integer<8>(to, static_cast<std::uint64_t>(created_at_));
+  to = put_integer<8>(to, id_);
+  to = put_bytes(put_integer<2>(to, topic_size_), topic());
+  to = put_bytes(put_integer<2>(to, publisher_size_), publisher());
+  std::uint32_t varint = properties_size_;
+  for (; varint >= 0x80; varint >>= 7) *to++ = static_cast<char>(varint | 0x80);
+  *to++ = static_cast<char>(varint);
+  return put_bytes(to, properties());
+}
+
+void Message::encode(std::string& out) const {
+  const std::size_t at = out.size();
+  out.resize(at + encoded_size() - payload_size_);
+  encode_head(&out[at]);
+  out.append(payload());
 }
 
 Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahead, std::uint16_t origin) {
@@ -109,7 +117,7 @@ Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahea
   parts.qos = static_cast<QoS>(flags & wire_qos_mask);
   parts.retain = (flags & wire_retain) != 0;
   if ((flags & wire_has_expiry) != 0) parts.expiry_s = r.u32();
-  parts.created_at = static_cast<WallMillis>(r.u64()) + clock_ahead;
+  parts.created_at = r.time() + clock_ahead;
   parts.id = r.u64();
   parts.topic = r.bytes16();
   parts.publisher = r.bytes16();

@@ -46,6 +46,8 @@ using MessagePtr = IntrusivePtr<const Message>;
 class Message {
  public:
   static constexpr std::uint32_t no_expiry = 0xFFFFFFFF;
+  /// Sockets are given a payload of this size where it lies. A smaller one is cheaper to copy.
+  static constexpr std::size_t large_payload_bytes = 4096;
 
   static MessagePtr make(const MessageParts& parts);
 
@@ -81,6 +83,9 @@ class Message {
 
   /// Form in which messages travel between nodes and to disk (docs/wire/forward-v1.md). Appends to `out`.
   void encode(std::string& out) const;
+  std::size_t encoded_size() const;
+  /// Writes that form up to the payload, which is its end. Returns where the payload belongs.
+  char* encode_head(char* to) const;
   /// Decodes exactly what encode() made; the input must hold nothing else.
   /// `clock_ahead`: how far this node's clock is ahead of the sender's, for the time of acceptance.
   static Result<MessagePtr> decode(std::string_view bytes, WallMillis clock_ahead = 0,

@@ -34,7 +34,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   if (token.value != 0) receipts_.begin({SenderKind::publisher, token.value});
   const bool lasts = message->qos() != mqtt::QoS::at_most_once;
   const Token waits = worker_.config.forward_ack && lasts ? token.value : 0;
-  match_.clear();
+  clear_match();
   routes_.match(message->topic(), match_);
   const bool shared = match_.has_groups();
   if (shared) {
@@ -61,8 +61,8 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
 }
 
 bool WorkerRouting::may_route(std::string_view topic) {
-  match_.clear();
-  routes_.match(topic, match_);
+  clear_match();
+  routes_.peek(topic, match_);
   return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || outbox_.has_unmet();
 }
 
@@ -122,7 +122,7 @@ bool WorkerRouting::send(Slot slot, Parcel parcel, Token token) {
     const WorkerIndex other(static_cast<std::uint16_t>(slot.value));
     if (worker_.ports.to_worker(other, std::move(parcel))) mailbox_congested_ = true;
   } else {
-    return links_.forward(slot, parcel, token, now_) == Forwarded::tracked;
+    return links_.forward(slot, parcel, token, now_, token == patient_) == Forwarded::tracked;
   }
   return false;
 }
@@ -184,9 +184,19 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
       worker_.broker.journal().owe_earlier_copy();
     if (lasts && receipts_.end()) links_.await_disk();
   }
+  matched_ = {};
   received_.clear();
   settle_confirmed();
   resume_if_uncongested();
+}
+
+/// A publisher's messages follow each other in a frame, mostly to one topic.
+void WorkerRouting::match_received(const Parcel& parcel) {
+  if (parcel.ordinary() && parcel.message->topic() == matched_) return;
+  clear_match();
+  if (!parcel.ordinary()) return;
+  matched_ = parcel.message->topic();
+  routes_.match(matched_, match_);
 }
 
 /// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
@@ -194,8 +204,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
 void WorkerRouting::distribute(const Parcel& parcel) {
   if (is_fence(parcel) || LateMessages::are_in(*parcel.message)) return to_workers(parcel);
   if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
-  match_.clear();
-  if (parcel.ordinary()) routes_.match(parcel.message->topic(), match_);
+  match_received(parcel);
   const bool shared = parcel.picks != nullptr;
   if (shared) shared_.resolve(parcel, now_);
   std::optional<Destination> own;
@@ -206,7 +215,7 @@ void WorkerRouting::distribute(const Parcel& parcel) {
       send(to.slot, parcel_for(to, parcel.message, shared), 0);
     }
   });
-  if (own) deliver_own(parcel_for(*own, parcel.message, shared));
+  if (own) shared ? deliver_own(parcel_for(*own, parcel.message, shared)) : deliver_own(parcel);
   // Its subscriber has unsubscribed, or was here when it was kept for this node and is not any more.
   if (parcel.ordinary() && match_.slots.empty()) ++unclaimed_;
 }
@@ -304,7 +313,9 @@ void WorkerRouting::handle(JournalOpened& m, Now now) {
 }
 
 void WorkerRouting::handle(const WhereaboutsChanged& m, Now now) {
+  const std::vector<std::string> unsure_before = late_.unsure();
   late_.set_whereabouts(m.now);
+  outbox_.save_for_unsure(unsure_before);
   if (!too_early_) outbox_.tick(now);
 }
 

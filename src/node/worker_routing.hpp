@@ -30,6 +30,7 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   // --- broker::Router
   broker::RouteResult route(const mqtt::MessagePtr& message, broker::PublishToken token,
                             bool stored) override;
+  void set_patient(broker::PublishToken token) override { patient_ = token.value; }
   bool may_route(std::string_view topic) override;
   bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
@@ -86,6 +87,11 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void for_each_destination(bool shared, Visit&& visit);
   Parcel parcel_for(Destination to, const mqtt::MessagePtr& message, bool shared);
   void deliver_own(const Parcel& parcel);
+  void clear_match() {
+    match_.clear();
+    matched_ = {};
+  }
+  void match_received(const Parcel& parcel);
   void distribute(const Parcel& parcel);
   void pass_on_slow_down(const Parcel& parcel);
   void to_workers(const Parcel& parcel);
@@ -106,7 +112,9 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   Receipts receipts_{worker_, [this](Receipts::Sender sender) { kept(sender); }};
   SharedRouting shared_;
   Now now_;
+  std::optional<Token> patient_;
   cluster::RouteMatch match_;      ///< scratch
+  std::string_view matched_;       ///< within a frame: the topic that match_ is of
   cluster::SlotSet destinations_;  ///< scratch
   std::vector<Parcel> own_parcels_;
   std::vector<Parcel> received_;

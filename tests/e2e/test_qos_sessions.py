@@ -1,5 +1,7 @@
 """QoS, sessions, retained messages and wills, with several workers per node and across two nodes."""
 
+import os
+
 import mqtt_client
 from harness import SceneTest, eventually, eventually_equal, main
 from mqtt_client import Message
@@ -27,6 +29,13 @@ class QosSessions(SceneTest):
                     message = reader.receive()
                     self.assertEqual((message.payload, message.qos), (str(sent).encode(), min(sent, granted)))
                 self.assertEqual(reader.drain(0.1), [])
+
+    def test_small_and_large_payloads_cross_whole_and_in_order(self):
+        publisher, reader = self.node1.client("publisher"), self.node2.client("reader")
+        reader.subscribe("sizes", qos=1)
+        payloads = [os.urandom(size).hex() for size in (1, 2047, 2048, 3, 300_000, 20_000, 2048, 5)]
+        publisher.publish_all("sizes", payloads, qos=1)
+        self.assertTrue(reader.receive_payloads(len(payloads)) == payloads)
 
     def test_offline_queue_of_a_persistent_session(self):
         reader = self.node1.client("sleeper", clean=False)

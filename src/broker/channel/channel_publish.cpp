@@ -24,12 +24,22 @@ std::uint32_t fingerprint_of(const mqtt::Publish& packet) {
   return static_cast<std::uint32_t>(hash_bytes(packet.payload)) | 1U;
 }
 
-/// A session that was out of reach may hold an id that its client has released elsewhere since.
+/// A session that was out of reach may hold an id that its client has released elsewhere since, and need not
+/// know that it was. DUP alone decides only where it does know: some clients repeat without it.
 bool is_other_message(const Session& session, const mqtt::Publish& packet) {
-  if (!session.arrival) return false;
   const std::uint32_t known = session.awaiting_rel.fingerprint(packet.packet_id);
-  return known != 0 &&
-         (known != fingerprint_of(packet) || (!packet.dup && session.arrival->lineage.is_woken()));
+  if (known == 0) return false;
+  const Arrival* arrival = session.arrival.get();
+  const bool had_twin =
+      arrival != nullptr && (arrival->lineage.is_woken() || !arrival->there.filters.empty());
+  return known != fingerprint_of(packet) || (!packet.dup && had_twin);
+}
+
+/// A client that sends as fast as it is answered is never silent for so long, unless its network is slower
+/// than any delay of ours. A second publish ends the patience.
+bool is_patient(const Channel& channel, Now now) {
+  constexpr Duration silence{30};
+  return channel.last_received + silence <= now.mono && channel.acks.empty();
 }
 
 }  // namespace
@@ -76,6 +86,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     begin_intake(channel, packet.packet_id, {0, message, target.due});
     return std::nullopt;
   }
+  if (acknowledged && is_patient(channel, now)) world_.node.router.set_patient(token);
   const RouteResult result = target.due ? delay(message, *target.due, token) : publish(message, token, now);
   pause_if_congested(channel, result);
   if (acknowledged) {
@@ -279,11 +290,11 @@ Verdict Publishing::check_quota(const Channel& channel) {
 
 bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
   if (!channel.session->awaiting_rel.contains(packet.packet_id)) return false;
-  if (is_other_message(*channel.session, packet))
-    return !channel.session->awaiting_rel.erase(packet.packet_id);
   // [MQTT-4.3.3-2] A repetition is acknowledged like the first one. Without DUP it is another message under
   // an id that is still taken; only MQTT 5 can say so.
   const bool misused = channel.version == mqtt::Version::v5 && !packet.dup;
+  if ((!misused || channel.session->arrival) && is_other_message(*channel.session, packet))
+    return !channel.session->awaiting_rel.erase(packet.packet_id);
   if (misused) {
     ++world_.metrics.packets_publish_error;
     ++world_.metrics.packets_publish_inuse;

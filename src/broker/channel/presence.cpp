@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "broker/contract/system_topic.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::broker {
@@ -54,9 +53,8 @@ void Presence::disconnected(const Session& session, const Channel& channel, Now 
   say(topic, Json::object(fields), now);
 }
 
-std::string Presence::topic_for(const Session& session, std::string_view what) const {
-  const std::string rest = "clients/" + session.client_id + "/" + std::string(what);
-  std::string topic = system_topic(world_.config.node_name, rest);
+std::string Presence::topic_for(const Session& session, std::string_view what) {
+  const std::string& topic = scratch_.assign(prefix_).append(session.client_id).append("/").append(what);
   if (!topic::is_valid_name(topic)) return {};
   // This worker has a subscription before the routes do.
   bool subscribed = false;

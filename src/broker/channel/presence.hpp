@@ -6,6 +6,7 @@
 #include "base/json.hpp"
 #include "broker/channel/publishing.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/contract/system_topic.hpp"
 
 namespace meshmq::broker {
 
@@ -22,11 +23,13 @@ class Presence {
 
  private:
   /// Empty if nobody listens: the JSON costs as much as all the rest of a CONNECT.
-  std::string topic_for(const Session& session, std::string_view what) const;
+  std::string topic_for(const Session& session, std::string_view what);
   void say(std::string_view topic, const Json& fields, Now now);
 
   World& world_;
   Publishing& publishing_;
+  const std::string prefix_ = system_topic(world_.config.node_name, "clients/");
+  std::string scratch_;
 };
 
 }  // namespace meshmq::broker

@@ -103,6 +103,8 @@ class Router {
   /// Sends the message to every other worker and node that needs it. `token` is what Publishing::settled()
   /// will name; `stored`: it waits for the disk as well, as RetainPort::retain() has said.
   virtual RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) = 0;
+  /// The publisher of the next message, which has this token, is not slowed by a slightly later answer.
+  virtual void set_patient(PublishToken) {}
   /// Whether route() may find somebody for this topic; if not, the broker need not make a message of its own.
   virtual bool may_route(std::string_view /*topic*/) { return true; }
   /// Follows route() with a token, when this worker's own sessions have the message. True: a disk does not

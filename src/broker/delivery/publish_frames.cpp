@@ -23,9 +23,7 @@ FramePtr encode_publish(const mqtt::Message& message, PublishForm form, const Su
                               .retain = form.retain};
   const mqtt::PublishEncoder encoder(publish, form.version);
   if (encoder.size() > mqtt::packet_bytes_max) return nullptr;
-  // Smaller payloads are copied once more when they are gathered, and a reference would not pay.
-  constexpr std::size_t tail_bytes_min = 4096;
-  const bool large = publish.payload.size() >= tail_bytes_min;
+  const bool large = publish.payload.size() >= mqtt::Message::large_payload_bytes;
   FramePtr frame = Frame::make(encoder.size() - (large ? publish.payload.size() : 0));
   frame->set_packet_id_offset(large ? encoder.write_head(frame->data()) : encoder.write(frame->data()));
   if (large) frame->set_tail(message);

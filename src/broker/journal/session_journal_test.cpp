@@ -204,6 +204,19 @@ TEST_F(Journal, PacketIdsOfAnOlderSessionAreReleased) {
   EXPECT_EQ(a.receives(), lines("PUBREL id=1"));
 }
 
+TEST_F(Journal, AMessageThatHasPassedTheNewerSessionByComesFromTheOlderOne) {
+  h->connect("other").subscribes("t", 1);
+  h->connect(durable("a")).vanishes();
+  comes("one", 1);
+  const std::string newer = h->broker.transfer().export_image("a", h->now).value();
+  crash();
+  reader("a").vanishes();
+  comes("one", 1);
+  ASSERT_TRUE(h->broker.transfer().import(newer, h->now, true));
+  h->run();
+  EXPECT_EQ(waits_for("a"), lines("PUBLISH topic='t' id=1 qos=1 payload='one'"));
+}
+
 TEST_F(Journal, WhatAFullQueueDropsGoesFromTheDisk) {
   crash({.queue_messages_max = 1});
   reader("a").vanishes();
@@ -252,6 +265,29 @@ TEST_F(Journal, AtQos2AMessageIsRoutedWhenItIsOnDiskAndIsNotOvertaken) {
   write();
   EXPECT_EQ(p.receives(), lines("PUBCOMP id=1"));
   EXPECT_EQ(rows(RowKind::intake), 0);
+}
+
+TEST_F(Journal, AnotherMessageUnderAnIdThatWasReleasedElsewhereIsNoRepetition) {
+  TestClient& watcher = h->connect("watcher").subscribes("t", 0).ignores();
+  for (const char* payload : {"one", "one", "two"}) {
+    TestClient& p = h->connecting({.version = mqtt::Version::v3_1_1, .clean_start = false, .client_id = "p"});
+    write();
+    p.publishes("t", payload, 2);
+    write();
+    p.vanishes();
+  }
+  EXPECT_EQ(watcher.receives(), lines("PUBLISH topic='t' payload='one'", "PUBLISH topic='t' payload='two'"));
+}
+
+TEST_F(Journal, ASessionLeavesWhenItsUnroutedMessageIsErasedOrTheDiskIsLate) {
+  for (const bool disk_answers : {true, false}) {
+    const TestClient& p = h->connecting(durable("p")).publishes("t", "one", 2);
+    EXPECT_FALSE(h->broker.transfer().cancel_intakes("p", h->now));
+    EXPECT_TRUE(p.closed());
+    disk_answers ? write() : h->advance(std::chrono::seconds(1));
+    EXPECT_TRUE(h->broker.transfer().cancel_intakes("p", h->now));
+    EXPECT_EQ(rows(RowKind::intake), 0);
+  }
 }
 
 TEST_F(Journal, AMessageThatWasBeingRoutedIsRoutedAgainAfterACrash) {

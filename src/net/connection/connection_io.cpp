@@ -54,7 +54,10 @@ void ConnectionTable::on_readable(Connection& c) {
   c.reading = false;
   if (c.state == State::draining) return throw_away_input(c);
   if (!takes_input(c)) return;
-  char* const input = input_.get() + carried_bytes_max;
+  // The rest of a large packet is read behind its beginning.
+  const bool in_place = c.transport == nullptr && c.unread.bytes().size() > carried_bytes_max;
+  char* const input =
+      in_place ? c.unread.buffer().prepare(input_bytes_max) : input_.get() + carried_bytes_max;
   const ssize_t size = ::recv(c.socket.get(), input, input_bytes_max, MSG_DONTWAIT);
   counters_.receive_calls.add();
   if (size > 0) {
@@ -63,7 +66,10 @@ void ConnectionTable::on_readable(Connection& c) {
     ++c.traffic.reads;
     turn_read_ += static_cast<std::size_t>(size);
     const std::string_view bytes(input, static_cast<std::size_t>(size));
-    if (c.transport == nullptr) {
+    if (in_place) {
+      c.unread.buffer().commit(bytes.size());
+      receive(c, {});
+    } else if (c.transport == nullptr) {
       receive(c, behind_unread(c, input, bytes.size()));
     } else {
       feed(c, bytes);
@@ -90,7 +96,7 @@ std::string_view ConnectionTable::behind_unread(Connection& c, char* input, std:
 void ConnectionTable::receive(Connection& c, std::string_view bytes) {
   const bool alone = c.unread.empty();
   if (!alone) {
-    c.unread.append(bytes);
+    c.unread.buffer().append(bytes);
     bytes = c.unread.bytes();
   }
   const std::string_view rest = bytes.substr(handle(c, bytes));

@@ -69,11 +69,13 @@ void ConnectionTable::adopt(MovedConnection connection) {
     c->transport->peer.name = std::move(connection.peername);
     set_deadline(*c, c->ledger->handshake_timeout);
   } else {
-    introduce(*c, c->transport ? c->transport->peer : broker::Peer{.name = std::move(connection.peername)});
+    introduce(*c, c->transport ? c->transport->peer : broker::Peer{.name = connection.peername});
+    adopted_name_ = std::move(connection.peername);
     if (c->state == State::open && !connection.unread.empty()) receive(*c, connection.unread);
     if (c->transport) feed_rest(*c);
     // In a storm CONNECT is there already: a connection that moves is registered at its home alone.
     if (!c->transport && c->traffic.reads == 0) on_readable(*c);
+    adopted_name_.clear();
   }
   if (takes_input(*c)) wait_readable(*c);
 }
@@ -114,7 +116,8 @@ void ConnectionTable::hand_over(Connection& c, std::string_view unread) {
                         .traffic = c.traffic};
   watcher_.watch(c.socket.get(), c.id.value, c.watched, {});
   moved.fd = std::move(c.socket);
-  moved.peername = moved.transport ? moved.transport->peer.name : peer_name(moved.fd.get());
+  moved.peername = moved.transport ? moved.transport->peer.name : adopted_name_;
+  if (moved.peername.empty()) moved.peername = peer_name(moved.fd.get());
   const broker::WorkerIndex home(c.home);
   counters_.connections.set(--known_);
   bury(c);

@@ -70,6 +70,9 @@ class ConnectionTable final : public broker::Output {
   bool flush();
   /// Whether flush() has something to do.
   bool dirty() const { return !dirty_.empty() || !resumed_.empty(); }
+  /// Connections that the next flush() lets go on.
+  std::size_t resumed() const { return resumed_.size(); }
+  std::size_t turn_read() const { return turn_read_; }
   /// Enough has been done in this turn: others wait.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
   /// Whether anybody was read, written to or closed in this turn.
@@ -189,9 +192,10 @@ class ConnectionTable final : public broker::Output {
   std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;
   Gather gather_;
-  std::string up_;         ///< StageIo
-  std::string down_;       ///< StageIo
-  std::size_t known_ = 0;  ///< connections that the broker knows
+  std::string adopted_name_;  ///< within adopt(): spares a connection that moves a system call
+  std::string up_;            ///< StageIo
+  std::string down_;          ///< StageIo
+  std::size_t known_ = 0;     ///< connections that the broker knows
   std::size_t turn_read_ = 0;
   std::size_t turn_refilled_ = 0;
   std::size_t queued_bytes_ = 0;

@@ -2,8 +2,10 @@
 // Input of one connection that has not been handled.
 
 #include <memory>
-#include <string>
 #include <string_view>
+#include <utility>
+
+#include "base/byte_buffer.hpp"
 
 namespace meshmq::net {
 
@@ -12,22 +14,21 @@ class Unread {
  public:
   bool empty() const { return bytes_ == nullptr; }
   /// Borrowed until the next change.
-  std::string_view bytes() const { return bytes_ ? std::string_view(*bytes_) : std::string_view(); }
+  std::string_view bytes() const { return bytes_ ? bytes_->bytes() : std::string_view(); }
   /// Not if it is empty().
-  void append(std::string_view more) { bytes_->append(more); }
+  ByteBuffer& buffer() { return *bytes_; }
   /// From now on this, which may be a part of what it was; nothing: gives its memory back. What has held a
   /// large packet does not keep that memory.
   void assign(std::string_view bytes) {
-    if (bytes.empty()) {
-      bytes_ = nullptr;
-    } else {
-      bytes_ = std::make_unique<std::string>(bytes);
-    }
+    if (bytes.empty()) return clear();
+    auto fresh = std::make_unique<ByteBuffer>();
+    fresh->append(bytes);
+    bytes_ = std::move(fresh);
   }
   void clear() { bytes_ = nullptr; }
 
  private:
-  std::unique_ptr<std::string> bytes_;
+  std::unique_ptr<ByteBuffer> bytes_;
 };
 
 }  // namespace meshmq::net

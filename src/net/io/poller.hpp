@@ -65,6 +65,7 @@ class Poller {
   void wake();
 
   /// Calls `alarm` once, from handle_next().
+  void at(TimePoint time, std::function<void()> alarm);
   void after(Duration wait, std::function<void()> alarm);
   /// Calls `alarm` at the clock's next multiple of `interval`: alarms of all workers share one wake.
   void on_beat(Duration interval, std::function<void()> alarm);
@@ -73,7 +74,6 @@ class Poller {
   static constexpr std::size_t events_max = 256;
   enum OwnTag : std::uint32_t { bell_tag, timer_tag };
 
-  void at(TimePoint time, std::function<void()> alarm);
   void set_timer();
   void sound_alarms();
 

@@ -15,8 +15,8 @@
 #include "net/connection/listener_ledger.hpp"
 #include "net/io/unique_fd.hpp"
 #include "net/listeners/accept_rate.hpp"
-#include "net/listeners/accept_share.hpp"
 #include "net/listeners/listener.hpp"
+#include "net/loop/newcomer_share.hpp"
 #include "net/loop/worker_loop.hpp"
 
 namespace meshmq::net {
@@ -75,7 +75,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   std::optional<Poller::Watcher> watcher_;  ///< from start() to stop()
   Readiness watched_;
   bool scarce_ = false;  ///< the last client has got the last descriptor for clients
-  AcceptShare share_;
+  NewcomerShare share_;
   TimePoint log_next_{};
 };
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/gathered.hpp"
 #include "base/time.hpp"
 #include "cluster/slot.hpp"
 
@@ -29,7 +30,7 @@ class ForwardLink {
 
   virtual void read(Now now, const Receiver& receiver) = 0;
   /// Writes one frame, and queues what the kernel does not take.
-  virtual void send(std::string_view frame, Now now) = 0;
+  virtual void send(Gathered frame, Now now) = 0;
   virtual void write() = 0;
   /// Returns how often it wants to be called.
   virtual Duration tick(Now now) = 0;

@@ -57,7 +57,7 @@ void LinkTable::follow(Entry& entry) {
   if (link.broken() || !watcher_.watch(link.descriptor(), tag, entry.watched, wanted)) close(entry.id);
 }
 
-std::size_t LinkTable::send(node::LinkId id, std::string_view frame) {
+std::size_t LinkTable::send(node::LinkId id, Gathered frame) {
   Entry* entry = find(id);
   if (entry == nullptr) return 0;
   entry->link->send(frame, host_.turn());

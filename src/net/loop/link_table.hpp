@@ -36,7 +36,7 @@ class LinkTable {
   /// The id is valid at once; events begin in a later turn.
   node::LinkId add(std::unique_ptr<ForwardLink> link);
   /// Returns 0 for a link that is gone.
-  std::size_t send(node::LinkId id, std::string_view frame);
+  std::size_t send(node::LinkId id, Gathered frame);
   void close(node::LinkId id);
   void begin_turn() { turn_read_ = 0; }
   /// Enough has come in in this turn: others wait.

@@ -63,6 +63,7 @@ void WorkerLoop::take_turn() {
   // What was left over is an event of its own: nothing else might come.
   if (left_over_) turn();
   handle_events();
+  if (in_turn_) gather_more();
   read_mail();
   end_turn();
 }
@@ -101,6 +102,18 @@ void WorkerLoop::handle_events() {
   }
 }
 
+/// Input that has come meanwhile joins a busy turn: looking for it costs less than another round of writes.
+void WorkerLoop::gather_more() {
+  constexpr std::size_t busy_bytes = 4096;
+  std::size_t read = 0;
+  for (int looks = 0; looks < looks_max && connections_.turn_read() >= read + busy_bytes; ++looks) {
+    if (connections_.turn_is_full() || links_.turn_is_full()) return;
+    read = connections_.turn_read();
+    poller_.collect(Poller::Sleep::no);
+    handle_events();
+  }
+}
+
 void WorkerLoop::read_mail() {
   arrivals_.take(taken_arrivals_);
   if (!taken_arrivals_.empty()) turn();
@@ -132,11 +145,14 @@ void WorkerLoop::read_orders() {
   if (taken_orders_.empty()) return;
   turn();
   has_chores_ = true;
-  const std::uint64_t end = monotonic_us() + orders_us_max;
+  const std::uint64_t began = monotonic_us();
+  // One answer of a backend may be for thousands of clients, whose CONNECTs are handled at the turn's end.
+  const std::size_t resumed_max = connections_.resumed() + newcomers_.take(began);
   while (orders_at_ < taken_orders_.size()) {
+    if (connections_.resumed() >= resumed_max) return newcomers_.used_up(monotonic_us());
     if (!is_routine(taken_orders_[orders_at_])) stir();
     worker_->handle(std::exchange(taken_orders_[orders_at_++], node::ToWorker()), turn());
-    if (monotonic_us() >= end) return;
+    if (monotonic_us() >= began + orders_us_max) return;
   }
 }
 
@@ -179,11 +195,8 @@ void WorkerLoop::end_turn() {
   // Each pass hands on what the one before has caused, wills of closed connections for example. What is left
   // after a few goes on in the next turn.
   constexpr int passes_max = 4;
-  int passes = 0;
-  do {
-    hand_on();
-  } while (connections_.flush() && ++passes < passes_max);
   hand_on();
+  for (int pass = 0; pass < passes_max && connections_.flush(); ++pass) hand_on();
   if (connections_.has_worked() || links_.has_read()) stir();
   left_over_ = busy();
   link_count_.set(links_.size());
@@ -325,7 +338,7 @@ void WorkerLoop::dial(cluster::Slot slot, const std::string& node) {
   transport_.dial(owner_, slot, node);
 }
 
-std::size_t WorkerLoop::link_send(node::LinkId link, std::string_view frame) {
+std::size_t WorkerLoop::link_send(node::LinkId link, Gathered frame) {
   return links_.send(link, frame);
 }
 

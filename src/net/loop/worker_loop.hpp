@@ -20,6 +20,7 @@
 #include "net/io/tick_pace.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/link_table.hpp"
+#include "net/loop/newcomer_share.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "net/routes/route_table.hpp"
 #include "node/contract/ports.hpp"
@@ -87,11 +88,15 @@ class WorkerLoop final : public WorkerScope,
   bool to_worker(broker::WorkerIndex worker, node::Parcel parcel) override;
   void to_control(node::ToControl message) override;
   void dial(cluster::Slot slot, const std::string& node) override;
-  std::size_t link_send(node::LinkId link, std::string_view frame) override;
+  std::size_t link_send(node::LinkId link, Gathered frame) override;
   void link_close(node::LinkId link) override;
+  void turn_at(TimePoint time) override {
+    poller_.at(time, [this] { turn(); });
+  }
   const Histogram* turn_times() const override { return &turn_times_; }
 
  private:
+  static constexpr int looks_max = 3;
   // Of other workers, in one turn.
   static constexpr std::size_t messages_max = 512;
   static constexpr std::size_t message_bytes_max = 256 * 1024;
@@ -116,6 +121,7 @@ class WorkerLoop final : public WorkerScope,
   }
   bool mail() const;
   void handle_events();
+  void gather_more();
   void read_mail();
   void read_orders();
   void read_messages();
@@ -136,6 +142,7 @@ class WorkerLoop final : public WorkerScope,
 
   Poller poller_;
   TickPace pace_;
+  NewcomerShare newcomers_;
   std::uint64_t ticks_set_ = 0;  ///< only the last one counts
   ConnectionTable connections_;
   LinkTable links_;

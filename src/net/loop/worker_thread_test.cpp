@@ -224,7 +224,7 @@ class FakeLink final : public ForwardLink {
   bool broken() const override { return number_ <= record_.broken; }
   std::size_t queued() const override { return 0; }
   void read(Now, const Receiver&) override {}
-  void send(std::string_view, Now) override { ++record_.sent; }
+  void send(Gathered, Now) override { ++record_.sent; }
   void write() override {}
   Duration tick(Now) override { return Duration(10); }
 

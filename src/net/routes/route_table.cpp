@@ -21,39 +21,49 @@ void relax() {
 
 // Store, then load, and the writer the other way round, all in the one order of seq_cst: either the writer
 // sees this batch announced, or the batch sees the copy that the writer has just published.
-void SharedRouteReader::enter() const {
+void SharedRouteReader::announce() const {
   announced_.store(table_.epoch_.load());
   copy_ = table_.current_.load();
 }
 
-void SharedRouteReader::leave() const {
+void SharedRouteReader::withdraw() const {
   copy_ = nullptr;
   announced_.store(0, std::memory_order_release);
 }
 
+void SharedRouteReader::leave() const {
+  in_batch_ = false;
+  withdraw();
+}
+
 bool SharedRouteReader::awaited() const {
-  return table_.epoch_.load(std::memory_order_relaxed) != announced_.load(std::memory_order_relaxed);
+  return copy_ != nullptr &&
+         table_.epoch_.load(std::memory_order_relaxed) != announced_.load(std::memory_order_relaxed);
 }
 
 void SharedRouteReader::refresh() const {
-  if (awaited()) enter();
+  if (awaited()) withdraw();
 }
 
 template <class Read>
-void SharedRouteReader::read(Read&& read) const {
+void SharedRouteReader::read(bool stays, Read&& read) const {
   if (copy_ != nullptr) return read(*copy_);
-  enter();
+  announce();
   read(*copy_);
-  leave();
+  if (!stays) withdraw();
 }
 
 void SharedRouteReader::match(std::string_view topic, cluster::RouteMatch& out) const {
-  read([&](const cluster::RouteTable& copy) { copy.match(topic, out); });
+  read(in_batch_, [&](const cluster::RouteTable& copy) { copy.match(topic, out); });
+}
+
+void SharedRouteReader::peek(std::string_view topic, cluster::RouteMatch& out) const {
+  read(false, [&](const cluster::RouteTable& copy) { copy.match(topic, out); });
 }
 
 bool SharedRouteReader::match_group(std::string_view group, cluster::RouteMatch& out) const {
   bool known = false;
-  read([&](const cluster::RouteTable& copy) { known = copy.match_group(group, out); });
+  read(in_batch_, [&](const cluster::RouteTable& copy) { known = copy.match_group(group, out); });
   return known;
 }
 

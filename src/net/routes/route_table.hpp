@@ -19,17 +19,17 @@ namespace meshmq::net {
 
 class SharedRouteTable;
 
-/// One worker's eye on the table. Between enter() and leave() the copy that it looks at is not written to;
-/// the owner announces itself once per batch of events, not per message, and must never block in between:
-/// commit() waits for it. match() outside of a batch announces itself for that one call. Thread rule: one
-/// worker each.
+/// One worker's eye on the table. From the first match behind enter() until leave() the copy that it looks at
+/// is not written to; the owner announces itself once per batch of events, not per message, and must never
+/// block in between: commit() waits for it. match() outside of a batch announces itself for that one call.
+/// Thread rule: one worker each.
 class alignas(128) SharedRouteReader final : public cluster::RouteReader {
  public:
   explicit SharedRouteReader(const SharedRouteTable& table) : table_(table) {}
   SharedRouteReader(const SharedRouteReader&) = delete;
   SharedRouteReader& operator=(const SharedRouteReader&) = delete;
 
-  void enter() const;
+  void enter() const { in_batch_ = true; }
   void leave() const;
   /// Within a long batch: a commit() waits for this reader. One load.
   bool awaited() const;
@@ -37,18 +37,22 @@ class alignas(128) SharedRouteReader final : public cluster::RouteReader {
   void refresh() const;
 
   void match(std::string_view topic, cluster::RouteMatch& out) const override;
+  void peek(std::string_view topic, cluster::RouteMatch& out) const override;
   bool match_group(std::string_view group, cluster::RouteMatch& out) const override;
 
  private:
   friend class SharedRouteTable;
 
-  /// Within the batch, or within one of its own.
+  void announce() const;
+  void withdraw() const;
+  /// `stays`: the announcement lasts beyond this call.
   template <class Read>
-  void read(Read&& read) const;
+  void read(bool stays, Read&& read) const;
 
   const SharedRouteTable& table_;
-  mutable const cluster::RouteTable* copy_ = nullptr;  ///< what this batch reads; nullptr outside of a batch
-  mutable std::atomic<std::uint64_t> announced_{0};  ///< epoch in which the batch began; 0 outside of a batch
+  mutable bool in_batch_ = false;
+  mutable const cluster::RouteTable* copy_ = nullptr;  ///< while it is announced
+  mutable std::atomic<std::uint64_t> announced_{0};    ///< epoch of the announcement; 0: none
 };
 
 /// Two copies of one table. Changes go to the copy that nobody reads and to a list; commit() shows that copy

@@ -82,12 +82,13 @@ TEST(SharedRouteTable, SuspendsASlotThatIsNotLive) {
   }
 }
 
-TEST(SharedRouteTable, ABatchSeesOneStateFromEnterToLeave) {
+TEST(SharedRouteTable, ABatchSeesOneStateFromItsFirstMatchToLeave) {
   SharedRouteTable table(2);
   table.set_live(Slot(1), true);
   table.add("t", Slot(1));
   const SharedRouteReader& reader = table.reader(0);
   reader.enter();
+  EXPECT_TRUE(match(reader, "t").empty());
   std::atomic<bool> committed{false};
   std::thread writer([&] {
     table.commit();
@@ -98,6 +99,20 @@ TEST(SharedRouteTable, ABatchSeesOneStateFromEnterToLeave) {
   reader.leave();
   writer.join();
   EXPECT_TRUE(match(reader, "t").contains(Slot(1)));
+}
+
+TEST(SharedRouteTable, ACommitPassesABatchThatHasRoutedNothing) {
+  SharedRouteTable table(1);
+  table.set_live(Slot(1), true);
+  table.add("t", Slot(1));
+  const SharedRouteReader& reader = table.reader(0);
+  reader.enter();
+  cluster::RouteMatch early;
+  reader.peek("t", early);
+  table.commit();
+  EXPECT_TRUE(early.slots.empty());
+  EXPECT_TRUE(match(reader, "t").contains(Slot(1)));
+  reader.leave();
 }
 
 TEST(SharedRouteTable, RefreshLetsACommitPassALongBatch) {

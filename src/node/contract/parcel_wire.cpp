@@ -38,7 +38,8 @@ PickListPtr read_picks(ByteReader& r) {
 
 }  // namespace
 
-void encode_parcel(const Parcel& parcel, std::string& out) {
+std::string encode_picks(const Parcel& parcel) {
+  std::string out;
   if (parcel.picks) {
     ByteWriter w(out);
     w.u8(parcel.picks->ordinary() ? list_ordinary : 0);
@@ -51,7 +52,12 @@ void encode_parcel(const Parcel& parcel, std::string& out) {
                                      (pick.last_resort ? pick_last_resort : 0)));
     }
   }
-  parcel.message->encode(out);
+  return out;
+}
+
+PickListPtr decode_picks(std::string_view bytes) {
+  ByteReader r(bytes);
+  return read_picks(r);
 }
 
 Result<Parcel> decode_parcel(std::string_view bytes, bool shared, WallMillis clock_ahead,
@@ -66,12 +72,6 @@ Result<Parcel> decode_parcel(std::string_view bytes, bool shared, WallMillis clo
   if (!message) return fail(message.error().code, message.error().message);
   parcel.message = std::move(*message);
   return parcel;
-}
-
-std::string_view ordinary_part(std::string_view bytes) {
-  ByteReader r(bytes);
-  const PickListPtr picks = read_picks(r);
-  return picks && picks->ordinary() ? r.rest() : std::string_view();
 }
 
 }  // namespace meshmq::node

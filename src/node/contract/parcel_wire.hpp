@@ -11,14 +11,13 @@
 
 namespace meshmq::node {
 
-/// Appends the picks, if there are any, and the message.
-void encode_parcel(const Parcel& parcel, std::string& out);
+/// The picks, as they precede the message; empty if there are none.
+std::string encode_picks(const Parcel& parcel);
+/// Undoes encode_picks().
+broker::PickListPtr decode_picks(std::string_view bytes);
 /// `shared`: picks precede the message. `clock_ahead`: of ours before the sender's. `origin`: the sender's
 /// slot.
 Result<Parcel> decode_parcel(std::string_view bytes, bool shared, WallMillis clock_ahead = 0,
                              std::uint16_t origin = 0);
-/// What precedes the message within a shared parcel's bytes is cut off; empty if the parcel is not for
-/// ordinary subscribers or is broken.
-std::string_view ordinary_part(std::string_view bytes);
 
 }  // namespace meshmq::node

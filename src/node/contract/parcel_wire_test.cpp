@@ -16,6 +16,11 @@ Parcel parcel(bool ordinary) {
           std::make_shared<const broker::PickList>(ordinary, picks)};
 }
 
+void encode_parcel(const Parcel& whole, std::string& out) {
+  out = encode_picks(whole);
+  whole.message->encode(out);
+}
+
 TEST(ParcelWire, CarriesPicksAndMessage) {
   for (const bool ordinary : {true, false}) {
     std::string bytes;
@@ -33,8 +38,7 @@ TEST(ParcelWire, CarriesPicksAndMessage) {
     EXPECT_FALSE(picks[0].last_resort);
     EXPECT_EQ(picks[1].group, "$share/$queue/t");
     EXPECT_TRUE(picks[1].last_resort);
-    const auto rest = decode_parcel(ordinary_part(bytes), false);
-    EXPECT_EQ(rest.has_value(), ordinary);
+    EXPECT_EQ(decode_picks(bytes)->ordinary(), ordinary);
   }
 }
 

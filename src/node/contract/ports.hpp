@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/gathered.hpp"
 #include "base/result.hpp"
 #include "base/strong_id.hpp"
 #include "cluster/link_error.hpp"
@@ -36,8 +37,10 @@ class WorkerPorts {
   /// Opens this worker's forwarding link to a node. Answered by Worker::link_up() or Worker::link_down().
   virtual void dial(Slot slot, const std::string& node) = 0;
   /// Queues one forwarding frame; returns the bytes now waiting on that link.
-  virtual std::size_t link_send(LinkId link, std::string_view frame) = 0;
+  virtual std::size_t link_send(LinkId link, Gathered frame) = 0;
   virtual void link_close(LinkId link) = 0;
+  /// Orders a turn for that time, even if nothing happens.
+  virtual void turn_at(TimePoint time) = 0;
   /// How long turns of this worker's loop have taken; nullptr: nobody measures.
   virtual const Histogram* turn_times() const { return nullptr; }
 };

@@ -62,14 +62,13 @@ bool ForwardLinks::usable(Slot slot) const {
 
 template <class Which>
 void ForwardLinks::hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back) {
-  out.sender.withdraw_shared(
-      [&](const cluster::ForwardSender::Unacknowledged& u) -> std::optional<std::string> {
-        auto parcel = decode_parcel(u.bytes, true);
-        if (!parcel || !which(u, *parcel->message)) return std::nullopt;
-        std::string rest(ordinary_part(u.bytes));
-        back.push_back({std::move(*parcel), rest.empty() ? u.token : 0});
-        return rest;
-      });
+  out.sender.withdraw_shared([&](cluster::ForwardSender::Kept& kept, bool sent) {
+    if (!which(kept, sent)) return;
+    back.push_back({{kept.message, decode_picks(std::exchange(kept.picks, {}))}});
+    if (back.back().parcel.ordinary()) return;
+    back.back().token = std::exchange(kept.token, 0);
+    kept.message = nullptr;
+  });
 }
 
 void ForwardLinks::peer_down(Slot slot, std::vector<HandedBack>& back) {
@@ -78,8 +77,8 @@ void ForwardLinks::peer_down(Slot slot, std::vector<HandedBack>& back) {
   out->peer_up = false;
   // A link to a node that does not answer is of no use, even if TCP has not noticed yet.
   if (out->connected) ports_.link_close(out->link);
-  const auto another_may_get_it = [](const auto& u, const mqtt::Message& message) {
-    return !u.sent || message.qos() != mqtt::QoS::exactly_once;
+  const auto another_may_get_it = [](const auto& kept, bool sent) {
+    return !sent || kept.message->qos() != mqtt::QoS::exactly_once;
   };
   hand_back(*out, another_may_get_it, back);
 }
@@ -88,7 +87,7 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
   Outbound* out = outbound(slot);
   if (out == nullptr) return {};
   hand_back(
-      *out, [](const auto&, const mqtt::Message&) { return true; }, back);
+      *out, [](const auto&, bool) { return true; }, back);
   if (out->connected) {
     ports_.link_close(out->link);
     outbound_by_link_.erase(out->link);
@@ -107,19 +106,18 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
 
 // ---------------------------------------------------------------- outgoing
 
-Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, Now now) {
+Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient) {
   Outbound* out = outbound(slot);
   if (out == nullptr) {
     ++counters_.dropped;
     return Forwarded::dropped;
   }
-  const auto encode = [&](std::string& to) { encode_parcel(parcel, to); };
-  const bool shared = parcel.picks != nullptr;
   out->dirty = true;
   const std::size_t waiting = out->sender.queued_bytes() + out->transport_bytes;
   if (waiting > config_.link_bytes_max) congested_ = true;
   if (parcel.message->qos() != mqtt::QoS::at_most_once) {
-    out->sender.push_numbered(token, shared, now, encode);
+    if (!patient) out->urgent = true;
+    out->sender.push_numbered(token, now, parcel.message, encode_picks(parcel));
     count_sent(*out);
     return token == 0 ? Forwarded::sent : Forwarded::tracked;
   }
@@ -128,7 +126,7 @@ Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, No
     ++counters_.dropped;
     return Forwarded::dropped;
   }
-  out->sender.push_unnumbered(shared, encode);
+  out->sender.push_unnumbered(parcel.message, encode_picks(parcel));
   count_sent(*out);
   return Forwarded::sent;
 }
@@ -144,7 +142,7 @@ bool ForwardLinks::keep(Slot slot, const Parcel& parcel, Now now) {
     return false;
   }
   out->dirty = true;
-  out->sender.push_numbered(0, false, now, [&](std::string& to) { encode_parcel(parcel, to); });
+  out->sender.push_numbered(0, now, parcel.message);
   count_sent(*out);
   return true;
 }
@@ -153,7 +151,7 @@ void ForwardLinks::tell(Slot slot, const Parcel& word) {
   Outbound* out = outbound(slot);
   if (out == nullptr) return;
   out->dirty = true;
-  out->sender.push_unnumbered(false, [&](std::string& to) { encode_parcel(word, to); });
+  out->sender.push_unnumbered(word.message);
 }
 
 void ForwardLinks::count_sent(Outbound& out) {
@@ -204,7 +202,7 @@ void ForwardLinks::link_up(LinkId link, Slot slot, Now now) {
   out->link = link;
   out->transport_bytes = 0;
   outbound_by_link_[link] = out;
-  ports_.link_send(link, out->sender.link_up(now.wall));
+  send_frame(link, out->sender.link_up(now.wall));
 }
 
 void ForwardLinks::dial_failed(Slot slot, Now now) {
@@ -222,7 +220,7 @@ void ForwardLinks::handle_outbound(Outbound& out, const cluster::ForwardFrame& f
   if (frame.kind == cluster::ForwardFrame::Kind::welcome) {
     tokens = out.sender.welcome(frame.seq);
     out.pause = Duration(0);
-    out.dirty = true;
+    out.dirty = out.urgent = true;
   } else if (frame.kind == cluster::ForwardFrame::Kind::acknowledge) {
     if (const auto since = out.sender.oldest_unacknowledged()) times_.add_ms((now.mono - *since).count());
     tokens = out.sender.acknowledge(frame.seq);
@@ -278,11 +276,13 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
     in.origin = &origins_[in.from];
     in.origin->greet(frame.hello.incarnation);
     in.acknowledged = in.origin->kept_until();
-    ports_.link_send(link, cluster::encode_forward_welcome(in.acknowledged));
+    send_frame(link, cluster::encode_forward_welcome(in.acknowledged));
     return;
   }
-  if (frame.kind == cluster::ForwardFrame::Kind::messages && in.origin != nullptr)
-    receive(in, frame, received);
+  if (frame.kind != cluster::ForwardFrame::Kind::messages || in.origin == nullptr) return;
+  const std::uint64_t before = in.origin->last_seq();
+  receive(in, frame, received);
+  if (in.origin->last_seq() != before) in.delay.note_frame(frame.patient, now.mono);
 }
 
 void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Parcel>& received) {
@@ -352,23 +352,31 @@ void ForwardLinks::link_down(LinkId link, Now now) {
 void ForwardLinks::end_of_turn(Now now) {
   for (auto& [slot, out] : outbound_) {
     if (!out->dirty || !out->connected) continue;
-    for (std::string_view frame; !(frame = out->sender.take_frame(now.wall)).empty();) {
+    for (Gathered frame; !(frame = out->sender.take_frame(now.wall, !out->urgent)).empty();) {
       out->transport_bytes = ports_.link_send(out->link, frame);
     }
-    out->dirty = false;
+    out->dirty = out->urgent = false;
   }
   for (auto& [link, in] : inbound_) {
-    if (in.origin == nullptr || (in.origin->kept_until() == in.acknowledged && !in.resent)) continue;
-    in.resent = false;
-    in.acknowledged = in.origin->kept_until();
-    ports_.link_send(link, cluster::encode_forward_acknowledge(in.acknowledged));
+    if (in.origin != nullptr && (in.origin->kept_until() != in.acknowledged || in.resent))
+      acknowledge(link, in, now);
   }
 }
 
+void ForwardLinks::acknowledge(LinkId link, Inbound& in, Now now) {
+  if (in.delay.lasts(now.mono)) {
+    if (turn_ordered_ > now.mono) return;
+    turn_ordered_ = now.mono + AckDelay::longest - AckDelay::usual;
+    return ports_.turn_at(turn_ordered_);
+  }
+  in.delay.end();
+  in.resent = false;
+  in.acknowledged = in.origin->kept_until();
+  send_frame(link, cluster::encode_forward_acknowledge(in.acknowledged));
+}
+
 void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back) {
-  const auto is_late = [&](const auto& u, const mqtt::Message&) {
-    return u.since + config_.forward_keep <= now.mono;
-  };
+  const auto is_late = [&](const auto& kept, bool) { return kept.since + config_.forward_keep <= now.mono; };
   for (auto& [slot, out] : outbound_) {
     if (out->sender.unacknowledged() != 0 && !out->sender.ready()) hand_back(*out, is_late, back);
     if (out->peer_up && !out->connected && !out->dialing && out->next_dial <= now.mono) dial(*out, now);

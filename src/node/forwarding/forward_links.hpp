@@ -20,6 +20,7 @@
 #include "node/contract/parcel.hpp"
 #include "node/contract/ports.hpp"
 #include "node/contract/settle.hpp"
+#include "node/forwarding/ack_delay.hpp"
 #include "node/forwarding/forward_origin.hpp"
 
 namespace meshmq::node {
@@ -61,8 +62,8 @@ class ForwardLinks {
   bool usable(Slot slot) const;
 
   // --- outgoing
-  /// `token` 0: nobody waits.
-  Forwarded forward(Slot slot, const Parcel& parcel, Token token, Now now);
+  /// `token` 0: nobody waits. `patient`: see AckDelay.
+  Forwarded forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient = false);
   /// Keeps a message of QoS 1 or 2 for a node that is away: it is sent when the node is back. False: dropped.
   bool keep(Slot slot, const Parcel& parcel, Now now);
   /// A word to the node itself, behind everything that has been forwarded there. Lost with the link.
@@ -112,6 +113,7 @@ class ForwardLinks {
     bool dialing = false;
     bool connected = false;
     bool dirty = false;
+    bool urgent = false;         ///< the next frame is to be acknowledged at once
     bool keeps_no_more = false;  ///< said in the log
     LinkId link;
     std::size_t transport_bytes = 0;  ///< waiting in the socket's queue
@@ -126,12 +128,14 @@ class ForwardLinks {
     std::uint64_t acknowledged = 0;
     bool resent = false;                      ///< it wants to hear again how far it is
     std::optional<WallMillis> clock_ahead{};  ///< ours of the sender's
+    AckDelay delay{};
   };
 
   Outbound* outbound(Slot slot);
-  /// `which(Unacknowledged, message)` says which ones.
+  /// `which(Kept, sent)` says which ones.
   template <class Which>
   void hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back);
+  void send_frame(LinkId link, std::string_view frame) { ports_.link_send(link, {&frame, 1}); }
   void count_sent(Outbound& out);
   void dial(Outbound& out, Now now);
   void pause_dialing(Outbound& out, Now now);
@@ -139,6 +143,7 @@ class ForwardLinks {
                        Now now);
   void handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
                       std::vector<Parcel>& received, Now now);
+  void acknowledge(LinkId link, Inbound& in, Now now);
   void receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Parcel>& received);
 
   const Config& config_;
@@ -160,7 +165,8 @@ class ForwardLinks {
   } last_frame_;
   ForwardCounters counters_;
   Histogram times_;
-  bool congested_ = false;  ///< some link went over the limit; looked at again by congested()
+  TimePoint turn_ordered_{};  ///< for delayed acknowledgements
+  bool congested_ = false;    ///< some link went over the limit; looked at again by congested()
 };
 
 }  // namespace meshmq::node

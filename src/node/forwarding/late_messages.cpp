@@ -93,8 +93,7 @@ void LateMessages::offer(Box& box, Now now) {
 
 void LateMessages::take(const mqtt::Message& wrapped, Now now) {
   ByteReader all(wrapped.payload());
-  const auto clock_ahead =
-      static_cast<WallMillis>(static_cast<std::uint64_t>(wrapped.created_at()) - all.u64());
+  const WallMillis clock_ahead = wrapped.created_at() - all.time();
   while (all.ok() && !all.at_end()) {
     ByteReader r(all.bytes32());
     if (r.u8() != broker::journal_row_version) return;

@@ -12,6 +12,12 @@ bool Outbox::enabled() const {
          worker_.config.broker.in_any_zone([](const broker::Config& zone) { return zone.durable_sessions; });
 }
 
+broker::RowNumber Outbox::write(const std::string& node, const mqtt::Message& message) {
+  std::string encoded;
+  message.encode(encoded);
+  return worker_.broker.journal().write(broker::RowKind::outbox, broker::outbox_value(node, encoded));
+}
+
 void Outbox::erase(broker::RowNumber row) {
   worker_.broker.journal().erase(broker::RowKind::outbox, row);
 }
@@ -47,16 +53,13 @@ void Outbox::peer_gone(Slot slot) {
 bool Outbox::save(const std::string& node, Box& box) {
   if (!enabled()) return false;
   const cluster::ForwardSender& sender = links_.sender(*box.slot);
-  sender.for_each_unacknowledged(
-      box.saved_until, [&](std::uint64_t number, std::string_view bytes, bool shared) {
-        // What is for a group goes to another member when its node is down.
-        const std::string_view message = shared ? ordinary_part(bytes) : bytes;
-        const auto decoded = mqtt::Message::decode(message);
-        if (!decoded || LateMessages::are_in(**decoded)) return;
-        late_.keep(node, *decoded);
-        box.saved.emplace_back(number, worker_.broker.journal().write(broker::RowKind::outbox,
-                                                                      broker::outbox_value(node, message)));
-      });
+  sender.for_each_unacknowledged(box.saved_until, [&](std::uint64_t number, const auto& kept) {
+    // What is for a group goes to another member when its node is down.
+    const Parcel parcel{kept.message, decode_picks(kept.picks)};
+    if (!parcel.message || !parcel.ordinary() || LateMessages::are_in(*parcel.message)) return;
+    late_.keep(node, parcel.message);
+    box.saved.emplace_back(number, write(node, *parcel.message));
+  });
   box.saved_until = sender.last_number();
   return !box.saved.empty();
 }
@@ -75,6 +78,14 @@ bool Outbox::save_overdue(Now now) {
     if (oldest && *oldest + worker_.config.forward_ack_wait <= now.mono && save(node, box)) saved = true;
   }
   return saved;
+}
+
+void Outbox::save_for_unsure(const std::vector<std::string>& unsure_before) {
+  for (auto& [node, box] : boxes_) {
+    const bool is_news =
+        std::ranges::count(late_.unsure(), node) != 0 && std::ranges::count(unsure_before, node) == 0;
+    if (is_news && box.slot && !links_.sender(*box.slot).ready()) save(node, box);
+  }
 }
 
 bool Outbox::keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now) {
@@ -109,10 +120,7 @@ bool Outbox::keep_unsent(const std::string& node, Box& box, const mqtt::MessageP
           node);
     return false;
   }
-  std::string encoded;
-  message->encode(encoded);
-  box.unsent.emplace_back(
-      worker_.broker.journal().write(broker::RowKind::outbox, broker::outbox_value(node, encoded)), message);
+  box.unsent.emplace_back(write(node, *message), message);
   box.unsent_bytes += message->footprint();
   return true;
 }

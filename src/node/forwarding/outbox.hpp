@@ -37,6 +37,8 @@ class Outbox {
   bool save(Slot slot);
   /// As save(), for each node that has let cluster.forward_ack_wait pass.
   bool save_overdue(Now now);
+  /// Routes change before a worker hears why: what it has sent since may go to a node that is back empty.
+  void save_for_unsure(const std::vector<std::string>& unsure_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
   /// Erases what is acknowledged, or too old, and offers what is late.
   void tick(Now now);
@@ -56,6 +58,7 @@ class Outbox {
   bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
                      const cluster::RouteMatch& match, Now now);
   bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);
+  broker::RowNumber write(const std::string& node, const mqtt::Message& message);
   void erase(broker::RowNumber row);
 
   const WorkerContext worker_;

@@ -17,7 +17,7 @@ std::string encode_will(const LeftWill& will) {
 
 std::optional<LeftWill> decode_will(std::string_view value) {
   ByteReader r(value);
-  LeftWill will{.message = {}, .delay_s = r.u32(), .detached_at = static_cast<WallMillis>(r.u64())};
+  LeftWill will{.message = {}, .delay_s = r.u32(), .detached_at = r.time()};
   auto message = mqtt::Message::decode(r.rest());
   if (!r.ok() || !message) return std::nullopt;
   will.message = std::move(*message);

@@ -24,7 +24,7 @@ class BridgedLink final : public net::ForwardLink {
   bool broken() const override { return socket_.broken(); }
   std::size_t queued() const override { return socket_.queued(); }
   void read(Now now, const Receiver& receiver) override { socket_.read(now, receiver); }
-  void send(std::string_view frame, Now now) override { socket_.send(frame, now); }
+  void send(Gathered frame, Now now) override { socket_.send(frame, now); }
   void write() override { socket_.write(); }
   Duration tick(Now now) override { return socket_.tick(now); }
 

@@ -1,5 +1,5 @@
 #pragma once
-// How many clients one turn accepts.
+// How many clients one turn accepts, or lets in behind a backend's answer.
 
 #include <algorithm>
 #include <cstdint>
@@ -10,7 +10,7 @@ namespace meshmq::net {
 
 /// A turn takes a few, because connected clients wait meanwhile. It takes more where other work makes turns
 /// long anyway: a busy worker would otherwise leave its backlog waiting. Thread rule: one owner.
-class AcceptShare {
+class NewcomerShare {
  public:
   std::uint64_t take(std::uint64_t now_us) {
     const std::uint64_t waited_us = now_us - std::exchange(used_up_at_us_, std::nullopt).value_or(now_us);
@@ -20,7 +20,7 @@ class AcceptShare {
   void used_up(std::uint64_t now_us) { used_up_at_us_ = now_us; }
 
  private:
-  static constexpr std::uint64_t accepts_min = 8;
+  static constexpr std::uint64_t accepts_min = 4;
   static constexpr std::uint64_t accepts_max = 64;
   /// This is more than the work that a plain client brings, so a storm does not raise its own share.
   static constexpr std::uint64_t wait_per_accept_us = 250;

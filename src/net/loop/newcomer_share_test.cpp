@@ -1,12 +1,12 @@
-#include "net/listeners/accept_share.hpp"
+#include "net/loop/newcomer_share.hpp"
 
 #include <gtest/gtest.h>
 
 namespace meshmq::net {
 namespace {
 
-TEST(AcceptShare, GrowsOnlyWhileABacklogWaitsBehindLongTurns) {
-  AcceptShare share;
+TEST(NewcomerShare, GrowsOnlyWhileABacklogWaitsBehindLongTurns) {
+  NewcomerShare share;
   const std::uint64_t few = share.take(1'000'000);
   EXPECT_LE(few, 8U);
   share.used_up(1'000'000);

@@ -1,0 +1,65 @@
+#pragma once
+// Bytes that are written where they stay, by the kernel or by an encoder.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdlib>
+#include <cstring>
+#include <string_view>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "base/bytes.hpp"
+
+namespace meshmq {
+
+/// Room is not filled beforehand, and a large buffer grows without a copy (realloc). Thread rule: one owner.
+class ByteBuffer {
+ public:
+  ByteBuffer() = default;
+  ByteBuffer(ByteBuffer&& other) noexcept : block_(std::exchange(other.block_, {})) {}
+  ByteBuffer& operator=(ByteBuffer&& other) noexcept {
+    std::swap(block_, other.block_);
+    return *this;
+  }
+  ~ByteBuffer() { std::free(block_.data); }
+
+  /// The view lives until the next change.
+  std::string_view bytes() const { return {block_.data, block_.size}; }
+  char* data() { return block_.data; }
+  std::size_t capacity() const { return block_.capacity; }
+
+  /// Returns a place for `count` more bytes; commit() says how many were written there.
+  char* prepare(std::size_t count) {
+    if (block_.size + count > block_.capacity) grow(std::max(block_.size + count, 2 * block_.capacity));
+    return block_.data + block_.size;
+  }
+  void commit(std::size_t count) { block_.size += count; }
+  void append(std::string_view more) {
+    put_bytes(prepare(more.size()), more);
+    commit(more.size());
+  }
+  /// Takes bytes off the front; the rest moves there.
+  void consume(std::size_t count) {
+    block_.size -= count;
+    if (count != 0) std::memmove(block_.data, block_.data + count, block_.size);
+  }
+  void clear() { block_.size = 0; }
+
+ private:
+  struct Block {
+    char* data = nullptr;
+    std::size_t size = 0;
+    std::size_t capacity = 0;
+  };
+
+  void grow(std::size_t capacity) {
+    void* const grown = std::realloc(block_.data, capacity);
+    MESHMQ_ASSERT(grown != nullptr, "there is memory for a buffer");
+    block_ = {static_cast<char*>(grown), block_.size, capacity};
+  }
+
+  Block block_;
+};
+
+}  // namespace meshmq
