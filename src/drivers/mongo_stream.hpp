@@ -21,6 +21,7 @@ struct MongoTransport {
 
 class MongoStream : public mongoc_stream_t {
  public:
+  /// Without `stream` the first write fails.
   MongoStream(MongoTransport& transport, std::unique_ptr<Stream> stream)
       : mongoc_stream_t{}, transport_(transport), stream_(std::move(stream)) {
     destroy = failed = [](mongoc_stream_t* self) { delete &of(self); };
@@ -35,25 +36,24 @@ class MongoStream : public mongoc_stream_t {
     poll = first_is_ready;
   }
 
-  /// A mongoc_stream_initiator_t; `shared` is a MongoTransport.
+  /// A mongoc_stream_initiator_t; `shared` is a MongoTransport. It never fails: libmongoc 1.23 would take
+  /// its topology's lock a second time, if it dials while it reads another server's greeting.
   static mongoc_stream_t* dial(const mongoc_uri_t*, const mongoc_host_list_t* host, void* shared,
-                               bson_error_t* error) {
+                               bson_error_t*) {
     auto& transport = *static_cast<MongoTransport*>(shared);
     const Server server{host->host, host->port};
-    std::unique_ptr<MongoStream> made;
+    std::unique_ptr<Stream> made;
     const auto attempt = [&](const Server&, const std::string& address) -> Result<void> {
       auto stream = transport.network.dial(server, address);
       if (!stream) return error_of(stream);
-      made = std::make_unique<MongoStream>(transport, std::move(*stream));
+      made = std::move(*stream);
       return {};
     };
     const auto done = transport.network.within(transport.greeting_time, [&] {
       return transport.network.first_of({&server, 1}, attempt);
     });
-    if (!done)
-      bson_set_error(error, MONGOC_ERROR_STREAM, MONGOC_ERROR_STREAM_CONNECT, "%s",
-                     done.error().message.c_str());
-    return made.release();
+    if (!done) transport.last_error = done.error().message;
+    return new MongoStream(transport, std::move(made));
   }
 
  private:
@@ -67,6 +67,10 @@ class MongoStream : public mongoc_stream_t {
   }
 
   ssize_t send(std::span<const iovec> parts) {
+    if (!stream_) {
+      errno = ECONNREFUSED;
+      return -1;
+    }
     std::string bytes;
     for (const iovec& part : parts) bytes.append(static_cast<const char*>(part.iov_base), part.iov_len);
     return count_or_error(stream_->write(bytes), bytes.size());
