@@ -100,7 +100,7 @@ class DatabaseBackend final : public node::AuthBackend {
                        options_.timeout.count());
   }
   node::AuthAnswer failure(const Error& error) const {
-    return error.code == Errc::invalid_argument ? node::AuthAnswer::unusable(printable(error.message))
+    return error.code == Errc::invalid_argument ? node::AuthAnswer::provoked_error(printable(error.message))
                                                 : node::AuthAnswer::failed(describe(error));
   }
 

@@ -96,13 +96,14 @@ bool row_allows(const db::Row& row) {
   return text_in(row[SqlColumn::allow]) == "1" || text_in(row[SqlColumn::allow]) == "t";
 }
 
-Result<AclRule> rule_in(const db::Row& row) {
+Result<AclRule> rule_in(const db::Row& row, const broker::AclTopic& topic) {
   const std::string allow = text_in(row[SqlColumn::allow]);
   if (!row_allows(row) && allow != "0" && allow != "f") return fail(Errc::malformed, "allow is not 0 or 1");
   const auto action = action_in(row[SqlColumn::access]);
   if (!action) return fail(Errc::malformed, "access is not 1, 2 or 3");
   const auto who = who_in(row);
   if (!who) return db::error_of(who);
+  if (!topic::is_valid_filter(topic.filter)) return fail(Errc::malformed, "topic is no filter");
   return AclRule{.allow = row_allows(row), .who = *who, .action = *action};
 }
 
@@ -153,8 +154,9 @@ AuthAnswer sql_rules_answer(const db::Rows& rows) {
   for (std::size_t i = rows.size(); i-- > 0;) {
     const std::string filter = text_in(rows[i][SqlColumn::topic]);
     const bool exact = filter.starts_with("eq ");
-    if (const auto rule = rule_in(rows[i])) {
-      rules.add(i, *rule, {.filter = filter.substr(exact ? 3 : 0), .exact = exact});
+    const broker::AclTopic topic{.filter = filter.substr(exact ? 3 : 0), .exact = exact};
+    if (const auto rule = rule_in(rows[i], topic)) {
+      rules.add(i, *rule, topic);
     } else if (row_allows(rows[i]) || rule.error().code == Errc::not_found) {
       rules.skip(filter, rule.error().message);
     } else {

@@ -40,7 +40,8 @@ TEST(DatabaseRows, OfSqlThatCannotBeReadAllowNothing) {
     EXPECT_NE(answer.why.find("is skipped"), std::string::npos);
   }
   for (const db::Row& row :
-       {cells({"0", "", "ann", "", "4", "#"}), cells({"no", "", "ann", "", "3", "#"}), cells({"1", "#"})}) {
+       {cells({"0", "", "ann", "", "4", "#"}), cells({"0", "", "ann", "", "3", "secret/#/"}),
+        cells({"no", "", "ann", "", "3", "#"}), cells({"1", "#"})}) {
     EXPECT_EQ(sql_rules_answer({row}).says, node::AuthAnswer::Says::failed);
   }
 }

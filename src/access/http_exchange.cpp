@@ -81,14 +81,27 @@ AuthAnswer answer_of_status(AuthQuestion::About about, unsigned status) {
   return AuthAnswer::deny(status == 429 ? banned : server_unavailable, why);
 }
 
+/// Services write "no" as their databases do.
+bool says_no(const boost::json::value& value) {
+  return value == false || value == 0 || value == "false" || value == "0";
+}
+
+bool says_yes(const boost::json::value& value) {
+  return value == true || value == 1 || value == "true" || value == "1";
+}
+
 AuthAnswer accepted_with(const boost::json::object& body) {
   const auto given = [&](std::string_view name) {
     const auto* value = body.if_contains(name);
     return value == nullptr || value->is_null() ? nullptr : value;
   };
   AuthAnswer answer = AuthAnswer::allow();
-  if (const auto* value = given("is_superuser"); value != nullptr && value->is_bool())
-    answer.superuser = value->get_bool();
+  if (const auto* value = given("is_superuser")) {
+    if (!says_no(*value) && !says_yes(*value))
+      return AuthAnswer::unusable("is_superuser: expected true or false");
+    // EMQ X 4.3 reads no member, so a number or a text makes no superuser by itself.
+    if (value->is_bool() || says_no(*value)) answer.superuser = says_yes(*value);
+  }
   if (const auto* value = given("mountpoint")) {
     answer.mountpoint = json_text(body, "mountpoint");
     if (!value->is_string() || answer.mountpoint->size() > 1024 || answer.mountpoint->starts_with('$') ||
@@ -118,7 +131,9 @@ AuthAnswer answer_of_body(AuthQuestion::About about, const std::string& bytes) {
                                        : AuthAnswer::allow();
   const std::string result = in_small_letters(json_text(*body, "result"));
   if (result == "ignore") return AuthAnswer::unknown("result: ignore");
-  if (result == "deny") return AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "result: deny");
+  const auto* written = body->if_contains("result");
+  if (result == "deny" || (written != nullptr && *written == false))
+    return AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "result: deny");
   if (about == AuthQuestion::About::topic) return AuthAnswer::allow();
   AuthAnswer answer = accepted_with(*body);
   if (about == AuthQuestion::About::superuser && !answer.superuser.value_or(true))

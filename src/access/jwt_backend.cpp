@@ -132,6 +132,9 @@ class JwtBackend final : public node::AuthBackend {
   void start() override {
     if (context_.settings.text("secret") == "emqxsecret")
       context_.log.warning("auth.jwt.secret is the one that EMQ X ships: everybody can sign tokens with it");
+    if (from_username_)
+      context_.log.warning(
+          "auth.jwt.from = username: logs and the API show tokens as user names, also to viewers");
     if (remote_) remote_->fetch();
   }
   std::string trouble() const override { return remote_ ? remote_->error() : std::string(); }

@@ -20,6 +20,7 @@ class Http(BackendTest):
     def setUp(self):
         super().setUp()
         self.users = {"ann": (200,), "chief": (200,)}
+        self.superusers = {"chief": (200,)}
         self.topics = {"open": (200,), "fleeting": (200, "", {"Cache-Control": "no-store"}), "#": (200, "ignore")}
 
     def answer(self, request):
@@ -27,7 +28,7 @@ class Http(BackendTest):
             return self.topics.get(request.params["topic"], (403,))
         name = request.params["username"]
         if request.path == "/super":
-            return (200 if name == "chief" else 403,)
+            return self.superusers.get(name, (403,))
         if name not in self.users:
             return 200, "ignore"
         return self.users[name] if request.params["password"] == PASSWORD else (401,)
@@ -56,6 +57,7 @@ class Http(BackendTest):
             BUSY: [(504,)],
             BANNED: [(429,)],
         }
+        answers[NOT_AUTHORIZED].append((200, {"result": False}))
         for code, said in answers.items():
             for self.users["ann"] in said:
                 self.assertEqual(self.connack("ann", PASSWORD), code, self.users["ann"])
@@ -90,6 +92,43 @@ class Http(BackendTest):
         self.service.start()
         eventually_equal(lambda: self.connack("ann", PASSWORD), 0, "the service is asked again")
         eventually(lambda: "auth_backend_down" not in self.alarms(), "the alarm ends")
+
+    def test_a_service_that_answers_with_errors_raises_the_alarm_and_is_asked_on(self):
+        self.superusers["ann"] = (500,)
+        self.start(self.keys("super"))
+        self.assertEqual([self.connack("ann", PASSWORD) for _ in range(6)], [UNAVAILABLE] * 6)
+        eventually(lambda: "auth_backend_down/http" in self.alarms(), "the alarm")
+        self.assertEqual(self.connack("chief", PASSWORD), 0)
+        eventually(lambda: "auth_backend_down" not in self.alarms(), "the alarm ends")
+
+    def test_no_way_to_write_no_makes_a_superuser(self):
+        self.start(self.keys("super") | {"auth.cache.ttl": 0})
+        for said, code in ((1, 0), (False, NOT_AUTHORIZED), *((no, NOT_AUTHORIZED) for no in (0, "0", "false"))):
+            self.superusers["ann"] = 200, {"is_superuser": said}
+            self.assertEqual(self.client("ann").try_subscribe("$SYS/#"), [code], said)
+        self.superusers["ann"] = 200, {"is_superuser": "no"}
+        self.assertEqual(self.connack("ann", PASSWORD), UNAVAILABLE)
+
+    def test_an_answer_is_kept_as_long_as_it_says(self):
+        self.users["ann"] = 200, "", {"Cache-Control": "private, max-age=3600"}
+        self.start(self.keys() | {"auth.cache.ttl": 0})
+        self.assertEqual({self.connack(name, PASSWORD) for name in ("ann", "ann", "chief", "chief")}, {0})
+        self.assertEqual([one["username"] for one in self.service.asked("/auth")], ["ann", "chief", "chief"])
+
+    def test_forgetting_checks_those_who_came_in_unknown(self):
+        self.start(self.keys() | {"allow_anonymous": "true"})
+        bob, impostor = self.client("bob"), self.node.client("impostor", version=5, username="bob", password="guess")
+        self.users["bob"] = 200, {"acl": {}}
+        self.node.ctl("auth", "forget", "username", "bob")
+        self.assertEqual(impostor.wait_closed(), NOT_AUTHORIZED)
+        eventually_equal(lambda: bob.puback_code("t", "x"), NOT_AUTHORIZED, "bob stays, with his rules")
+
+    def test_a_service_that_never_answers_over_tls(self):
+        trust = {"auth.http.ssl.cacertfile": self.use_tls(f"IP:{self.service.host.address}").cert}
+        self.start(self.keys() | trust | {"auth.http.timeout": "1s", "allow_anonymous": "true"})
+        eventually_equal(lambda: self.connack("ann", PASSWORD), 0, "the answer")
+        self.service.awake.clear()
+        self.assertEqual(self.connack("chief", PASSWORD), UNAVAILABLE)
 
     def test_a_service_that_never_answers(self):
         self.service.awake.clear()

@@ -78,8 +78,10 @@ class Jwt(BackendTest):
             header, _, signature = issued["token"].split(".")
             tokens = (issued["token"], issued["without_kid"], f"{header}.{encoded(b'{}')}.{signature}")
             self.assertEqual([self.connack("ann", one) for one in tokens], [0, 0, NOT_AUTHORIZED], name)
-        self.start({"auth.jwt.jwks": self.url, "allow_anonymous": "true"})
-        self.assertEqual(self.signed_with("RS256"), UNAVAILABLE)
+        other_name = {"auth.jwt.ssl.cacertfile": authority.cert, "auth.jwt.ssl.server_name_indication": "example.org"}
+        for wrong in ({}, other_name):
+            self.start({"auth.jwt.jwks": self.url, "allow_anonymous": "true"} | wrong)
+            self.assertEqual(self.signed_with("RS256"), UNAVAILABLE)
 
     def test_a_new_key_is_fetched_at_once_and_invented_ones_are_not(self):
         self.published = ["RS256"]

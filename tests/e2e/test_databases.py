@@ -2,8 +2,10 @@
 
 import itertools
 import pathlib
+import re
 import shutil
 import tempfile
+import time
 import unittest
 
 import database_servers as servers
@@ -15,6 +17,15 @@ BAD_PASSWORD, NOT_AUTHORIZED, TRY_AGAIN = 0x86, 0x87, 0x88
 CLIENT_IDS = (f"client-{number}" for number in itertools.count())
 # Each CONNECT reaches the database.
 NO_CACHE = {"auth.cache.ttl": 0, "auth.cache.negative_ttl": 0}
+
+
+def example(page, backend):
+    """The first block of a backend's keys on a page of the manual. MySQL has those of PostgreSQL."""
+    text = (pathlib.Path(__file__).resolve().parents[2] / "docs" / page).read_text()
+    if backend == "mysql":
+        text = text.replace("auth.pgsql.", "auth.mysql.").replace(":5432", ":3306")
+    block = re.search(rf"(    auth\.{backend}\.servers? = .*\n)(    auth\..*\n)+", text).group()
+    return dict(line.strip().split(" = ", 1) for line in block.splitlines())
 
 
 def begin(node, username="ann", password="public"):
@@ -138,6 +149,12 @@ class EveryDatabase:
 
 
 class WithLogin:
+    def test_the_examples_of_the_manual_work(self):
+        for page in ("access.md", "databases.md"):
+            node = self.scene.node(self.host, settings=example(page, self.kind.name)).start()
+            self.assert_checks(node)
+            node.stop()
+
     def test_a_wrong_password_of_the_node_is_told(self):
         key = "bind_password" if "bind_password" in self.kind.keys else "password"
         self.assert_fails(self.node({key: "wrong"}), "password|authentication failed")
@@ -193,6 +210,12 @@ class MariaDb(EverySql, WithServer):
         node = self.node(allow_anonymous="false")
         self.assertNotIn(0, {connack(node, f"\N{ROCKET}{count}") for count in range(10)})
         self.assert_checks(node)
+
+    def test_a_client_cannot_shed_its_rules_by_an_id_that_the_table_cannot_take(self):
+        node = self.node({"on_error": "ignore"})
+        node.client("\N{ROCKET}", version=5, username="ann", password="public", expect=TRY_AGAIN)
+        with self.server.stopped():
+            self.assertEqual(connack(node, "ann", "wrong"), 0)
 
     def test_a_procedure_answers(self):
         self.assert_checks(self.node({"auth_query": "call login('%u')", "pool": 1}))
@@ -266,15 +289,25 @@ class Ldap(EveryDatabase, WithLogin, WithServer):
         self.assertEqual([connack(node, user) for user in ("ann", servers.ODD_NAME, "a*")], [0, 0, NOT_AUTHORIZED])
 
 
-class MockMongo(EveryDatabase, WithServer):
+class EveryMongo(EveryDatabase):
+    def test_a_server_that_is_gone_at_a_heartbeat_holds_no_connection_for_ever(self):
+        node = self.node({"topology.heartbeat_frequency_ms": 500, "pool": 1})
+        self.assert_checks(node)
+        with self.server.stopped():
+            time.sleep(1)
+            self.assert_fails(node, "refused")
+        self.assert_checks(node)
+
+
+class MockMongo(EveryMongo, WithServer):
     kind, row_of_room = servers.MockMongo, 2
 
 
 @unittest.skipUnless(servers.MONGOD, "Debian has no mongod: name one in MESHMQ_MONGOD")
-class Mongod(EveryDatabase, WithLogin, WithServer):
+class Mongod(EveryMongo, WithLogin, WithServer):
     kind, row_of_room = servers.Mongod, 2
 
-    def test_a_replica_set_is_followed_whichever_member_hangs(self):
+    def test_a_replica_set_is_followed_whichever_member_hangs_or_is_gone(self):
         members = [self.another_server(servers.Mongod, port, "--replSet=mqtt") for port in (27021, 27022, 27023)]
         members[0].fill(*members[1:])
         node = self.node({"type": "rs", "server": "127.0.0.1:27021,127.0.0.1:27022"}, allow_anonymous="false")
@@ -282,6 +315,10 @@ class Mongod(EveryDatabase, WithLogin, WithServer):
         for member in members:
             with member.frozen():
                 eventually_equal(lambda: connack(node), 0, "the answer")
+        # The node hears of this member from the others.
+        with members[2].stopped():
+            node = self.node({"type": "rs", "server": "127.0.0.1:27021"}, allow_anonymous="false")
+            eventually_equal(lambda: connack(node), 0, "the answer")
 
 
 class Mistakes(SceneTest):

@@ -89,7 +89,7 @@ void Authenticating::complete_standing(Channel& channel, const mqtt::Connect& pa
                                        std::string_view client_id) const {
   Standing& standing = *channel.auth->standing;
   standing.zone = channel.peer->zone;
-  if (packet.password && standing.rights.accepted_by) standing.password = std::string(*packet.password);
+  if (packet.password && standing.rights.reviewable) standing.password = std::string(*packet.password);
   if (packet.will) standing.will_topic = will_topic(*packet.will);
   standing.rights.topics = std::vector<JudgedTopic>();
   const std::string address = address_of(channel.peer->name);

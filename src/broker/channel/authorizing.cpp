@@ -195,7 +195,7 @@ void Authorizing::forget(const Forgetting& what, Now now) {
     const Session* session = channel.session;
     if (session != nullptr && !what.means(session->client_id, session->username)) return;
     if (session != nullptr) standing->forget_topics();
-    if (!what.rules_only && standing->rights.accepted_by) standing->forgotten = AdmissionPurpose::review;
+    if (!what.rules_only && standing->rights.reviewable) standing->forgotten = AdmissionPurpose::review;
     if (!standing->forgotten) standing->forgotten = AdmissionPurpose::rules;
     standing->rights.fresh_until = std::min(standing->rights.fresh_until, now.mono);
     standing->retry_at = {};

@@ -48,6 +48,7 @@ struct JudgedTopic {
 
 struct Rights {
   AnswerOriginPtr accepted_by{};  ///< nullptr: no backend has accepted the client
+  bool reviewable = false;        ///< a backend was asked who the client is, and may think otherwise later
   bool superuser = false;
   bool stays_after = false;  ///< of `until`: the client stays connected, without rights
   std::optional<WallMillis> until{};

@@ -64,6 +64,8 @@ struct AuthAnswer {
   mqtt::ReasonCode reason = mqtt::ReasonCode::not_authorized;  ///< of deny and check
   std::string why{};     ///< for the log and for operators, without secrets: the client is not told
   bool reached = false;  ///< of failed: the server did answer, so the circuit breaker stays closed
+  bool provoked =
+      false;  ///< of failed: by the client's own values, so on_error = ignore does not pass it over
   StoredPassword password{};
   std::optional<bool> superuser{};  ///< of connect; if set, About::superuser is not asked
   broker::AclRulesPtr rules{};      ///< of connect too: About::rules and About::topic come behind them
@@ -94,6 +96,10 @@ struct AuthAnswer {
   /// must not open the circuit breaker for all.
   static AuthAnswer unusable(std::string text) {
     return {.says = Says::failed, .why = std::move(text), .reached = true};
+  }
+  /// The server cannot use a value of the client, who must not shed its rules by choosing such a name.
+  static AuthAnswer provoked_error(std::string text) {
+    return {.says = Says::failed, .why = std::move(text), .reached = true, .provoked = true};
   }
   static AuthAnswer busy() {
     return deny(mqtt::ReasonCode::server_busy, "more clients wait than auth.max_pending");

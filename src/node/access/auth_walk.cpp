@@ -35,6 +35,10 @@ bool is_busy(const AuthAnswer& answer) {
   return answer.says == Says::deny && answer.reason == ReasonCode::server_busy;
 }
 
+bool is_ignored(const AuthMember& member, const AuthAnswer& answer) {
+  return answer.says == Says::failed && member.on_error == OnError::ignore && !answer.provoked;
+}
+
 }  // namespace
 
 std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order) {
@@ -96,6 +100,7 @@ void AuthWalk::take(AuthAnswer answer) {
   const Step step = steps_.front();
   steps_.pop_front();
   if (step.about != About::connect) return take_rights(step, answer);
+  if (step.member->gate) rights_.reviewable = true;
   if (step.source == hashes_ && !is_busy(answer)) return take_comparison(step, answer.says == Says::allow);
   if (answer.says == Says::check) return take_row(step, std::move(answer));
   take_verdict(step, std::move(answer));
@@ -140,9 +145,8 @@ void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
   count(step, is_busy(answer) ? Says::failed : says);
   outcome_.answer = std::move(answer);
   if (says == Says::allow) return accept(*step.member);
-  const bool goes_on =
-      says == Says::unknown || (says == Says::failed && step.member->on_error == OnError::ignore);
-  if (!goes_on) return refuse(*step.member, outcome_.answer);
+  if (says != Says::unknown && !is_ignored(*step.member, outcome_.answer))
+    return refuse(*step.member, outcome_.answer);
   if (steps_.empty()) decide_unknown();
 }
 
@@ -160,6 +164,7 @@ void AuthWalk::accept(AuthMember& member) {
   steps_.clear();
   outcome_.member = member.name;
   rights_ = {.accepted_by = answer.origin,
+             .reviewable = rights_.reviewable,
              .superuser = answer.superuser.value_or(false),
              .stays_after = answer.stays_after,
              .until = answer.until,
@@ -219,7 +224,7 @@ void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
 void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   const bool failed = answer.says == Says::failed;
   const bool denies_all = answer.says == Says::deny && step.about == About::rules;
-  if (is_busy(answer) || denies_all || (failed && step.member->on_error == OnError::deny))
+  if (is_busy(answer) || denies_all || (failed && !is_ignored(*step.member, answer)))
     return refuse(*step.member, answer);
   // An answer that no query has brought, because the client lacks a value, never changes.
   const TimePoint good_until = answer.origin ? answer.fresh_until : TimePoint::max();
@@ -271,7 +276,7 @@ void AuthWalk::give_up() {
 
 AuthOutcome AuthWalk::finish() {
   const bool backends_speak =
-      rights_.accepted_by ||
+      rights_.reviewable ||
       std::any_of(rights_.layers.begin(), rights_.layers.end(),
                   [](const RuleLayer& layer) { return layer.kind != RuleLayer::Kind::tables; });
   const bool is_wanted = backends_speak || plan_.request.purpose != AdmissionPurpose::connect;

@@ -78,6 +78,13 @@ void BackendGate::tick() {
   run_queued();
 }
 
+/// A backend that answers one kind of question with errors only shuts clients out like one that is away.
+std::string BackendGate::trouble() const {
+  const auto is_broken = [](const auto& kind) { return kind.second >= CircuitBreaker::failures_max; };
+  const bool down = breaker_.is_open() || std::ranges::any_of(unusable_in_a_row_, is_broken);
+  return down ? stats_.last_error : backend_->trouble();
+}
+
 void BackendGate::run_queued() {
   while (!queue_.empty()) {
     const AuthQuestionId id = queue_.begin()->second;
@@ -105,6 +112,9 @@ void BackendGate::settle(AuthQuestionId id, AuthAnswer answer) {
   answer.fresh_until = now.mono;
   const bool failed = answer.says == Says::failed;
   failed && !answer.reached ? breaker_.failed(now.mono) : breaker_.succeeded();
+  int& unusable = unusable_in_a_row_[query.question.about];
+  if (!failed) unusable = 0;
+  if (answer.reached && !answer.provoked) unusable = std::min(unusable + 1, CircuitBreaker::failures_max);
   if (failed) {
     ++stats_.errors;
     stats_.last_error = answer.why;

@@ -56,7 +56,7 @@ class BackendGate final : public AuthSource {
   const AuthTraits& traits() const { return traits_; }
   const GateStats& stats() const { return stats_; }
   /// Why the backend is down; empty: it is not.
-  std::string trouble() const { return breaker_.is_open() ? stats_.last_error : backend_->trouble(); }
+  std::string trouble() const;
   std::size_t pending() const { return queries_.size(); }
   std::size_t cached() const { return cache_.size(); }
 
@@ -83,6 +83,7 @@ class BackendGate final : public AuthSource {
   const AuthTraits traits_;
   AnswerCache cache_;
   CircuitBreaker breaker_;
+  std::map<AuthQuestion::About, int> unusable_in_a_row_;
   GateStats stats_;
   std::map<AuthQuestionId, Query> queries_;
   std::map<std::string, AuthQuestionId> query_by_key_;

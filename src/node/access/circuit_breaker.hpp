@@ -11,6 +11,8 @@ namespace meshmq::node {
 /// Opens after five failures in a row. Then one question at a time may try, after 1 s, 2 s ... 30 s.
 class CircuitBreaker {
  public:
+  static constexpr int failures_max = 5;
+
   bool is_open() const { return failures_ >= failures_max; }
   /// Whether a question may go out. Its end must be told.
   bool lets_pass(TimePoint now) {
@@ -28,7 +30,6 @@ class CircuitBreaker {
   }
 
  private:
-  static constexpr int failures_max = 5;
   static constexpr Duration pause_max = std::chrono::seconds(30);
 
   int failures_ = 0;
