@@ -7,16 +7,25 @@ import json
 import os
 import pathlib
 import random
+import re
 import shutil
 import signal
 import time
 
 from device import Device
-from harness import BIN, SceneTest, eventually, main, wait_running
+from harness import BIN, SceneTest, eventually, eventually_equal, main, wait_running
 from mqtt_client import PUBACK, Message, MqttError
+from paho_device import PahoDevice
+from rest_api import Api
 
 KILLS = int(os.environ.get("MESHMQ_KILLS", "3"))
 LONG_QUEUES = {"zone.external.max_mqueue_len": 1_000_000}
+
+
+def devices_at(homes):
+    """Paho and the tests' own client, each at QoS 1 and 2."""
+    kinds = [(kind, qos) for kind in (Device, PahoDevice) for qos in (1, 2)]
+    return [kind(homes(n), f"d{n}", qos) for n, (kind, qos) in enumerate(kinds)]
 
 
 def sleeper(node, client_id="sleeper"):
@@ -33,9 +42,17 @@ def puback(client, topic, payload):
     return sum(client.wait_for(PUBACK, client.start_publish(topic, payload, 1)).body[2:3])
 
 
+def shown(node, client_id):
+    found = json.loads(node.ctl("--json", "clients", "show", client_id).out)
+    return found[0] if isinstance(found, list) else found
+
+
 def kept(node, client_id):
-    shown = json.loads(node.ctl("--json", "clients", "show", client_id).out)
-    return (shown[0] if isinstance(shown, list) else shown)["kept"]
+    return shown(node, client_id)["kept"]
+
+
+def gauge(node, name):
+    return float(re.search(rf"^meshmq_{name}\b\S* (\S+)", Api(node).raw("GET", "/metrics").body, re.MULTILINE)[1])
 
 
 class UnderLoad(SceneTest):
@@ -77,7 +94,7 @@ class UnderLoad(SceneTest):
                 node.kill()
             node.start()
 
-        devices = [Device(nodes if wandering else [nodes[n % len(nodes)]], f"d{n}", 1 + n % 2) for n in range(4)]
+        devices = devices_at(lambda n: nodes if wandering else [nodes[n % len(nodes)]])
         self.load(devices, kill, KILLS)
         self.assert_once(devices)
 
@@ -104,7 +121,7 @@ class UnderLoad(SceneTest):
             nodes[number].programs = BIN
             nodes[number].start()
 
-        devices = [Device(nodes[n % 3 :] + nodes[: n % 3], f"d{n}", 1 + n % 2) for n in range(4)]
+        devices = devices_at(lambda n: nodes[n % 3 :] + nodes[: n % 3])
         self.load(devices, restart, len(nodes))
         self.assert_once(devices)
 
@@ -193,6 +210,34 @@ class Copies(SceneTest):
         publisher.publish("q", "unsubscribed", qos=1)
         publisher.publish("other", "new", qos=1)
         self.assertEqual(waiting(first, 1), ["new"])
+
+    def test_a_copy_moves_to_a_node_that_joins_and_metrics_say_so(self):
+        settings = {"dashboard.listener.http": "127.0.0.1:0"}
+        home, between, last = (self.scene.node(settings=settings).start() for _ in range(3))
+        sleeper(home)
+        home.client("publisher").publish("q", "one", qos=1)
+        self.assertEqual([gauge(home, name) for name in ("sessions_durable", "sessions_copied")], [1, 0])
+        for keeper in (last, between):
+            keeper.ctl("cluster", "join", home.name)
+            eventually_equal(lambda: shown(home, "sleeper")["copies_at"], keeper.name, "the next name has the copy")
+        self.assertEqual([gauge(home, name) for name in ("sessions_copied", "session_copies")], [1, 1])
+        home.kill()
+        self.assertEqual(waiting(last, 1), ["one"])
+        self.assertEqual([gauge(node, "sessions_woken_total") for node in (between, last)], [1, 0])
+
+    def test_sessions_and_messages_expire_while_their_home_is_away(self):
+        home, keeper = self.cluster_with_sleeper(2)
+        brief = home.client("brief", version=5, clean=False, properties={"session_expiry": 3})
+        brief.subscribe("q", qos=1)
+        publisher = home.client("publisher", version=5)
+        publisher.publish("q", "fleeting", qos=1, properties={"message_expiry": 1})
+        publisher.publish("q", "lasting", qos=1)
+        home.kill()
+        keeper.wait_log("2 sessions of .* go on here")
+        eventually(lambda: "brief" not in keeper.ctl("clients", "list").out, "the brief session is over")
+        home.start()
+        self.assertFalse(home.client("brief", version=5, clean=False).session_present)
+        self.assertEqual(waiting(home, 1), ["lasting"])
 
     def test_a_lost_disk_is_no_loss_also_when_all_nodes_were_down(self):
         home, keeper = self.cluster_with_sleeper(2)
