@@ -46,13 +46,7 @@ Broker::~Broker() = default;
 // ---------------------------------------------------------------- connections
 
 void Broker::open(ConnId conn, Peer peer, Now now) {
-  World& world = parts_->world;
-  Channel& channel = world.channels.open(conn);
-  channel.zone = &world.zones.zone(peer.zone);
-  channel.listener_port = peer.listener_port;
-  channel.peer = std::make_unique<Peer>(std::move(peer));
-  channel.last_received = now.mono;
-  world.timers.arm(conn, now.mono + channel.zone->idle_timeout, now.mono);
+  parts_->receiving.open(conn, std::move(peer), now);
 }
 
 std::size_t Broker::handle_bytes(ConnId conn, std::string_view bytes, Now now) {
@@ -66,12 +60,7 @@ void Broker::closed(ConnId conn, Now now) {
 }
 
 void Broker::drained(ConnId conn, Now now) {
-  World& world = parts_->world;
-  Channel* channel = world.channels.find(conn);
-  if (channel == nullptr || channel->state != ChannelState::connected) return;
-  channel->session->congested = false;
-  world.sender.resume(*channel, PauseReason::output);
-  world.delivery.pump(*channel->session, now);
+  parts_->receiving.drained(conn, now);
 }
 
 void Broker::end_connection(ConnId conn, Now now) {

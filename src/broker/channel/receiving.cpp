@@ -5,6 +5,23 @@ namespace meshmq::broker {
 using mqtt::PacketType;
 using mqtt::ReasonCode;
 
+void Receiving::open(ConnId conn, Peer peer, Now now) {
+  Channel& channel = world_.channels.open(conn);
+  channel.zone = &world_.zones.zone(peer.zone);
+  channel.listener_port = peer.listener_port;
+  channel.peer = std::make_unique<Peer>(std::move(peer));
+  channel.last_received = now.mono;
+  world_.timers.arm(conn, now.mono + channel.zone->idle_timeout, now.mono);
+}
+
+void Receiving::drained(ConnId conn, Now now) {
+  Channel* channel = world_.channels.find(conn);
+  if (channel == nullptr || channel->state != ChannelState::connected) return;
+  channel->session->congested = false;
+  world_.sender.resume(*channel, PauseReason::output);
+  world_.delivery.pump(*channel->session, now);
+}
+
 std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
   Channel* channel = world_.channels.find(conn);
   if (channel == nullptr) return 0;

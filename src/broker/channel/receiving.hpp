@@ -34,8 +34,11 @@ class Receiving {
 
   Receiving(World& world, const Handlers& handlers) : world_(world), to_(handlers) {}
 
+  void open(ConnId conn, Peer peer, Now now);
   /// Returns how many bytes whole packets took.
   std::size_t handle(ConnId conn, std::string_view bytes, Now now);
+  /// The client has taken its output: it is read again, and gets what waits.
+  void drained(ConnId conn, Now now);
 
  private:
   /// A large packet that somebody without a session has begun.

@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 #include <sys/un.h>
 
+#include <charconv>
 #include <cstring>
 #include <memory>
 
@@ -13,9 +14,15 @@ namespace meshmq::net {
 
 namespace {
 
-/// inet_ntop() goes through sprintf(), which a storm of clients feels.
+/// inet_ntop() and fmt read a format each time, which a storm of clients feels.
 std::string format_ipv4(const std::uint8_t* bytes, in_port_t port) {
-  return fmt::format("{}.{}.{}.{}:{}", +bytes[0], +bytes[1], +bytes[2], +bytes[3], ntohs(port));
+  char text[sizeof "255.255.255.255:65535"];
+  char* end = text;
+  for (int i = 0; i < 4; ++i) {
+    end = std::to_chars(end, end + 3, bytes[i]).ptr;
+    *end++ = i < 3 ? '.' : ':';
+  }
+  return {text, std::to_chars(end, end + 5, ntohs(port)).ptr};
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "topic/filter.hpp"
+
 namespace meshmq::node {
 
 bool TopicOrder::operator()(std::string_view a, std::string_view b) const {
@@ -152,8 +154,12 @@ void RetainedStore::collect(std::string& prefix, std::string_view filter,
 
 std::vector<RetainedStore::Messages::const_iterator> RetainedStore::lookup(std::string_view filter) const {
   std::vector<Messages::const_iterator> found;
-  std::string prefix;
-  collect(prefix, filter, found);
+  if (topic::has_wildcard(filter)) {
+    std::string prefix;
+    collect(prefix, filter, found);
+  } else if (const auto it = messages_.find(filter); it != messages_.end()) {
+    found.push_back(it);
+  }
   return found;
 }
 
