@@ -21,12 +21,13 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 
 import loads
 import retained_lookup
 from brokers import AnyBroker, BenchError, MeshNode, Mosquitto, free_port, link_bytes, wait_until
-from report import Report, add_out, place
+from report import COLUMNS, Report, add_out, place
 from turns import spread, table, tables, take_turns
 
 TLS_IDLE_CONNECTIONS = 2_000
@@ -115,6 +116,10 @@ class Bench:
         """A function that runs a load between these two."""
         pids = sorted({publish_to.pid, subscribe_to.pid})
         return lambda words: self.run((*words.split(), "--duration", seconds), publish_to, subscribe_to, pids)
+
+
+def prose(text: str) -> list[str]:
+    return textwrap.wrap(text, COLUMNS, break_on_hyphens=False)
 
 
 def say(text=""):
@@ -383,14 +388,15 @@ def main():
     machine counts as little as can be. mosquitto is {Mosquitto.version() if Mosquitto.program() else "not here"}.
     The generator runs on the same machine; each figure is the median of {options.rounds} rounds of
     {options.seconds:g} s (least to most), with MQTT 3.1.1 and, unless a row says otherwise, payloads of 100 bytes."""
-    report = Report("MeshMQ and mosquitto", about)
+    report = Report("MeshMQ and other brokers", about)
     with tempfile.TemporaryDirectory(prefix="meshmq-bench-") as directory:
         bench = Bench(options, directory)
         for name, part in PARTS.items():
             if name in skipped:
                 continue
             say(f"{name} ...")
-            report.add(*part(bench), "")
+            for line in (*part(bench), ""):
+                report.add(*(prose(line) if line and not line.startswith("|") else [line]))
     report.write(place(options, "RESULTS.md", whole=not skipped and not options.only))
 
 

@@ -99,6 +99,11 @@ def check_cpp(path, text, layers):
     yield from check_co_await(code)
 
 
+def is_prose(line: str) -> bool:
+    """Rows of tables and commands cannot be broken."""
+    return not line.startswith(("|", "    "))
+
+
 def check_text(path, text):
     lines = text.split("\n")
     code = path.suffix in (".cpp", ".hpp", ".py", ".sh", ".mjs")
@@ -107,6 +112,8 @@ def check_text(path, text):
         yield len(lines) - 1, f"file of {len(lines) - 1} lines; the limit is {FILE_LINES_MAX}"
     for number, line in enumerate(lines, 1):
         if code and len(line) > columns_max:
+            yield number, f"line of {len(line)} columns; the limit is {columns_max}"
+        if path.suffix == ".md" and is_prose(line) and len(line) > columns_max:
             yield number, f"line of {len(line)} columns; the limit is {columns_max}"
         if code and path.name != "check_style.py" and LEFTOVER.search(line):
             yield number, "a leftover needs the number of its issue: write (#n) behind it"
