@@ -91,14 +91,15 @@ void SessionMoves::end_waking(Now now) {
 bool SessionMoves::needs_copy(const std::string& client_id, const Claim& claim) {
   if (claim.clean_start) return false;
   if (ports_.rows_are_missing()) return true;
-  const bool is_here = has_session(client_id) && !is_leaving(client_id);
   for (const ClientTable::Holder& holder : table_.holders(key_of(client_id))) {
-    if (is_here && holder.row.stamp < row_of(client_id).stamp) break;
+    // Rows that are older than this node's are not asked for, also where that is a stub's.
+    if (has_session(client_id) && holder.row.stamp < row_of(client_id).stamp) break;
     const std::string node(ports_.node_of(holder.slot));
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
     if (ports_.running(node)) return false;
     if (ports_.wake_copy(node)) return true;
   }
+  const bool is_here = has_session(client_id) && !is_leaving(client_id);
   return !is_here && claim.came.empty() && ports_.wake_copy({});
 }
 
