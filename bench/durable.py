@@ -9,6 +9,7 @@ Writes bench/DURABLE.md. The packages rabbitmq-server and nats-server are measur
 import argparse
 import concurrent.futures
 import contextlib
+import itertools
 import pathlib
 import resource
 import signal
@@ -30,6 +31,7 @@ from restart import kill, packet, publish_all, text
 KILLS = 10
 LOST_SESSIONS = 10_000
 LOST_MESSAGES = 5
+AT_A_TIME = 200
 WITHOUT_QOS_2 = ("RabbitMQ", "NATS")
 Figure = TypeVar("Figure")
 
@@ -128,11 +130,13 @@ def lose_node(report: Report, programs: pathlib.Path) -> None:
         put_to_sleep(home, topics)
         publish_all(home.port, publishes(topics * LOST_MESSAGES), 100)
         kill(home)
-        with concurrent.futures.ThreadPoolExecutor(200) as clients:
-            times = sorted(clients.map(lambda n: time_to_queue(others[n % 2].port, n), range(LOST_SESSIONS)))
-    report.table("from CONNECT to the whole queue, 200 clients at a time", "median", "99 %", "all")
-    shares = (f"{times[int(share * LOST_SESSIONS) - 1]:.2f} s" for share in (0.5, 0.99, 1))
-    report.row(f"{LOST_SESSIONS:,} sessions with {LOST_MESSAGES} messages each, right after the kill", *shares)
+        numbers = iter(range(LOST_SESSIONS))
+        with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as clients:
+            shares = clients.map(lambda _: [time_to_queue(others[n % 2].port, n) for n in numbers], range(AT_A_TIME))
+            times = sorted(itertools.chain.from_iterable(shares))
+    report.table(f"from CONNECT to the whole queue, {AT_A_TIME} clients at a time", "median", "99 %", "all")
+    cells = (f"{times[int(share * LOST_SESSIONS) - 1]:.2f} s" for share in (0.5, 0.99, 1))
+    report.row(f"{LOST_SESSIONS:,} sessions with {LOST_MESSAGES} messages each, right after the kill", *cells)
 
 
 def main() -> None:

@@ -55,6 +55,7 @@ bool CommitThread::take(std::vector<Submission>& taken) {
 }
 
 void CommitThread::run() {
+  database_->start_compactions();
   std::vector<Submission> taken;
   auto synced_at = std::chrono::steady_clock::now();
   while (take(taken)) {

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <future>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -69,10 +70,10 @@ node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query)
   return page;
 }
 
-/// The next keys and values, each behind its length; empty at the end.
-std::string read_packed(rocksdb::Iterator& it) {
+/// The next keys and values, each behind its length, in the memory of `rows`; empty at the end.
+std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   constexpr std::size_t packed_bytes = 512 * 1024;
-  std::string rows;
+  rows.clear();
   for (ByteWriter w(rows); it.Valid() && rows.size() < packed_bytes; it.Next()) {
     w.bytes32(it.key().ToStringView());
     w.bytes32(it.value().ToStringView());
@@ -90,6 +91,21 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
     if (it.Valid() && it.key() == key) page.rows.back().value = it.value().ToString();
   }
   return page;
+}
+
+/// Rows of the journal count together: a message, and the id by which it is known when it comes again.
+bool counts_together(const node::StoreChange& change) {
+  return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
+}
+
+/// RocksDB finds the place of a key fastest behind the one before. A batch that may be cut keeps its order.
+std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& batch) {
+  std::vector<const node::StoreChange*> changes;
+  changes.reserve(batch.size());
+  for (const node::StoreChange& change : batch) changes.push_back(&change);
+  if (std::ranges::all_of(batch, counts_together))
+    std::ranges::stable_sort(changes, {}, [](const auto* one) { return std::tie(one->area, one->key); });
+  return changes;
 }
 
 }  // namespace
@@ -115,7 +131,7 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
   if (confirmed && confirmed->manifest_is_cut)
     return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is cut short");
   options.wal_recovery_mode = recovery_mode(confirmed.has_value());
-  auto rocks = Rocks::open(path, options);
+  auto rocks = Rocks::open(path, options, Rocks::Compact::later);
   if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
   const std::uint64_t found = (*rocks)->db->GetLatestSequenceNumber();
   if (confirmed && found < confirmed->change) {
@@ -162,14 +178,16 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   after.empty() ? it->SeekToFirst() : it->Seek(slice(after));
   if (it->Valid() && !after.empty() && it->key() == slice(after)) it->Next();
   // Another thread reads ahead, where one can be had: a start waits for this loop.
+  std::string spare;
   for (std::string rows = read_packed(*it); !rows.empty();) {
     const auto policy = it->Valid() ? std::launch::async | std::launch::deferred : std::launch::deferred;
-    std::future<std::string> next = std::async(policy, [&it] { return read_packed(*it); });
+    std::future<std::string> next = std::async(policy, [&] { return read_packed(*it, std::move(spare)); });
     for (ByteReader r(rows); !r.at_end();) {
       const std::string_view key = r.bytes32();
       visit(key, r.bytes32());
     }
-    rows = next.get();
+    std::string ahead = next.get();
+    spare = std::exchange(rows, std::move(ahead));
   }
   return it->status().ok() ? Result<void>() : failure(it->status(), path_);
 }
@@ -201,8 +219,13 @@ Result<void> Database::reopen() {
   return {};
 }
 
+void Database::start_compactions() {
+  if (rocks_) rocks_->start_compactions();
+}
+
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
   if (auto usable = refused_ ? reopen() : Result<void>(); !usable) return usable;
+  start_compactions();
   rocksdb::WriteBatch pending;
   const auto flush = [&](bool last) {
     rocksdb::WriteOptions options;
@@ -213,16 +236,14 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
     return status;
   };
   for (const node::StoreBatch& batch : batches) {
-    for (const node::StoreChange& change : batch) {
-      rocksdb::ColumnFamilyHandle* family = rocks_->of(change.area);
-      if (change.value) {
-        pending.Put(family, slice(change.key), slice(*change.value));
+    for (const node::StoreChange* change : in_writing_order(batch)) {
+      rocksdb::ColumnFamilyHandle* family = rocks_->of(change->area);
+      if (change->value) {
+        pending.Put(family, slice(change->key), slice(*change->value));
       } else {
-        pending.Delete(family, slice(change.key));
+        pending.Delete(family, slice(change->key));
       }
-      // Rows of the journal count together: a message, and the id by which it is known when it comes again.
-      const bool together = change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
-      if (pending.GetDataSize() < write_bytes_max || together) continue;
+      if (pending.GetDataSize() < write_bytes_max || counts_together(*change)) continue;
       if (const auto status = flush(false); !status.ok()) return failure(status, path_);
     }
   }

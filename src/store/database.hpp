@@ -39,6 +39,8 @@ class Database {
   using Visit = std::function<void(std::string_view key, std::string_view value)>;
   Result<void> for_each(node::StoreArea area, const Visit& visit, std::string_view after = {}) const;
   Result<node::StorePage> read(const node::StoreQuery& query) const;
+  /// Compactions wait for this call or the first write: they would slow the reading at a start.
+  void start_compactions();
   /// The batches in order. A failure leaves the first of them written, and the one after those perhaps in
   /// part.
   Result<void> write(std::span<const node::StoreBatch> batches, Sync sync);

@@ -72,6 +72,16 @@ TEST_F(DatabaseTest, ATornCurrentIsMendedAndAChangedOneIsDamage) {
   EXPECT_FALSE(Database::open(path, "a@h"));
 }
 
+TEST_F(DatabaseTest, TheLastChangeOfARowCountsInABatchOfTheJournal) {
+  StoreBatch batch;
+  for (int round = 0; round <= 50; ++round) {
+    for (const char* key : {"c", "a", "b"}) batch.push_back({StoreArea::journal, key, std::to_string(round)});
+  }
+  batch.push_back({StoreArea::journal, "b"});
+  write(*open(), batch);
+  EXPECT_EQ(rows(*open(), StoreArea::journal), "a=50 c=50 ");
+}
+
 TEST_F(DatabaseTest, ReadsPagesOfARangeAndSingleRows) {
   const auto database = open();
   const StoreBatch all{

@@ -78,12 +78,16 @@ tl::unexpected<Error> failure(const rocksdb::Status& status, const std::string& 
                                 is_damage(status) ? "is damaged" : "cannot be used", status.ToString()));
 }
 
-Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksdb::DBOptions& options) {
+Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksdb::DBOptions& options,
+                                           Compact compact) {
   auto rocks = std::make_unique<Rocks>();
   rocks->path = path;
+  rocks->compactions.reset(rocksdb::NewConcurrentTaskLimiter("compactions", 0));
+  if (compact == Compact::at_once) rocks->start_compactions();
+  auto wanted = store::families();
+  for (auto& family : wanted) family.options.compaction_thread_limiter = rocks->compactions;
   rocksdb::DB* opened = nullptr;
-  const rocksdb::Status status =
-      rocksdb::DB::Open(options, path, store::families(), &rocks->families, &opened);
+  const rocksdb::Status status = rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened);
   rocks->db.reset(opened);
   if (!status.ok()) return failure(status, path);
   return rocks;

@@ -1,6 +1,7 @@
 #pragma once
 // RocksDB as this room uses it. Its headers cost seconds for each file: for this room's own sources only.
 
+#include <rocksdb/concurrent_task_limiter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
 
@@ -34,12 +35,17 @@ tl::unexpected<Error> failure(const rocksdb::Status& status, const std::string& 
 /// An open database and its families. Owned by one thread at a time.
 struct Rocks {
   std::string path;
+  std::shared_ptr<rocksdb::ConcurrentTaskLimiter> compactions;
   std::unique_ptr<rocksdb::DB> db;
   std::vector<rocksdb::ColumnFamilyHandle*> families;
 
-  static Result<std::unique_ptr<Rocks>> open(const std::string& path, const rocksdb::DBOptions& options);
+  /// `later`: no compaction begins before start_compactions().
+  enum class Compact : bool { at_once, later };
+  static Result<std::unique_ptr<Rocks>> open(const std::string& path, const rocksdb::DBOptions& options,
+                                             Compact compact = Compact::at_once);
   ~Rocks();
 
+  void start_compactions() const { compactions->ResetMaxOutstandingTask(); }
   rocksdb::ColumnFamilyHandle* of(node::StoreArea area) const;
 };
 

@@ -211,6 +211,28 @@ class Copies(SceneTest):
         publisher.publish("other", "new", qos=1)
         self.assertEqual(waiting(first, 1), ["new"])
 
+    def test_many_sessions_come_back_from_the_disk_and_from_their_copy(self):
+        """They are handed to the workers in portions, and these are more than one."""
+        names = [f"s{number}" for number in range(700)]
+        home = self.scene.node(settings={"node.workers": 2}).start()
+        for name in names:
+            client = home.client(name, clean=False)
+            client.subscribe("q", name, qos=1)
+            client.disconnect()
+        home.client("publisher").publish("q", "to all", qos=1)
+        home.kill()
+        publisher = home.start().client("publisher")
+        for name in names:
+            publisher.publish(name, name, qos=1)
+        keeper = self.scene.node().start()
+        keeper.ctl("cluster", "join", home.name)
+        eventually(lambda: kept(home, names[0]) == "copy", "the sessions have a copy")
+        home.kill()
+        for name in names:
+            client = keeper.client(name, clean=False)
+            self.assertEqual(client.receive_payloads(2), ["to all", name])
+            client.disconnect()
+
     def test_a_copy_moves_to_a_node_that_joins_and_metrics_say_so(self):
         settings = {"dashboard.listener.http": "127.0.0.1:0"}
         home, between, last = (self.scene.node(settings=settings).start() for _ in range(3))

@@ -1,6 +1,7 @@
 #include "broker/journal/journal_replay.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace meshmq::broker {
 
@@ -39,43 +40,45 @@ bool JournalReplay::load(std::string_view key, std::string_view value) {
 
 JournalReplay::Loading* JournalReplay::loading(RowNumber session) {
   const auto it = sessions_.find(session);
-  return it == sessions_.end() ? nullptr : &it->second;
+  return it == sessions_.end() ? nullptr : it->second.get();
 }
 
 const ReplayedSession* JournalReplay::find(std::string_view client_id) const {
   const auto it = by_client_.find(client_id);
-  return it == by_client_.end() ? nullptr : &sessions_.at(it->second).replayed;
+  return it == by_client_.end() ? nullptr : &it->second->replayed;
 }
 
 void JournalReplay::discard(std::string_view client_id) {
+  give_messages();
   const auto it = by_client_.find(client_id);
   if (it == by_client_.end()) return;
-  const RowNumber number = it->second;
-  const ReplayedSession& old = sessions_.at(number).replayed;
+  const Loading& old = *it->second;
+  const RowNumber number = old.replayed.state->number;
   std::vector<std::string>& garbage = result_.garbage;
   garbage.push_back(row_key(RowKind::head, number));
   garbage.push_back(row_key(RowKind::window, number));
-  for (const auto& [filter, options] : old.subscriptions)
+  for (const auto& [filter, options] : old.replayed.subscriptions)
     garbage.push_back(row_key(RowKind::subscription, number, filter));
-  old.state->open.for_each([&](MessageRow message) {
+  old.open.for_each([&](MessageRow message) {
     if (!result_.readers.release(message.row)) return;
     garbage.push_back(row_key(RowKind::message, message.row));
     result_.message_bytes -= message.bytes;
   });
-  sessions_.erase(number);
   by_client_.erase(it);
+  sessions_.erase(number);
 }
 
 bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
-  ReplayedSession replayed;
+  auto loaded = std::make_unique<Loading>();
+  ReplayedSession& replayed = loaded->replayed;
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
   if (slice_ && hash_bytes(replayed.session->client_id) % slice_->parts != slice_->part) return true;
   replayed.state->number = number;
   replayed.stamp = r.rest();
   // An earlier head of the same client is the stub of a session that has left.
   discard(replayed.session->client_id);
-  by_client_[replayed.session->client_id] = number;
-  sessions_.emplace(number, Loading{std::move(replayed), {}, {}});
+  by_client_[replayed.session->client_id] = loaded.get();
+  sessions_.emplace(number, std::move(loaded));
   return true;
 }
 
@@ -124,18 +127,51 @@ bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   ByteReader receivers(r.bytes32());
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
-  std::uint32_t readers = 0;
-  mqtt::MessagePtr stand_in;
-  while (!receivers.at_end()) {
+  if (ungiven_.size() == ungiven_max || receivers_.size() >= ungiven_max) give_messages();
+  ungiven_.push_back({row, *message});
+  for (; !receivers.at_end(); ++ungiven_.back().receivers) {
     JournalReceiver receiver;
     if (!read_receiver(receivers, receiver)) return false;
-    receiver.outgoing.message = *message;
-    receiver.outgoing.row = row;
-    if (give(std::move(receiver), stand_in)) result_.readers.set(row, ++readers);
+    receivers_.push_back(std::move(receiver));
   }
-  if (readers != 0) result_.message_bytes += (*message)->footprint();
-  if (readers == 0 && !slice_) result_.garbage.push_back(row_key(RowKind::message, row));
   return true;
+}
+
+/// Each receiver's queue lies in memory that is in no cache. These loops wait for several of them at a time.
+void JournalReplay::prefetch_queues() {
+  std::array<Loading*, ungiven_max> owners{};
+  for (std::size_t i = 0; i < std::min(owners.size(), receivers_.size()); ++i) {
+    owners[i] = loading(receivers_[i].session);
+    if (owners[i] == nullptr) continue;
+    __builtin_prefetch(&owners[i]->queue);
+    __builtin_prefetch(&owners[i]->open);
+    __builtin_prefetch(&owners[i]->window);
+  }
+  for (Loading* owner : owners) {
+    if (owner == nullptr || owner->queue.empty()) continue;
+    __builtin_prefetch(&owner->queue.front() + owner->queue.size());
+    __builtin_prefetch(&owner->open.front() + owner->open.size());
+  }
+}
+
+void JournalReplay::give_messages() {
+  if (ungiven_.empty()) return;
+  prefetch_queues();
+  auto receiver = receivers_.begin();
+  for (const auto& [row, message, receivers] : ungiven_) {
+    std::uint32_t readers = 0;
+    mqtt::MessagePtr stand_in;
+    for (std::size_t i = 0; i < receivers; ++i, ++receiver) {
+      receiver->outgoing.message = message;
+      receiver->outgoing.row = row;
+      if (give(std::move(*receiver), stand_in)) ++readers;
+    }
+    result_.readers.set(row, readers);
+    if (readers != 0) result_.message_bytes += message->footprint();
+    if (readers == 0 && !slice_) result_.garbage.push_back(row_key(RowKind::message, row));
+  }
+  ungiven_.clear();
+  receivers_.clear();
 }
 
 bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
@@ -145,24 +181,22 @@ bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
   const JournalWindow& window = owner->window;
   if (row <= window.finished_max && !std::binary_search(window.open.begin(), window.open.end(), row))
     return false;
-  Session& session = *owner->replayed.session;
   if (receiver.provisional) {
     const std::uint64_t id = copy_id(receiver.outgoing);
-    if (!session.arrival->seen.insert(id).second && !owner->sent.contains(row)) return false;
+    if (!owner->replayed.session->arrival->seen.insert(id).second && !owner->sent.contains(row)) return false;
     owner->taken.push_back(id);
     owner->replayed.state->provisional_max = row;
   }
-  owner->replayed.state->open.push_back({row, receiver.outgoing.message->footprint()});
+  owner->open.push_back({row, receiver.outgoing.message->footprint()});
   queued_bytes_ += MessageQueue::bytes_of(*receiver.outgoing.message);
   if (slice_) receiver.outgoing.row = 0;
   if (const auto sent = owner->sent.find(row); sent != owner->sent.end()) {
     sent->second = std::move(receiver.outgoing);
     return true;
   }
-  if (!session.queue) session.queue = std::make_unique<MessageQueue>();
-  if (!slice_ && is_worth_paging(receiver.outgoing, session.queue->size(), session.queue->bytes()))
+  if (!slice_ && is_worth_paging(receiver.outgoing, owner->queue.size(), owner->queue.bytes()))
     page_out(receiver.outgoing, stand_in);
-  (void)session.queue->push(std::move(receiver.outgoing), 0);
+  (void)owner->queue.push(std::move(receiver.outgoing), 0);
   return true;
 }
 
@@ -173,7 +207,7 @@ bool JournalReplay::load_intake(RowNumber row, ByteReader& r) {
   result_.intakes.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
   if (const auto publisher = by_client_.find((*message)->publisher());
       slice_ && publisher != by_client_.end())
-    sessions_.at(publisher->second).replayed.intakes.push_back(result_.intakes.back());
+    publisher->second->replayed.intakes.push_back(result_.intakes.back());
   intake_ids_.insert((*message)->id());
   return true;
 }
@@ -199,6 +233,8 @@ bool JournalReplay::load_parcel(RowKind kind, RowNumber row, ByteReader& r) {
 void JournalReplay::complete(Loading& loaded, Now now) const {
   Session& session = *loaded.replayed.session;
   const JournalWindow& window = loaded.window;
+  if (!loaded.queue.empty()) session.queue = std::make_unique<MessageQueue>(std::move(loaded.queue));
+  loaded.replayed.state->open = std::move(loaded.open);
   loaded.replayed.state->finished_max = window.finished_max;
   for (const JournalWindow::Sent& sent : window.sent) {
     Outgoing& outgoing = loaded.sent[sent.row];
@@ -221,10 +257,18 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
 }
 
 Replayed JournalReplay::finish(Now now) {
-  result_.sessions.reserve(sessions_.size());
-  for (auto& [number, loaded] : sessions_) {
-    complete(loaded, now);
-    result_.sessions.push_back(std::move(loaded.replayed));
+  give_messages();
+  by_client_ = {};
+  // Sessions lie in memory in the order of their numbers, and are walked several times from here on.
+  std::vector<std::pair<RowNumber, std::unique_ptr<Loading>>> in_order;
+  in_order.reserve(sessions_.size());
+  for (auto& [number, loaded] : sessions_) in_order.emplace_back(number, std::move(loaded));
+  std::ranges::sort(in_order, {}, [](const auto& item) { return item.first; });
+  result_.sessions.reserve(in_order.size());
+  for (auto& [number, loaded] : in_order) {
+    complete(*loaded, now);
+    result_.sessions.push_back(std::move(loaded->replayed));
+    loaded.reset();
   }
   return std::move(result_);
 }

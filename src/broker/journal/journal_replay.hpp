@@ -1,13 +1,13 @@
 #pragma once
 // From the rows of a journal back to sessions.
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -62,7 +62,7 @@ class JournalReplay {
   explicit JournalReplay(CopySlice slice) : slice_(slice) {}
 
   std::size_t sessions() const { return sessions_.size(); }
-  /// The bytes of all queues so far, each as if it shared nothing.
+  /// The bytes of all queues but for the last few messages, each as if it shared nothing.
   std::size_t queued_bytes() const { return queued_bytes_; }
   /// Rows must come in the order of their keys. False: this one cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
@@ -73,12 +73,24 @@ class JournalReplay {
   Replayed finish(Now now);
 
  private:
+  /// Messages come in the order of their rows, not by session. So all that one of them touches lies side by
+  /// side here, and goes into the session behind the last row.
   struct Loading {
-    ReplayedSession replayed;
-    JournalWindow window;
+    MessageQueue queue;
+    Ring<MessageRow> open;
     std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
-    std::vector<std::uint64_t> taken{};
+    JournalWindow window;
+    ReplayedSession replayed;
+    std::vector<std::uint64_t> taken;
   };
+
+  /// A message that has been read, and how many of receivers_ are its own.
+  struct Ungiven {
+    RowNumber row = 0;
+    mqtt::MessagePtr message;
+    std::size_t receivers = 0;
+  };
+  static constexpr std::size_t ungiven_max = 32;
 
   Loading* loading(RowNumber session);
   bool load_head(RowNumber number, ByteReader& r);
@@ -88,6 +100,8 @@ class JournalReplay {
   bool load_message(RowNumber row, ByteReader& r);
   bool load_intake(RowNumber row, ByteReader& r);
   bool load_parcel(RowKind kind, RowNumber row, ByteReader& r);
+  void prefetch_queues();
+  void give_messages();
   /// Sessions that are over, or done with the message, get nothing: false.
   bool give(JournalReceiver receiver, mqtt::MessagePtr& stand_in);
   void complete(Loading& loaded, Now now) const;
@@ -95,8 +109,10 @@ class JournalReplay {
 
   std::optional<CopySlice> slice_;
   std::size_t queued_bytes_ = 0;
-  std::unordered_map<RowNumber, Loading> sessions_;
-  std::unordered_map<std::string, RowNumber, StringHash, std::equal_to<>> by_client_;
+  boost::unordered_flat_map<RowNumber, std::unique_ptr<Loading>> sessions_;
+  boost::unordered_flat_map<std::string_view, Loading*, StringHash> by_client_;  ///< keys borrow from them
+  std::vector<Ungiven> ungiven_;
+  std::vector<JournalReceiver> receivers_;
   std::unordered_set<std::uint64_t> intake_ids_;
   Replayed result_;
 };

@@ -49,7 +49,7 @@ class Journal : public ::testing::Test {
     Replayed replayed = replay.finish(h->now);
     readers = replayed.readers;
     h->broker.transfer().begin_journal(replayed.row_max + 1);
-    for (ReplayedSession& session : replayed.sessions) h->broker.transfer().restore(session, {}, h->now);
+    h->broker.transfer().restore(replayed.sessions, {}, h->now);
     h->run();
     for (const JournalIntake& intake : replayed.intakes) h->broker.publishing().resume_intake(intake, h->now);
   }

@@ -49,7 +49,7 @@ Result<void> SessionTransfer::restore(std::string_view image, Duration grace, No
     return fail(Errc::already_exists, "session is there already");
   const auto subscriptions = restore_session(image, *restored, now);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
-  wake(std::move(restored), *subscriptions, grace, now);
+  subscribe_all(wake(std::move(restored), grace, now), *subscriptions);
   return {};
 }
 
@@ -60,12 +60,19 @@ std::vector<ImagedSubscription> SessionTransfer::subscriptions_of(ReplayedSessio
   return subscriptions;
 }
 
-void SessionTransfer::restore(ReplayedSession& replayed, Duration grace, Now now) {
-  Session& session = wake(std::move(replayed.session), subscriptions_of(replayed), grace, now);
-  session.zone = &world_.zones.zone(replayed.state->zone);
-  if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
-  world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
-  if (replayed.head_changed) world_.journal.change_head(session);
+void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grace, Now now) {
+  const SubscribeToken token = world_.next_subscribe_token();
+  std::vector<SubscribeFilter> filters;
+  for (ReplayedSession& replayed : sessions) {
+    Session& session = wake(std::move(replayed.session), grace, now);
+    add_subscriptions(session, subscriptions_of(replayed), token, filters);
+    for (const SubscriptionRef& ref : session.subscriptions) ref.list->route_known(token);
+    session.zone = &world_.zones.zone(replayed.state->zone);
+    if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
+    world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
+    if (replayed.head_changed) world_.journal.change_head(session);
+  }
+  if (!filters.empty()) world_.node.router.subscribe(token, std::move(filters));
 }
 
 void SessionTransfer::begin_journal(RowNumber first) {
@@ -74,9 +81,7 @@ void SessionTransfer::begin_journal(RowNumber first) {
     life_.update_journal(*world_.sessions.find(session->client_id));
 }
 
-Session& SessionTransfer::wake(std::unique_ptr<Session> restored,
-                               const std::vector<ImagedSubscription>& subscriptions, Duration grace,
-                               Now now) {
+Session& SessionTransfer::wake(std::unique_ptr<Session> restored, Duration grace, Now now) {
   const std::string client_id = restored->client_id;
   Session& session = settle_in(client_id, std::move(restored), now);
   // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
@@ -91,7 +96,6 @@ Session& SessionTransfer::wake(std::unique_ptr<Session> restored,
   if (grace > Duration(0) && session.will)
     session.will->delay_s = std::max(session.will->delay_s, not_before);
   life_.leave_will(session);
-  subscribe_all(session, subscriptions);
   world_.sessions.schedule(session);
   return session;
 }

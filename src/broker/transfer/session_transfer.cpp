@@ -216,6 +216,15 @@ Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
 void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions) {
   const SubscribeToken token = world_.next_subscribe_token();
   std::vector<SubscribeFilter> filters;
+  add_subscriptions(session, subscriptions, token, filters);
+  if (filters.empty()) return world_.node.sessions.adopted(session.client_id);
+  adopting_[token] = session.client_id;
+  world_.node.router.subscribe(token, std::move(filters));
+}
+
+void SessionTransfer::add_subscriptions(Session& session,
+                                        const std::vector<ImagedSubscription>& subscriptions,
+                                        SubscribeToken token, std::vector<SubscribeFilter>& filters) {
   const std::unordered_set<std::string_view> had(session.arrival->here.filters.begin(),
                                                  session.arrival->here.filters.end());
   for (const ImagedSubscription& wanted : subscriptions) {
@@ -232,9 +241,6 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSu
         world_.subscriptions.subscribe(session, wanted.filter, wanted.options, token).add_route;
     filters.push_back({wanted.filter, add_route, false});
   }
-  if (filters.empty()) return world_.node.sessions.adopted(session.client_id);
-  adopting_[token] = session.client_id;
-  world_.node.router.subscribe(token, std::move(filters));
 }
 
 }  // namespace meshmq::broker

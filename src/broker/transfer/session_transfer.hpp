@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -87,7 +88,8 @@ class SessionTransfer final : public Diversion {
   /// One of those, in a new process: it waits for its client as if nothing had happened. A will or an end
   /// that was due meanwhile comes after `grace`: by then other nodes have said if the client was there.
   Result<void> restore(std::string_view image, Duration grace, Now now);
-  void restore(ReplayedSession& replayed, Duration grace, Now now);
+  /// The same for sessions of the journal. Their routes are made together: no client comes before these.
+  void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
   /// See SessionJournal::begin(). Sessions that have come back as images become durable.
   void begin_journal(RowNumber first);
 
@@ -120,11 +122,13 @@ class SessionTransfer final : public Diversion {
                   bool newer, Now now);
   static std::vector<ImagedSubscription> subscriptions_of(ReplayedSession& replayed);
   Session& settle_in(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
-  Session& wake(std::unique_ptr<Session> restored, const std::vector<ImagedSubscription>& subscriptions,
-                Duration grace, Now now);
+  Session& wake(std::unique_ptr<Session> restored, Duration grace, Now now);
   void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
   void subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions);
+  /// Appends to `filters` what the router has to hear of.
+  void add_subscriptions(Session& session, const std::vector<ImagedSubscription>& subscriptions,
+                         SubscribeToken token, std::vector<SubscribeFilter>& filters);
   void take_in(Session& session, Session& other, const std::vector<ImagedSubscription>& of_other, Now now);
   /// Leaves of a dormant copy of this very session only the messages that it still wants and has not got.
   void strip_if_twin(Session& session, Session& other, std::vector<ImagedSubscription>& of_other);

@@ -61,8 +61,8 @@ struct JournalOpened {
   std::vector<broker::JournalParcel> outbox{};
   std::vector<broker::JournalParcel> late{};
 };
-struct SessionReplayed {
-  std::shared_ptr<broker::ReplayedSession> session;
+struct SessionsReplayed {
+  std::shared_ptr<std::vector<broker::ReplayedSession>> sessions;
   Duration grace{0};  ///< as in SessionRestore
 };
 /// The routes of all sessions that were on disk are committed.

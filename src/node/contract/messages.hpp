@@ -412,7 +412,7 @@ using ToWorker =
                  ClientsUnwelcome, AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway,
                  ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
                  SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
-                 SessionRestore, RestoreEnd, JournalOpened, SessionReplayed, RoutesRestored, ResumeIntake,
+                 SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeIntake,
                  JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, PageTurn,
                  JournalBarrier, SessionWoken, LateInherited, GiveUpRestored, ExpectTwice, ExpectStragglers,
                  WhereaboutsChanged, ListLongQueues, FullQueues, QuotaUsed>;

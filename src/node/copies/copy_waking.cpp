@@ -49,9 +49,9 @@ void CopyWaking::end_slice(Now now) {
     // Wills are the business of DeadWills, or of a home that comes back from a clean stop.
     woken.session->will.reset();
     woken.session->arrival->lineage.wake_from(copy().home);
-    sessions_.push_back(std::make_shared<broker::ReplayedSession>(std::move(woken)));
+    unoffered_.push_back(std::make_shared<broker::ReplayedSession>(std::move(woken)));
   }
-  sessions_woken_ += sessions_.size();
+  sessions_woken_ += unoffered_.size();
   if (slices_.empty()) inherit_parcels(replayed);
   stage_ = Stage::handing;
 }
@@ -68,12 +68,14 @@ void CopyWaking::inherit_parcels(broker::Replayed& replayed) {
 }
 
 void CopyWaking::hand_over(Now now) {
+  for (std::size_t i = 0; i < portion_sessions && !unoffered_.empty(); ++i, unoffered_.pop_front())
+    sessions_.push_back(std::move(unoffered_.front()));
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& woken) {
     ClientRow row = client_row_of(*woken);
     row.stamp = woken_stamp(row.stamp, context_.random.next());
     return moves_.wake(copy().home, row, {woken->session->client_id, woken}, now);
   });
-  if (!sessions_.empty()) return;
+  if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now kept_at) {
     if (!slices_.empty()) return begin_slice();

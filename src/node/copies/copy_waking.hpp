@@ -1,6 +1,7 @@
 #pragma once
 // A copy becomes sessions of this node.
 
+#include <deque>
 #include <functional>
 #include <memory>
 #include <vector>
@@ -20,6 +21,8 @@ class CopyWaking {
  public:
   /// A copy with more is read several times, for a part of its sessions each.
   static constexpr std::size_t slice_bytes_max = 256 * 1024 * 1024;
+  /// Sessions of one turn. Workers, the disk and the keeper have one portion while the next is handed over.
+  static constexpr std::size_t portion_sessions = 500;
   static constexpr Duration late_wait = std::chrono::seconds(1);
 
   CopyWaking(CopyContext& context, HeldCopies& held, CopyCensus& census, SessionMoves& moves, Fences& fences)
@@ -34,6 +37,8 @@ class CopyWaking {
   std::function<void(const copy_wire::Twice&, Now)> on_twice;
 
   bool busy() const { return stage_ != Stage::idle; }
+  /// Another turn is to follow at once.
+  bool has_work() const { return !unoffered_.empty(); }
   void begin(CopyId id);
   void advance(Now now);
   std::uint64_t sessions_woken() const { return sessions_woken_; }
@@ -62,7 +67,8 @@ class CopyWaking {
   CopyId id_ = 0;
   std::vector<broker::CopySlice> slices_;  ///< the last one is being read
   std::unique_ptr<broker::JournalReplay> replay_;
-  std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet with their workers
+  std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
+  std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves
   std::vector<broker::JournalIntake> intakes_;
   bool readable_ = true;
   std::uint64_t fence_ = 0;

@@ -40,6 +40,7 @@ class SessionCopies final : public ControlPart {
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override;
   void write_rows(Now now) override;
+  bool answer_waiting(Now) override { return waking_.has_work(); }
 
   const CopyFeeds& feeds() const { return feeds_; }
   std::uint64_t sessions_woken() const { return waking_.sessions_woken(); }

@@ -60,10 +60,14 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
   disk_.tick(now);  // its patience counts from here
   open_workers(replayed);
-  for (broker::ReplayedSession& session : replayed.sessions) {
-    if (damaged && !cluster_.membership().alone()) distrust(session);
-    restore(std::move(session), !replayed.stopped, grace);
+  if (!cluster_.membership().alone()) {
+    for (broker::ReplayedSession& session : replayed.sessions) {
+      if (damaged) distrust(session);
+      // The other members publish the wills of a node that has crashed: see DeadWills.
+      if (!replayed.stopped && std::exchange(session.session->will, nullptr)) session.head_changed = true;
+    }
   }
+  restore(std::move(replayed.sessions), grace);
   ask_for_receipts(size() + sessions_.keeper().size() != 0);
   // What seems to belong to nobody may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();
@@ -90,18 +94,26 @@ void JournalStore::open_workers(broker::Replayed& replayed) {
   }
 }
 
-void JournalStore::restore(broker::ReplayedSession replayed, bool crashed, Duration grace) {
-  broker::Session& session = *replayed.session;
-  // The other members publish the wills of a node that has crashed: see DeadWills.
-  if (crashed && session.will && !cluster_.membership().alone()) {
-    session.will.reset();
-    replayed.head_changed = true;
+/// Sessions go in portions, so that the workers begin while the rows of the rest are made.
+void JournalStore::restore(std::vector<broker::ReplayedSession> sessions, Duration grace) {
+  constexpr std::size_t portion_sessions = 256;
+  using Portion = std::vector<broker::ReplayedSession>;
+  std::vector<Portion> portions(config_.workers);
+  const auto send = [&](std::uint16_t worker) {
+    sizes_[worker] += portions[worker].size();
+    auto portion = std::make_shared<Portion>(std::exchange(portions[worker], {}));
+    ports_.to_worker(WorkerIndex(worker), SessionsReplayed{std::move(portion), grace});
+  };
+  for (broker::ReplayedSession& replayed : sessions) {
+    const std::string& client_id = replayed.session->client_id;
+    sessions_.moves().restore(client_id, client_row_of(replayed));
+    const std::uint16_t home = broker::home_worker(client_id, config_.workers).value;
+    portions[home].push_back(std::move(replayed));
+    if (portions[home].size() == portion_sessions) send(home);
   }
-  sessions_.moves().restore(session.client_id, client_row_of(replayed));
-  const WorkerIndex home = broker::home_worker(session.client_id, config_.workers);
-  ++sizes_[home.value];
-  ports_.to_worker(home,
-                   SessionReplayed{std::make_shared<broker::ReplayedSession>(std::move(replayed)), grace});
+  for (std::uint16_t worker = 0; worker < config_.workers; ++worker) {
+    if (!portions[worker].empty()) send(worker);
+  }
 }
 
 void JournalStore::routes_restored() {

@@ -101,7 +101,7 @@ class JournalStore final : public ControlPart, private StorePort {
   void store(StoreBatch batch) override;
   void open_workers(broker::Replayed& replayed);
   void distrust(broker::ReplayedSession& replayed) const;
-  void restore(broker::ReplayedSession replayed, bool crashed, Duration grace);
+  void restore(std::vector<broker::ReplayedSession> sessions, Duration grace);
   void write_head(broker::JournalBatch::Head& head);
   void erase(broker::RowKind kind, broker::RowNumber row);
   void remember_taken(broker::RowNumber row, std::size_t ids, Now now);

@@ -7,6 +7,7 @@
 #include "base/bytes.hpp"
 #include "broker/channel/connecting.hpp"
 #include "broker/clients.hpp"
+#include "broker/journal/journal_replay.hpp"
 #include "broker/transfer/session_image.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
@@ -164,8 +165,8 @@ void WorkerSessions::handle(const JournalOpened& m, Now) {
   worker_.broker.transfer().begin_journal(m.first_row);
 }
 
-void WorkerSessions::handle(const SessionReplayed& m, Now now) {
-  worker_.broker.transfer().restore(*m.session, m.grace, now);
+void WorkerSessions::handle(const SessionsReplayed& m, Now now) {
+  worker_.broker.transfer().restore(*m.sessions, m.grace, now);
 }
 
 void WorkerSessions::handle(const ResumeIntake& m, Now now) {

@@ -44,7 +44,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const RestoreEnd& m, Now now);
   // --- from JournalStore
   void handle(const JournalOpened& m, Now now);
-  void handle(const SessionReplayed& m, Now now);
+  void handle(const SessionsReplayed& m, Now now);
   void handle(const RoutesRestored&, Now) { restoring_ = false; }
   void handle(const ResumeIntake& m, Now now);
   void handle(const JournalWritten& m, Now now);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/hash.hpp"
+
 namespace meshmq::node {
 
 std::uint64_t StoreWriter::write(StoreArea area, std::string_view key, std::string value) {
@@ -13,21 +15,21 @@ std::uint64_t StoreWriter::erase(StoreArea area, std::string_view key) {
 }
 
 std::uint64_t StoreWriter::put(StoreArea area, std::string_view key, std::optional<std::string> value) {
-  key_.assign(1, static_cast<char>(area)).append(key);
-  const auto [place, is_new] = places_.try_emplace(key_, next_.size());
-  if (is_new) {
-    next_.push_back({area, std::string(key), std::move(value)});
-  } else {
-    next_[place->second].value = std::move(value);
+  for (std::uint64_t hash = hash_bytes(key, static_cast<std::uint64_t>(area));; ++hash) {
+    const auto [place, is_new] = places_.try_emplace(hash, next_.size());
+    if (is_new) next_.push_back({area, std::string(key)});
+    StoreChange& change = next_[place->second];
+    if (change.area != area || change.key != key) continue;
+    change.value = std::move(value);
+    return ++last_;
   }
-  return ++last_;
 }
 
 void StoreWriter::end_of_turn(Now now) {
   if (under_way_ != 0 || next_.empty() || now.mono < not_before_) return;
   if (on_batch) on_batch();
   under_way_ = last_;
-  places_.clear();
+  places_ = decltype(places_)();
   disk_.store(std::exchange(next_, {}));
 }
 
@@ -44,13 +46,10 @@ void StoreWriter::stored(StoreOutcome outcome, Now now) {
   }
   not_before_ = now.mono + retry_pause;
   // In their old order, behind them what has changed since.
-  StoreBatch since = std::exchange(next_, std::move(outcome.unwritten));
+  StoreBatch since = std::exchange(next_, {});
   places_.clear();
-  for (std::size_t i = 0; i < next_.size(); ++i) {
-    key_.assign(1, static_cast<char>(next_[i].area)).append(next_[i].key);
-    places_[key_] = i;
-  }
   const std::uint64_t last = last_;
+  for (StoreChange& change : outcome.unwritten) put(change.area, change.key, std::move(change.value));
   for (StoreChange& change : since) put(change.area, change.key, std::move(change.value));
   last_ = last;
 }

@@ -1,15 +1,14 @@
 #pragma once
 // Rows on their way to the disk.
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
-#include "base/hash.hpp"
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "node/contract/store.hpp"
@@ -53,8 +52,8 @@ class StoreWriter {
   StorePort& disk_;
   Logger log_;
   StoreBatch next_;
-  std::unordered_map<std::string, std::size_t, StringHash, std::equal_to<>> places_;  ///< in next_
-  std::string key_;                                                                   ///< scratch
+  /// Places in next_, by the hash of area and key. A key whose hash is taken has the next number.
+  boost::unordered_flat_map<std::uint64_t, std::size_t> places_;
   std::uint64_t last_ = 0;
   std::uint64_t under_way_ = 0;  ///< last_ when that batch was handed over; 0: there is none
   std::uint64_t durable_ = 0;

@@ -239,11 +239,11 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = start_store(); !started) return started;
   if (auto started = mesh_.start(); !started) return started;
   if (auto started = start_discovery(); !started) return started;
-  if (auto started = start_control(); !started) return started;
-  if (auto added = add_auth_backends(io_, config_.access, shell_, pool_, log_); !added) return added;
   for (const auto& worker : workers_) {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }
+  if (auto started = start_control(); !started) return started;
+  if (auto added = add_auth_backends(io_, config_.access, shell_, pool_, log_); !added) return added;
   // Operators can ask from here on, and are told that clients are not to come yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
