@@ -35,6 +35,7 @@ class Frame {
   std::size_t packet_id_offset() const { return packet_id_offset_; }
   void set_packet_id_offset(std::size_t offset) { packet_id_offset_ = static_cast<std::uint32_t>(offset); }
 
+  std::uint32_t holders() const { return refs_; }
   void add_ref() { ++refs_; }
   void release() {
     if (--refs_ == 0) destroy(this);

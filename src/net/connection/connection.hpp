@@ -57,6 +57,7 @@ struct Connection {
   bool writing : 1 = false;    ///< waits for room: the kernel's buffer is full
   bool paused : 1 = false;     ///< by the broker
   bool dirty : 1 = false;      ///< is in the list of those to be flushed
+  bool behind : 1 = false;     ///< is in the backlog of a wide fan-out
   bool timed : 1 = false;      ///< is in the list of those with a deadline
   bool pressed : 1 = false;    ///< its output was above half of the limit: the broker waits for drained()
   bool known : 1 = false;      ///< to the broker

@@ -212,6 +212,7 @@ void ConnectionTable::drop_output(Connection& c) {
 void ConnectionTable::write_all_dirty() {
   queued_bytes_ = 0;
   pressed_ = false;
+  take_backlog(backlog_.size());
   // The list stays: whoever is to end does so in flush(), when the broker may be called.
   const std::size_t count = dirty_.size();
   for (std::size_t i = 0; i < count; ++i) {

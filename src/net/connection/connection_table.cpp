@@ -34,6 +34,20 @@ void ConnectionTable::mark_dirty(Connection& c) {
   dirty_.push_back(&c);
 }
 
+void ConnectionTable::mark_behind(Connection& c) {
+  if (c.dirty || c.behind) return;
+  c.behind = true;
+  backlog_.push_back(&c);
+}
+
+void ConnectionTable::take_backlog(std::size_t count) {
+  for (; count > 0 && !backlog_.empty(); --count, backlog_.pop_front()) {
+    Connection& c = *backlog_.front();
+    c.behind = false;
+    if (c.state == State::open && !c.writing) mark_dirty(c);
+  }
+}
+
 void ConnectionTable::set_deadline(Connection& c, Duration from_now) {
   c.deadline = host_.turn().mono + from_now;
   if (c.timed) return;
@@ -164,7 +178,7 @@ void ConnectionTable::bury(Connection& c) {
 /// Frees the dead who are in no list any more.
 void ConnectionTable::reap() {
   std::erase_if(dead_, [this](Connection* c) {
-    if (c->dirty || c->timed) return false;
+    if (c->dirty || c->behind || c->timed) return false;
     const std::uint32_t index = c->id.value;
     connections_[index].reset();
     free_ids_.push_back(index);
@@ -194,6 +208,7 @@ void ConnectionTable::close_all() {
     }
   }
   dirty_.clear();
+  backlog_.clear();
   resumed_.clear();
   timed_.clear();
   dead_.clear();
@@ -239,23 +254,23 @@ std::size_t ConnectionTable::send(broker::ConnId conn, const broker::FramePtr& f
   Connection& c = at(conn);
   if (c.state != State::open) return c.output.bytes();
   c.output.push(pool_, frame, packet_id);
-  return queued(c, frame->size());
+  return queued(c, frame->size(), frame->holders() > turn_fan_out_max);
 }
 
 std::size_t ConnectionTable::send_small(broker::ConnId conn, std::string_view packet) {
   Connection& c = at(conn);
   if (c.state != State::open) return c.output.bytes();
   c.output.push_small(pool_, packet);
-  return queued(c, packet.size());
+  return queued(c, packet.size(), false);
 }
 
-inline std::size_t ConnectionTable::queued(Connection& c, std::size_t bytes) {
+inline std::size_t ConnectionTable::queued(Connection& c, std::size_t bytes, bool may_wait) {
   queued_bytes_ += bytes;
-  if (!c.writing) mark_dirty(c);
   if (c.output.bytes() >= pressure_bytes_) {
     c.pressed = true;
     if (!c.writing) pressed_ = true;
   }
+  if (!c.writing) may_wait && !c.pressed ? mark_behind(c) : mark_dirty(c);
   return c.output.bytes();
 }
 
@@ -291,7 +306,7 @@ void ConnectionTable::refill(Connection& c) {
 
 bool ConnectionTable::flush() {
   bool called = resume_paused();
-  queued_bytes_ = 0;
+  if (backlog_.empty()) queued_bytes_ = 0;
   pressed_ = false;
   std::swap(dirty_, flushing_);
   for (Connection* c : flushing_) {

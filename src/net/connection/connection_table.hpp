@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -53,9 +54,10 @@ struct ConnectionCounters {
 };
 
 /// Reads when a socket is readable, into one buffer for all; queues what the broker sends and writes it at
-/// the end of the turn, one gathered call per connection. A write wait is armed only when the kernel takes no
-/// more. Invariant: the broker is never called from within a call of Output. Thread rule: its worker. Limits:
-/// `Config::output_bytes_max` is kept by the broker; a closed connection goes after `linger` at the latest.
+/// the end of the turn, one gathered call per connection. A wide fan-out is written over several turns. A
+/// write wait is armed only when the kernel takes no more. Invariant: the broker is never called from within
+/// a call of Output. Thread rule: its worker. Limits: `Config::output_bytes_max` is kept by the broker; a
+/// closed connection goes after `linger` at the latest.
 class ConnectionTable final : public broker::Output {
  public:
   ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max, Duration linger,
@@ -69,7 +71,7 @@ class ConnectionTable final : public broker::Output {
   /// broker, which may queue more; returns whether it was called.
   bool flush();
   /// Whether flush() has something to do.
-  bool dirty() const { return !dirty_.empty() || !resumed_.empty(); }
+  bool dirty() const { return !dirty_.empty() || !resumed_.empty() || !backlog_.empty(); }
   /// Connections that the next flush() lets go on.
   std::size_t resumed() const { return resumed_.size(); }
   std::size_t turn_read() const { return turn_read_; }
@@ -86,6 +88,7 @@ class ConnectionTable final : public broker::Output {
     turn_refilled_ = 0;
     // Output that the last flush has caused goes first: a turn that begins full would read nobody.
     if (write_is_due()) write_all_dirty();
+    if (!backlog_.empty()) take_backlog(turn_fan_out_max);
   }
   void tick(Now now);
   /// Says goodbye to all clients of one listener.
@@ -112,13 +115,16 @@ class ConnectionTable final : public broker::Output {
   static constexpr std::size_t turn_read_max = 256 * 1024;
   /// Output that the broker makes in one turn for connections which have room again; the others wait.
   static constexpr std::size_t turn_refill_max = 256 * 1024;
+  /// Receivers of one message that a turn writes to. Other clients are served meanwhile, and the next
+  /// messages share the system calls of those who still wait.
+  static constexpr std::size_t turn_fan_out_max = 64;
   static constexpr std::size_t input_bytes_max = 64 * 1024;
   /// Room in front of the input, for the beginning of a packet that an earlier read has left.
   static constexpr std::size_t carried_bytes_max = 32 * 1024;
   /// Handed to the broker at a time, so that what it makes of them can be written before there is too much of
   /// it.
   static constexpr std::size_t slice_bytes = 8 * 1024;
-  /// Queued for all connections together since the last flush; more is written before the rest of the input
+  /// Queued for all connections together since all was written; more is written before the rest of the input
   /// is handled.
   static constexpr std::size_t queued_bytes_max = 4 * 1024 * 1024;
 
@@ -126,7 +132,7 @@ class ConnectionTable final : public broker::Output {
   /// little.
   bool write_is_due() const { return queued_bytes_ >= queued_bytes_max || pressed_; }
   void note_served(const Connection& c) { turn_switched_ |= std::exchange(served_last_, c.id) != c.id; }
-  std::size_t queued(Connection& c, std::size_t bytes);
+  std::size_t queued(Connection& c, std::size_t bytes, bool may_wait);
 
   // --- life (connection_table.cpp)
   Connection& open(UniqueFd fd, ListenerLedgerPtr ledger);
@@ -140,6 +146,8 @@ class ConnectionTable final : public broker::Output {
   void check_deadline(Connection& c);
   Connection& at(broker::ConnId conn) const;
   void mark_dirty(Connection& c);
+  void mark_behind(Connection& c);
+  void take_backlog(std::size_t count);
   void set_deadline(Connection& c, Duration from_now);
 
   // --- bytes (connection_io.cpp)
@@ -185,6 +193,7 @@ class ConnectionTable final : public broker::Output {
   std::vector<std::uint32_t> free_ids_;
   std::vector<Connection*> dirty_;
   std::vector<Connection*> flushing_;
+  std::deque<Connection*> backlog_;
   std::vector<broker::ConnId> resumed_;
   std::vector<Connection*> timed_;
   std::vector<Connection*> dead_;

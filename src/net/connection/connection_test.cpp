@@ -53,6 +53,32 @@ TEST(Connection, HandlesManyPacketsOfOneSegmentInOrder) {
   EXPECT_EQ(client.receive()->type, 13);
 }
 
+TEST(Connection, AWideFanOutTakesSeveralTurnsAndReachesAllWhoStay) {
+  constexpr std::size_t subscribers = 400;
+  TestNode node;
+  std::vector<RawClient> clients;
+  for (std::size_t i = 0; i < subscribers; ++i) {
+    ASSERT_EQ(clients.emplace_back(node.port()).connect("c" + std::to_string(i)), 0);
+    ASSERT_TRUE(clients.back().subscribe("all"));
+  }
+  RawClient publisher(node.port());
+  ASSERT_EQ(publisher.connect("publisher"), 0);
+  const std::uint64_t turns = node.worker(0).stats().turns;
+  publisher.send(publish_packet("all", "first"));
+  for (RawClient& client : clients) ASSERT_EQ(payload_of(client.receive().value()), "first");
+  EXPECT_GE(node.worker(0).stats().turns - turns, 5U);
+
+  for (int i = 0; i < 20; ++i) {
+    publisher.send(publish_packet("all", std::to_string(i), 1));
+    ASSERT_EQ(publisher.receive().value().type, 4);
+    clients.back().abort();
+    clients.pop_back();
+  }
+  for (RawClient& client : clients) {
+    for (int i = 0; i < 20; ++i) ASSERT_EQ(payload_of(client.receive().value()), std::to_string(i));
+  }
+}
+
 TEST(Connection, CarriesPayloadsLargerThanAnyBuffer) {
   testing::TestNodeOptions options;
   options.node.broker.packet_bytes_max = 8 * 1024 * 1024;
