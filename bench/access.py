@@ -18,6 +18,7 @@ import resource
 import selectors
 import socket
 import statistics
+import struct
 import subprocess
 import tempfile
 import threading
@@ -32,8 +33,10 @@ from restart import connect, packet, text
 CLIENTS, QUERY_SECONDS, RETRY_SECONDS = 10_000, 0.05, 1
 DEFAULT_CONN_RATE, DEFAULT_POOL, LARGE_POOL = 10_000, 8, 64
 ROUNDS = 3
+SO_TIMESTAMPNS, TIMESPEC = 35, struct.Struct("ll")
 *OTHER_CORES, NODE_CORE = sorted(os.sched_getaffinity(0))
 Settings = dict[str, object]
+ONE_WORKER: Settings = {"node.workers": 1}
 
 
 @contextlib.contextmanager
@@ -91,17 +94,23 @@ class Agreeing(http.server.BaseHTTPRequestHandler):
 
 
 def echo_until(port: int, stop: synchronize.Event, results: "SimpleQueue[list[float]]") -> None:
-    """A connected client's messages to itself, in a process of its own; tells their times in ms."""
+    """A connected client's messages to itself, in a process of its own; tells their times in ms.
+
+    The kernel says when an echo came: this process may have to wait for its core, which is no delay of the node's.
+    """
     times: list[float] = []
+    message = packet(0x30, text(b"echo"))
     with connect(port, b"echo") as client:
         client.sendall(packet(0x82, b"\0\1" + text(b"echo") + b"\0"))
         client.recv(5)
+        client.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
         results.put([])
         while not stop.wait(0.001):
-            start = time.perf_counter()
-            client.sendall(packet(0x30, text(b"echo")))
-            client.recv(8)
-            times.append((time.perf_counter() - start) * 1000)
+            start = time.time_ns()
+            client.sendall(message)
+            for _, _, arrival in client.recvmsg(len(message), socket.CMSG_SPACE(TIMESPEC.size))[1]:
+                seconds, nanoseconds = TIMESPEC.unpack(arrival)
+                times.append((seconds * 10**9 + nanoseconds - start) / 1e6)
     results.put(times)
 
 
@@ -169,18 +178,19 @@ def storms(report: Report, programs: pathlib.Path) -> None:
         f"A storm of {CLIENTS:,} clients",
         f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. Settings are the defaults, with a pool of
         {DEFAULT_POOL} unless the row says otherwise. Clients connect as fast as one script can; one that is told to try
-        again does so after {RETRY_SECONDS} s. The node has one core to itself. All else shares the others, where the
-        script has the lowest priority.
+        again does so after {RETRY_SECONDS} s. The node has one core to itself, and one worker. All else shares the
+        others, where the script has the lowest priority.
         A connected client, which costs one query, sends itself a message, waits for it and pauses 1 ms. The control
-        does the same at an idle node meanwhile: its delay is the machine's. Both show p99 (longest) in ms.""",
+        does the same at an idle node meanwhile: its delay is the machine's. Both show p99 (longest) in ms, until the
+        kernel has the echo.""",
     )
     report.table("storm", "queries", "the database needs", "all are in after", "retries", "connected client", "control")
     for title, names in (("none", 0), ("without a backend", 1)):
-        with node_with(programs, {}) as node:
+        with node_with(programs, ONE_WORKER) as node:
             report.row(title, "", "", *storm(node, names))
     with slow_postgres() as keys:
         for names, pool in ((10, 0), (1000, 0), (CLIENTS, LARGE_POOL), (CLIENTS, 0)):
-            with node_with(programs, keys | ({"auth.pgsql.pool": pool} if pool else {})) as node:
+            with node_with(programs, keys | ONE_WORKER | ({"auth.pgsql.pool": pool} if pool else {})) as node:
                 cells = storm(node, names)
                 queries = node.number("metrics", "auth.pgsql.queries")
             title = f"{names:,} user names" + (f", pool of {pool}" if pool else "")

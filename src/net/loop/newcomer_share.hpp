@@ -8,7 +8,7 @@
 
 namespace meshmq::net {
 
-/// A turn takes a few, because connected clients wait meanwhile. It takes more where other work makes turns
+/// A turn takes one, because connected clients wait meanwhile. It takes more where other work makes turns
 /// long anyway: a busy worker would otherwise leave its backlog waiting. Thread rule: one owner.
 class NewcomerShare {
  public:
@@ -20,7 +20,7 @@ class NewcomerShare {
   void used_up(std::uint64_t now_us) { used_up_at_us_ = now_us; }
 
  private:
-  static constexpr std::uint64_t accepts_min = 4;
+  static constexpr std::uint64_t accepts_min = 1;
   static constexpr std::uint64_t accepts_max = 64;
   /// This is more than the work that a plain client brings, so a storm does not raise its own share.
   static constexpr std::uint64_t wait_per_accept_us = 250;

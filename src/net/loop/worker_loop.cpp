@@ -263,11 +263,6 @@ void WorkerLoop::between_turns(std::function<void()> interlude) {
   put(Task([this, interlude = std::move(interlude)](WorkerScope&) { interlude_ = interlude; }));
 }
 
-void WorkerLoop::put(node::ToWorker message) {
-  orders_.put(std::move(message));
-  doorbell_.ring();
-}
-
 void WorkerLoop::put(MovedConnection connection) {
   arrivals_.put(std::move(connection));
   doorbell_.ring();

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/log.hpp"
@@ -60,7 +61,9 @@ class WorkerLoop final : public WorkerScope,
   void stop();
   /// Has run() call `interlude` once, outside of any turn.
   void between_turns(std::function<void()> interlude);
-  void put(node::ToWorker message);
+  /// A loop that sleeps takes the order after the next ring().
+  void put(node::ToWorker message) { orders_.put(std::move(message)); }
+  void ring() { doorbell_.ring(); }
   void put(MovedConnection connection);
   void put(Task task);
   /// Empties `messages`. `told`: the sender wants to be called uncongested() as soon as there is room.

@@ -93,7 +93,14 @@ WorkerThreadStats WorkerThread::stats() const {
   return loop_->stats();
 }
 void WorkerThread::send(node::ToWorker message) {
+  leave(std::move(message));
+  wake();
+}
+void WorkerThread::leave(node::ToWorker message) {
   loop_->put(std::move(message));
+}
+void WorkerThread::wake() {
+  loop_->ring();
 }
 void WorkerThread::post(Task task) {
   loop_->put(std::move(task));

@@ -80,6 +80,9 @@ class WorkerThread {
 
   /// From the control core: handled in the order of calls of one thread.
   void send(node::ToWorker message);
+  /// The two halves of send(), so that several messages share one wake.
+  void leave(node::ToWorker message);
+  void wake();
   /// Runs on the thread that serves this worker, within a batch of events.
   void post(Task task);
 

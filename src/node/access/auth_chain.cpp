@@ -1,5 +1,7 @@
 #include "node/access/auth_chain.hpp"
 
+#include <algorithm>
+
 namespace meshmq::node {
 
 AuthChain::AuthChain(const Config& config, std::uint64_t seed, Decided decided)
@@ -46,6 +48,7 @@ void AuthChain::go_on(Client client) {
     auto answer = source->ask(id, client.walk->question());
     if (!answer) {
       if (!client.tried) question_of_[client.asker] = id;
+      oldest_since_ = std::min(oldest_since_, client.since);
       waiting_.emplace(id, std::move(client));
       return;
     }
@@ -114,7 +117,15 @@ void AuthChain::tick(Now now) {
   for_each_gate([](BackendGate& gate) { gate.tick(); });
   take_answers();
   const Duration limit = context_.config.auth_timeout;
-  for (Client& client : cancel_if([&](const Client& one) { return now.mono - one.since >= limit; })) {
+  // A look at all clients of a storm takes a millisecond.
+  if (oldest_since_ > now.mono - limit) return;
+  oldest_since_ = TimePoint::max();
+  const auto is_late = [&](const Client& one) {
+    const bool late = now.mono - one.since >= limit;
+    if (!late) oldest_since_ = std::min(oldest_since_, one.since);
+    return late;
+  };
+  for (Client& client : cancel_if(is_late)) {
     client.walk->give_up();
     go_on(std::move(client));
   }

@@ -72,6 +72,7 @@ class AuthChain {
   std::unique_ptr<BackendGate> hashes_;
   std::map<AuthQuestionId, Client> waiting_;
   std::map<Asker, AuthQuestionId> question_of_;
+  TimePoint oldest_since_ = TimePoint::max();  ///< no client has waited longer
   bool takes_answers_ = false;
 };
 

@@ -110,6 +110,21 @@ TEST_F(AuthChainTest, SilenceRefusesAtOneDeadlineForAllBackends) {
   EXPECT_EQ(second.cancelled, second.asked);
 }
 
+TEST_F(AuthChainTest, EachWaitingClientHasItsOwnDeadline) {
+  Backend& backend = add({.name = "a", .timeout = std::chrono::minutes(1)});
+  for (const char* name : {"ann", "bob", "cyd"}) {
+    ask(name);
+    pass(2);
+  }
+  answer(backend, 0, AuthAnswer::allow());
+  std::vector<std::size_t> decided;
+  for (int second = 7; second <= 14; ++second) {
+    pass(1);
+    decided.push_back(codes.size());
+  }
+  EXPECT_EQ(decided, (std::vector<std::size_t>{1, 1, 1, 1, 1, 2, 2, 3}));
+}
+
 TEST_F(AuthChainTest, OneRowServesAllWhoAskForItAndEachPasswordIsCompared) {
   Backend& db = add({"db"});
   ask("ann", "pass");

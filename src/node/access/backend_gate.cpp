@@ -161,7 +161,8 @@ std::optional<std::string> BackendGate::key_of(const AuthQuestion& question) con
     if (!value && !traits_.takes_missing_values) return std::nullopt;
     values += value ? fmt::format("{}:{}", value->size(), *value) : "-";
   }
-  return sasl::hmac(sasl::Digest::sha256, context_.secret, values);
+  // Keys never leave the process, so HMAC would only cost more: OpenSSL looks it up anew for each call.
+  return sasl::hash(sasl::Digest::sha256, context_.secret + ' ' + values);
 }
 
 AnswerScope BackendGate::scope_of(const AuthQuestion& question) const {

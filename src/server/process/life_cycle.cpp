@@ -18,6 +18,7 @@
 #include "config/load.hpp"
 #include "config/run_file.hpp"
 #include "mesh/rpc_connection.hpp"
+#include "net/io/thread_priority.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/disk/node_store.hpp"
@@ -164,6 +165,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
       return fail_with(written.error().message);
     }
   }
+  net::give_way_to_workers();
   const HeapTrimmer trimmer;
   ready();
   const std::string lost = process.run();

@@ -22,12 +22,24 @@ void ControlShell::end_turn_soon() {
   if (std::exchange(turn_due_, true)) return;
   asio::post(io_, [this] {
     turn_due_ = false;
+    wake_workers();
+    ending_turn_ = true;
     if (control_->end_of_turn(net::read_clock())) end_turn_soon();
+    ending_turn_ = false;
+    wake_workers();
   });
 }
 
+void ControlShell::wake_workers() {
+  for (std::size_t i = 0; i < workers_.size(); ++i) {
+    if (std::exchange(unannounced_[i], 0) != 0) workers_[i]->wake();
+  }
+}
+
 void ControlShell::to_worker(node::WorkerIndex worker, node::ToWorker message) {
-  workers_[worker.value]->send(std::move(message));
+  workers_[worker.value]->leave(std::move(message));
+  if (++unannounced_[worker.value] == unannounced_max) wake_workers();
+  if (!ending_turn_) end_turn_soon();
 }
 
 void ControlShell::store(node::StoreBatch batch) {

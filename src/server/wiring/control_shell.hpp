@@ -103,8 +103,14 @@ class ControlShell final : public node::ControlPorts {
     ControlShell& shell;
   };
 
+  /// Orders share a wake of their worker until the turn ends, or until they are so many.
+  static constexpr std::size_t unannounced_max = 16;
+
+  void wake_workers();
+
   boost::asio::io_context& io_;
   std::vector<net::WorkerThread*> workers_;
+  std::vector<std::size_t> unannounced_ = std::vector<std::size_t>(workers_.size());
   WorkPool& pool_;
   Save save_;
   JournalDisk journal_disk_{*this};
@@ -113,6 +119,7 @@ class ControlShell final : public node::ControlPorts {
   node::Control* control_ = nullptr;
   discovery::Provider* provider_ = nullptr;
   bool turn_due_ = false;
+  bool ending_turn_ = false;
   bool settings_due_ = false;
 };
 

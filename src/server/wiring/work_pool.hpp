@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "net/io/thread_priority.hpp"
+
 namespace meshmq::server {
 
 /// Bounded by who asks (auth.max_pending). Thread rule: used by the control thread, whose loop is `io`.
@@ -19,6 +21,7 @@ class WorkPool {
   template <class Work, class Done>
   void run(Work work, Done done) {
     boost::asio::post(pool_, [this, work = std::move(work), done = std::move(done)]() mutable {
+      net::give_way_to_workers();
       work();
       boost::asio::post(io_, std::move(done));
     });
