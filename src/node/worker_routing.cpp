@@ -154,6 +154,7 @@ void WorkerRouting::deliver_own(const Parcel& parcel) {
     return;
   }
   if (is_slow_down(parcel)) return broker.pacing().slow_down(parcel.message->publisher(), now_);
+  if (is_stranded_word(parcel)) return hear_of_stranded(parcel.message->payload());
   if (Receipts::are_in(parcel)) return receipts_.take(parcel);
   if (LateMessages::are_in(*parcel.message)) return late_.take(*parcel.message, now_);
   if (parcel.ordinary()) broker.dispatcher().deliver(parcel.message, now_);
@@ -202,7 +203,8 @@ void WorkerRouting::match_received(const Parcel& parcel) {
 /// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
 /// that have lost their members here are the exception.
 void WorkerRouting::distribute(const Parcel& parcel) {
-  if (is_fence(parcel) || LateMessages::are_in(*parcel.message)) return to_workers(parcel);
+  if (is_fence(parcel) || is_stranded_word(parcel) || LateMessages::are_in(*parcel.message))
+    return to_workers(parcel);
   if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
   match_received(parcel);
   const bool shared = parcel.picks != nullptr;
@@ -254,9 +256,27 @@ void WorkerRouting::tick() {
   take_back();
   settle_confirmed();
   shared_.tick(complete_, now_);
+  offer_stranded();
   outbox_.tick(now_);
   waits_.tick(now_);
   resume_if_uncongested();
+}
+
+// ---------------------------------------------------------------- messages at members that are away
+
+/// A session that may run in a second place as well keeps what it has.
+void WorkerRouting::offer_stranded() {
+  if (!late_.complete()) return;
+  for (const std::string& group : worker_.broker.shared().stranded().take_offers())
+    shared_.tell(StrandedWord::offer, group);
+}
+
+void WorkerRouting::hear_of_stranded(std::string_view payload) {
+  broker::StrandedMessages& stranded = worker_.broker.shared().stranded();
+  const auto word = static_cast<StrandedWord>(payload.front());
+  const std::string_view group = payload.substr(1);
+  if (word == StrandedWord::want) stranded.give_back(group, now_);
+  if (word == StrandedWord::offer && stranded.wants(group)) shared_.tell(StrandedWord::want, group);
 }
 
 // ---------------------------------------------------------------- what is confirmed, and what is not

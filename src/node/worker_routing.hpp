@@ -97,6 +97,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   void to_workers(const Parcel& parcel);
   bool offer_here(const Parcel& late);
   void take_back();
+  void offer_stranded();
+  void hear_of_stranded(std::string_view payload);
   /// For members that are away. True: the outbox has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   void kept(Receipts::Sender sender);

@@ -281,6 +281,41 @@ class Redelivery(SceneTest):
         sleeper = self.nodes[0].client("sleeper", clean=False)
         self.assertEqual(sleeper.receive_payloads(1), ["kept"])
 
+    def strand(self, count):
+        """Leaves so many messages with a member of the first node that is away."""
+        sleeper = self.nodes[0].client("sleeper", clean=False)
+        sleeper.subscribe(GROUP, qos=2)
+        sleeper.disconnect()
+        payloads = [str(number) for number in range(count)]
+        self.nodes[0].client("publisher").publish_all("jobs/1", payloads, qos=2)
+        return payloads
+
+    def test_a_member_that_comes_gets_what_waited_for_one_that_is_away(self):
+        payloads = self.strand(600)
+        member = self.nodes[1].client("member")
+        member.subscribe(GROUP, qos=1)
+        self.assertEqual(member.receive_payloads(600), payloads)
+        self.assertEqual(self.nodes[0].client("sleeper", clean=False).drain(0.3), [])
+
+    def test_a_member_that_answers_nothing_is_not_flooded_with_what_waited(self):
+        payloads = self.strand(900)
+        member = self.nodes[1].client("member")
+        member.auto_ack = False
+        member.subscribe(GROUP, qos=1)
+        self.assertEqual(member.receive_payloads(1), payloads[:1])
+        member.drain(1)
+        sleeper = self.nodes[0].client("sleeper", clean=False)
+        self.assertLessEqual(int(sleeper.receive_payloads(1)[0]), 600)
+
+    def test_what_waited_for_a_member_on_a_lost_node_goes_to_one_that_is_there(self):
+        payloads = self.strand(20)
+        self.nodes[0].kill()
+        member = self.nodes[1].client("member")
+        member.subscribe(GROUP, qos=2)
+        self.assertEqual(member.receive_payloads(20), payloads)
+        self.assertEqual(self.nodes[0].start().client("sleeper", clean=False).drain(0.5), [])
+        self.assertEqual(member.drain(0.3), [])
+
     def test_a_member_keeps_its_group_when_it_moves_to_another_node(self):
         client = self.nodes[0].client("wanderer", clean=False)
         client.subscribe(GROUP, qos=1)

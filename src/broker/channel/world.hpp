@@ -49,7 +49,7 @@ struct World {
         delivery(config, output, metrics, observation, journal),
         dispatcher(subscriptions, delivery, metrics, observation),
         groups(random.next()),
-        shared(config, groups, delivery, metrics, observation, node.router, random.next()),
+        shared(config, groups, delivery, metrics, observation, journal, node.router, random.next()),
         last_message_id(random.next()) {}
   World(const World&) = delete;
   World& operator=(const World&) = delete;

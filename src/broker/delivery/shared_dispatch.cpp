@@ -39,6 +39,7 @@ bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPi
   // Nobody in the cluster has a place for it: it waits for a client who is there rather than for one who may
   // come, and pushes out what is older.
   if (online != 0) return give(*group, group->members[start], message, now);
+  stranded_.note(pick.group);
   const std::uint32_t start_away = pick.number % away;
   return try_members(*group, away, start_away, message, now) ||
          give(*group, group->members[start_away], message, now);

@@ -13,6 +13,7 @@
 #include "broker/delivery/publish_frames.hpp"
 #include "broker/delivery/shared_groups.hpp"
 #include "broker/delivery/sticky_table.hpp"
+#include "broker/delivery/stranded_messages.hpp"
 #include "broker/observe/observation.hpp"
 #include "mqtt/message.hpp"
 
@@ -25,7 +26,7 @@ namespace meshmq::broker {
 class SharedDispatch {
  public:
   SharedDispatch(const Config& config, SharedGroups& groups, Delivery& delivery, Metrics& metrics,
-                 Observation& observation, Router& router, std::uint64_t seed)
+                 Observation& observation, SessionJournal& journal, Router& router, std::uint64_t seed)
       : config_(config),
         groups_(groups),
         delivery_(delivery),
@@ -33,10 +34,12 @@ class SharedDispatch {
         observation_(observation),
         router_(router),
         frames_(metrics),
+        stranded_(groups, journal, router),
         seed_(seed) {}
 
   /// Returns how many members took the message.
   std::size_t deliver(const mqtt::MessagePtr& message, std::span<const SharedPick> picks, Now now);
+  StrandedMessages& stranded() { return stranded_; }
 
  private:
   /// So many members are tried: a group in which all are slow must not cost a walk through all of them.
@@ -57,6 +60,7 @@ class SharedDispatch {
   Observation& observation_;
   Router& router_;
   PublishFrames frames_;
+  StrandedMessages stranded_;
   StickyTable sticky_;  ///< -> GroupMember::id
   std::uint64_t seed_;
 };

@@ -2,9 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
+#include <vector>
 
+#include "broker/delivery/shared_dispatch.hpp"
 #include "broker/testing/broker_harness.hpp"
 
 namespace meshmq::broker::testing {
@@ -183,6 +186,40 @@ TEST_F(Shared, ASessionThatIsDiscardedGivesEverythingBack) {
   h.router.take();
   h.connect("a");
   EXPECT_EQ(h.router.take(), lines("share $share/g/t 0/0", "redispatch 1 $share/g/t"));
+}
+
+TEST_F(Shared, AMemberThatIsAwayGivesBackOnePortionForEachOffer) {
+  StrandedMessages& stranded = h.broker.shared().stranded();
+  const auto given_back = [&] {
+    h.router.take();
+    stranded.give_back("$share/g/t", h.now);
+    return static_cast<std::size_t>(std::ranges::count(h.router.take(), '\n'));
+  };
+  persistent("a").subscribes("own", 1).vanishes();
+  auto& p = h.connect("p");
+  for (int i = 0; i < 600; ++i) p.publishes(i == 300 ? "own" : "t", std::to_string(i), 1);
+  EXPECT_EQ(given_back(), 0U) << "nothing was offered";
+  for (const std::size_t expected : {256U, 44U, 256U, 43U, 0U}) {
+    EXPECT_EQ(stranded.take_offers(), std::vector<std::string>{"$share/g/t"});
+    EXPECT_EQ(given_back(), expected);
+    EXPECT_EQ(given_back(), 0U) << "two have answered the same offer";
+  }
+  EXPECT_TRUE(stranded.take_offers().empty());
+  auto& a = h.connecting(mqtt::Connect{.clean_start = false, .client_id = "a", .session_expiry_s = 100});
+  const std::string kept = a.receives();
+  EXPECT_NE(kept.find("payload='300'"), std::string::npos);
+  EXPECT_EQ(kept.find("topic='t'"), std::string::npos);
+}
+
+TEST_F(Shared, OnlyAConnectedMemberWithAnEmptyQueueWantsMore) {
+  StrandedMessages& stranded = h.broker.shared().stranded();
+  persistent("a").vanishes();
+  EXPECT_FALSE(stranded.wants("$share/g/t"));
+  auto& b = h.connect(mqtt::Connect{.client_id = "b", .receive_maximum = 1}).subscribes("$share/g/t", 1);
+  h.connect("p").publishes("t", "1", 1).publishes("t", "2", 1);
+  EXPECT_FALSE(stranded.wants("$share/g/t"));
+  b.acks(PacketType::puback, 1);
+  EXPECT_TRUE(stranded.wants("$share/g/t"));
 }
 
 TEST_F(Shared, APickWithoutMembersIsPassedOn) {

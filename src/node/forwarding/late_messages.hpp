@@ -28,6 +28,7 @@ class LateMessages {
   /// Parcels without a row are written.
   void restore(std::vector<broker::JournalParcel> parcels);
   void set_whereabouts(std::shared_ptr<const Whereabouts> whereabouts);
+  bool complete() const { return whereabouts_->complete; }
   const std::vector<std::string>& unsure() const { return whereabouts_->unsure; }
   const std::vector<std::string>& unheard() const { return whereabouts_->unheard; }
   /// A message that is written has to be waited for: true.

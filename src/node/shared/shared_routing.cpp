@@ -95,6 +95,17 @@ bool SharedRouting::redispatch(const mqtt::MessagePtr& message, std::string_view
   return false;
 }
 
+void SharedRouting::tell(StrandedWord word, std::string_view group) {
+  group_match_.clear();
+  routes_.match_group(group, group_match_);
+  if (!group_match_.has_groups()) return;
+  for (const cluster::GroupSlot& to : group_match_.group(0).slots) {
+    const std::uint32_t meant =
+        word == StrandedWord::offer ? to.weight.online : to.weight.total - to.weight.online;
+    if (meant != 0 && port_.usable(to.slot)) port_.send(to.slot, make_stranded_word(word, group), 0);
+  }
+}
+
 void SharedRouting::park(const mqtt::MessagePtr& message, std::string_view group, Now now) {
   if (message->qos() == mqtt::QoS::at_most_once) {
     ++dropped_;

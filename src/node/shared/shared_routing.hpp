@@ -14,6 +14,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/parcel.hpp"
 #include "node/shared/shared_choice.hpp"
+#include "node/shared/stranded_word.hpp"
 
 namespace meshmq::node {
 
@@ -58,6 +59,8 @@ class SharedRouting {
   /// A message that its member, or the node of its member, did not acknowledge. Returns whether somebody will
   /// confirm the token.
   bool redispatch(const mqtt::MessagePtr& message, std::string_view group, broker::Token token, Now now);
+  /// To all workers and nodes that it concerns, this one included.
+  void tell(StrandedWord word, std::string_view group);
   /// Tries again what has waited. `complete`: no member of the cluster is out of reach.
   void tick(bool complete, Now now);
 
