@@ -1,5 +1,6 @@
 #include "node/worker_routing.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -268,7 +269,18 @@ void WorkerRouting::tick() {
 void WorkerRouting::offer_stranded() {
   if (!late_.complete()) return;
   for (const std::string& group : worker_.broker.shared().stranded().take_offers())
-    shared_.tell(StrandedWord::offer, group);
+    tell(StrandedWord::offer, group);
+}
+
+/// A node without durable sessions knows no such word, and would count it as a dropped message.
+void WorkerRouting::tell(StrandedWord word, std::string_view group) {
+  for (const Slot slot : shared_.concerned_by(word, group)) {
+    if (slot.value < worker_.config.workers) {
+      send(slot, make_stranded_word(word, group), 0);
+    } else if (std::ranges::count(late_.audience(), slot) != 0) {
+      links_.tell(slot, make_stranded_word(word, group));
+    }
+  }
 }
 
 void WorkerRouting::hear_of_stranded(std::string_view payload) {
@@ -276,7 +288,7 @@ void WorkerRouting::hear_of_stranded(std::string_view payload) {
   const auto word = static_cast<StrandedWord>(payload.front());
   const std::string_view group = payload.substr(1);
   if (word == StrandedWord::want) stranded.give_back(group, now_);
-  if (word == StrandedWord::offer && stranded.wants(group)) shared_.tell(StrandedWord::want, group);
+  if (word == StrandedWord::offer && stranded.wants(group)) tell(StrandedWord::want, group);
 }
 
 // ---------------------------------------------------------------- what is confirmed, and what is not

@@ -98,6 +98,7 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   bool offer_here(const Parcel& late);
   void take_back();
   void offer_stranded();
+  void tell(StrandedWord word, std::string_view group);
   void hear_of_stranded(std::string_view payload);
   /// For members that are away. True: the outbox has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);

@@ -29,6 +29,7 @@ class LateMessages {
   void restore(std::vector<broker::JournalParcel> parcels);
   void set_whereabouts(std::shared_ptr<const Whereabouts> whereabouts);
   bool complete() const { return whereabouts_->complete; }
+  const std::vector<Slot>& audience() const { return whereabouts_->audience; }
   const std::vector<std::string>& unsure() const { return whereabouts_->unsure; }
   const std::vector<std::string>& unheard() const { return whereabouts_->unheard; }
   /// A message that is written has to be waited for: true.

@@ -95,15 +95,16 @@ bool SharedRouting::redispatch(const mqtt::MessagePtr& message, std::string_view
   return false;
 }
 
-void SharedRouting::tell(StrandedWord word, std::string_view group) {
+std::vector<Slot> SharedRouting::concerned_by(StrandedWord word, std::string_view group) {
   group_match_.clear();
   routes_.match_group(group, group_match_);
-  if (!group_match_.has_groups()) return;
-  for (const cluster::GroupSlot& to : group_match_.group(0).slots) {
-    const std::uint32_t meant =
-        word == StrandedWord::offer ? to.weight.online : to.weight.total - to.weight.online;
-    if (meant != 0 && port_.usable(to.slot)) port_.send(to.slot, make_stranded_word(word, group), 0);
+  std::vector<Slot> slots;
+  if (!group_match_.has_groups()) return slots;
+  for (const cluster::GroupSlot& one : group_match_.group(0).slots) {
+    const std::uint32_t away = one.weight.total - one.weight.online;
+    if ((word == StrandedWord::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
   }
+  return slots;
 }
 
 void SharedRouting::park(const mqtt::MessagePtr& message, std::string_view group, Now now) {

@@ -59,8 +59,8 @@ class SharedRouting {
   /// A message that its member, or the node of its member, did not acknowledge. Returns whether somebody will
   /// confirm the token.
   bool redispatch(const mqtt::MessagePtr& message, std::string_view group, broker::Token token, Now now);
-  /// To all workers and nodes that it concerns, this one included.
-  void tell(StrandedWord word, std::string_view group);
+  /// The workers and nodes that the word is for, this one included.
+  std::vector<cluster::Slot> concerned_by(StrandedWord word, std::string_view group);
   /// Tries again what has waited. `complete`: no member of the cluster is out of reach.
   void tick(bool complete, Now now);
 
