@@ -88,7 +88,7 @@ class SessionTransfer final : public Diversion {
   /// One of those, in a new process: it waits for its client as if nothing had happened. A will or an end
   /// that was due meanwhile comes after `grace`: by then other nodes have said if the client was there.
   Result<void> restore(std::string_view image, Duration grace, Now now);
-  /// The same for sessions of the journal. Their routes are made together: no client comes before these.
+  /// Sessions of the journal come back likewise. Their routes are made together, before any client comes.
   void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
   /// See SessionJournal::begin(). Sessions that have come back as images become durable.
   void begin_journal(RowNumber first);
