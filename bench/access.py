@@ -10,8 +10,10 @@ import argparse
 import collections
 import concurrent.futures
 import contextlib
+import dataclasses
 import http.server
 import json
+import math
 import os
 import pathlib
 import resource
@@ -32,7 +34,7 @@ from restart import connect, packet, text
 
 CLIENTS, QUERY_SECONDS, RETRY_SECONDS = 10_000, 0.05, 1
 DEFAULT_CONN_RATE, DEFAULT_POOL, LARGE_POOL = 10_000, 8, 64
-ROUNDS = 3
+ROUNDS, STORM_ROUNDS, LONG_STORM_SECONDS = 3, 5, 30
 SO_TIMESTAMPNS, TIMESPEC = 35, struct.Struct("ll")
 *OTHER_CORES, NODE_CORE = sorted(os.sched_getaffinity(0))
 Settings = dict[str, object]
@@ -148,29 +150,52 @@ def all_come_in(port: int, names: int, sockets: contextlib.ExitStack) -> int:
     return refusals
 
 
-def spread(times: list[float]) -> str:
-    return f"{statistics.quantiles(times, n=100, method='inclusive')[98]:.2f} ({max(times):.1f})"
+@dataclasses.dataclass
+class Storm:
+    seconds: float = 0
+    refusals: int = 0
+    queries: int = 0
+    here: list[float] = dataclasses.field(default_factory=list)
+    beside: list[float] = dataclasses.field(default_factory=list)
 
 
-def storm(node: MeshNode, names: int) -> list[str]:
-    """The last cells of a row. Without names nobody comes."""
-    here: list[float] = []
-    beside: list[float] = []
-    with node_with(node.programs, {}) as idle, contextlib.ExitStack() as sockets:
+def storm(programs: pathlib.Path, settings: Settings, names: int) -> Storm:
+    """Without names nobody comes."""
+    seen = Storm()
+    with contextlib.ExitStack() as sockets:
+        node, idle = (sockets.enter_context(node_with(programs, keys)) for keys in (settings | ONE_WORKER, {}))
         pin(node.pid, [NODE_CORE])
         for pid in (idle.pid, os.getpid()):
             pin(pid, OTHER_CORES)
         sockets.callback(pin, os.getpid(), [*OTHER_CORES, NODE_CORE])
         script = sockets.enter_context(concurrent.futures.ThreadPoolExecutor(1, initializer=give_way))
-        with probing(node.port, here), probing(idle.port, beside):
+        with probing(node.port, seen.here), probing(idle.port, seen.beside):
             start = time.perf_counter()
             if names:
-                refusals = script.submit(all_come_in, node.port, names, sockets).result()
-                cells = [f"{time.perf_counter() - start:.2f} s", f"{refusals:,}"]
+                seen.refusals = script.submit(all_come_in, node.port, names, sockets).result()
             else:
                 time.sleep(2)
-                cells = ["", ""]
-    return [*cells, spread(here), spread(beside)]
+            seen.seconds = time.perf_counter() - start
+        seen.queries = node.number("metrics", "auth.pgsql.queries") if settings else 0
+    return seen
+
+
+def p99_of(rounds: list[list[float]]) -> str:
+    each = [statistics.quantiles(times, n=100, method="inclusive")[98] for times in rounds]
+    spread = f" ({min(each):.2f} to {max(each):.2f})" if len(each) > 1 else ""
+    return f"{statistics.median(each):.2f}{spread}; {max(map(max, rounds)):.1f}"
+
+
+def storm_row(programs: pathlib.Path, settings: Settings, names: int, needed: float = 0) -> list[str]:
+    """A storm of a second has a thousand echoes, so one pause of the machine decides its p99: it is repeated."""
+    rounds = [storm(programs, settings, names) for _ in range(STORM_ROUNDS if needed < LONG_STORM_SECONDS else 1)]
+    middle = sorted(rounds, key=lambda one: one.seconds)[len(rounds) // 2]
+    return [
+        *([f"{middle.queries:,}", f"{needed:.2f} s"] if settings else ["", ""]),
+        *([f"{middle.seconds:.2f} s", f"{middle.refusals:,}"] if names else ["", ""]),
+        p99_of([one.here for one in rounds]),
+        p99_of([one.beside for one in rounds]),
+    ]
 
 
 def storms(report: Report, programs: pathlib.Path) -> None:
@@ -181,20 +206,18 @@ def storms(report: Report, programs: pathlib.Path) -> None:
         again does so after {RETRY_SECONDS} s. The node has one core to itself, and one worker. All else shares the
         others, where the script has the lowest priority.
         A connected client, which costs one query, sends itself a message, waits for it and pauses 1 ms. The control
-        does the same at an idle node meanwhile: its delay is the machine's. Both show p99 (longest) in ms, until the
-        kernel has the echo.""",
+        does the same at an idle node meanwhile: its delay is the machine's. Both are timed until the kernel has the
+        echo. They show in ms the median p99 of {STORM_ROUNDS} rounds (least to most), and the longest echo. A storm of
+        {LONG_STORM_SECONDS} s or more has one round.""",
     )
     report.table("storm", "queries", "the database needs", "all are in after", "retries", "connected client", "control")
-    for title, names in (("none", 0), ("without a backend", 1)):
-        with node_with(programs, ONE_WORKER) as node:
-            report.row(title, "", "", *storm(node, names))
+    report.row("none", *storm_row(programs, {}, 0))
+    report.row("without a backend", *storm_row(programs, {}, 1))
     with slow_postgres() as keys:
         for names, pool in ((10, 0), (1000, 0), (CLIENTS, LARGE_POOL), (CLIENTS, 0)):
-            with node_with(programs, keys | ONE_WORKER | ({"auth.pgsql.pool": pool} if pool else {})) as node:
-                cells = storm(node, names)
-                queries = node.number("metrics", "auth.pgsql.queries")
             title = f"{names:,} user names" + (f", pool of {pool}" if pool else "")
-            report.row(title, f"{queries:,}", f"{-(-names // (pool or DEFAULT_POOL)) * QUERY_SECONDS:.2f} s", *cells)
+            needed = math.ceil(names / (pool or DEFAULT_POOL)) * QUERY_SECONDS
+            report.row(title, *storm_row(programs, keys | ({"auth.pgsql.pool": pool} if pool else {}), names, needed))
 
 
 def load(programs: pathlib.Path, settings: Settings, *words: object) -> dict[str, float]:

@@ -44,14 +44,16 @@ def give_up(*_: object) -> None:
     raise TooSlow
 
 
-def measure(kind: str, options: argparse.Namespace, load: Callable[[AnyDurable], Figure]) -> Figure | str:
-    """The figure of a fresh broker, or why there is none."""
+def measure(
+    kind: str, options: argparse.Namespace, load: Callable[[AnyDurable], Figure], starts: int = 1
+) -> Figure | str:
+    """The figure of a fresh broker, or why there is none. Each of its starts brings new patience."""
     signal.signal(signal.SIGALRM, give_up)
     try:
         with started(kind, options.bin) as broker, contextlib.ExitStack() as afterwards:
             afterwards.callback(kill, broker)
             afterwards.callback(signal.alarm, 0)
-            signal.alarm(options.patience)
+            signal.alarm(options.patience * starts)
             return load(broker)
     except TooSlow:
         return "unfinished"
@@ -91,7 +93,7 @@ def crash(report: Report, options: argparse.Namespace) -> None:
     report.section(f"{KILLS} times kill -9", about)
     report.table("messages", "acknowledged", "of these lost", "repeated")
     for kind in ("disk", *installed()):
-        counts = measure(kind, options, partial(kills, count=KILLS))
+        counts = measure(kind, options, partial(kills, count=KILLS), starts=KILLS + 1)
         report.row(kind, *([counts, "", ""] if isinstance(counts, str) else [f"{count:,}" for count in counts]))
 
 
