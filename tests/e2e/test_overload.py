@@ -44,13 +44,15 @@ class Overload(SceneTest):
         publisher, other = node1.client("publisher"), node1.client("other")
         witness = node2.client("witness")
         witness.subscribe("fine", qos=1)
-        sent = 0
+        sent = 100
+        publisher.publish_all("slow", [f"{n:01000}" for n in range(sent)], window=50)
         while node2.metric("client.too_slow") == 0:
-            publisher.publish_all("slow", [f"{sent + i:01000}" for i in range(50)], window=50)
-            sent += 50
+            # One at a time: a message behind the client's end would find it away, and its queue full.
+            publisher.publish("slow", f"{sent:<20000}", qos=1)
+            sent += 1
             other.publish("fine", "x", qos=1)
             self.assertEqual(witness.receive().payload, b"x")
-            self.assertLess(sent, 20_000, "nobody slows the publisher")
+            self.assertLess(sent, 1000, "the client is waited for without end")
         self.assertEqual(reader.wait_closed(), QUOTA_EXCEEDED)
         node2.wait_text("zone.*.slow_client_wait")
         self.assertEqual(node2.metric("delivery.dropped"), 0)
