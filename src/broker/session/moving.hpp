@@ -2,10 +2,10 @@
 // A session on its way between two nodes: what Delivery has to know of it.
 
 #include <array>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <unordered_set>
 #include <vector>
 
 #include "base/time.hpp"
@@ -60,15 +60,17 @@ inline std::uint64_t downgraded_id(const mqtt::Message& message) {
   return ~message.id();
 }
 
+using MessageIds = boost::unordered_flat_set<std::uint64_t>;
+
 /// What was delivered to a session: `ids` tell what came to its node, `filters` which of that it got.
 struct Delivered {
-  std::unordered_set<std::uint64_t> ids;
+  MessageIds ids;
   std::vector<std::string> filters;
 };
 
 /// What a session that has arrived remembers as long as copies of a message may come by two ways.
 struct Arrival {
-  std::unordered_set<std::uint64_t> seen;  ///< ids of messages, or of copies, that it has got
+  MessageIds seen;  ///< ids of messages, or of copies, that it has got
   /// Came directly while older ones may still come from the old home.
   std::vector<Outgoing> buffered;
   std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, the stub here has caught

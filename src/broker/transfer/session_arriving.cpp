@@ -72,7 +72,7 @@ void SessionTransfer::take_in(Session& session, Session& other,
       world_.delivery.release(session, entry->packet_id, now);
   }
   while (other.has_waiting()) waiting.push_back(other.queue->pop());
-  std::unordered_set<std::uint64_t> got = other.arrival->seen;
+  MessageIds got = other.arrival->seen;
   for (const Outgoing& outgoing : waiting) {
     got.erase(outgoing.message->id());
     got.erase(copy_id(outgoing));

@@ -23,7 +23,7 @@ void SessionTransfer::strip_if_twin(Session& session, Session& other,
   const bool has_gone_on = !session.arrival || !session.arrival->lineage.is_dormant();
   if (!same_origin || !has_gone_on || !other.arrival->lineage.is_dormant()) return;
   of_other.clear();
-  std::unordered_set<std::uint64_t> dispatched;
+  MessageIds dispatched;
   // A session that has woken here does not know since when it gets what this worker dispatches.
   const bool woken = session.arrival && session.arrival->lineage.is_woken() && session.arrived_at == 0;
   // One that takes the twin's place has got none of it.

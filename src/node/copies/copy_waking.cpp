@@ -19,15 +19,20 @@ void CopyWaking::begin(CopyId id) {
 void CopyWaking::begin_slice() {
   stage_ = Stage::waiting;
   replay_ = std::make_unique<broker::JournalReplay>(slices_.back());
+  ++slices_begun_;
   read(HeldCopies::rows_of(id_));
 }
 
 void CopyWaking::read(StoreQuery query) {
   context_.journal.reads().read(std::move(query),
-                                [this](const StorePage& page, Now now) { take_page(page, now); });
+                                [this, slice = slices_begun_](const StorePage& page, Now now) {
+                                  if (slice == slices_begun_) take_page(page, now);
+                                });
 }
 
 void CopyWaking::take_page(const StorePage& page, Now now) {
+  // The disk reads the next page meanwhile.
+  if (page.more) read({StoreArea::copies, page.next_key(), HeldCopies::rows_of(id_).to});
   for (const StoreChange& row : page.rows) {
     if (!replay_->load(std::string_view(row.key).substr(sizeof(CopyId)), *row.value)) readable_ = false;
     if (replay_->queued_bytes() <= slice_bytes_max || replay_->sessions() <= 1) continue;
@@ -36,10 +41,7 @@ void CopyWaking::take_page(const StorePage& page, Now now) {
     slices_.push_back({2 * whole.parts, whole.part + whole.parts, whole.clock_ahead});
     return begin_slice();
   }
-  if (!page.more) return end_slice(now);
-  StoreQuery rest = HeldCopies::rows_of(id_);
-  rest.from = page.next_key();
-  read(std::move(rest));
+  if (!page.more) end_slice(now);
 }
 
 void CopyWaking::end_slice(Now now) {

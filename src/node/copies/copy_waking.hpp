@@ -66,6 +66,7 @@ class CopyWaking {
   Stage stage_ = Stage::idle;
   CopyId id_ = 0;
   std::vector<broker::CopySlice> slices_;  ///< the last one is being read
+  std::uint64_t slices_begun_ = 0;         ///< a page that was read ahead for an earlier one does not count
   std::unique_ptr<broker::JournalReplay> replay_;
   std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves
