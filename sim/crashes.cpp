@@ -179,13 +179,15 @@ void Crashes::come_to_rest() {
   for (const std::string& fault : faults) violated(fault);
 }
 
-Outcome Crashes::run() {
+Outcome Crashes::run(bool verifying) {
   note(fmt::format("{} nodes, {} copies", names_.size(), copies_));
   warm_up_cluster();
   rough_until_ = scheduler.now_us() + rough_time_;
   scheduler.after(300_ms, [this] { misfortune(); });
+  if (verifying) keep_verifying();
   while (scheduler.now_us() < rough_until_) scheduler.run_until(rough_until_);
   come_to_rest();
+  if (verifying && outcome_.violations.empty()) check_that_verify_mends();
   outcome_.events = scheduler.executed();
   return outcome_;
 }

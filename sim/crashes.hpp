@@ -26,7 +26,8 @@ class Crashes : public Scenario {
   Crashes(std::uint64_t seed, std::uint64_t nodes, bool verbose);
   ~Crashes() override;
 
-  Outcome run();
+  /// `verifying`: `cluster verify` runs all the time, and must find only the copy that is spoilt at the end.
+  Outcome run(bool verifying);
 
  protected:
   struct User {
@@ -59,6 +60,11 @@ class Crashes : public Scenario {
   /// Ids of messages stay for half a minute, which only some runs wait for.
   void check_disks(bool with_ids, Faults& faults);
   void check_copies(Faults& faults);
+  void begin_verify(Process& process);
+  void keep_verifying();
+  void spoil_copy();
+  void expect_unequal_copies(std::size_t count);
+  void check_that_verify_mends();
   const std::string& any_node() { return names_[random_.below(names_.size())]; }
 
   bool wandering_ = false;

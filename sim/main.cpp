@@ -37,6 +37,7 @@ struct Scenarios {
   bool backends = false;
   bool crashes = false;
   bool losses = false;
+  bool verifying = false;
 };
 using Options = meshmq::sim::Simulation::Options;
 
@@ -49,9 +50,9 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.openings) return Openings(seed, options.verbose).run();
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
-  if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run();
+  if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run(scenarios.verifying);
   if (scenarios.backends) return run_backends(seed, options.verbose);
-  if (scenarios.losses) return Losses(seed, options.nodes, options.verbose).run();
+  if (scenarios.losses) return Losses(seed, options.nodes, options.verbose).run(scenarios.verifying);
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -84,6 +85,8 @@ int main(int argc, char** argv) {
   app.add_flag("--crashes", scenarios.crashes, "nodes crash under clients with durable sessions");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
   app.add_flag("--losses", scenarios.losses, "nodes and disks are lost under such clients");
+  app.add_flag("--verifying", scenarios.verifying,
+               "with --crashes or --losses: `cluster verify` runs meanwhile");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
   if (chosen.empty()) {

@@ -16,6 +16,8 @@ struct VerifyReport {
   std::vector<std::string> clocks{};  ///< nodes whose clocks are some seconds or more from this one's
   std::uint64_t rows = 0;             ///< of owners: routes, groups, sessions
   std::uint64_t shared_rows = 0;      ///< on each node
+  std::uint64_t copies = 0;           ///< of durable sessions, that were compared with their homes
+  std::uint64_t copied_rows = 0;
 };
 
 }  // namespace meshmq::cluster

@@ -1,5 +1,6 @@
 #include "node/control_parts.hpp"
 
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,6 +55,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     durable.save(key, stamp, value);
   };
   store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
+  events.on_verified = std::bind_front(&SessionCopies::verify, &copies);
   opening.on_ready = [this] { journal.resume_intakes(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   events.write_rows(now);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
 #include <string>
 
@@ -39,7 +40,7 @@ class PartListTest : public ::testing::Test {
  protected:
   PartListTest() {
     for (const FrameRow& row : peer_frames) {
-      if (!parts.empty() && parts.back().frames() == row.owner) continue;
+      if (std::ranges::count(parts, row.owner, &Part::frames) != 0) continue;
       parts.emplace_back(log, row.owner);
       order.push_back(&parts.back());
     }

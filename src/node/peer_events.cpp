@@ -10,7 +10,9 @@ void PeerEvents::pass_on(const PartList& parts, Now now) {
   }
   events_.clear();
   if (const auto split = std::exchange(split_, std::nullopt)) node_.alarms.set("partition", *split, now);
-  if (const auto report = std::exchange(verified_, std::nullopt)) node_.quarantine.verified(*report, now);
+  for (const auto& [operation, report] : std::exchange(verified_, {}))
+    operation == Quarantine::operation ? node_.quarantine.verified(report, now)
+                                       : on_verified(operation, report, now);
 }
 
 void PeerEvents::write_rows(Now) {
@@ -40,11 +42,6 @@ void PeerEvents::peer_down(Slot slot) {
 void PeerEvents::peer_gone(Slot slot) {
   tell_workers(PeerGone{slot});
   events_.push_back({std::string(node_.cluster.node_of(slot)), PeerForgotten{slot}});
-}
-
-void PeerEvents::verified(OperationId operation, const cluster::VerifyReport& report) {
-  if (operation != Quarantine::operation) return node_.ports.verified(operation, report);
-  verified_ = report;
 }
 
 void PeerEvents::partition_alarm(const std::string& text) {

@@ -2,6 +2,7 @@
 // What the cluster machine has to say while it is at work, and who hears of it.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -38,6 +39,9 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
 
   explicit PeerEvents(const Node& node) : node_(node) {}
 
+  /// An operator's `cluster verify` is through with the tables.
+  std::function<void(OperationId, const cluster::VerifyReport&, Now)> on_verified;
+
   /// A link to the node is gone, or a dial has failed.
   void missed(const std::string& node, cluster::LinkError error) {
     events_.push_back({node, PeerMissed{error}});
@@ -59,7 +63,9 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
   void peer_up(Slot slot, const std::string& node, std::uint64_t incarnation) override;
   void peer_down(Slot slot) override;
   void peer_gone(Slot slot) override;
-  void verified(OperationId operation, const cluster::VerifyReport& report) override;
+  void verified(OperationId operation, const cluster::VerifyReport& report) override {
+    verified_.emplace_back(operation, report);
+  }
   void partition_alarm(const std::string& text) override;
   std::uint64_t merged_sessions() const override { return node_.moves.taken_in(); }
   void met(const std::string& node, const cluster::Meeting& meeting) override {
@@ -74,7 +80,7 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
   const Node node_;
   std::vector<PeerEvent> events_;
   std::optional<std::string> split_;  ///< the alarm, if it has changed
-  std::optional<cluster::VerifyReport> verified_;
+  std::vector<std::pair<OperationId, cluster::VerifyReport>> verified_;
   MembersChanged told_;  ///< what the workers know
 };
 

@@ -30,7 +30,9 @@ void verify(ApiServer& api, const Call& call) {
                           {"differences", Json::strings(report.differences)},
                           {"busy", Json::strings(report.busy)},
                           {"rows", report.rows},
-                          {"shared_rows", report.shared_rows}}));
+                          {"shared_rows", report.shared_rows},
+                          {"copies", report.copies},
+                          {"copied_rows", report.copied_rows}}));
   });
 }
 

@@ -387,6 +387,8 @@ constexpr Field verification[] = {
     {"busy", "[string]", "What changed from look to look, so that it could not be compared"},
     {"rows", "integer", ""},
     {"shared_rows", "integer", ""},
+    {"copies", "integer", "Of durable sessions, that were compared with their homes"},
+    {"copied_rows", "integer", ""},
 };
 
 constexpr Field exported_file[] = {

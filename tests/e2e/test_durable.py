@@ -3,6 +3,7 @@
 MESHMQ_KILLS=200 makes the loops longer. MESHMQ_EARLIER_BIN names the programs that the rolling restart begins with.
 """
 
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -232,6 +233,18 @@ class Copies(SceneTest):
             client = keeper.client(name, clean=False)
             self.assertEqual(client.receive_payloads(2), ["to all", name])
             client.disconnect()
+
+    def test_verify_compares_copies_while_they_change(self):
+        nodes = self.cluster_with_sleeper(3)
+        publisher = nodes[1].client("publisher")
+        publisher.publish_all("q", ["x" * 1000] * 500)
+        with concurrent.futures.ThreadPoolExecutor(1) as beside:
+            verifying = beside.submit(nodes[2].ctl, "cluster", "verify", "--json")
+            while not verifying.done():
+                publisher.publish("q", "more", qos=1)
+        found = json.loads(verifying.result().out)
+        self.assertEqual((found["copies"], found["differences"], found["silent"]), (3, [], []))
+        self.assertGreater(found["copied_rows"], 500)
 
     def test_a_copy_moves_to_a_node_that_joins_and_metrics_say_so(self):
         settings = {"dashboard.listener.http": "127.0.0.1:0"}

@@ -189,7 +189,9 @@ void verify(Context& context, const Call& call) {
                                     {"busy", Json::strings(report.busy)},
                                     {"clocks", Json::strings(report.clocks)},
                                     {"rows", report.rows},
-                                    {"shared_rows", report.shared_rows}});
+                                    {"shared_rows", report.shared_rows},
+                                    {"copies", report.copies},
+                                    {"copied_rows", report.copied_rows}});
     const bool good = report.silent.empty() && report.differences.empty();
     call.done({good ? Outcome::done : Outcome::refused, call.json ? json.text() + "\n" : describe(report)});
   });

@@ -42,6 +42,10 @@ enum class PeerFrame : std::uint8_t {
   wake = 100,
   twice = 101,
   full_queues = 104,
+  copy_verify = 112,
+  copy_verified = 113,
+  copy_sums = 114,
+  copy_unequal = 115,
 };
 
 /// The part of the control thread to which a frame comes.
@@ -92,6 +96,10 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::wake, FrameOwner::copies},
     {PeerFrame::twice, FrameOwner::copies},
     {PeerFrame::full_queues, FrameOwner::store_limit},
+    {PeerFrame::copy_verify, FrameOwner::copies},
+    {PeerFrame::copy_verified, FrameOwner::copies},
+    {PeerFrame::copy_sums, FrameOwner::copies},
+    {PeerFrame::copy_unequal, FrameOwner::copies},
 });
 
 /// nobody: the frame is empty, or of a later version.

@@ -107,14 +107,30 @@ std::vector<std::string> CopyFeeds::keepers() const {
   return nodes;
 }
 
+std::vector<std::string> CopyFeeds::chosen() const {
+  std::vector<std::string> nodes;
+  nodes.reserve(feeds_.size());
+  for (const auto& [node, feed] : feeds_) nodes.push_back(node);
+  return nodes;
+}
+
+CopyId CopyFeeds::complete_copy(const std::string& node) const {
+  const auto it = feeds_.find(node);
+  return it != feeds_.end() && it->second.stage == Stage::complete ? it->second.copy : 0;
+}
+
 // ---------------------------------------------------------------- rows
+
+std::string CopyFeeds::end_of_copied() {
+  return position_key();
+}
 
 void CopyFeeds::read_page(const std::string& node, const Feed& feed) {
   const auto has_come = [this, node, copy = feed.copy](const StorePage& page, Now now) {
     const auto it = feeds_.find(node);
     if (it != feeds_.end() && it->second.copy == copy) send_page(node, it->second, page, now);
   };
-  context_.journal.reads().read({.from = feed.next_key, .to = position_key()}, has_come);
+  context_.journal.reads().read({.from = feed.next_key, .to = end_of_copied()}, has_come);
 }
 
 void CopyFeeds::send_page(const std::string& node, Feed& feed, const StorePage& page, Now now) {

@@ -37,6 +37,8 @@ class CopyFeeds final : public JournalFeed {
   void choose(std::vector<std::string> candidates, Now now);
   void handle(const std::string& node, const copy_wire::Copied& f);
   void peer_down(const std::string& node, Now now);
+  /// The journal goes on without this node's copy. The node may be chosen for a new one.
+  void release(const std::string& node, Now now);
   void advance(Now now);
 
   void writing(StoreBatch& batch) override;
@@ -45,6 +47,12 @@ class CopyFeeds final : public JournalFeed {
 
   /// Nodes that have a complete copy.
   std::vector<std::string> keepers() const;
+  /// Those, and the nodes that are getting one.
+  std::vector<std::string> chosen() const;
+  /// 0: the node has no complete copy.
+  CopyId complete_copy(const std::string& node) const;
+  /// Rows with smaller keys are copied.
+  static std::string end_of_copied();
   bool seeding() const { return keepers().size() < feeds_.size(); }
   /// How long the oldest batch without an answer has waited.
   Duration lag() const { return lag_; }
@@ -69,7 +77,6 @@ class CopyFeeds final : public JournalFeed {
   };
 
   void begin_term(Now now);
-  void release(const std::string& node, Now now);
   void read_page(const std::string& node, const Feed& feed);
   void send_page(const std::string& node, Feed& feed, const StorePage& page, Now now);
   void send(const std::string& node, Feed& feed, std::string_view rows, Now now);

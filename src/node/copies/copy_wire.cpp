@@ -42,6 +42,33 @@ void write_body(ByteWriter& w, const Wake& f) {
 void write_body(ByteWriter& w, const Twice& f) {
   for (const std::uint64_t id : f.ids) w.u64(id);
 }
+void write_body(ByteWriter& w, const Verify& f) {
+  w.u64(f.id);
+}
+void write_body(ByteWriter& w, const Verified& f) {
+  w.u64(f.id);
+  w.u8(f.done ? 1 : 0);
+  for (const Finding& finding : f.findings) {
+    w.bytes16(finding.keeper);
+    w.u8(static_cast<std::uint8_t>(finding.outcome));
+    w.u64(finding.rows);
+    w.u64(finding.unequal);
+  }
+}
+void write_body(ByteWriter& w, const Sums& f) {
+  w.u64(f.copy);
+  w.u64(f.page);
+  w.bytes32(f.from);
+  w.bytes32(f.to);
+  for (const auto& [key, sum] : f.rows) {
+    w.bytes32(key);
+    w.u64(sum);
+  }
+}
+void write_body(ByteWriter& w, const Unequal& f) {
+  w.u64(f.page);
+  w.u64(f.rows);
+}
 
 Report read_report(ByteReader& r) {
   Report f{r.u64(), read_position(r), r.u8() != 0, r.u8() != 0, r.u8() != 0, r.u8() != 0};
@@ -63,6 +90,22 @@ Twice read_twice(ByteReader& r) {
   return f;
 }
 
+Verified read_verified(ByteReader& r) {
+  Verified f{r.u64(), r.u8() != 0};
+  while (r.ok() && !r.at_end())
+    f.findings.push_back({std::string(r.bytes16()), static_cast<Finding::Outcome>(r.u8()), r.u64(), r.u64()});
+  return f;
+}
+
+Sums read_sums(ByteReader& r) {
+  Sums f{r.u64(), r.u64(), std::string(r.bytes32()), std::string(r.bytes32())};
+  while (r.ok() && !r.at_end()) {
+    const std::string_view key = r.bytes32();
+    f.rows.emplace(key, r.u64());
+  }
+  return f;
+}
+
 Result<Frame> read_any(ByteReader& r) {
   switch (read_frame(r)) {
     case Report::kind:
@@ -77,6 +120,14 @@ Result<Frame> read_any(ByteReader& r) {
       return Wake{std::string(r.bytes16())};
     case Twice::kind:
       return read_twice(r);
+    case Verify::kind:
+      return Verify{r.u64()};
+    case Verified::kind:
+      return read_verified(r);
+    case Sums::kind:
+      return read_sums(r);
+    case Unequal::kind:
+      return Unequal{r.u64(), r.u64()};
     default:
       return fail(Errc::unsupported, "unknown frame about copies");
   }

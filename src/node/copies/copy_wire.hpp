@@ -105,7 +105,42 @@ struct Twice {
   static constexpr PeerFrame kind = PeerFrame::twice;
   std::vector<std::uint64_t> ids;
 };
-using Frame = std::variant<Report, Rows, Copied, Released, Wake, Twice>;
+/// `cluster verify` asks a home to compare its copies.
+struct Verify {
+  static constexpr PeerFrame kind = PeerFrame::copy_verify;
+  std::uint64_t id = 0;
+};
+/// What a home has found of one copy.
+struct Finding {
+  enum class Outcome : std::uint8_t { compared, incomplete, silent };
+
+  std::string keeper;
+  Outcome outcome = Outcome::incomplete;
+  std::uint64_t rows = 0;
+  std::uint64_t unequal = 0;
+};
+struct Verified {
+  static constexpr PeerFrame kind = PeerFrame::copy_verified;
+  std::uint64_t id = 0;
+  bool done = false;  ///< false: the home is still at work, and has no findings
+  std::vector<Finding> findings{};
+};
+/// The rows of a journal in [from, to), behind all Rows so far.
+struct Sums {
+  static constexpr PeerFrame kind = PeerFrame::copy_sums;
+  CopyId copy = 0;
+  std::uint64_t page = 0;
+  std::string from;
+  std::string to;
+  std::map<std::string, std::uint64_t> rows{};  ///< keys, and the hashes of their values
+};
+/// How many rows of that page differ in the copy.
+struct Unequal {
+  static constexpr PeerFrame kind = PeerFrame::copy_unequal;
+  std::uint64_t page = 0;
+  std::uint64_t rows = 0;
+};
+using Frame = std::variant<Report, Rows, Copied, Released, Wake, Twice, Verify, Verified, Sums, Unequal>;
 
 std::string encode(const Frame& frame);
 /// Rows borrow from `bytes`.

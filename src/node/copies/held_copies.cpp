@@ -57,9 +57,11 @@ void HeldCopies::handle(const std::string& node, std::uint64_t incarnation, cons
   if (!rows || f.number != copy.received + 1) return detach(node, f.copy);
   StoreWriter& writer = context_.journal.writer();
   const std::string prefix = rows_of(f.copy).from;
-  for (StoreChange& row : *rows)
+  for (StoreChange& row : *rows) {
+    checks_.note_change(f.copy, row.key);
     row.value ? writer.write(row.area, prefix + row.key, std::move(*row.value))
               : writer.erase(row.area, prefix + row.key);
+  }
   if (copy.complete != f.complete) context_.changed = true;
   copy.complete = f.complete;
   copy.position = f.position;
@@ -68,6 +70,11 @@ void HeldCopies::handle(const std::string& node, std::uint64_t incarnation, cons
   write_head(f.copy, copy);
   unwritten_.emplace_back(copy.last_change, bytes);
   unwritten_bytes_ += bytes;
+}
+
+void HeldCopies::handle(const std::string& node, copy_wire::Sums sums, Now now) {
+  std::string prefix = rows_of(sums.copy).from;
+  checks_.begin(node, std::move(sums), std::move(prefix), now);
 }
 
 void HeldCopies::answer(CopyId id, HeldCopy& copy) {
@@ -111,7 +118,8 @@ void HeldCopies::erase_page() {
   });
 }
 
-void HeldCopies::advance() {
+void HeldCopies::advance(Now now) {
+  checks_.advance(now);
   const std::uint64_t durable = context_.journal.writer().durable();
   for (; !unwritten_.empty() && unwritten_.front().first <= durable; unwritten_.pop_front())
     unwritten_bytes_ -= unwritten_.front().second;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "node/copies/copy_context.hpp"
+#include "node/copies/page_checks.hpp"
 
 namespace meshmq::node {
 
@@ -31,10 +32,11 @@ class HeldCopies {
   /// `damaged`: copies may have holes, and stand for nothing that their homes have.
   void loaded(bool damaged);
   void handle(const std::string& node, std::uint64_t incarnation, const copy_wire::Rows& f);
+  void handle(const std::string& node, copy_wire::Sums sums, Now now);
   /// Nothing more comes from this node, for one copy or (0) for any.
   void detach(const std::string& node, CopyId id = 0);
   void erase(CopyId id);
-  void advance();
+  void advance(Now now);
 
   std::map<CopyId, HeldCopy>& all() { return copies_; }
   const std::map<CopyId, HeldCopy>& all() const { return copies_; }
@@ -57,6 +59,7 @@ class HeldCopies {
 
   CopyContext& context_;
   std::map<CopyId, HeldCopy> copies_;
+  PageChecks checks_{context_};
   std::deque<Erasing> erasing_;
   std::deque<std::pair<std::uint64_t, std::size_t>> unwritten_;  ///< change and bytes
   std::size_t unwritten_bytes_ = 0;

@@ -122,6 +122,18 @@ void SessionCopies::hear(const std::string&, const copy_wire::Twice& f, Now now)
   tell_workers(context_.ports, context_.config.workers, ExpectTwice{twice_ids()});
 }
 
+void SessionCopies::hear(const std::string& node, const copy_wire::Verify& f, Now now) {
+  const auto answer = [this, node](const copy_wire::Verified& found, Now at) {
+    node == context_.config.name ? hear(node, found, at) : context_.send(node, found);
+  };
+  comparisons_.begin(f, answer, now);
+}
+
+void SessionCopies::verify(OperationId operation, const cluster::VerifyReport& tables, Now now) {
+  hear(context_.config.name, verification_.begin(operation, tables, now), now);
+  verification_.advance(now);
+}
+
 std::vector<std::uint64_t> SessionCopies::twice_ids() const {
   std::vector<std::uint64_t> ids;
   ids.reserve(twice_.size());
@@ -194,8 +206,10 @@ void SessionCopies::write_rows(Now now) {
   if (stage_ != Stage::serving) settle(now);
   feeds_.advance(now);
   waking_.advance(now);
+  comparisons_.advance(now);
+  verification_.advance(now);
   if (review_due_ || context_.changed) review(now);
-  held_.advance();
+  held_.advance(now);
 }
 
 void SessionCopies::review(Now now) {

@@ -7,7 +7,9 @@
 
 #include "node/copies/absences.hpp"
 #include "node/copies/copy_census.hpp"
+#include "node/copies/copy_comparisons.hpp"
 #include "node/copies/copy_feeds.hpp"
+#include "node/copies/copy_verification.hpp"
 #include "node/copies/copy_waking.hpp"
 #include "node/copies/held_copies.hpp"
 #include "node/copies/partial_cuts.hpp"
@@ -42,6 +44,9 @@ class SessionCopies final : public ControlPart {
   void write_rows(Now now) override;
   bool answer_waiting(Now) override { return waking_.has_work(); }
 
+  /// Goes on with `cluster verify` behind the tables. Ends in ControlPorts::verified().
+  void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
+
   const CopyFeeds& feeds() const { return feeds_; }
   std::uint64_t sessions_woken() const { return waking_.sessions_woken(); }
 
@@ -54,6 +59,14 @@ class SessionCopies final : public ControlPart {
   void hear(const std::string& node, const copy_wire::Released& f, Now) { held_.detach(node, f.copy); }
   void hear(const std::string& node, const copy_wire::Wake& f, Now now);
   void hear(const std::string& node, const copy_wire::Twice& f, Now now);
+  void hear(const std::string& node, const copy_wire::Verify& f, Now now);
+  void hear(const std::string& node, const copy_wire::Verified& f, Now now) {
+    verification_.handle(node, f, now);
+  }
+  void hear(const std::string& node, copy_wire::Sums& f, Now now) { held_.handle(node, std::move(f), now); }
+  void hear(const std::string& node, const copy_wire::Unequal& f, Now now) {
+    comparisons_.handle(node, f, now);
+  }
 
   void review(Now now);
   void settle(Now now);
@@ -81,6 +94,8 @@ class SessionCopies final : public ControlPart {
   Absences absences_{context_};
   PartialCuts cuts_{context_, census_, absences_};
   CopyWaking waking_;
+  CopyVerification verification_{context_, census_};
+  CopyComparisons comparisons_{context_, feeds_};
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
   bool damaged_ = false;
