@@ -56,6 +56,26 @@ TEST(RouteTable, ExactTopicsOfAnyLengthComeAndGo) {
   }
 }
 
+TEST(SlotSet, HoldsSlotsOnBothSidesOfItsFirstWord) {
+  const auto set_of = [](std::initializer_list<std::uint32_t> values) {
+    SlotSet set;
+    for (const std::uint32_t value : values) set.insert(Slot(value));
+    return set;
+  };
+  SlotSet set = set_of({0, 64});
+  set.unite(set_of({63, 200}));
+  std::vector<std::uint32_t> visited;
+  set.for_each([&](Slot slot) { visited.push_back(slot.value); });
+  EXPECT_EQ(visited, (std::vector<std::uint32_t>{0, 63, 64, 200}));
+  set.intersect(set_of({63, 64}));
+  EXPECT_TRUE(set == set_of({63, 64}));
+  set.erase(Slot(63));
+  set.erase(Slot(1000));
+  EXPECT_TRUE(set.contains(Slot(64)) && !set.contains(Slot(0)) && !set.empty());
+  set.erase(Slot(64));
+  EXPECT_TRUE(set.empty() && set == SlotSet());
+}
+
 TEST(SlotSetPool, EqualSetsAreStoredOnceAndFreed) {
   SlotSetPool pool;
   SlotSetId a = pool.with(0, Slot(3));

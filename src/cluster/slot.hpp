@@ -1,6 +1,8 @@
 #pragma once
 // Destinations of a message inside a node's route table.
 
+#include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -13,64 +15,67 @@ namespace meshmq::cluster {
 /// first met. A slot is never given to another node while the process lives.
 using Slot = StrongId<struct SlotTag, std::uint32_t>;
 
-/// A set of slots; grows as needed and is meant to be reused (clear() keeps the memory).
+/// A set of slots; grows as needed and is meant to be reused (clear() keeps the memory). The first 64 need no
+/// memory and no loop: most clusters have no more.
 class SlotSet {
  public:
   void clear() {
-    for (std::uint64_t& word : words_) word = 0;
+    first_ = 0;
+    more_.clear();
   }
   void insert(Slot slot) {
-    const std::size_t word = slot.value / 64;
-    if (word >= words_.size()) words_.resize(word + 1, 0);
-    words_[word] |= bit(slot);
+    const std::size_t index = slot.value / 64;
+    if (index > more_.size()) more_.resize(index, 0);
+    (index == 0 ? first_ : more_[index - 1]) |= bit(slot);
   }
   void erase(Slot slot) {
-    const std::size_t word = slot.value / 64;
-    if (word < words_.size()) words_[word] &= ~bit(slot);
+    const std::size_t index = slot.value / 64;
+    if (index <= more_.size()) (index == 0 ? first_ : more_[index - 1]) &= ~bit(slot);
   }
-  bool contains(Slot slot) const {
-    const std::size_t word = slot.value / 64;
-    return word < words_.size() && (words_[word] & bit(slot)) != 0;
-  }
+  bool contains(Slot slot) const { return (word(slot.value / 64) & bit(slot)) != 0; }
   bool empty() const {
-    for (const std::uint64_t word : words_) {
-      if (word != 0) return false;
-    }
-    return true;
+    return first_ == 0 && (more_.empty() || std::all_of(more_.begin(), more_.end(),
+                                                        [](std::uint64_t one) { return one == 0; }));
   }
   void unite(const SlotSet& other) {
-    if (other.words_.size() > words_.size()) words_.resize(other.words_.size(), 0);
-    for (std::size_t i = 0; i < other.words_.size(); ++i) words_[i] |= other.words_[i];
+    first_ |= other.first_;
+    if (other.more_.empty()) return;
+    if (other.more_.size() > more_.size()) more_.resize(other.more_.size(), 0);
+    for (std::size_t i = 0; i < other.more_.size(); ++i) more_[i] |= other.more_[i];
   }
   /// Keeps only what `mask` holds too.
   void intersect(const SlotSet& mask) {
-    for (std::size_t i = 0; i < words_.size(); ++i) words_[i] &= i < mask.words_.size() ? mask.words_[i] : 0;
+    first_ &= mask.first_;
+    for (std::size_t i = 0; i < more_.size(); ++i) more_[i] &= mask.word(i + 1);
   }
   /// Calls visit(Slot) in ascending order.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (std::size_t i = 0; i < words_.size(); ++i) {
-      for (std::uint64_t word = words_[i]; word != 0; word &= word - 1) {
-        visit(Slot(static_cast<std::uint32_t>(i * 64 + static_cast<std::size_t>(__builtin_ctzll(word)))));
-      }
+    std::uint64_t rest = first_;
+    for (std::size_t index = 0;; rest = more_[index++]) {
+      for (; rest != 0; rest &= rest - 1)
+        visit(
+            Slot(static_cast<std::uint32_t>(index * 64 + static_cast<std::size_t>(std::countr_zero(rest)))));
+      if (index >= more_.size()) return;
     }
   }
   /// Equal sets are equal whatever their spare words.
   friend bool operator==(const SlotSet& a, const SlotSet& b) {
-    const std::size_t words = a.words_.size() > b.words_.size() ? a.words_.size() : b.words_.size();
-    for (std::size_t i = 0; i < words; ++i) {
-      const std::uint64_t x = i < a.words_.size() ? a.words_[i] : 0;
-      const std::uint64_t y = i < b.words_.size() ? b.words_[i] : 0;
-      if (x != y) return false;
+    for (std::size_t index = 0; index <= std::max(a.more_.size(), b.more_.size()); ++index) {
+      if (a.word(index) != b.word(index)) return false;
     }
     return true;
   }
-  const std::vector<std::uint64_t>& words() const { return words_; }
 
  private:
   static std::uint64_t bit(Slot slot) { return std::uint64_t{1} << (slot.value % 64); }
+  std::uint64_t word(std::size_t index) const {
+    if (index == 0) return first_;
+    return index <= more_.size() ? more_[index - 1] : 0;
+  }
 
-  std::vector<std::uint64_t> words_;
+  std::uint64_t first_ = 0;
+  std::vector<std::uint64_t> more_;
 };
 
 }  // namespace meshmq::cluster

@@ -44,6 +44,26 @@ PacketId id_of_plain_ack(std::string_view bytes) {
                                static_cast<std::uint8_t>(bytes[3]));
 }
 
+/// A PUBLISH without properties, whose topic and packet id are valid in every mode, fills `packet`. All
+/// others are left to BodyDecoder, which also says what is wrong.
+bool decode_plain_publish(std::uint8_t first, std::string_view body, Version version, Packet& packet) {
+  ByteReader in(body);
+  const auto qos = static_cast<QoS>(first >> 1 & 0x03);
+  const std::string_view topic = in.bytes16();
+  const PacketId id = qos == QoS::at_most_once ? 0 : in.u16();
+  const bool has_properties = version == Version::v5 && in.u8() != 0;
+  if (!in.ok() || has_properties || topic.empty() || (id == 0 && qos != QoS::at_most_once)) return false;
+  if (const TopicText found = check_topic_text(topic); found.name != NameText::valid || found.has_wildcard)
+    return false;
+  packet.emplace<Publish>(Publish{.topic = topic,
+                                  .payload = in.rest(),
+                                  .packet_id = id,
+                                  .qos = qos,
+                                  .dup = (first & 0x08) != 0 && id != 0,
+                                  .retain = (first & 0x01) != 0});
+  return true;
+}
+
 }  // namespace
 
 DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& options) {
@@ -59,6 +79,11 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
     result.size = size;
     return result;
   };
+  const auto take = [&result](std::size_t size) {
+    result.status = DecodeStatus::packet;
+    result.size = size;
+    return result;
+  };
   const auto fits = [max = options.packet_bytes_max](std::size_t size) { return max == 0 || size <= max; };
 
   if (bytes.empty()) return wait_for(2);
@@ -66,9 +91,7 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
   result.type = static_cast<PacketType>(first >> 4);
   if (const PacketId id = id_of_plain_ack(bytes); id != 0 && fits(plain_ack_bytes)) {
     packet_.emplace<Ack>(Ack{result.type, id});
-    result.status = DecodeStatus::packet;
-    result.size = plain_ack_bytes;
-    return result;
+    return take(plain_ack_bytes);
   }
   if (const Fault fault = check_first_byte(first, options)) return refuse(fault);
 
@@ -88,7 +111,10 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
   }
   if (bytes.size() < total) return wait_for(total);
 
-  BodyDecoder body(*this, bytes.substr(header.bytes, header.remaining), first & 0x0F, options);
+  const std::string_view rest = bytes.substr(header.bytes, header.remaining);
+  if (result.type == PacketType::publish && decode_plain_publish(first, rest, options.version, packet_))
+    return take(total);
+  BodyDecoder body(*this, rest, first & 0x0F, options);
   Fault fault = body.decode(result.type);
   result.answer_version = body.answer_version();
   if (!fault && bad_length && result.answer_version == Version::v5) {
@@ -97,10 +123,7 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
   if (!fault && result.type == PacketType::connect) {
     fault = check_connect_flags(first, result.answer_version, options.strict);
   }
-  if (fault) return refuse(fault);
-  result.status = DecodeStatus::packet;
-  result.size = total;
-  return result;
+  return fault ? refuse(fault) : take(total);
 }
 
 Fault BodyDecoder::decode(PacketType type) {

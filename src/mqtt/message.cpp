@@ -3,6 +3,7 @@
 #include <new>
 
 #include "base/assert.hpp"
+#include "base/block_cache.hpp"
 #include "base/bytes.hpp"
 
 namespace meshmq::mqtt {
@@ -38,12 +39,13 @@ MessagePtr Message::make(const MessageParts& parts) {
                 "MQTT strings have 16-bit lengths");
   const std::size_t size = sizeof(Message) + parts.topic.size() + parts.payload.size() +
                            parts.properties.size() + parts.publisher.size();
-  return MessagePtr::adopt(new (::operator new(size)) Message(parts));
+  return MessagePtr::adopt(new (BlockCache::allocate(size)) Message(parts));
 }
 
 void Message::destroy(const Message* message) {
+  const std::size_t size = message->footprint();
   message->~Message();
-  ::operator delete(const_cast<Message*>(message));
+  BlockCache::release(const_cast<Message*>(message), size);
 }
 
 std::uint32_t Message::remaining_expiry_s(WallMillis now) const {

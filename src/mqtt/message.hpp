@@ -93,7 +93,9 @@ class Message {
 
   void add_ref() const { refs_.fetch_add(1, std::memory_order_relaxed); }
   void release() const {
-    if (refs_.fetch_sub(1, std::memory_order_acq_rel) == 1) destroy(this);
+    // The only holder needs no locked instruction.
+    if (refs_.load(std::memory_order_acquire) == 1 || refs_.fetch_sub(1, std::memory_order_acq_rel) == 1)
+      destroy(this);
   }
 
   Message(const Message&) = delete;

@@ -72,7 +72,7 @@ void Acknowledging::note_acknowledged(const Session& session, const InflightEntr
     world_.observation.acknowledged(session, message, entry.sent_at, now);
 }
 
-void Acknowledging::done(Session& session, InflightEntry& entry, Now now) {
+[[gnu::always_inline]] inline void Acknowledging::done(Session& session, InflightEntry& entry, Now now) {
   if (session.journal) session.journal->prompt = now.mono - entry.sent_at < SessionJournal::reader_wait;
   world_.journal.acknowledge(session, entry.outgoing);
   session.inflight.remove(entry);

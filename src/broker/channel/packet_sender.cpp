@@ -131,8 +131,6 @@ void PacketSender::resume(Channel& channel, PauseReason reason) {
 
 /// CONNACK and DISCONNECT frame a connection: neither waits for what its session writes.
 bool PacketSender::defer(Channel& channel, std::string_view packet) {
-  if (channel.session == nullptr || !channel.session->defers_packets()) [[likely]]
-    return false;
   const auto type = static_cast<PacketType>(static_cast<std::uint8_t>(packet.front()) >> 4);
   if (type == PacketType::connack || type == PacketType::disconnect) return false;
   SessionJournal::defer(*channel.session, frame_of(packet), 0);
@@ -140,18 +138,19 @@ bool PacketSender::defer(Channel& channel, std::string_view packet) {
   return true;
 }
 
-void PacketSender::small(Channel& channel, std::string_view packet) {
-  if (defer(channel, packet)) return;
+[[gnu::always_inline]] inline void PacketSender::small(Channel& channel, std::string_view packet) {
+  if (defers(channel) && defer(channel, packet)) return;
   sent(channel, packet.size(), output_.send_small(channel.conn, packet));
 }
 
 void PacketSender::large(Channel& channel, std::string_view packet) {
   if (packet.size() <= small_packet_bytes_max) return small(channel, packet);
-  if (defer(channel, packet)) return;
+  if (defers(channel) && defer(channel, packet)) return;
   sent(channel, packet.size(), output_.send(channel.conn, frame_of(packet), 0));
 }
 
-void PacketSender::sent(Channel& channel, std::size_t bytes, std::size_t bytes_waiting) {
+[[gnu::always_inline]] inline void PacketSender::sent(Channel& channel, std::size_t bytes,
+                                                      std::size_t bytes_waiting) {
   metrics_.bytes_sent += bytes;
   ++metrics_.packets_sent;
   if (channel.session == nullptr) return;

@@ -52,6 +52,9 @@ class PacketSender {
   /// `packet` with its reason string, if that may be sent.
   template <class Packet>
   void explained(Channel& channel, Packet packet, mqtt::Version version, std::string_view text);
+  static bool defers(const Channel& channel) {
+    return channel.session != nullptr && channel.session->defers_packets();
+  }
   /// Packets that have to wait for the disk are taken: true.
   bool defer(Channel& channel, std::string_view packet);
   void small(Channel& channel, std::string_view packet);

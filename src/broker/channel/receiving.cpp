@@ -121,7 +121,7 @@ void Receiving::handle_broken(Channel& channel, const mqtt::DecodeResult& result
                    now);
 }
 
-Verdict Receiving::handle_packet(Channel& channel, PacketType type, Now now) {
+[[gnu::always_inline]] inline Verdict Receiving::handle_packet(Channel& channel, PacketType type, Now now) {
   Metrics& metrics = world_.metrics;
   const mqtt::Packet& packet = decoder_.packet();
   if (channel.state == ChannelState::connected) {
@@ -160,7 +160,8 @@ Verdict Receiving::handle_packet(Channel& channel, PacketType type, Now now) {
   }
 }
 
-Verdict Receiving::handle_ack(Channel& channel, const mqtt::Ack& packet, Now now) {
+[[gnu::always_inline]] inline Verdict Receiving::handle_ack(Channel& channel, const mqtt::Ack& packet,
+                                                            Now now) {
   Metrics& metrics = world_.metrics;
   switch (packet.type) {
     case PacketType::puback:

@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <new>
 #include <string_view>
 
+#include "base/block_cache.hpp"
 #include "base/intrusive_ptr.hpp"
 #include "mqtt/message.hpp"
 
@@ -19,7 +21,9 @@ using FramePtr = IntrusivePtr<Frame>;
 class Frame {
  public:
   /// Room for `size` bytes, to be filled through data() before sharing.
-  static FramePtr make(std::size_t size);
+  static FramePtr make(std::size_t size) {
+    return FramePtr::adopt(new (BlockCache::allocate(sizeof(Frame) + size)) Frame(size));
+  }
   /// Lets the payload of `message` follow the bytes, without a copy.
   void set_tail(const mqtt::Message& message) {
     tail_ = mqtt::MessagePtr(&message);
@@ -43,7 +47,11 @@ class Frame {
 
  private:
   explicit Frame(std::size_t size) : size_(static_cast<std::uint32_t>(size)), own_size_(size_) {}
-  static void destroy(Frame* frame);
+  [[gnu::noinline]] static void destroy(Frame* frame) {
+    const std::size_t bytes = sizeof(Frame) + frame->own_size_;
+    frame->~Frame();
+    BlockCache::release(frame, bytes);
+  }
 
   std::uint32_t refs_ = 1;
   std::uint32_t size_;

@@ -39,8 +39,9 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
   return true;
 }
 
-bool Delivery::deliver_qos0(Session& session, const mqtt::MessagePtr& message, Grant grant,
-                            const SubscriptionIds& ids, PublishFrames& frames, Now now) {
+[[gnu::always_inline]] inline bool Delivery::deliver_qos0(Session& session, const mqtt::MessagePtr& message,
+                                                          Grant grant, const SubscriptionIds& ids,
+                                                          PublishFrames& frames, Now now) {
   if (!has_room(session) || qos0_waits(session)) {
     const bool may_wait = keeps_qos0(session, message->topic());
     if (may_wait) {
@@ -127,10 +128,10 @@ bool Delivery::takes_retained(Session& session, std::size_t count) {
 }
 
 void Delivery::pump(Session& session, Now now) {
-  pump_parked(session, now);
+  if (session.inflight.parked() != 0) pump_parked(session, now);
   if (session.inflight.parked() != 0) return;
-  pump_queue(session, now);
-  if (!session.has_waiting()) pump_retained(session, now);
+  if (session.queue) pump_queue(session, now);
+  if (session.retained_backlog && !session.has_waiting()) pump_retained(session, now);
 }
 
 void Delivery::resume(Session& session, Now now) {
@@ -190,7 +191,8 @@ void Delivery::unsee(TopicView& view, TopicForm topic) {
   if (topic.alias != 0 && !topic.alias_known) view.aliases->forget(topic.alias);
 }
 
-void Delivery::send(Session& session, const FramePtr& frame, mqtt::PacketId packet_id) {
+[[gnu::always_inline]] inline void Delivery::send(Session& session, const FramePtr& frame,
+                                                  mqtt::PacketId packet_id) {
   ++session.traffic.publishes_sent;
   if (session.defers_packets()) [[unlikely]]
     return defer(session, frame, packet_id);
@@ -305,7 +307,6 @@ void Delivery::send_pubrel(Session& session, mqtt::PacketId packet_id) {
 }
 
 void Delivery::pump_parked(Session& session, Now now) {
-  if (session.inflight.parked() == 0) return;
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (!entry->parked) continue;
     if (!can_send(session, QoS::at_least_once)) return;
@@ -317,7 +318,6 @@ void Delivery::pump_parked(Session& session, Now now) {
 }
 
 void Delivery::pump_queue(Session& session, Now now) {
-  if (!session.queue) return;
   while (!session.queue->empty() && can_send(session, session.queue->front().qos)) {
     if (session.queue->front().paged) return journal_.want_page(session);
     const mqtt::Message& message = *session.queue->front().message;
@@ -328,7 +328,6 @@ void Delivery::pump_queue(Session& session, Now now) {
 }
 
 void Delivery::pump_retained(Session& session, Now now) {
-  if (!session.retained_backlog) return;
   while (const Outgoing* next = session.retained_backlog->next()) {
     if (!can_send(session, next->qos)) break;
     send_fresh(session, session.retained_backlog->pop_front(), now);

@@ -95,7 +95,8 @@ bool Dispatcher::is_publisher(const mqtt::Message& message, const Subscriber& su
   return true;
 }
 
-std::size_t Dispatcher::fan_out(SubscriberList& list, const mqtt::MessagePtr& message, Now now) {
+[[gnu::always_inline]] inline std::size_t Dispatcher::fan_out(SubscriberList& list,
+                                                              const mqtt::MessagePtr& message, Now now) {
   constexpr std::size_t ahead = 8;
   const auto subscribers = list.all();
   std::size_t count = 0;

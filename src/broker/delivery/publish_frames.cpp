@@ -9,7 +9,7 @@
 namespace meshmq::broker {
 
 FramePtr encode_publish(const mqtt::Message& message, PublishForm form, const SubscriptionIds& ids,
-                        WallMillis now, TopicForm topic) {
+                        WallMillis now, const TopicForm& topic) {
   const std::string_view shown = message.topic().substr(topic.hidden);
   const mqtt::Publish publish{.topic = topic.alias_known ? std::string_view() : shown,
                               .payload = message.payload(),
@@ -56,14 +56,14 @@ std::uint64_t PublishFrames::finish() {
   return metrics_.messages_delivered - delivered_before_;
 }
 
-void PublishFrames::fill(Slot& slot, PublishForm form, const SubscriptionIds& ids, TopicForm topic) {
+void PublishFrames::fill(Slot& slot, PublishForm form, const SubscriptionIds& ids, const TopicForm& topic) {
   slot.frame = encode_publish(*message_, form, ids, now_.wall, topic);
   slot.size = slot.frame ? slot.frame->size() : SIZE_MAX;
   slot.qos = form.qos;
   slot.used = true;
 }
 
-void PublishFrames::flush(Slot& slot) {
+[[gnu::always_inline]] inline void PublishFrames::flush(Slot& slot) {
   count_publish_sent(metrics_, slot.qos, slot.sent == 0 ? 0 : slot.size, slot.sent);
   metrics_.messages_delivered += slot.sent;
   slot = Slot{};

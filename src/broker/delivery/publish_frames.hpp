@@ -36,7 +36,7 @@ struct TopicForm {
 
 /// A fresh frame; nullptr if MQTT cannot express a packet of that size.
 FramePtr encode_publish(const mqtt::Message& message, PublishForm form, const SubscriptionIds& ids,
-                        WallMillis now, TopicForm topic = {});
+                        WallMillis now, const TopicForm& topic = {});
 
 /// Adds one PUBLISH to everything that counts packets, bytes and messages; `times` times.
 void count_publish_sent(Metrics& metrics, mqtt::QoS qos, std::size_t bytes, std::uint64_t times);
@@ -88,7 +88,7 @@ class PublishFrames {
     const std::size_t is_v5 = form.version == mqtt::Version::v5 ? 1 : 0;
     return (static_cast<std::size_t>(form.qos) * 2 + is_v5) * 2 + (form.retain ? 1 : 0);
   }
-  void fill(Slot& slot, PublishForm form, const SubscriptionIds& ids, TopicForm topic = {});
+  void fill(Slot& slot, PublishForm form, const SubscriptionIds& ids, const TopicForm& topic = {});
   void flush(Slot& slot);
 
   Metrics& metrics_;

@@ -39,12 +39,6 @@ bool Inflight::restore(mqtt::PacketId packet_id, InflightState state, Outgoing o
   return true;
 }
 
-InflightEntry* Inflight::find(mqtt::PacketId packet_id) {
-  if (capacity_ == 0 || packet_id == 0) return nullptr;
-  InflightEntry& entry = slot(packet_id);
-  return entry.packet_id == packet_id ? &entry : nullptr;
-}
-
 void Inflight::remove(InflightEntry& entry) {
   if (entry.parked) --parked_;
   --size_;

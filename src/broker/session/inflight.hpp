@@ -46,7 +46,11 @@ class Inflight {
   /// Takes a fresh packet id. Not when full().
   InflightEntry& add(Outgoing&& outgoing, TimePoint now);
   /// The entry with this id, or nullptr.
-  InflightEntry* find(mqtt::PacketId packet_id);
+  InflightEntry* find(mqtt::PacketId packet_id) {
+    if (capacity_ == 0 || packet_id == 0) return nullptr;
+    InflightEntry& entry = slot(packet_id);
+    return entry.packet_id == packet_id ? &entry : nullptr;
+  }
   void remove(InflightEntry& entry);
   /// [MQTT-4.3.3-1] PUBREC came: the message is delivered, PUBREL will be repeated instead.
   void received(InflightEntry& entry, TimePoint now);

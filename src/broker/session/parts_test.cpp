@@ -41,6 +41,7 @@ TEST(Ring, IsAQueueThatGrows) {
 }
 
 TEST(Frame, OfAnySizeIsReusedAndFreed) {
+  const BlockCache cache;
   std::vector<FramePtr> frames;
   for (int round = 0; round < 3; ++round) {
     for (std::size_t size = 0; size < 3000; size += 7) {

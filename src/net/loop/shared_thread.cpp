@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "net/loop/worker_loop.hpp"
 
@@ -95,6 +96,7 @@ void SharedThread::lend(std::uint16_t worker) {
   const std::future<void> back = promise.get_future();
   loans_.put({worker, std::move(promise)});
   host_.poller().wake();
+  BlockCache::trim();
   back.wait();
 }
 

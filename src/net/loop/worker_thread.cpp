@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/block_cache.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/shared_thread.hpp"
 #include "net/loop/worker_loop.hpp"
@@ -65,6 +66,7 @@ Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
   try {
     const SignalsBlocked blocked;
     thread_ = std::thread([this] {
+      const BlockCache blocks;
       shared_ ? shared_->run() : loop_->run();
       loop_->clean_up();
     });

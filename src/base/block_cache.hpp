@@ -1,0 +1,63 @@
+#pragma once
+// Small blocks of memory that a thread has freed, for its next messages and frames.
+
+#include <array>
+#include <cstddef>
+#include <new>
+
+namespace meshmq {
+
+/// A turn frees blocks by the thousand, far more than malloc's own cache of a thread holds, and another
+/// worker may have made them. A thread that has no BlockCache goes to malloc. Thread rule: it serves the
+/// thread that made it; a block may be released on any.
+class BlockCache {
+ public:
+  static constexpr std::size_t kept_bytes_max = 1024 * 1024;
+
+  BlockCache();
+  ~BlockCache();
+  BlockCache(const BlockCache&) = delete;
+  BlockCache& operator=(const BlockCache&) = delete;
+
+  static void* allocate(std::size_t bytes) {
+    const std::size_t index = class_of(bytes);
+    if (index >= class_count) return ::operator new(bytes);
+    return here != nullptr && here->lists_[index] != nullptr ? here->take(index)
+                                                             : ::operator new(bytes_of(index));
+  }
+  /// `bytes`: as they were allocated.
+  static void release(void* block, std::size_t bytes) {
+    const std::size_t index = class_of(bytes);
+    if (index >= class_count || here == nullptr || here->kept_bytes_ >= kept_bytes_max)
+      return ::operator delete(block);
+    here->lists_[index] = new (block) Block{here->lists_[index]};
+    here->kept_bytes_ += bytes_of(index);
+  }
+  /// Gives what the calling thread keeps back to malloc.
+  static void trim();
+  static std::size_t kept_bytes() { return here == nullptr ? 0 : here->kept_bytes_; }
+
+ private:
+  struct Block {
+    Block* next;
+  };
+
+  // Classes are the sizes that glibc hands out, so rounding up costs no memory.
+  static constexpr std::size_t class_count = 64;
+  static constexpr std::size_t class_of(std::size_t bytes) { return (bytes + 7) / 16; }
+  static constexpr std::size_t bytes_of(std::size_t index) { return index * 16 + 8; }
+
+  Block* take(std::size_t index) {
+    Block* block = lists_[index];
+    lists_[index] = block->next;
+    kept_bytes_ -= bytes_of(index);
+    return block;
+  }
+
+  static inline constinit thread_local BlockCache* here = nullptr;
+
+  std::array<Block*, class_count> lists_{};
+  std::size_t kept_bytes_ = 0;
+};
+
+}  // namespace meshmq
