@@ -11,6 +11,8 @@ export const zhSettings: Record<string, string> = {
     "写入该目录的数据何时能经受断电：on：在答复已保存之前；interval、off：稍后。仅进程崩溃时，任何设置都不会丢失数据",
   "How much later, with interval": "使用 interval 时延后多久写盘",
   "Worker threads; 0: one for each core": "工作线程数；0：每个 CPU 核一个",
+  "Many small reads and writes share a system call, where the kernel allows io_uring":
+    "内核允许 io_uring 时，多个小的读写共用一次系统调用",
   "Messages waiting for one worker before publishers are slowed":
     "等待同一个工作线程处理的消息数，超过后发布者会被减速",
   "The same in bytes": "等待同一个工作线程处理的字节数，超过后发布者会被减速",

@@ -193,6 +193,7 @@ struct Config {
   std::string data_dir;
   std::size_t mailbox_messages = 0;
   std::size_t mailbox_bytes = 0;
+  bool io_uring = true;
   Mesh mesh;
   cluster::DiscoverySources discovery;
   Access access;

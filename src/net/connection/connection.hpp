@@ -62,6 +62,7 @@ struct Connection {
   bool pressed : 1 = false;    ///< its output was above half of the limit: the broker waits for drained()
   bool known : 1 = false;      ///< to the broker
   bool choked : 1 = false;     ///< not read: it does not take the answers of its stage
+  bool bulky : 1 = false;      ///< its last read was too large for a batch
   Readiness watched{};         ///< at least what it waits for
 };
 static_assert(ShutdownCause::count <= 32, "Connection::cause holds five bits");

@@ -39,7 +39,7 @@ void ConnectionTable::on_ready(std::uint32_t id, Readiness ready) {
   // A watch ends only when it disturbs: most pauses are over before, and cost no system call.
   if ((ready.read && !c->reading) || (ready.write && !c->writing)) watch(*c);
   if (ready.write && c->writing) on_writable(*c);
-  if (ready.read && c->reading) on_readable(*c);
+  if (ready.read && c->reading) read_soon(*c);
 }
 
 void ConnectionTable::on_writable(Connection& c) {
@@ -59,12 +59,7 @@ void ConnectionTable::on_readable(Connection& c) {
   char* const input =
       in_place ? c.unread.buffer().prepare(input_bytes_max) : input_.get() + carried_bytes_max;
   const ssize_t size = ::recv(c.socket.get(), input, input_bytes_max, MSG_DONTWAIT);
-  counters_.receive_calls.add();
-  if (size > 0) {
-    counters_.bytes_received.add(static_cast<std::size_t>(size));
-    c.traffic.bytes_received += static_cast<std::size_t>(size);
-    ++c.traffic.reads;
-    turn_read_ += static_cast<std::size_t>(size);
+  if (count_read(c, size < 0 ? -errno : size)) {
     const std::string_view bytes(input, static_cast<std::size_t>(size));
     if (in_place) {
       c.unread.buffer().commit(bytes.size());
@@ -74,12 +69,28 @@ void ConnectionTable::on_readable(Connection& c) {
     } else {
       feed(c, bytes);
     }
-  } else if (size == 0 || (errno != EAGAIN && errno != EINTR)) {
-    c.state = State::gone;
-    c.cause = size == 0 ? ShutdownCause::tcp_closed : ShutdownCause::tcp_error;
-    mark_dirty(c);
   }
   if (takes_input(c)) wait_readable(c);
+}
+
+/// `result`: bytes, or minus the errno. Returns whether there are bytes.
+bool ConnectionTable::count_read(Connection& c, ssize_t result) {
+  counters_.receive_calls.add();
+  if (result > 0) {
+    const auto size = static_cast<std::size_t>(result);
+    counters_.bytes_received.add(size);
+    c.traffic.bytes_received += size;
+    ++c.traffic.reads;
+    c.bulky = size >= SocketBatch::call_bytes_max;
+    turn_read_ += size;
+    return true;
+  }
+  // A connection that takes no input any more finds its end with the next read, or has one already.
+  if (result == -EAGAIN || result == -EINTR || !takes_input(c)) return false;
+  c.state = State::gone;
+  c.cause = result == 0 ? ShutdownCause::tcp_closed : ShutdownCause::tcp_error;
+  mark_dirty(c);
+  return false;
 }
 
 /// Moves what is unread in front of the input, where that copies less than appending the input to it.
@@ -156,13 +167,17 @@ void ConnectionTable::write(Connection& c) {
 /// False: no more for now.
 bool ConnectionTable::write_once(Connection& c) {
   c.output.gather(gather_);
-  const ssize_t size = transmit(c, gather_.parts(), gather_.part_count());
-  if (size < 0) return false;
-  if (size > 0) {
-    counters_.packets_sent.add(c.output.consume(pool_, static_cast<std::size_t>(size)));
-    if (static_cast<std::size_t>(size) == gather_.bytes()) return true;
+  return consume_output(c, transmit(c, gather_.parts(), gather_.part_count()), gather_.bytes());
+}
+
+/// `written`: as from transmit(). Returns whether the kernel has taken all.
+bool ConnectionTable::consume_output(Connection& c, ssize_t written, std::size_t offered) {
+  if (written < 0) return false;
+  if (written > 0) {
+    counters_.packets_sent.add(c.output.consume(pool_, static_cast<std::size_t>(written)));
+    if (static_cast<std::size_t>(written) == offered) return true;
   }
-  await_room(c, size > 0);
+  await_room(c, written > 0);
   return false;
 }
 
@@ -176,14 +191,19 @@ ssize_t ConnectionTable::transmit(Connection& c, const iovec* parts, std::size_t
   // send() spares the kernel two copies of arguments.
   const ssize_t size = count == 1 ? ::send(c.socket.get(), parts->iov_base, parts->iov_len, flags)
                                   : ::sendmsg(c.socket.get(), &message, flags);
+  return count_write(c, size < 0 ? -errno : size);
+}
+
+/// `result`: bytes, or minus the errno. Returns what transmit() does.
+ssize_t ConnectionTable::count_write(Connection& c, ssize_t result) {
   counters_.send_calls.add();
-  if (size >= 0) {
-    counters_.bytes_sent.add(static_cast<std::size_t>(size));
-    c.traffic.bytes_sent += static_cast<std::size_t>(size);
+  if (result >= 0) {
+    counters_.bytes_sent.add(static_cast<std::size_t>(result));
+    c.traffic.bytes_sent += static_cast<std::size_t>(result);
     ++c.traffic.writes;
-    return size;
+    return result;
   }
-  if (errno == EAGAIN || errno == EINTR) return 0;
+  if (result == -EAGAIN || result == -EINTR) return 0;
   drop_output(c);
   if (c.state == State::open || c.state == State::opening) {
     c.state = State::gone;

@@ -11,12 +11,13 @@
 namespace meshmq::net {
 
 ConnectionTable::ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max,
-                                 Duration linger, Logger log)
+                                 Duration linger, bool io_uring, Logger log)
     : watcher_(poller, [this](std::uint32_t id, Readiness ready) { on_ready(id, ready); }),
       host_(host),
       pressure_bytes_(output_bytes_max / 2),
       linger_(linger),
-      log_(log) {}
+      log_(log),
+      batch_(io_uring) {}
 
 ConnectionTable::~ConnectionTable() {
   close_all();
@@ -71,6 +72,8 @@ Connection& ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
 }
 
 void ConnectionTable::adopt(MovedConnection connection) {
+  // A client's last words on its old connection come before its new CONNECT.
+  read_gathered();
   if (connection.ledger->ended.load(std::memory_order_relaxed)) {
     connection.ledger->connections.fetch_sub(1, std::memory_order_relaxed);
     return;
@@ -210,6 +213,7 @@ void ConnectionTable::close_all() {
   dirty_.clear();
   backlog_.clear();
   resumed_.clear();
+  readable_.clear();
   timed_.clear();
   dead_.clear();
   connections_.clear();
@@ -309,6 +313,7 @@ bool ConnectionTable::flush() {
   if (backlog_.empty()) queued_bytes_ = 0;
   pressed_ = false;
   std::swap(dirty_, flushing_);
+  if (flushing_.size() >= SocketBatch::calls_min && batch_.has_ring()) write_together(flushing_);
   for (Connection* c : flushing_) {
     turn_flushed_ = true;
     note_served(*c);

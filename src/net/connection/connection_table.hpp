@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/io/counter.hpp"
+#include "net/io/socket_batch.hpp"
 #include "net/io/unique_fd.hpp"
 #include "net/stages/stage.hpp"
 
@@ -61,11 +63,14 @@ struct ConnectionCounters {
 class ConnectionTable final : public broker::Output {
  public:
   ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max, Duration linger,
-                  Logger log);
+                  bool io_uring, Logger log);
   ~ConnectionTable() override;
 
   /// A non-blocking socket, from a listener or from another worker, counted in its ledger.
   void adopt(MovedConnection connection);
+
+  /// Reads the connections that were reported readable and wait for a batch. Due behind the poller's events.
+  void read_gathered();
 
   /// Lets resumed connections go on, writes what is queued and ends what is to end. All of that calls the
   /// broker, which may queue more; returns whether it was called.
@@ -156,6 +161,7 @@ class ConnectionTable final : public broker::Output {
   void watch(Connection& c);
   void on_ready(std::uint32_t id, Readiness ready);
   void on_readable(Connection& c);
+  bool count_read(Connection& c, ssize_t result);
   void on_writable(Connection& c);
   static std::string_view behind_unread(Connection& c, char* input, std::size_t size);
   void receive(Connection& c, std::string_view bytes);
@@ -164,10 +170,18 @@ class ConnectionTable final : public broker::Output {
   void throw_away_input(Connection& c);
   void write(Connection& c);
   bool write_once(Connection& c);
+  bool consume_output(Connection& c, ssize_t written, std::size_t offered);
   ssize_t transmit(Connection& c, const iovec* parts, std::size_t count);
+  ssize_t count_write(Connection& c, ssize_t result);
   void await_room(Connection& c, bool progress);
   void drop_output(Connection& c);
   void write_all_dirty();
+
+  // --- small reads and writes of many connections (connection_batches.cpp)
+  void read_soon(Connection& c);
+  void take_read(Connection& c, const SocketCall& read);
+  void write_together(std::span<Connection* const> connections);
+  void write_batch();
 
   // --- bytes of connections with a stage (connection_stage.cpp)
   void feed(Connection& c, std::string_view bytes);
@@ -197,6 +211,9 @@ class ConnectionTable final : public broker::Output {
   std::vector<broker::ConnId> resumed_;
   std::vector<Connection*> timed_;
   std::vector<Connection*> dead_;
+  std::vector<broker::ConnId> readable_;
+  std::vector<Connection*> batched_;  ///< one for each call of batch_
+  SocketBatch batch_;
 
   std::unique_ptr<char[]> input_ = std::make_unique<char[]>(carried_bytes_max + input_bytes_max);
   OutputPool pool_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "net/loop/shared_thread.hpp"
 
@@ -28,7 +29,8 @@ WorkerLoop::WorkerLoop(WorkerThread& owner, WorkerThreadOptions options, const S
       transport_(transport),
       log_(log),
       pace_(options_.node.broker.tick_interval),
-      connections_(poller_, *this, options_.node.broker.output_bytes_max, options_.linger, log),
+      connections_(poller_, *this, options_.node.broker.output_bytes_max, options_.linger, options_.io_uring,
+                   log),
       links_(poller_, *this, options_.node.link_bytes_max),
       doorbell_([this] {
         if (!SharedThread::rouse_here(*this)) poller_.wake();
@@ -94,12 +96,13 @@ void WorkerLoop::handle_events() {
   while (poller_.has_events()) {
     poller_.handle_next();
     if (!in_turn_) continue;
-    if (connections_.turn_is_full() || links_.turn_is_full()) return;
+    if (connections_.turn_is_full() || links_.turn_is_full()) break;
     if (!routes_.awaited()) continue;
     // Retained messages that were matched before the commit reach the control thread before it looks them up.
     control_.put(to_control_);
     routes_.refresh();
   }
+  connections_.read_gathered();
 }
 
 /// Input that has come meanwhile joins a busy turn: looking for it costs less than another round of writes.
@@ -230,6 +233,7 @@ void WorkerLoop::set_tick() {
     has_chores_ = true;
     worker_->tick(turn());
     connections_.tick(turn());
+    BlockCache::trim();
     set_tick();
   });
 }

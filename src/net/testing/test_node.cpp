@@ -25,6 +25,7 @@ TestNode::TestNode(TestNodeOptions options)
     worker.seed = 7U + i;
     worker.mailbox = options.mailbox;
     worker.sharing = options.sharing;
+    worker.io_uring = options.io_uring;
     worker.linger = options.linger;
     workers_.push_back(
         std::make_unique<WorkerThread>(std::move(worker), routes_, control_, transport_, Logger()));

@@ -24,6 +24,7 @@ struct TestNodeOptions {
   ListenerOptions listener;
   MailboxLimits mailbox;
   SharingLimits sharing;
+  bool io_uring = true;
   Duration linger = std::chrono::seconds(5);
 };
 
