@@ -163,7 +163,8 @@ def storm(programs: pathlib.Path, settings: Settings, names: int) -> Storm:
     """Without names nobody comes."""
     seen = Storm()
     with contextlib.ExitStack() as sockets:
-        node, idle = (sockets.enter_context(node_with(programs, keys)) for keys in (settings | ONE_WORKER, {}))
+        node = sockets.enter_context(node_with(programs, settings | ONE_WORKER))
+        idle = sockets.enter_context(node_with(programs, {}))
         pin(node.pid, [NODE_CORE])
         for pid in (idle.pid, os.getpid()):
             pin(pid, OTHER_CORES)
@@ -183,7 +184,7 @@ def storm(programs: pathlib.Path, settings: Settings, names: int) -> Storm:
 def p99_of(rounds: list[list[float]]) -> str:
     each = [statistics.quantiles(times, n=100, method="inclusive")[98] for times in rounds]
     spread = f" ({min(each):.2f} to {max(each):.2f})" if len(each) > 1 else ""
-    return f"{statistics.median(each):.2f}{spread}; {max(map(max, rounds)):.1f}"
+    return f"{statistics.median(each):.2f}{spread}; {max(max(times) for times in rounds):.1f}"
 
 
 def storm_row(programs: pathlib.Path, settings: Settings, names: int, needed: float = 0) -> list[str]:
