@@ -21,6 +21,11 @@ void make_alone(SocketCall& call) {
 
 }  // namespace
 
+bool SocketBatch::has_ring() {
+  if (std::exchange(wants_ring_, false)) ring_ = IoRing::open(calls_max);
+  return ring_ != nullptr;
+}
+
 void SocketBatch::add_send(int fd, std::span<const iovec> parts) {
   char* const buffer = next_buffer();
   std::size_t size = 0;
@@ -35,7 +40,7 @@ void SocketBatch::add_send(int fd, std::span<const iovec> parts) {
 std::span<const SocketCall> SocketBatch::run() {
   std::swap(calls_, made_);
   calls_.clear();
-  const std::size_t by_ring = ring_ && made_.size() >= calls_min ? ring_->run(made_) : 0;
+  const std::size_t by_ring = made_.size() >= calls_min && has_ring() ? ring_->run(made_) : 0;
   for (SocketCall& call : std::span(made_).subspan(by_ring)) make_alone(call);
   return made_;
 }

@@ -21,9 +21,11 @@ class SocketBatch {
   static constexpr std::size_t calls_min = 4;
   static constexpr std::size_t call_bytes_max = 4096;
 
-  explicit SocketBatch(bool io_uring) : ring_(io_uring ? IoRing::open(calls_max) : nullptr) {}
+  explicit SocketBatch(bool io_uring) : wants_ring_(io_uring) {}
 
-  bool has_ring() const { return ring_ != nullptr; }
+  /// The first call opens it. The end of a ring interrupts the system calls of each thread that has touched
+  /// it, so that must not be the thread that only makes a worker.
+  bool has_ring();
   bool full() const { return calls_.size() == calls_max; }
   void add_receive(int fd) { calls_.push_back({fd, false, {next_buffer(), call_bytes_max}}); }
   /// The parts are copied, and have `call_bytes_max` at most.
@@ -37,6 +39,7 @@ class SocketBatch {
 
   char* next_buffer() { return buffers_.get() + calls_.size() * buffer_distance; }
 
+  bool wants_ring_;
   std::unique_ptr<IoRing> ring_;
   std::unique_ptr<char[]> buffers_ = std::make_unique_for_overwrite<char[]>(calls_max * buffer_distance);
   std::vector<SocketCall> calls_;

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cerrno>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,8 @@ namespace {
 class SocketBatchTest : public ::testing::TestWithParam<bool> {
  protected:
   void SetUp() override {
-    if (GetParam() && !batch.has_ring()) GTEST_SKIP() << "this kernel does not allow io_uring";
+    const bool has_ring = std::async(std::launch::async, &SocketBatch::has_ring, &batch).get();
+    if (GetParam() && !has_ring) GTEST_SKIP() << "this kernel does not allow io_uring";
     for (std::size_t i = 0; i < SocketBatch::calls_max; ++i) {
       std::array<int, 2> ends{};
       ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data()), 0);
@@ -27,9 +29,13 @@ class SocketBatchTest : public ::testing::TestWithParam<bool> {
     const std::array<iovec, 2> parts{{{front.data(), front.size()}, {back.data(), back.size()}}};
     batch.add_send(fd.get(), parts);
   }
+  /// A thread of its own touches the ring, whose end would interrupt the calls of later tests.
+  std::span<const SocketCall> run() {
+    return std::async(std::launch::async, &SocketBatch::run, &batch).get();
+  }
   std::vector<int> results() {
     std::vector<int> all;
-    for (const SocketCall& call : batch.run()) all.push_back(call.result);
+    for (const SocketCall& call : run()) all.push_back(call.result);
     return all;
   }
 
@@ -42,9 +48,9 @@ TEST_P(SocketBatchTest, EachSocketGetsItsOwnBytesInBatchAfterBatch) {
   for (std::size_t count = 1; count <= SocketBatch::calls_max; ++count) {
     const std::string filling(SocketBatch::call_bytes_max - count - 2, 'x');
     for (std::size_t i = 0; i < count; ++i) add_send(near[i], std::to_string(i), filling);
-    batch.run();
+    run();
     for (std::size_t i = 0; i < count; ++i) batch.add_receive(far[i].get());
-    const auto reads = batch.run();
+    const auto reads = run();
     ASSERT_EQ(reads.size(), count);
     for (std::size_t i = 0; i < count; ++i) {
       ASSERT_GT(reads[i].result, 0);
