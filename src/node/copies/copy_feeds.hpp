@@ -47,7 +47,7 @@ class CopyFeeds final : public JournalFeed {
 
   /// Nodes that have a complete copy.
   std::vector<std::string> keepers() const;
-  /// Those, and the nodes that are getting one.
+  /// Chosen nodes have a copy, or are getting one.
   std::vector<std::string> chosen() const;
   /// 0: the node has no complete copy.
   CopyId complete_copy(const std::string& node) const;
