@@ -6,6 +6,9 @@ namespace meshmq::broker {
 
 namespace {
 
+/// So many written messages that their readers have start a batch: a crash would repeat them.
+constexpr std::size_t released_max = 16;
+
 /// Messages are done with nearly in order, so the row is close to the front.
 std::optional<MessageRow> remove_open(Ring<MessageRow>& open, RowNumber row) {
   std::size_t at = 0;
@@ -170,6 +173,7 @@ SessionJournal::Unwritten* SessionJournal::find_unwritten(RowNumber row) {
 void SessionJournal::release(MessageRow message, bool acknowledged) {
   Unwritten* stored = find_unwritten(message.row);
   if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(message);
+  if (acknowledged && next_.released.size() >= released_max) urgent_ = true;
   if (stored == nullptr) return;
   // The session may take the message again in this turn, under another number.
   if (!acknowledged && stored->waiter) {

@@ -334,6 +334,17 @@ TEST_F(Journal, APromptReaderHasFiveMillisecondsToSpareTheWrite) {
   EXPECT_EQ(journal.take_batch(h->now).spared, 1U);
 }
 
+TEST_F(Journal, ManyAcknowledgementsOfWrittenMessagesDoNotWaitForTheTick) {
+  TestClient& a = reader("a");
+  for (int i = 0; i < 16; ++i) comes(std::to_string(i), 1);
+  write();
+  for (mqtt::PacketId id = 1; id < 16; ++id) a.acks(PacketType::puback, id);
+  EXPECT_FALSE(h->broker.journal().batch_is_due(h->now));
+  a.acks(PacketType::puback, 16);
+  EXPECT_TRUE(h->broker.journal().batch_is_due(h->now));
+  EXPECT_EQ(h->broker.journal().take_batch(h->now).released.size(), 16U);
+}
+
 TEST_F(Journal, TheEndOfALongQueueComesFromTheDiskAlsoAfterACrash) {
   reader("a").vanishes();
   for (int i = 0; i < 150; ++i) comes(std::string(40, 'x') + std::to_string(i), 0);
