@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What durable sessions cost: on disk, in memory, and with Debian's mosquitto, RabbitMQ and NATS.
 
-usage: durable.py [--bin DIRECTORY] [--patience SECONDS] [--out FILE]
+usage: durable.py [--bin DIRECTORY] [--rounds N] [--patience SECONDS] [--out FILE]
 
 Writes bench/DURABLE.md. The packages rabbitmq-server and nats-server are measured if they are installed.
 """
@@ -14,11 +14,12 @@ import pathlib
 import resource
 import signal
 import socket
+import statistics
 import subprocess
 import tempfile
 import time
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TypeVar
 
@@ -29,6 +30,7 @@ from report import ROOT, Report, add_out, place
 from restart import kill, packet, publish_all, text
 
 KILLS = 10
+ENOUGH_SECONDS = 25
 LOST_SESSIONS = 10_000
 LOST_MESSAGES = 5
 AT_A_TIME = 200
@@ -62,8 +64,38 @@ def measure(
     return "failed"
 
 
-def ratio(above: float | str, below: float | str) -> str:
-    return "" if isinstance(above, str) or isinstance(below, str) else f"{above / below:.2f}"
+def in_turns(
+    kinds: Sequence[str], options: argparse.Namespace, load: Callable[[AnyDurable], Figure], starts: int = 1
+) -> dict[str, list[Figure] | str]:
+    """Each broker's rounds (A B A B), or why one of them has no figure. A slow one gets fewer."""
+    rounds: dict[str, list[Figure] | str] = {kind: [] for kind in kinds}
+    seconds = dict.fromkeys(kinds, 0.0)
+    for _, kind in itertools.product(range(options.rounds), kinds):
+        earlier = rounds[kind]
+        if isinstance(earlier, str) or seconds[kind] > ENOUGH_SECONDS:
+            continue
+        began = time.monotonic()
+        figure = measure(kind, options, load, starts)
+        seconds[kind] += time.monotonic() - began
+        rounds[kind] = figure if isinstance(figure, str) else [*earlier, figure]
+    return rounds
+
+
+def spread(values: Sequence[float] | str, digits: int = 0) -> str:
+    if isinstance(values, str):
+        return values
+    median, least, most = (f"{one:,.{digits}f}" for one in (statistics.median(values), min(values), max(values)))
+    return median if len(values) == 1 else f"{median} ({least} to {most})"
+
+
+def ratio(above: Sequence[float] | str, below: Sequence[float] | str) -> str:
+    if isinstance(above, str) or isinstance(below, str):
+        return ""
+    return f"{statistics.median(above) / statistics.median(below):.2f}"
+
+
+def column(rounds: Sequence[Sequence[float]] | str, index: int) -> list[float] | str:
+    return rounds if isinstance(rounds, str) else [figures[index] for figures in rounds]
 
 
 def compare(report: Report, options: argparse.Namespace) -> None:
@@ -78,32 +110,35 @@ def compare(report: Report, options: argparse.Namespace) -> None:
         "20 clean pairs beside a sleeping session, QoS 1": lambda broker: connected(broker, options.bin, 1, True),
     }
     kinds = ["disk", "memory", *installed()]
-    report.table("messages a second (bytes written for each)", *kinds, *(f"disk / {kind}" for kind in kinds[1:]))
+    report.table("messages a second", *kinds, *(f"disk / {kind}" for kind in kinds[1:]))
+    written = {}
     for title, load in loads.items():
         unable = WITHOUT_QOS_2 if "QoS 2" in title else ()
-        measured = {kind: measure(kind, options, load) for kind in kinds if kind not in unable}
-        figures = [measured.get(kind, "no QoS 2") for kind in kinds]
-        rates: list[float | str] = [one if isinstance(one, str) else one[0] for one in figures]
-        cells = [one if isinstance(one, str) else f"{one[0]:,.1f} ({one[1]:,.0f})" for one in figures]
+        measured = in_turns([kind for kind in kinds if kind not in unable], options, load)
+        rates, written[title] = ([column(measured.get(kind, "no QoS 2"), i) for kind in kinds] for i in (0, 1))
+        cells = [spread(one, 1 if isinstance(one, list) and min(one) < 100 else 0) for one in rates]
         report.row(title, *cells, *(ratio(rates[0], rate) for rate in rates[1:]))
+    report.add("")
+    report.table("bytes written for each", *kinds)
+    for title, sizes in written.items():
+        report.row(title, *(one if isinstance(one, str) else f"{statistics.median(one):,.0f}" for one in sizes))
 
 
 def crash(report: Report, options: argparse.Namespace) -> None:
     about = "A publisher sends 32 messages of QoS 1 to a connected session, waits for their PUBACKs and pauses 5 ms."
     report.section(f"{KILLS} times kill -9", about)
     report.table("messages", "acknowledged", "of these lost", "repeated")
-    for kind in ("disk", *installed()):
-        counts = measure(kind, options, partial(kills, count=KILLS), starts=KILLS + 1)
-        report.row(kind, *([counts, "", ""] if isinstance(counts, str) else [f"{count:,}" for count in counts]))
+    for kind, rounds in in_turns(["disk", *installed()], options, partial(kills, count=KILLS), KILLS + 1).items():
+        report.row(kind, *(spread(column(rounds, i)) for i in range(3)))
 
 
 def restore(report: Report, options: argparse.Namespace) -> None:
     report.section("Start after kill -9", "Each session has 10 messages.")
     kinds = ["disk", *installed()]
-    report.table("until a client has its queue", *kinds, *(f"{kind} / disk" for kind in kinds[1:]))
+    report.table("seconds until a client has its queue", *kinds, *(f"{kind} / disk" for kind in kinds[1:]))
     for sessions in (2000, 100_000):
-        times = [measure(kind, options, partial(restart_time, sessions=sessions, messages=10)) for kind in kinds]
-        cells = [one if isinstance(one, str) else f"{one:.2f} s" for one in times]
+        times = list(in_turns(kinds, options, partial(restart_time, sessions=sessions, messages=10)).values())
+        cells = [spread(one, 2) for one in times]
         report.row(f"{sessions:,} sessions", *cells, *(ratio(one, times[0]) for one in times[1:]))
 
 
@@ -119,8 +154,8 @@ def time_to_queue(port: int, number: int) -> float:
         return time.monotonic() - began if len(stream.read(size)) == size else float("inf")
 
 
-def lose_node(report: Report, programs: pathlib.Path) -> None:
-    report.section("A node of three is lost")
+def times_after_loss(programs: pathlib.Path) -> list[float]:
+    """Each client's time_to_queue(), ascending."""
     topics = [b"s/%d" % n for n in range(LOST_SESSIONS)]
     with contextlib.ExitStack() as stack:
         directory, epmd = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory())), free_port()
@@ -136,14 +171,21 @@ def lose_node(report: Report, programs: pathlib.Path) -> None:
         with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as clients:
             shares = clients.map(lambda _: [time_to_queue(others[n % 2].port, n) for n in numbers], range(AT_A_TIME))
             times = sorted(itertools.chain.from_iterable(shares))
-    report.table(f"from CONNECT to the whole queue, {AT_A_TIME} clients at a time", "median", "99 %", "all")
-    cells = (f"{times[int(share * LOST_SESSIONS) - 1]:.2f} s" for share in (0.5, 0.99, 1))
+    return times
+
+
+def lose_node(report: Report, options: argparse.Namespace) -> None:
+    report.section("A node of three is lost")
+    rounds = [times_after_loss(options.bin) for _ in range(options.rounds)]
+    report.table(f"seconds from CONNECT to the whole queue, {AT_A_TIME} clients at a time", "50 %", "99 %", "all")
+    cells = (spread(column(rounds, int(share * LOST_SESSIONS) - 1), 2) for share in (0.5, 0.99, 1))
     report.row(f"{LOST_SESSIONS:,} sessions with {LOST_MESSAGES} messages each, right after the kill", *cells)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
+    parser.add_argument("--rounds", type=int, default=5, metavar="N")
     parser.add_argument("--patience", type=int, default=120, metavar="SECONDS", help="for one load on one broker")
     add_out(parser)
     options = parser.parse_args()
@@ -151,14 +193,16 @@ def main() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
     report = Report(
         "Durable sessions",
-        f"""One node, one round, 100 bytes, MQTT 3.1.1. `disk` and `memory` are MeshMQ's `session_store`. The others:
+        f"""One node, 100 bytes, MQTT 3.1.1. `disk` and `memory` are MeshMQ's `session_store`. The others:
         {", ".join(map(" ".join, installed().items()))}. mosquitto has `autosave_on_changes`. A load is unfinished
-        if it takes more than {options.patience} s with the making of its sessions.""",
+        if it takes more than {options.patience} s with the making of its sessions. A figure is the median of
+        {options.rounds} rounds in turns (least to most). A broker gets no further round of a load after
+        {ENOUGH_SECONDS} s.""",
     )
     compare(report, options)
     crash(report, options)
     restore(report, options)
-    lose_node(report, options.bin)
+    lose_node(report, options)
     report.write(place(options, "DURABLE.md"))
 
 
