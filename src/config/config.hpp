@@ -194,6 +194,7 @@ struct Config {
   std::size_t mailbox_messages = 0;
   std::size_t mailbox_bytes = 0;
   bool io_uring = true;
+  bool wake_moderation = true;
   Mesh mesh;
   cluster::DiscoverySources discovery;
   Access access;

@@ -83,6 +83,7 @@ bool ConnectionTable::count_read(Connection& c, ssize_t result) {
     ++c.traffic.reads;
     c.bulky = size >= SocketBatch::call_bytes_max;
     turn_read_ += size;
+    turn_reads_.add(c.id);
     return true;
   }
   // A connection that takes no input any more finds its end with the next read, or has one already.

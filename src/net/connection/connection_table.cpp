@@ -74,6 +74,7 @@ Connection& ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
 void ConnectionTable::adopt(MovedConnection connection) {
   // A client's last words on its old connection come before its new CONNECT.
   read_gathered();
+  turn_reads_.newcomers = true;
   if (connection.ledger->ended.load(std::memory_order_relaxed)) {
     connection.ledger->connections.fetch_sub(1, std::memory_order_relaxed);
     return;

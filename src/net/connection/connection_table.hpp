@@ -17,6 +17,7 @@
 #include "net/connection/connection.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
+#include "net/connection/turn_reads.hpp"
 #include "net/io/counter.hpp"
 #include "net/io/socket_batch.hpp"
 #include "net/io/unique_fd.hpp"
@@ -80,6 +81,7 @@ class ConnectionTable final : public broker::Output {
   /// Connections that the next flush() lets go on.
   std::size_t resumed() const { return resumed_.size(); }
   std::size_t turn_read() const { return turn_read_; }
+  const TurnReads& turn_reads() const { return turn_reads_; }
   /// Enough has been done in this turn: others wait.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
   /// Whether anybody was read, written to or closed in this turn.
@@ -90,6 +92,7 @@ class ConnectionTable final : public broker::Output {
     turn_switched_ = false;
     turn_flushed_ = false;
     turn_read_ = 0;
+    turn_reads_ = {};
     turn_refilled_ = 0;
     // Output that the last flush has caused goes first: a turn that begins full would read nobody.
     if (write_is_due()) write_all_dirty();
@@ -223,6 +226,7 @@ class ConnectionTable final : public broker::Output {
   std::string down_;          ///< StageIo
   std::size_t known_ = 0;     ///< connections that the broker knows
   std::size_t turn_read_ = 0;
+  TurnReads turn_reads_;
   std::size_t turn_refilled_ = 0;
   std::size_t queued_bytes_ = 0;
   bool turn_flushed_ = false;

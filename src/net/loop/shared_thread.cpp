@@ -29,8 +29,9 @@ SharedThread::SharedThread(const std::vector<WorkerLoop*>& loops, const SharingL
 void SharedThread::run() {
   running_here = this;
   while (!host_.stopping()) {
+    if (awake_.empty()) host_.rest(moderation_);
     host_.poller().collect(Poller::Sleep{awake_.empty() && host_.lie_down()});
-    host_.take_turn();
+    host_.take_turn(moderation_);
     balance(host_);
     if (loans_.waiting()) seat_guests();
     if (!awake_.empty()) serve_guests();
@@ -60,7 +61,7 @@ void SharedThread::serve_guests() {
     if (!seat->loan) continue;
     WorkerLoop& loop = *seat->loop;
     if (std::exchange(seat->has_events, false)) loop.poller().collect(Poller::Sleep::no);
-    loop.take_turn();
+    loop.take_turn(moderation_);
     if (loop.stopping()) {
       give_back(*seat);
       continue;

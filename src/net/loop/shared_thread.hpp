@@ -9,6 +9,7 @@
 #include "net/io/mailbox.hpp"
 #include "net/io/poller.hpp"
 #include "net/loop/load_gauge.hpp"
+#include "net/loop/wake_moderation.hpp"
 
 namespace meshmq::net {
 
@@ -56,6 +57,7 @@ class SharedThread {
   Mailbox<Loan> loans_;
   Poller::Watcher watcher_;
   LoadGauge gauge_;
+  WakeModeration moderation_;
 };
 
 }  // namespace meshmq::net

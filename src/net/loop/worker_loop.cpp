@@ -1,6 +1,9 @@
 #include "net/loop/worker_loop.hpp"
 
+#include <bit>
+#include <chrono>
 #include <span>
+#include <thread>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -53,21 +56,39 @@ void WorkerLoop::set_peers(std::vector<WorkerLoop*> peers) {
 // ---------------------------------------------------------------- turns
 
 void WorkerLoop::run() {
+  WakeModeration moderation;
   while (!stopping_) {
+    rest(moderation);
     poller_.collect(Poller::Sleep{lie_down()});
-    take_turn();
+    take_turn(moderation);
     if (interlude_ && !stopping_) std::exchange(interlude_, nullptr)();
   }
 }
 
-void WorkerLoop::take_turn() {
+void WorkerLoop::take_turn(WakeModeration& moderation) {
   doorbell_.get_up();
   // What was left over is an event of its own: nothing else might come.
   if (left_over_) turn();
   handle_events();
   if (in_turn_) gather_more();
   read_mail();
+  if (!in_turn_) return;
   end_turn();
+  tell_of_turn(moderation);
+}
+
+/// Each worker numbers its connections from 0, and several workers may share a thread.
+void WorkerLoop::tell_of_turn(WakeModeration& moderation) const {
+  constexpr int worker_distance = 27;
+  TurnReads reads = connections_.turn_reads();
+  reads.speakers = std::rotl(reads.speakers, worker_distance * options_.self.value);
+  moderation.note_turn(reads, turn_began_us_, turn_ended_us_);
+}
+
+void WorkerLoop::rest(WakeModeration& moderation) const {
+  if (!options_.wake_moderation || left_over_ || poller_.has_events() || mail()) return;
+  const std::uint64_t pause_us = moderation.take_pause_us();
+  if (pause_us != 0) std::this_thread::sleep_for(std::chrono::microseconds(pause_us));
 }
 
 Now WorkerLoop::turn() {
@@ -189,7 +210,6 @@ void WorkerLoop::tell_waiting_senders() {
 }
 
 void WorkerLoop::end_turn() {
-  if (!in_turn_) return;
   worker_->work(now_);
   control_.put(to_control_);  // before a commit may pass, as above
   // What follows is mostly system calls: a commit of routes need not wait for them, and what still matches

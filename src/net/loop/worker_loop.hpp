@@ -22,6 +22,7 @@
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/link_table.hpp"
 #include "net/loop/newcomer_share.hpp"
+#include "net/loop/wake_moderation.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "net/routes/route_table.hpp"
 #include "node/contract/ports.hpp"
@@ -50,10 +51,12 @@ class WorkerLoop final : public WorkerScope,
   void clean_up();
 
   // --- the steps of run(), for a thread that serves several loops
+  /// Pauses as long as `moderation` says, unless there is work. Mail needs no wake meanwhile.
+  void rest(WakeModeration& moderation) const;
   /// Returns false if there is work. Otherwise the next mail wakes the poller.
   bool lie_down();
   /// Handles what the poller has collected, the mail, and what was left over.
-  void take_turn();
+  void take_turn(WakeModeration& moderation);
   bool stopping() const { return stopping_; }
   std::uint64_t turn_ended_us() const { return turn_ended_us_; }
 
@@ -133,6 +136,7 @@ class WorkerLoop final : public WorkerScope,
   void hand_on();
   void send_mail();
   void end_turn();
+  void tell_of_turn(WakeModeration& moderation) const;
   void set_tick();
   void stir();
 

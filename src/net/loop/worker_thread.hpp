@@ -37,7 +37,8 @@ struct WorkerThreadOptions {
   std::optional<unsigned> cpu;    ///< run on this core only
   MailboxLimits mailbox;
   SharingLimits sharing;
-  bool io_uring = true;  ///< node.io_uring
+  bool io_uring = true;         ///< node.io_uring
+  bool wake_moderation = true;  ///< node.wake_moderation
   /// How long a closed connection may take to swallow what was queued for it.
   Duration linger = std::chrono::seconds(5);
 };

@@ -221,6 +221,7 @@ std::vector<std::unique_ptr<net::WorkerThread>> NodeProcess::Impl::make_workers(
     options.incarnation = incarnation_;
     options.seed = unpredictable();
     options.io_uring = config_.io_uring;
+    options.wake_moderation = config_.wake_moderation;
     options.mailbox = {.messages_max = config_.mailbox_messages, .bytes_max = config_.mailbox_bytes};
     workers.push_back(
         std::make_unique<net::WorkerThread>(std::move(options), routes_, mailbox_, bridge_, log_));
