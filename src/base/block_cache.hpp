@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <new>
 
+#include "base/prefetch.hpp"
+
 namespace meshmq {
 
 /// A turn frees blocks by the thousand, far more than malloc's own cache of a thread holds, and another
@@ -51,6 +53,8 @@ class BlockCache {
     Block* block = lists_[index];
     lists_[index] = block->next;
     kept_bytes_ -= bytes_of(index);
+    // A busy turn takes more blocks than the processor's cache holds.
+    if (lists_[index] != nullptr) prefetch(lists_[index], bytes_of(index));
     return block;
   }
 

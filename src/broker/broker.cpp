@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "base/prefetch.hpp"
 #include "broker/channel/receiving.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
@@ -47,6 +48,18 @@ Broker::~Broker() = default;
 
 void Broker::open(ConnId conn, Peer peer, Now now) {
   parts_->receiving.open(conn, std::move(peer), now);
+}
+
+/// Each loop waits for the memory of several clients at a time.
+void Broker::expect_bytes(std::span<const ConnId> conns) const {
+  const ChannelTable& channels = parts_->world.channels;
+  for (const ConnId conn : conns) {
+    if (const Channel* channel = channels.find(conn)) prefetch(channel, sizeof(Channel));
+  }
+  for (const ConnId conn : conns) {
+    const Channel* channel = channels.find(conn);
+    if (channel != nullptr && channel->session != nullptr) prefetch(channel->session, sizeof(Session) / 2);
+  }
 }
 
 std::size_t Broker::handle_bytes(ConnId conn, std::string_view bytes, Now now) {

@@ -59,6 +59,8 @@ class Broker {
   /// rest and hands it in again with what follows. After Output::close() or move() of `conn` nothing more is
   /// taken.
   [[nodiscard]] std::size_t handle_bytes(ConnId conn, std::string_view bytes, Now now);
+  /// A hint that handle_bytes() follows for these. It changes nothing, and they may be unknown.
+  void expect_bytes(std::span<const ConnId> conns) const;
   /// The socket is gone, by either side's doing.
   void closed(ConnId conn, Now now);
   /// The connection's queued output fell below half of Config::output_bytes_max.

@@ -8,6 +8,9 @@ using mqtt::PacketType;
 using mqtt::ReasonCode;
 
 Verdict Acknowledging::handle_puback(Channel& channel, const mqtt::Ack& packet, Now now) {
+  // Acknowledgements come in runs, and their messages have left the processor's cache.
+  if (const auto* next = channel.session->inflight.find(static_cast<mqtt::PacketId>(packet.packet_id + 1)))
+    __builtin_prefetch(next->outgoing.message.get());
   InflightEntry* entry = channel.session->inflight.find(packet.packet_id);
   if (entry == nullptr) {
     ++world_.metrics.packets_puback_missed;

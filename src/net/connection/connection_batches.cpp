@@ -32,9 +32,10 @@ void ConnectionTable::read_gathered() {
     batch_.add_receive(c->socket.get());
     batched_.push_back(c);
   }
-  readable_.clear();
-  if (batched_.empty()) return;
+  if (batched_.empty()) return readable_.clear();
   const std::span<const SocketCall> reads = batch_.run();
+  host_.broker().expect_bytes(readable_);
+  readable_.clear();
   for (std::size_t i = 0; i < reads.size(); ++i) take_read(*batched_[i], reads[i]);
   batched_.clear();
 }

@@ -48,6 +48,7 @@ class OutputPool {
     OutputBlock* block = free_;
     if (block == nullptr) return new OutputBlock{};
     free_ = block->next;
+    __builtin_prefetch(free_, 1);
     --kept_;
     block->next = nullptr;
     block->begin = block->end = 0;

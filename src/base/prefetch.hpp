@@ -1,0 +1,16 @@
+#pragma once
+// Memory that is needed soon, on its way into the processor's cache.
+
+#include <cstddef>
+
+namespace meshmq {
+
+/// Fetches the beginning, the middle and the end: all of some 150 bytes, without a loop.
+inline void prefetch(const void* memory, std::size_t bytes) {
+  const char* begin = static_cast<const char*>(memory);
+  __builtin_prefetch(begin);
+  __builtin_prefetch(begin + bytes / 2);
+  __builtin_prefetch(begin + bytes - 1);
+}
+
+}  // namespace meshmq
