@@ -1,8 +1,10 @@
 """Brokers under test: started on free ports of the loopback, in a directory of their own, stopped when done."""
 
+import contextlib
 import json
 import os
 import pathlib
+import random
 import re
 import shutil
 import signal
@@ -18,10 +20,13 @@ class BenchError(Exception):
     """Something that must work for the figures to mean anything did not."""
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+def free_port() -> int:
+    """The port lies below those that Linux gives to clients: thousands of them would take it before the broker."""
+    while True:
+        port = random.randrange(10_000, 32_768)
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("", port))
+            return port
 
 
 def wait_until(condition, what, seconds=READY_SECONDS, pause=0.02):
