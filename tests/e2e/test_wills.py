@@ -1,10 +1,11 @@
-"""Wills of clients whose node dies: another node publishes them, once, and not those of clients that live."""
+"""Wills of a fleet that goes, and of clients whose node dies: another node publishes them, once, and not those of
+clients that live."""
 
 import signal
 import time
 
 from harness import SceneTest, eventually_equal, main, wait_running
-from mqtt_client import Message
+from mqtt_client import SUBACK, SUBSCRIBE, Message, binary
 
 SETTINGS = {"node.net_ticktime": "2s", "cluster.dead_node_wills": "2s"}
 
@@ -76,6 +77,23 @@ class Wills(SceneTest):
         self.assertEqual(watcher.drain(2), [])
         mortal.drop()
         self.assertEqual(watcher.receive().payload, b"silent")
+
+    def test_a_subscriber_that_comes_while_a_fleet_goes_hears_every_retained_will(self):
+        node = self.scene.node(settings={"node.workers": 2}).start()
+        for fleet in range(5):
+            topics = {f"{fleet}/{number}" for number in range(200)}
+            devices = [node.client(topic, will=Message(topic, "offline", 0, True, False, {})) for topic in topics]
+            watcher = node.client(f"watcher{fleet}")
+            node.process.send_signal(signal.SIGSTOP)
+            try:
+                watcher.send_packet(SUBSCRIBE, 2, b"\0\1" + binary(f"{fleet}/#") + b"\0")
+                for device in devices:
+                    device.drop()
+            finally:
+                node.process.send_signal(signal.SIGCONT)
+            watcher.wait_for(SUBACK)
+            while topics:
+                topics.discard(watcher.receive().topic)
 
 
 if __name__ == "__main__":

@@ -215,6 +215,7 @@ void WorkerLoop::end_turn() {
   // What follows is mostly system calls: a commit of routes need not wait for them, and what still matches
   // (the will of a closed connection) announces itself.
   routes_.leave();
+  ending_turn_ = true;
   // Each pass hands on what the one before has caused, wills of closed connections for example. What is left
   // after a few goes on in the next turn.
   constexpr int passes_max = 4;
@@ -230,7 +231,7 @@ void WorkerLoop::end_turn() {
   busy_us_.add(turn_ended_us_ - turn_began_us_);
   if (!std::exchange(has_chores_, false) && connections_.has_served_one())
     solo_us_.add(turn_ended_us_ - turn_began_us_);
-  in_turn_ = false;
+  in_turn_ = ending_turn_ = false;
 }
 
 /// Other threads and nodes first: they work while this one writes to its clients.
@@ -351,6 +352,9 @@ void WorkerLoop::send_outbox(broker::WorkerIndex worker) {
 
 void WorkerLoop::to_control(node::ToControl message) {
   to_control_.push_back(std::move(message));
+  // No commit waits for a turn that ends. A subscriber whom the match misses must find the message retained.
+  if (ending_turn_ && std::holds_alternative<node::RetainRequest>(to_control_.back()))
+    control_.put(to_control_);
 }
 
 void WorkerLoop::dial(cluster::Slot slot, const std::string& node) {

@@ -159,8 +159,9 @@ class WorkerLoop final : public WorkerScope,
   std::vector<node::ToControl> to_control_;
 
   bool in_turn_ = false;
-  bool left_over_ = false;   ///< busy(), when the last turn ended
-  bool has_chores_ = false;  ///< in this turn: orders, tasks or a tick
+  bool ending_turn_ = false;  ///< the route table has been left
+  bool left_over_ = false;    ///< busy(), when the last turn ended
+  bool has_chores_ = false;   ///< in this turn: orders, tasks or a tick
   bool stopping_ = false;
   Now now_;
   std::uint64_t turn_began_us_ = 0;
