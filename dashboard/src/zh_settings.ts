@@ -13,8 +13,8 @@ export const zhSettings: Record<string, string> = {
   "Worker threads; 0: one for each core": "工作线程数；0：每个 CPU 核一个",
   "Many small reads and writes share a system call, where the kernel allows io_uring":
     "内核允许 io_uring 时，多个小的读写共用一次系统调用",
-  "Many busy clients share wakes of a worker: less CPU time, and up to 0.2 ms more delay":
-    "许多繁忙的客户端共用工作线程的唤醒：CPU 时间更少，延迟最多增加 0.2 毫秒",
+  "Busy clients share wakes of a worker: less CPU time, up to 0.2 ms more delay, and PUBACKs are read later":
+    "繁忙的客户端共用工作线程的唤醒：CPU 时间更少，延迟最多增加 0.2 毫秒，PUBACK 稍后读取",
   "Messages waiting for one worker before publishers are slowed":
     "等待同一个工作线程处理的消息数，超过后发布者会被减速",
   "The same in bytes": "等待同一个工作线程处理的字节数，超过后发布者会被减速",

@@ -120,7 +120,8 @@ constexpr Key node_table[] = {
      "Many small reads and writes share a system call, where the kernel allows io_uring",
      top<&Config::io_uring>},
     {"node.wake_moderation", Type::flag, restart, "on",
-     "Many busy clients share wakes of a worker: less CPU time, and up to 0.2 ms more delay",
+     "Busy clients share wakes of a worker: less CPU time, up to 0.2 ms more delay, and PUBACKs are read "
+     "later",
      top<&Config::wake_moderation>},
     {"node.mailbox_messages",
      Type::integer,

@@ -8,6 +8,7 @@
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/traffic.hpp"
+#include "net/connection/client_habit.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/unread.hpp"
@@ -63,7 +64,9 @@ struct Connection {
   bool known : 1 = false;      ///< to the broker
   bool choked : 1 = false;     ///< not read: it does not take the answers of its stage
   bool bulky : 1 = false;      ///< its last read was too large for a batch
-  Readiness watched{};         ///< at least what it waits for
+  bool deferred : 1 = false;   ///< is watched by DeferredAcks
+  Habit habit : 2 = Habit::unknown;
+  Readiness watched{};  ///< at least what it waits for
 };
 static_assert(ShutdownCause::count <= 32, "Connection::cause holds five bits");
 // Every idle connection pays for a larger one.

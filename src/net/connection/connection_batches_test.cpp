@@ -1,6 +1,5 @@
 #include <gtest/gtest.h>
 
-#include <future>
 #include <string>
 #include <vector>
 
@@ -28,19 +27,6 @@ class ConnectionBatches : public ::testing::TestWithParam<bool> {
       ASSERT_TRUE(clients.back().subscribe(name(i)));
     }
   }
-  /// The worker stands still meanwhile, so one turn finds all that clients have done.
-  template <class Act>
-  void at_once(Act act) {
-    std::promise<void> standing;
-    std::promise<void> acted;
-    node.worker(0).post([&standing, go = acted.get_future().share()](WorkerScope&) {
-      standing.set_value();
-      go.wait();
-    });
-    standing.get_future().wait();
-    act();
-    acted.set_value();
-  }
 
   testing::TestNode node{options()};
   std::vector<testing::RawClient> clients;
@@ -51,7 +37,7 @@ TEST_P(ConnectionBatches, CarryPacketsOfAnySizeInOrder) {
     return std::to_string(round) + std::string(client * client * 2, 'x');
   };
   for (int round = 0; round < 6; round += 2) {
-    at_once([&] {
+    node.at_once([&] {
       for (std::size_t i = 0; i < client_count; ++i) {
         clients[i].send(testing::publish_packet(name(i), payload(i, round)) +
                         testing::publish_packet(name(i), payload(i, round + 1)));
@@ -67,7 +53,7 @@ TEST_P(ConnectionBatches, CarryPacketsOfAnySizeInOrder) {
 TEST_P(ConnectionBatches, EndEachConnectionForItsOwnReason) {
   testing::RawClient successor(node.port());
   ASSERT_TRUE(testing::TestNode::eventually([&] { return node.connections() == client_count + 1; }));
-  at_once([&] {
+  node.at_once([&] {
     clients[0].send(testing::disconnect_packet());
     clients[1].close();
     clients[2].abort();
@@ -85,7 +71,7 @@ TEST_P(ConnectionBatches, EndEachConnectionForItsOwnReason) {
 
 TEST_P(ConnectionBatches, HandleTheLastWordsOfAClientBeforeItsNextConnection) {
   testing::RawClient again;
-  at_once([&] {
+  node.at_once([&] {
     clients[0].send(testing::publish_packet(name(1), "last") + testing::disconnect_packet());
     again = testing::RawClient(node.port());
     again.send(testing::connect_packet(name(0)));

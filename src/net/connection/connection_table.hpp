@@ -15,6 +15,7 @@
 #include "broker/broker.hpp"
 #include "broker/contract/ports.hpp"
 #include "net/connection/connection.hpp"
+#include "net/connection/deferred_acks.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/turn_reads.hpp"
@@ -52,6 +53,7 @@ struct ConnectionCounters {
   Counter bytes_received;
   Counter bytes_sent;
   Counter receive_calls;
+  Counter deferred_reads;
   Counter send_calls;
   Counter packets_sent;
 };
@@ -63,8 +65,14 @@ struct ConnectionCounters {
 /// closed connection goes after `linger` at the latest.
 class ConnectionTable final : public broker::Output {
  public:
-  ConnectionTable(Poller& poller, ConnectionHost& host, std::size_t output_bytes_max, Duration linger,
-                  bool io_uring, Logger log);
+  struct Options {
+    std::size_t output_bytes_max;
+    Duration linger;
+    bool io_uring;
+    bool defers_acks;
+  };
+
+  ConnectionTable(Poller& poller, ConnectionHost& host, const Options& options, Logger log);
   ~ConnectionTable() override;
 
   /// A non-blocking socket, from a listener or from another worker, counted in its ledger.
@@ -72,6 +80,10 @@ class ConnectionTable final : public broker::Output {
 
   /// Reads the connections that were reported readable and wait for a batch. Due behind the poller's events.
   void read_gathered();
+  /// Reads what DeferredAcks holds back. Due before anything that may take a session from its connection.
+  void read_deferred() {
+    if (deferred_.active()) poll_deferred();
+  }
 
   /// Lets resumed connections go on, writes what is queued and ends what is to end. All of that calls the
   /// broker, which may queue more; returns whether it was called.
@@ -186,6 +198,16 @@ class ConnectionTable final : public broker::Output {
   void write_together(std::span<Connection* const> connections);
   void write_batch();
 
+  // --- subscribers that only acknowledge (connection_deferral.cpp)
+  void note_habit(Connection& c, std::string_view packets, bool answered);
+  /// Returns whether anybody was read.
+  bool poll_deferred();
+  bool may_defer(const Connection& c) const {
+    return c.habit == Habit::acknowledges && deferred_.active() && c.state == State::open && c.reading &&
+           !c.writing;
+  }
+  Poller::Watcher& watcher_of(const Connection& c) { return c.deferred ? deferred_.watcher() : watcher_; }
+
   // --- bytes of connections with a stage (connection_stage.cpp)
   void feed(Connection& c, std::string_view bytes);
   StageStatus feed_once(Connection& c, std::string_view& bytes);
@@ -201,9 +223,11 @@ class ConnectionTable final : public broker::Output {
   static bool all_written(const Connection& c);
 
   Poller::Watcher watcher_;
+  DeferredAcks deferred_;
   ConnectionHost& host_;
   const std::size_t pressure_bytes_;  ///< half of the limit
   const Duration linger_;
+  const bool defers_acks_;
   Logger log_;
 
   std::vector<std::unique_ptr<Connection>> connections_;  ///< by ConnId

@@ -50,6 +50,8 @@ class Poller {
   };
 
   enum class Sleep : bool { no, yes };
+  /// One collect() takes so many.
+  static constexpr std::size_t events_max = 256;
 
   Poller();
   /// The errno that has made this poller useless, or 0.
@@ -71,7 +73,6 @@ class Poller {
   void on_beat(Duration interval, std::function<void()> alarm);
 
  private:
-  static constexpr std::size_t events_max = 256;
   enum OwnTag : std::uint32_t { bell_tag, timer_tag };
 
   void set_timer();

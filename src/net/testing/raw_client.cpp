@@ -11,6 +11,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/bytes.hpp"
+
 namespace meshmq::net::testing {
 namespace {
 
@@ -61,6 +63,18 @@ std::string publish_packet(std::string_view topic, std::string_view payload, int
   if (qos > 0) u16(body, packet_id);
   body.append(payload);
   return packet(static_cast<std::uint8_t>(0x30 | qos << 1), body);
+}
+
+std::string puback_packet(std::uint16_t packet_id) {
+  std::string body;
+  u16(body, packet_id);
+  return packet(0x40, body);
+}
+
+std::uint16_t packet_id_of(const RawPacket& publish) {
+  ByteReader reader(publish.body);
+  reader.bytes16();
+  return reader.u16();
 }
 
 std::string payload_of(const RawPacket& publish) {

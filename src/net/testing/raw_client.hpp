@@ -57,6 +57,7 @@ std::string publish_packet(std::string_view topic, std::string_view payload, int
 inline std::string connack_packet() {
   return std::string("\x20\x02\x00\x00", 4);
 }
+std::string puback_packet(std::uint16_t packet_id);
 inline std::string pingreq_packet() {
   return std::string("\xc0\x00", 2);
 }
@@ -65,5 +66,7 @@ inline std::string disconnect_packet() {
 }
 /// The payload of a PUBLISH.
 std::string payload_of(const RawPacket& publish);
+/// The packet id of a PUBLISH of QoS 1 or 2.
+std::uint16_t packet_id_of(const RawPacket& publish);
 
 }  // namespace meshmq::net::testing

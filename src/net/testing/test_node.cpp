@@ -1,5 +1,6 @@
 #include "net/testing/test_node.hpp"
 
+#include <future>
 #include <stdexcept>
 #include <utility>
 #include <variant>
@@ -26,6 +27,7 @@ TestNode::TestNode(TestNodeOptions options)
     worker.mailbox = options.mailbox;
     worker.sharing = options.sharing;
     worker.io_uring = options.io_uring;
+    worker.wake_moderation = options.wake_moderation;
     worker.linger = options.linger;
     workers_.push_back(
         std::make_unique<WorkerThread>(std::move(worker), routes_, control_, transport_, Logger()));
@@ -55,6 +57,18 @@ std::vector<WorkerThread*> TestNode::workers() const {
   std::vector<WorkerThread*> all;
   for (const auto& worker : workers_) all.push_back(worker.get());
   return all;
+}
+
+void TestNode::at_once(const std::function<void()>& act) {
+  std::promise<void> standing;
+  std::promise<void> acted;
+  worker(0).post([&standing, go = acted.get_future().share()](WorkerScope&) {
+    standing.set_value();
+    go.wait();
+  });
+  standing.get_future().wait();
+  act();
+  acted.set_value();
 }
 
 std::size_t TestNode::connections() const {

@@ -5,6 +5,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <thread>
@@ -25,6 +26,7 @@ struct TestNodeOptions {
   MailboxLimits mailbox;
   SharingLimits sharing;
   bool io_uring = true;
+  bool wake_moderation = true;
   Duration linger = std::chrono::seconds(5);
 };
 
@@ -49,6 +51,8 @@ class TestNode {
   /// Waits until `condition` holds; false after five seconds.
   template <class Condition>
   static bool eventually(Condition condition);
+  /// The first worker stands still meanwhile, so one turn finds all that clients have done.
+  void at_once(const std::function<void()>& act);
   std::size_t connections() const;
   /// Why connections have ended, and how many for each reason.
   std::vector<std::pair<std::string, std::uint64_t>> shutdowns() const {
