@@ -47,6 +47,9 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
     result.nodes_and_groups += to.ordinary && to.slot.value >= worker_.config.workers;
     if (to.slot.value == worker_.self.value) {
       result.local = to.ordinary;
+    } else if (!shared && to.slot.value >= worker_.config.workers) {
+      confirmations +=
+          links_.forward(to.slot, message, {}, waits, now_, waits == patient_) == Forwarded::tracked;
     } else if (send(to.slot, parcel_for(to, message, shared), waits)) {
       ++confirmations;
     }

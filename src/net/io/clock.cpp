@@ -1,21 +1,27 @@
 #include "net/io/clock.hpp"
 
-#include <chrono>
 #include <ctime>
 
 namespace meshmq::net {
 
-using std::chrono::duration_cast;
+namespace {
+
+/// The clocks of std::chrono would lead each turn through another library's code.
+std::int64_t read_us(clockid_t clock) {
+  timespec time{};
+  ::clock_gettime(clock, &time);
+  return time.tv_sec * 1'000'000 + time.tv_nsec / 1000;
+}
+
+}  // namespace
 
 std::uint64_t monotonic_us() {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return static_cast<std::uint64_t>(duration_cast<std::chrono::microseconds>(now).count());
+  return static_cast<std::uint64_t>(read_us(CLOCK_MONOTONIC));
 }
 
 Now read_clock_finely(std::uint64_t& mono_us) {
   mono_us = monotonic_us();
-  return Now{.mono = TimePoint(Duration(mono_us / 1000)),
-             .wall = duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count()};
+  return Now{.mono = TimePoint(Duration(mono_us / 1000)), .wall = read_us(CLOCK_REALTIME) / 1000};
 }
 
 Now read_clock() {
@@ -24,9 +30,7 @@ Now read_clock() {
 }
 
 std::uint64_t thread_cpu_us() {
-  timespec used{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
-  return static_cast<std::uint64_t>(used.tv_sec * 1'000'000 + used.tv_nsec / 1000);
+  return static_cast<std::uint64_t>(read_us(CLOCK_THREAD_CPUTIME_ID));
 }
 
 TimePoint next_beat(Duration interval) {

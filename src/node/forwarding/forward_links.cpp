@@ -107,6 +107,11 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
 // ---------------------------------------------------------------- outgoing
 
 Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient) {
+  return forward(slot, parcel.message, encode_picks(parcel), token, now, patient);
+}
+
+Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks,
+                                Token token, Now now, bool patient) {
   Outbound* out = outbound(slot);
   if (out == nullptr) {
     ++counters_.dropped;
@@ -115,9 +120,9 @@ Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, No
   out->dirty = true;
   const std::size_t waiting = out->sender.queued_bytes() + out->transport_bytes;
   if (waiting > config_.link_bytes_max) congested_ = true;
-  if (parcel.message->qos() != mqtt::QoS::at_most_once) {
+  if (message->qos() != mqtt::QoS::at_most_once) {
     if (!patient) out->urgent = true;
-    out->sender.push_numbered(token, now, parcel.message, encode_picks(parcel));
+    out->sender.push_numbered(token, now, message, std::string(picks));
     count_sent(*out);
     return token == 0 ? Forwarded::sent : Forwarded::tracked;
   }
@@ -126,7 +131,7 @@ Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, No
     ++counters_.dropped;
     return Forwarded::dropped;
   }
-  out->sender.push_unnumbered(parcel.message, encode_picks(parcel));
+  out->sender.push_unnumbered(message, picks);
   count_sent(*out);
   return Forwarded::sent;
 }
