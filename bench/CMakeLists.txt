@@ -44,7 +44,9 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_
    AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12")
   add_test(NAME bench.instructions COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py --bin
                                            ${CMAKE_BINARY_DIR}/bin)
-  set_tests_properties(bench.instructions PROPERTIES LABELS budget TIMEOUT 300)
+  add_test(NAME bench.hot_functions COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/hot_functions.py --bin
+                                            ${CMAKE_BINARY_DIR}/bin --check)
+  set_tests_properties(bench.instructions bench.hot_functions PROPERTIES LABELS budget TIMEOUT 300)
 endif()
 
 find_package(benchmark QUIET)

@@ -33,22 +33,26 @@ PATHS = (
 class CountedNode(MeshNode):
     settings = {"node.workers": 1}
     ready_seconds = 120
+    flags: tuple[str, ...] = ()
 
     def command(self) -> list[object]:
         out = f"--callgrind-out-file={self.directory}/counts"
-        return ["valgrind", "--tool=callgrind", "--instr-atstart=no", out, *super().command()]
+        return ["valgrind", "--tool=callgrind", "--instr-atstart=no", *self.flags, out, *super().command()]
 
     def tell(self, *words: str) -> None:
         subprocess.run(["vgdb", f"--pid={self.pid}", "--max-invoke-ms=0", *words], check=True, capture_output=True)
+
+    def profile(self) -> str:
+        """What was counted since `zero`, in callgrind's format."""
+        self.tell("dump")
+        return max(self.directory.glob("counts.*"), key=lambda path: int(path.suffix[1:])).read_text()
 
     def count(self, load: str) -> float:
         self.tell("zero")
         command = [self.programs / "meshmq_bench", *load.split(), "-p", self.port, "--json", "--settle", 0]
         command += ["--connect-timeout", 60]
         result = json.loads(subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, check=True).stdout)
-        self.tell("dump")
-        newest = max(self.directory.glob("counts.*"), key=lambda path: int(path.suffix[1:]))
-        total = re.findall(r"^totals: (\d+)", newest.read_text(), re.MULTILINE)[0]
+        total = re.findall(r"^totals: (\d+)", self.profile(), re.MULTILINE)[0]
         return int(total) / int(result["delivered"] or result["ready"])
 
 

@@ -12,7 +12,7 @@ function(meshmq_portable)
       ${target} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${program}> ${CMAKE_SOURCE_DIR}/packaging/portable/fmt.cpp
                                  ${CMAKE_SOURCE_DIR}/packaging/portable/lookups.cpp)
     target_link_libraries(${target} PRIVATE ${libraries})
-    target_link_options(${target} PRIVATE -static-pie)
+    target_link_options(${target} PRIVATE -static-pie $<TARGET_PROPERTY:${program},LINK_OPTIONS>)
     set_target_properties(
       ${target}
       PROPERTIES OUTPUT_NAME ${program}

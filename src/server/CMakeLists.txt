@@ -6,4 +6,10 @@ target_compile_definitions(meshmq_server PUBLIC MESHMQ_VERSION="${PROJECT_VERSIO
 
 add_executable(meshmq main.cpp)
 target_link_libraries(meshmq PRIVATE meshmq_server)
+# A worker that wakes finds the processor's caches cold: what a message runs through lies together, on fewer pages.
+if(LLD_PROGRAM AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  set(order ${CMAKE_SOURCE_DIR}/cmake/hot_functions.txt)
+  target_link_options(meshmq PRIVATE LINKER:--symbol-ordering-file=${order} LINKER:--no-warn-symbol-ordering)
+  set_target_properties(meshmq PROPERTIES LINK_DEPENDS ${order})
+endif()
 meshmq_portable(meshmq)
