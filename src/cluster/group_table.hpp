@@ -29,11 +29,13 @@ class GroupTable {
   /// The same for this one; returns whether there is such a group.
   bool match(GroupListId list, std::string_view name, const SlotSet& live, RouteMatch& out) const;
 
-  /// visit(name, GroupSlot) for every destination of the list's groups.
+  /// visit(name, GroupSlot) for every destination of every group.
   template <class Visit>
-  void for_each(GroupListId list, Visit&& visit) const {
-    for (const Group& group : lists_[list]) {
-      for (const GroupSlot& slot : group.slots) visit(std::string_view(group.name), slot);
+  void for_each(Visit&& visit) const {
+    for (const List& list : lists_) {
+      for (const Group& group : list) {
+        for (const GroupSlot& slot : group.slots) visit(std::string_view(group.name), slot);
+      }
     }
   }
 

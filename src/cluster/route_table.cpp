@@ -24,23 +24,24 @@ RouteTable::Row RouteTable::unpack(std::string_view value) {
 
 RouteTable::Row RouteTable::row_of(std::string_view filter) const {
   if (is_packed(filter)) return unpack(topics_.find(filter));
+  if (const std::string_view value = common_filters_.find(filter); !value.empty()) return unpack(value);
   const Row* row = filters_.find(filter);
   return row == nullptr ? Row() : *row;
 }
 
 void RouteTable::store(std::string_view filter, Row row) {
-  if (is_packed(filter)) {
-    topics_.set(filter, row.empty() ? std::string_view() : as_packed(row));
+  const std::string_view value = row.empty() ? std::string_view() : as_packed(row);
+  if (is_packed(filter)) return topics_.set(filter, value);
+  if (common_filters_.update(filter, value)) return;
+  Row* stored = filters_.find(filter);
+  if (stored == nullptr) {
+    if (!row.empty() && !common_filters_.offer(filter, value)) filters_.insert(filter).first = row;
   } else if (row.empty()) {
+    common_filters_.forget(filter);
     filters_.erase(filter);
   } else {
-    filters_.insert(filter).first = row;
+    *stored = row;
   }
-}
-
-void RouteTable::for_each_row(const std::function<void(std::string_view, const Row&)>& visit) const {
-  topics_.for_each([&](std::string_view topic, std::string_view value) { visit(topic, unpack(value)); });
-  filters_.for_each(visit);
 }
 
 void RouteTable::match(std::string_view topic, RouteMatch& out) const {
@@ -49,6 +50,7 @@ void RouteTable::match(std::string_view topic, RouteMatch& out) const {
     if (row.groups != 0) groups_.match(row.groups, live_, out);
   };
   if (const std::string_view value = topics_.find(topic); !value.empty()) take(unpack(value));
+  common_filters_.match(topic, [&](std::string_view value) { take(unpack(value)); });
   if (!filters_.empty()) filters_.match(topic, take);
   if (some_away_) {
     out.away.unite(out.slots);
@@ -79,9 +81,17 @@ bool RouteTable::remove(std::string_view filter, Slot slot) {
 }
 
 void RouteTable::for_each(const std::function<void(std::string_view, const SlotSet&)>& visit) const {
-  for_each_row([&](std::string_view filter, const Row& row) {
+  const auto take = [&](std::string_view filter, const Row& row) {
     if (row.slots != 0) visit(filter, sets_.get(row.slots));
-  });
+  };
+  const auto packed = [&](std::string_view filter, std::string_view value) { take(filter, unpack(value)); };
+  topics_.for_each(packed);
+  common_filters_.for_each(packed);
+  filters_.for_each(take);
+}
+
+void RouteTable::for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const {
+  sets_.for_each(visit);
 }
 
 SlotSet RouteTable::slots_of(std::string_view filter) const {
@@ -105,9 +115,7 @@ topic::GroupWeight RouteTable::group_weight(std::string_view group, Slot slot) c
 }
 
 void RouteTable::for_each_group(const std::function<void(std::string_view, const GroupSlot&)>& visit) const {
-  for_each_row([&](std::string_view, const Row& row) {
-    if (row.groups != 0) groups_.for_each(row.groups, visit);
-  });
+  groups_.for_each(visit);
 }
 
 void RouteTable::set_live(Slot slot, bool live) {

@@ -8,6 +8,7 @@
 #include "cluster/group_table.hpp"
 #include "cluster/routes.hpp"
 #include "cluster/slot_set_pool.hpp"
+#include "topic/packed_filters.hpp"
 #include "topic/topic_table.hpp"
 
 namespace meshmq::cluster {
@@ -17,9 +18,12 @@ namespace meshmq::cluster {
 class RouteTable final : public RouteReader, public RouteWriter {
  public:
   /// `seed` keys the hashes: clients choose the filters. A secret of the process, outside of tests.
-  explicit RouteTable(std::uint64_t seed = 0) : topics_(seed), filters_(seed) {}
-  /// Exact topics take memory once in two tables that get the same changes: see PackedMap.
-  void share_with(const RouteTable& twin) { topics_.share_with(twin.topics_); }
+  explicit RouteTable(std::uint64_t seed = 0) : topics_(seed), common_filters_(seed), filters_(seed) {}
+  /// Packed rows take memory once in two tables that get the same changes: see PackedMap.
+  void share_with(const RouteTable& twin) {
+    topics_.share_with(twin.topics_);
+    common_filters_.share_with(twin.common_filters_);
+  }
 
   void match(std::string_view topic, RouteMatch& out) const override;
   bool match_group(std::string_view group, RouteMatch& out) const override;
@@ -27,6 +31,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   bool add(std::string_view filter, Slot slot) override;
   bool remove(std::string_view filter, Slot slot) override;
   void for_each(const std::function<void(std::string_view, const SlotSet&)>& visit) const override;
+  void for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const override;
   SlotSet slots_of(std::string_view filter) const override;
   bool set_group(std::string_view group, const GroupSlot& slot) override;
   topic::GroupWeight group_weight(std::string_view group, Slot slot) const override;
@@ -36,7 +41,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   void commit() override {}
 
   /// Distinct filters.
-  std::size_t size() const { return topics_.size() + filters_.size(); }
+  std::size_t size() const { return topics_.size() + common_filters_.size() + filters_.size(); }
 
  private:
   struct Row {
@@ -49,10 +54,10 @@ class RouteTable final : public RouteReader, public RouteWriter {
   /// An empty row stands for none, in both.
   Row row_of(std::string_view filter) const;
   void store(std::string_view filter, Row row);
-  void for_each_row(const std::function<void(std::string_view, const Row&)>& visit) const;
 
   PackedMap topics_;
-  topic::TopicTable<Row> filters_;  ///< wildcards, and topics that are too long to be packed
+  topic::PackedFilters common_filters_;
+  topic::TopicTable<Row> filters_;  ///< other wildcards, and topics that are too long to be packed
   SlotSetPool sets_;
   GroupTable groups_;
   SlotSet live_;

@@ -1,6 +1,7 @@
 #pragma once
 // Who needs a message: the two faces of a node's route table.
 
+#include <cstddef>
 #include <functional>
 #include <string_view>
 
@@ -33,6 +34,9 @@ class RouteWriter {
   /// Every filter with all its slots, live or not, uncommitted changes included. No order is promised.
   virtual void for_each(
       const std::function<void(std::string_view filter, const SlotSet& slots)>& visit) const = 0;
+  /// Every distinct set of slots with the number of filters that have it: a handful for millions of routes.
+  virtual void for_each_set(
+      const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;
   /// The slots of one filter; empty if nobody has it.
   virtual SlotSet slots_of(std::string_view filter) const = 0;
   /// The members of a shared group behind a destination; total 0: none any more. Returns whether that changed

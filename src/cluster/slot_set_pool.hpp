@@ -25,6 +25,14 @@ class SlotSetPool {
   SlotSetId with(SlotSetId id, Slot slot);
   SlotSetId without(SlotSetId id, Slot slot);
 
+  /// Calls visit(set, references) for each set in use but the empty one.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (const Entry& entry : entries_) {
+      if (!entry.set.empty()) visit(entry.set, entry.refs);
+    }
+  }
+
   /// Distinct sets in use, the empty one included.
   std::size_t size() const { return entries_.size() - free_.size(); }
 

@@ -74,6 +74,30 @@ TEST_F(ControlTest, TheTrieHoldsWildcardFiltersOnly) {
   EXPECT_EQ(control->stats().routes, 3U);
 }
 
+TEST_F(ControlTest, RoutesAreCountedAndLookedUpForRunningNodes) {
+  join_silent_peer();
+  const Slot peer(config.workers);
+  for (const char* filter : {"both", "both/+", "ours"}) routes.add(filter, Slot(0));
+  for (const char* filter : {"both", "ours"}) routes.add(filter, Slot(1));
+  for (const char* filter : {"both", "both/+", "theirs", "theirs/#"}) routes.add(filter, peer);
+  for (const Slot slot : {Slot(0), Slot(1), peer}) routes.set_group("$share/g/ours", {slot, {1, 1}});
+  const auto nodes_of = [&](std::string_view filter) {
+    std::string nodes;
+    for (const Route& route : control->listing().routes_of(filter)) nodes += route.node + ' ';
+    return nodes;
+  };
+  EXPECT_EQ(control->stats().routes, 9U);
+  EXPECT_EQ(control->stats().topics, 6U);
+  for (const char* filter : {"both", "both/+", "ours"}) EXPECT_EQ(nodes_of(filter), "a@h b@h ") << filter;
+  for (const char* none : {"", "both/a", "both/#/+", "$share/g/ours"}) EXPECT_EQ(nodes_of(none), "") << none;
+
+  control->link_down("b@h", LinkError::timed_out, "", now);
+  EXPECT_EQ(control->stats().routes, 4U);
+  EXPECT_EQ(control->stats().topics, 4U);
+  EXPECT_EQ(nodes_of("ours"), "a@h ");
+  EXPECT_EQ(nodes_of("theirs"), "");
+}
+
 TEST_F(ControlTest, ASubackWaitsForALivePeerButNotForEver) {
   join_silent_peer();
   EXPECT_EQ(control->status().running_nodes, (std::vector<std::string>{"a@h", "b@h"}));

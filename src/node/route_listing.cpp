@@ -22,14 +22,24 @@ std::string_view filter_of(std::string_view key) {
 }  // namespace
 
 template <class Visit>
+void RouteListing::for_each_node(const cluster::SlotSet& slots, Visit&& visit) const {
+  bool own = false;
+  slots.for_each([&](cluster::Slot slot) {
+    if (slot.value < config_.workers && std::exchange(own, true)) return;
+    if (const std::string_view node = live_node(slot); !node.empty()) visit(node);
+  });
+}
+
+template <class Visit>
 void RouteListing::for_each(Visit&& visit) const {
   routes_.for_each([&](std::string_view filter, const cluster::SlotSet& slots) {
-    bool own = false;
-    slots.for_each([&](cluster::Slot slot) {
-      if (slot.value < config_.workers && std::exchange(own, true)) return;
-      if (const std::string_view node = live_node(slot); !node.empty()) visit(filter, node);
-    });
+    for_each_node(slots, [&](std::string_view node) { visit(filter, node); });
   });
+  for_each_group(visit);
+}
+
+template <class Visit>
+void RouteListing::for_each_group(Visit&& visit) const {
   // All destinations of a group follow each other, own ones together.
   std::string_view own_group;
   routes_.for_each_group([&](std::string_view group, const cluster::GroupSlot& member) {
@@ -54,6 +64,18 @@ std::vector<Route> RouteListing::routes() const {
   });
   const auto same = [](const Route& a, const Route& b) { return a.filter == b.filter && a.node == b.node; };
   result.erase(std::unique(result.begin(), result.end(), same), result.end());
+  return result;
+}
+
+std::vector<Route> RouteListing::routes_of(std::string_view filter) const {
+  std::set<std::string_view> nodes;
+  for_each_node(routes_.slots_of(filter), [&](std::string_view node) { nodes.insert(node); });
+  for_each_group([&](std::string_view group, std::string_view node) {
+    if (filter_of(group) == filter) nodes.insert(node);
+  });
+  std::vector<Route> result;
+  result.reserve(nodes.size());
+  for (const std::string_view node : nodes) result.push_back({std::string(filter), std::string(node)});
   return result;
 }
 
@@ -105,10 +127,16 @@ std::vector<std::string> RouteListing::trie() const {
 
 RouteCounts RouteListing::counts() const {
   RouteCounts result;
+  routes_.for_each_set([&](const cluster::SlotSet& slots, std::size_t filters) {
+    std::size_t nodes = 0;
+    for_each_node(slots, [&](std::string_view) { ++nodes; });
+    result.routes += nodes * filters;
+    if (nodes != 0) result.topics += filters;
+  });
   std::string_view last;
-  for_each([&](std::string_view filter, std::string_view) {
-    if (result.routes++ == 0 || filter != last) ++result.topics;
-    last = filter;
+  for_each_group([&](std::string_view group, std::string_view) {
+    ++result.routes;
+    if (std::exchange(last, group) != group) ++result.topics;
   });
   return result;
 }

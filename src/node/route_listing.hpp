@@ -37,7 +37,7 @@ struct RouteCounts {
   std::size_t topics = 0;  ///< distinct filters
 };
 
-/// Reads the whole table at each call. Thread rule: one owner.
+/// Reads the whole table at each call, unless marked. Thread rule: one owner.
 class RouteListing {
  public:
   RouteListing(const Config& config, const cluster::RouteWriter& routes, const cluster::Cluster& cluster)
@@ -46,12 +46,15 @@ class RouteListing {
   /// Sorted by filter, then node. Several groups of a filter on one node, or a group and ordinary
   /// subscribers, are one route.
   std::vector<Route> routes() const;
+  /// The same for one filter. Reads the groups alone.
+  std::vector<Route> routes_of(std::string_view filter) const;
   /// Routes of members that are away: messages are kept for them.
   std::vector<Route> away() const;
   /// What a message to this topic would do.
   MatchedRoutes match(std::string_view topic) const;
   /// The wildcard filters, sorted.
   std::vector<std::string> trie() const;
+  /// Reads the groups alone: figures are asked for every few seconds.
   RouteCounts counts() const;
   /// Equal on nodes that agree.
   std::uint64_t digest() const;
@@ -60,6 +63,11 @@ class RouteListing {
   /// Calls visit(filter or group, node) once for every pair of it, in no order.
   template <class Visit>
   void for_each(Visit&& visit) const;
+  template <class Visit>
+  void for_each_group(Visit&& visit) const;
+  /// Calls visit(node) once for each running node behind the slots.
+  template <class Visit>
+  void for_each_node(const cluster::SlotSet& slots, Visit&& visit) const;
   std::string_view live_node(cluster::Slot slot) const;
 
   const Config& config_;

@@ -22,9 +22,8 @@ void list_routes(ApiServer& api, const Call& call) {
 
 void look_up_route(ApiServer& api, const Call& call) {
   std::vector<Json> rows;
-  for (const node::Route& route : api.context().control.listing().routes()) {
-    if (route.filter == call.get("topic")) rows.push_back(row_of(route));
-  }
+  for (const node::Route& route : api.context().control.listing().routes_of(call.get("topic")))
+    rows.push_back(row_of(route));
   call.ok(Json::array(rows));
 }
 

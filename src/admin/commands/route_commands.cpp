@@ -38,8 +38,8 @@ bool run_routes(Context& context, const Call& call) {
   }
   const bool show = call.is("show", 1);
   if (!show && !call.is("list", 0)) return false;
-  std::vector<node::Route> routes = context.control.listing().routes();
-  if (show) std::erase_if(routes, [&](const node::Route& route) { return route.filter != call.words[1]; });
+  const node::RouteListing& listing = context.control.listing();
+  const std::vector<node::Route> routes = show ? listing.routes_of(call.words[1]) : listing.routes();
   std::string text;
   for (const auto& route : routes) text += format_row("{} -> {}\n", route.filter, route.node);
   call.answer(text, Json::array(routes, [](const node::Route& route) {

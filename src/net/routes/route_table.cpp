@@ -104,6 +104,11 @@ void SharedRouteTable::for_each(
   unread().for_each(visit);
 }
 
+void SharedRouteTable::for_each_set(
+    const std::function<void(const cluster::SlotSet&, std::size_t)>& visit) const {
+  unread().for_each_set(visit);
+}
+
 cluster::SlotSet SharedRouteTable::slots_of(std::string_view filter) const {
   return unread().slots_of(filter);
 }

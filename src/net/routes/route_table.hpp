@@ -57,8 +57,8 @@ class alignas(128) SharedRouteReader final : public cluster::RouteReader {
 
 /// Two copies of one table. Changes go to the copy that nobody reads and to a list; commit() shows that copy
 /// to the readers, waits until the last batch on the other one has ended, and repeats the list there. Thread
-/// rule: all of RouteWriter belongs to the control thread; each reader to its worker. Memory: exact topics
-/// once, wildcards twice.
+/// rule: all of RouteWriter belongs to the control thread; each reader to its worker. Memory: packed rows
+/// once, the trie twice.
 class SharedRouteTable final : public cluster::RouteWriter {
  public:
   /// Readers are numbered from 0 and live as long as the table.
@@ -72,6 +72,7 @@ class SharedRouteTable final : public cluster::RouteWriter {
   bool add(std::string_view filter, cluster::Slot slot) override;
   bool remove(std::string_view filter, cluster::Slot slot) override;
   void for_each(const std::function<void(std::string_view, const cluster::SlotSet&)>& visit) const override;
+  void for_each_set(const std::function<void(const cluster::SlotSet&, std::size_t)>& visit) const override;
   cluster::SlotSet slots_of(std::string_view filter) const override;
   bool set_group(std::string_view group, const cluster::GroupSlot& slot) override;
   topic::GroupWeight group_weight(std::string_view group, cluster::Slot slot) const override;

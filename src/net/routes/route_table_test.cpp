@@ -2,10 +2,15 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <array>
 #include <atomic>
+#include <map>
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "base/random.hpp"
 
 namespace meshmq::net {
 namespace {
@@ -46,6 +51,79 @@ TEST(SharedRouteTable, KeepsBothCopiesAlikeOverManyCommits) {
       EXPECT_EQ(match(table.reader(0), "r/" + std::to_string(i)).contains(Slot(0)), there)
           << round << ' ' << i;
     }
+  }
+}
+
+/// Ten shapes: the table cannot pack them all.
+std::string fleet_filter(Random& random) {
+  constexpr std::array tails{"/#",   "/+",   "/a/#",   "/+/#",   "/a/+",
+                             "/+/a", "/+/+", "/a/a/#", "/+/a/#", "/a/+/#"};
+  const std::string device = "car/" + std::to_string(random.below(600));
+  return device + tails.at(random.below(tails.size()));
+}
+
+void expect_matches(const SharedRouteTable& table, const std::map<std::string, SlotSet>& routes,
+                    const std::string& name) {
+  SlotSet expected;
+  for (const auto& [filter, slots] : routes) {
+    if (topic::matches(filter, name)) expected.unite(slots);
+  }
+  EXPECT_EQ(match(table.reader(0), name), expected) << name;
+}
+
+void expect_sets(const SharedRouteTable& table, const std::map<std::string, SlotSet>& routes) {
+  std::size_t all = 0;
+  table.for_each_set([&](const SlotSet& slots, std::size_t filters) {
+    EXPECT_EQ(std::ranges::count_if(routes, [&](const auto& route) { return route.second == slots; }),
+              std::ptrdiff_t(filters));
+    all += filters;
+  });
+  EXPECT_EQ(all, routes.size());
+}
+
+TEST(SharedRouteTable, MatchesAFleetsWildcardsAsItGrowsAndShrinks) {
+  constexpr std::uint32_t slot_count = 2;
+  SharedRouteTable table(1, 7);
+  for (std::uint32_t slot = 0; slot < slot_count; ++slot) table.set_live(Slot(slot), true);
+  std::map<std::string, SlotSet> routes;
+  Random random(5);
+  for (const unsigned adding : {100U, 50U, 0U, 0U, 90U}) {
+    for (int step = 1; step <= 20'000; ++step) {
+      const std::string filter = fleet_filter(random);
+      const Slot slot(static_cast<std::uint32_t>(random.below(slot_count)));
+      const bool adds = random.percent(adding);
+      ASSERT_EQ(adds ? table.add(filter, slot) : table.remove(filter, slot),
+                routes[filter].contains(slot) != adds);
+      adds ? routes[filter].insert(slot) : routes[filter].erase(slot);
+      if (step % 500 != 0) continue;
+      table.commit();
+      for (const char* tail : {"", "/a", "/a/b", "/b/a", "/a/a/a"})
+        expect_matches(table, routes, "car/" + std::to_string(random.below(600)) + tail);
+    }
+    std::erase_if(routes, [](const auto& route) { return route.second.empty(); });
+    std::map<std::string, SlotSet> listed;
+    table.for_each([&](std::string_view filter, const SlotSet& slots) {
+      EXPECT_TRUE(listed.emplace(filter, slots).second) << filter;
+    });
+    EXPECT_TRUE(listed == routes);
+    expect_sets(table, routes);
+  }
+}
+
+TEST(SharedRouteTable, MatchesEachGroupOfAFleetOnce) {
+  SharedRouteTable table(1);
+  table.set_live(Slot(1), true);
+  const auto name = [](std::size_t car) { return "car/" + std::to_string(car); };
+  const auto group = [&](std::size_t car) { return "$share/g/" + name(car) + "/#"; };
+  constexpr std::size_t cars = 2 * topic::PackedFilters::common_filters;
+  for (std::size_t car = 0; car < cars; ++car) table.set_group(group(car), {Slot(1), {1, 1}, 4});
+  for (std::size_t car = 0; car < cars; car += 2) table.set_group(group(car), {.slot = Slot(1)});
+  table.commit();
+  for (std::size_t car = 0; car < cars; ++car) {
+    cluster::RouteMatch out;
+    table.reader(0).match(name(car) + "/door", out);
+    ASSERT_EQ(out.group_count(), car % 2) << car;
+    ASSERT_EQ(table.reader(0).match_group(group(car), out), car % 2 == 1) << car;
   }
 }
 
