@@ -211,6 +211,16 @@ class Observe(SceneTest):
         eventually(lambda: '"clientid":"loud"' in self.node1.log(), "a line about the client")
 
 
+class Descriptors(SceneTest):
+    def test_open_descriptors_are_counted(self):
+        node = self.scene.node(settings={"dashboard.listener.http": "0"}).start()
+        for number in range(100):
+            node.client(f"c{number}")
+        text = Api(node).call("prometheus_metrics")
+        counted = int(re.findall(r"^meshmq_open_fds\S* (\d+)", text, re.MULTILINE)[0])
+        self.assertAlmostEqual(counted, len(os.listdir(f"/proc/{node.process.pid}/fd")), delta=5)
+
+
 class Statsd(SceneTest):
     def test_metrics_are_pushed(self):
         host = self.scene.host()

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -29,6 +30,10 @@ std::uint64_t status_value(const std::string& status, std::string_view name) {
 }
 
 std::size_t open_descriptors() {
+  // Linux tells their number from 6.2 on. A walk takes microseconds for each connection.
+  struct stat directory {};
+  if (::stat("/proc/self/fd", &directory) == 0 && directory.st_size > 0)
+    return static_cast<std::size_t>(directory.st_size);
   std::error_code error;
   const std::filesystem::directory_iterator descriptors("/proc/self/fd", error);
   if (error) return 0;
