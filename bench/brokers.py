@@ -85,6 +85,11 @@ class Broker:
         texts = (path.read_text() for path in pathlib.Path(f"/proc/{self.pid}/task").glob("*/status"))
         return sum(int(re.findall(r"\nvoluntary_ctxt_switches:\s*(\d+)", text)[0]) for text in texts)
 
+    def cpu_seconds(self) -> float:
+        """Of the threads that live."""
+        paths = pathlib.Path(f"/proc/{self.pid}/task").glob("*/schedstat")
+        return sum(int(path.read_text().split()[0]) for path in paths) / 1e9
+
     def private_bytes(self) -> int:
         return 1024 * int(re.findall(r"RssAnon:\s*(\d+)", pathlib.Path(f"/proc/{self.pid}/status").read_text())[0])
 

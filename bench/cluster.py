@@ -274,7 +274,7 @@ def measure_lists(cluster, table, clients, rounds):
 PARTS = ("suback", "takeover", "lists", "kill", "routes")
 ABOUT = """Three nodes, later a fourth, of the optimised build on one machine, everything over the loopback; memory
 is private anonymous memory. After a SUBACK every node routes to the subscriber: what is missed would be an error. A
-route costs each node its filter and two copies of the table; its own node has the subscription besides. Lists of
+route costs each node its filter and its place in the table; its own node has the subscription besides. Lists of
 the management API are asked of one node, which asks the others. How fast a cluster is whole again once a link is
 restored: [faults](FAULTS.md). What a message between nodes costs beside one within a node: [brokers](RESULTS.md)."""
 

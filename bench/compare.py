@@ -279,7 +279,8 @@ def member(bench: Bench) -> list[str]:
     return ["## A member of a cluster", "",
             f"One of two nodes: at rest, then while the other has {REPLICATED_ROUTES:,} subscriptions of each kind. "
             "Filters have some 23 bytes; private anonymous memory.", "",
-            *table(["broker", "wakes per second", "bytes per exact route", "per wildcard route"],
+            *table(["broker", "wakes per second", "bytes per exact route", "per wildcard route",
+                    "CPU ms per second at rest with them"],
                    [[title, *member_costs(bench, programs)] for title, programs in builds])]
 
 
@@ -298,7 +299,9 @@ def member_costs(bench: Bench, programs: str | None) -> list[str]:
             wait_until(lambda: replica.number("stats", "routes.count") == kinds * REPLICATED_ROUTES, "all routes")
             time.sleep(REST_SECONDS)
             cells.append(count((replica.private_bytes() - before) / REPLICATED_ROUTES))
-    return cells
+        used = replica.cpu_seconds()
+        time.sleep(2 * REST_SECONDS)
+        return [*cells, f"{1000 * (replica.cpu_seconds() - used) / (2 * REST_SECONDS):.1f}"]
 
 
 def join(bench):

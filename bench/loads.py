@@ -33,5 +33,7 @@ PACED = (
 )
 TLS = with_transport("TLS", "--tls")
 WEBSOCKET = with_transport("WebSocket", "--ws")
-BETWEEN_NODES = FEW | at_qos("1 to 1", PAIR) | at_qos("16 KiB, 1 to 1", LARGE, (0,))
-BETWEEN_NODES |= at_qos("1 to 1000", FAN_OUT, (1,))
+BETWEEN_NODES = FEW | at_qos("1 to 1", PAIR)
+# With PAIR's window a node sleeps between batches. This one keeps it busy.
+BETWEEN_NODES |= at_qos("1 to 1, window 4,096", "p2p --window 4096", (0,))
+BETWEEN_NODES |= at_qos("16 KiB, 1 to 1", LARGE, (0,)) | at_qos("1 to 1000", FAN_OUT, (1,))
