@@ -98,6 +98,21 @@ TEST_F(ControlTest, RoutesAreCountedAndLookedUpForRunningNodes) {
   EXPECT_EQ(nodes_of("theirs"), "");
 }
 
+TEST_F(ControlTest, TheFirstRoutesAreSortedAndAllAreCounted) {
+  for (int i = 100; i < 400; ++i) routes.add("t/" + std::to_string(i), Slot(0));
+  for (const char* group : {"$share/g/t/101", "$share/h/t/101", "$share/g/t/1000"})
+    routes.set_group(group, {Slot(1), {1, 1}});
+  const auto first = [&](std::size_t count, std::string_view part) {
+    const FirstRoutes found = control->listing().first_routes(count, part);
+    std::string text = std::to_string(found.total);
+    for (const Route& route : found.routes) text += ' ' + route.filter;
+    return text;
+  };
+  EXPECT_EQ(first(4, ""), "301 t/100 t/1000 t/101 t/102");
+  EXPECT_EQ(first(2, "/3"), "100 t/300 t/301");
+  EXPECT_EQ(first(9, "99"), "3 t/199 t/299 t/399");
+}
+
 TEST_F(ControlTest, ASubackWaitsForALivePeerButNotForEver) {
   join_silent_peer();
   EXPECT_EQ(control->status().running_nodes, (std::vector<std::string>{"a@h", "b@h"}));

@@ -19,6 +19,15 @@ std::string_view filter_of(std::string_view key) {
   return shared ? shared->filter : key;
 }
 
+/// Filter and node, borrowed from the table.
+using RouteView = std::pair<std::string_view, std::string_view>;
+
+void keep_first(std::vector<RouteView>& routes, std::size_t count) {
+  if (routes.size() <= count) return;
+  std::ranges::nth_element(routes, routes.begin() + static_cast<std::ptrdiff_t>(count));
+  routes.resize(count);
+}
+
 }  // namespace
 
 template <class Visit>
@@ -54,16 +63,28 @@ std::string_view RouteListing::live_node(cluster::Slot slot) const {
   return cluster_.running(std::string(node)) ? node : std::string_view();
 }
 
-std::vector<Route> RouteListing::routes() const {
-  std::vector<Route> result;
-  for_each([&](std::string_view key, std::string_view node) {
-    result.push_back({std::string(filter_of(key)), std::string(node)});
+FirstRoutes RouteListing::first_routes(std::size_t count, std::string_view part) const {
+  FirstRoutes result;
+  std::vector<RouteView> first;
+  const auto take = [&](const RouteView& route) {
+    if (route.first.find(part) == std::string_view::npos) return;
+    ++result.total;
+    first.push_back(route);
+    if (first.size() / 2 > count) keep_first(first, count);
+  };
+  std::set<RouteView> shared;
+  for_each_group(
+      [&](std::string_view group, std::string_view node) { shared.emplace(filter_of(group), node); });
+  std::ranges::for_each(shared, take);
+  routes_.for_each([&](std::string_view filter, const cluster::SlotSet& slots) {
+    for_each_node(slots, [&](std::string_view node) {
+      if (!shared.contains({filter, node})) take({filter, node});
+    });
   });
-  std::sort(result.begin(), result.end(), [](const Route& a, const Route& b) {
-    return std::tie(a.filter, a.node) < std::tie(b.filter, b.node);
-  });
-  const auto same = [](const Route& a, const Route& b) { return a.filter == b.filter && a.node == b.node; };
-  result.erase(std::unique(result.begin(), result.end(), same), result.end());
+  keep_first(first, count);
+  std::ranges::sort(first);
+  result.routes.reserve(first.size());
+  for (const auto& [filter, node] : first) result.routes.push_back({std::string(filter), std::string(node)});
   return result;
 }
 

@@ -17,6 +17,11 @@ struct Route {
   std::string node;
 };
 
+struct FirstRoutes {
+  std::vector<Route> routes;
+  std::size_t total = 0;  ///< with those that are left out
+};
+
 /// The share that a node has in a shared group.
 struct GroupRoute {
   std::string group;  ///< `$share/<group>/<filter>`
@@ -45,7 +50,9 @@ class RouteListing {
 
   /// Sorted by filter, then node. Several groups of a filter on one node, or a group and ordinary
   /// subscribers, are one route.
-  std::vector<Route> routes() const;
+  std::vector<Route> routes() const { return first_routes(SIZE_MAX, {}).routes; }
+  /// The same for the first `count` of those whose filter contains `part`: the others are not sorted.
+  FirstRoutes first_routes(std::size_t count, std::string_view part) const;
   /// The same for one filter. Reads the groups alone.
   std::vector<Route> routes_of(std::string_view filter) const;
   /// Routes of members that are away: messages are kept for them.

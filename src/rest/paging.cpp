@@ -109,4 +109,8 @@ void answer_page(const Call& call, const Settings& settings, const std::vector<J
   answer(call, *page, cut, false, {});
 }
 
+void answer_cut_page(const Call& call, const Page& page, std::vector<Json> rows, std::size_t total) {
+  answer(call, page, {total, std::move(rows)}, false, {});
+}
+
 }  // namespace meshmq::rest

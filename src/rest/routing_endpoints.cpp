@@ -12,12 +12,13 @@ Json row_of(const node::Route& route) {
 }
 
 void list_routes(ApiServer& api, const Call& call) {
+  const auto page = Page::of(call, api.settings());
+  if (!page) return call.fail(Code::bad_parameter, page.error().message);
+  const auto [routes, total] =
+      api.context().control.listing().first_routes(page->end(), call.get("_like_topic"));
   std::vector<Json> rows;
-  const std::string_view part = call.get("_like_topic");
-  for (const node::Route& route : api.context().control.listing().routes()) {
-    if (route.filter.find(part) != std::string::npos) rows.push_back(row_of(route));
-  }
-  answer_page(call, api.settings(), rows);
+  for (std::size_t i = page->first(); i < routes.size(); ++i) rows.push_back(row_of(routes[i]));
+  answer_cut_page(call, *page, std::move(rows), total);
 }
 
 void look_up_route(ApiServer& api, const Call& call) {

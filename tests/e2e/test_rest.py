@@ -217,6 +217,10 @@ class RestApi(SceneTest):
         elsewhere = api.data("explain_topic", query={"topic": "v/1", "node": there})
         self.assertEqual(elsewhere["routes"], explained["routes"])
         self.assertEqual([row["topic"] for row in api.data("list_routes", query={"_like_topic": "v/"})], ["v/+"])
+        routes = api.data("list_routes")
+        for page in (1, 2, 99):
+            answer = api.call("list_routes", query={"_limit": 2, "_page": page})
+            self.assertEqual((answer["data"], answer["meta"]["count"]), (routes[2 * page - 2 : 2 * page], len(routes)))
 
     def publishing(self, api, far):
         api.data("mqtt_publish", body={"topic": "u", "payload": "one", "qos": 1})
