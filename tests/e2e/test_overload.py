@@ -80,11 +80,23 @@ class Overload(SceneTest):
         good = node.client("good", clean=False)
         self.assertEqual(good.receive().payload, b"two")
 
-    def test_memory_of_a_peak_comes_back(self):
+    def node_for_a_peak(self):
         settings = {"zone.external.max_mqueue_bytes": "200MB", "zone.external.session_store": "memory"}
-        node = self.scene.node(settings=settings).start()
+        node = self.scene.node(settings=settings | {"mqtt.max_packet_size": "32MB"}).start()
         if re.search(r"lib[at]san", pathlib.Path(f"/proc/{node.process.pid}/maps").read_text()):
             self.skipTest("a sanitizer has a heap of its own")
+        return node
+
+    def test_the_free_end_of_a_workers_heap_comes_back(self):
+        """One large block makes glibc keep twice its size from then on."""
+        node = self.node_for_a_peak()
+        publisher, before = node.client("publisher"), private_bytes(node)
+        for _ in range(3):
+            publisher.publish("nobody", b"x" * 25_000_000, qos=1)
+        eventually(lambda: private_bytes(node) < before + 15_000_000, "the memory is back", seconds=30)
+
+    def test_memory_of_a_peak_comes_back(self):
+        node = self.node_for_a_peak()
         for name in ("peak", "stays"):
             sleeper = node.client(name, clean=False)
             sleeper.subscribe(name, qos=1)

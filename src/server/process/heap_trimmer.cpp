@@ -18,6 +18,17 @@ constexpr Duration trim_pause_max = std::chrono::minutes(1);
 /// Trims in vain take a thousandth of the time.
 constexpr int trim_pause_factor = 1000;
 
+/// malloc_trim() leaves the free end of a thread's heap alone. free() cuts that from a threshold on, which
+/// glibc would raise to 64 MB after a peak.
+void bound_free_ends() {
+#ifdef __GLIBC__
+  constexpr int free_end_bytes_max = 8 << 20;
+  ::mallopt(M_TRIM_THRESHOLD, free_end_bytes_max);
+  // This one stops adapting too, and every large payload would be mapped by itself.
+  ::mallopt(M_MMAP_THRESHOLD, free_end_bytes_max / 2);
+#endif
+}
+
 /// Returns the pause before the next one. mallinfo2() is not asked whether it pays: that walks more of the
 /// heap, under the same locks.
 Duration trim_heap() {
@@ -42,7 +53,9 @@ HeapTrimmer::HeapTrimmer()
     : thread_([stopped = stop_.get_future()] {
         Duration wait = trim_pause_min;
         while (stopped.wait_for(wait) == std::future_status::timeout) wait = trim_heap();
-      }) {}
+      }) {
+  bound_free_ends();
+}
 
 HeapTrimmer::~HeapTrimmer() {
   stop_.set_value();
