@@ -51,9 +51,9 @@ class RouteListing {
   /// Sorted by filter, then node. Several groups of a filter on one node, or a group and ordinary
   /// subscribers, are one route.
   std::vector<Route> routes() const { return first_routes(SIZE_MAX, {}).routes; }
-  /// The same for the first `count` of those whose filter contains `part`: the others are not sorted.
+  /// Routes whose filter contains `part`, as routes() has them; only the first `count` are sorted and kept.
   FirstRoutes first_routes(std::size_t count, std::string_view part) const;
-  /// The same for one filter. Reads the groups alone.
+  /// Routes of one filter, sorted by node. Only the groups are walked.
   std::vector<Route> routes_of(std::string_view filter) const;
   /// Routes of members that are away: messages are kept for them.
   std::vector<Route> away() const;
@@ -61,7 +61,7 @@ class RouteListing {
   MatchedRoutes match(std::string_view topic) const;
   /// The wildcard filters, sorted.
   std::vector<std::string> trie() const;
-  /// Reads the groups alone: figures are asked for every few seconds.
+  /// Counts walk the groups alone, because they are asked for every few seconds.
   RouteCounts counts() const;
   /// Equal on nodes that agree.
   std::uint64_t digest() const;

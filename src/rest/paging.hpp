@@ -38,7 +38,7 @@ void answer_page_of_all(ApiServer& api, const Call& call, Question question, boo
 void answer_page_of_node(ApiServer& api, const Call& call, Question question, bool filtered);
 /// A page of what this node has itself.
 void answer_page(const Call& call, const Settings& settings, const std::vector<Json>& rows);
-/// The same for a list that is too long to be made whole: `rows` are those of the page.
+/// A page of a list that is too long to be made whole: `rows` are those of the page.
 void answer_cut_page(const Call& call, const Page& page, std::vector<Json> rows, std::size_t total);
 
 }  // namespace meshmq::rest

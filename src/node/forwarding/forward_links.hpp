@@ -64,7 +64,7 @@ class ForwardLinks {
   // --- outgoing
   /// `token` 0: nobody waits. `patient`: see AckDelay.
   Forwarded forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient = false);
-  /// The same without a Parcel, whose reference costs two locked instructions. `picks`: encoded.
+  /// Forwards without a Parcel, whose reference costs two locked instructions. `picks`: encoded.
   Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
                     bool patient);
   /// Keeps a message of QoS 1 or 2 for a node that is away: it is sent when the node is back. False: dropped.

@@ -24,7 +24,7 @@ void bound_free_ends() {
 #ifdef __GLIBC__
   constexpr int free_end_bytes_max = 8 << 20;
   ::mallopt(M_TRIM_THRESHOLD, free_end_bytes_max);
-  // This one stops adapting too, and every large payload would be mapped by itself.
+  // The threshold of mmap stops adapting too, and every large payload would be mapped by itself.
   ::mallopt(M_MMAP_THRESHOLD, free_end_bytes_max / 2);
 #endif
 }
