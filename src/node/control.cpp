@@ -28,7 +28,7 @@ void Control::loaded(bool complete, Now now) {
   (void)parts_->access.tables().take_unwelcome(now);  // nobody is here yet
 }
 void Control::handle(ToControl message, Now now) {
-  std::visit([&](auto& m) { hand_out(m, now, parts_->all()); }, message);
+  std::visit([&](auto& m) { hand_out(unboxed(m), now, parts_->all()); }, message);
   pass_on(now);
 }
 void Control::stored(StoreOutcome outcome, Now now) {

@@ -482,9 +482,9 @@ TEST_F(ControlTest, RowsOfTablesOfALaterVersionStayOnDisk) {
 TEST_F(ControlTest, AQueryGathersAllWorkersOrGivesUp) {
   control->query(OperationId(1), Query{}, now);
   const auto query = std::get<Query>(ports.workers[0].back());
-  control->handle(QueryReply{.query = query.query, .worker = WorkerIndex(1)}, now);
+  control->handle(std::make_unique<QueryReply>(QueryReply{query.query, WorkerIndex(1)}), now);
   EXPECT_FALSE(ports.replies.has_value());
-  control->handle(QueryReply{.query = query.query, .worker = WorkerIndex(0)}, now);
+  control->handle(std::make_unique<QueryReply>(QueryReply{query.query, WorkerIndex(0)}), now);
   ASSERT_TRUE(ports.replies.has_value());
   EXPECT_EQ(ports.replies->at(0).worker, WorkerIndex(0));
   ports.replies.reset();

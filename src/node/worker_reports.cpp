@@ -59,7 +59,7 @@ void WorkerReports::handle(const Query& query, Now now) {
       count(reply);
       break;
   }
-  worker_.ports.to_control(std::move(reply));
+  worker_.ports.to_control(std::make_unique<QueryReply>(std::move(reply)));
 }
 
 void WorkerReports::explain(const Query& query, QueryReply& reply, Now now) {
@@ -104,7 +104,7 @@ bool WorkerReports::change_subscriptions(const Query& query, QueryReply& reply) 
     outcome.worker = worker_.self;
     outcome.done = true;
     outcome.reason = reason;
-    worker_.ports.to_control(std::move(outcome));
+    worker_.ports.to_control(std::make_unique<QueryReply>(std::move(outcome)));
   };
   return !clients.subscribe(query.client_id, query.filter, query.qos, tell);
 }

@@ -115,7 +115,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
       if (changes) changes_.push_back(query);
       reply.done =
           (changes || query.kind == node::QueryKind::kick) && query.client_id == "known" && worker.value == 1;
-      control_->handle(std::move(reply), now_);
+      control_->handle(std::make_unique<node::QueryReply>(std::move(reply)), now_);
     });
   }
   void dial(const std::string& node) override { dialled_.push_back(node); }

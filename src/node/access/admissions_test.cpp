@@ -60,7 +60,8 @@ class AdmissionsTest : public ::testing::Test {
 
   AccessTables& tables() { return control->access().tables(); }
   void ask(AdmissionRequest request) {
-    control->handle(AdmitRequest{WorkerIndex(0), ++token, std::move(request)}, now);
+    control->handle(std::make_unique<AdmitRequest>(AdmitRequest{WorkerIndex(0), ++token, std::move(request)}),
+                    now);
   }
   /// What the worker was told; the reason 0xFF: nothing.
   broker::Admission answer() {

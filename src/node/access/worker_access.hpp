@@ -18,7 +18,8 @@ class WorkerAccess final : public broker::AdmissionPort {
   explicit WorkerAccess(const WorkerContext& worker) : worker_(worker) {}
 
   void ask(broker::AdmissionToken token, broker::AdmissionRequest request) override {
-    worker_.ports.to_control(AdmitRequest{worker_.self, token.value, std::move(request)});
+    worker_.ports.to_control(
+        std::make_unique<AdmitRequest>(AdmitRequest{worker_.self, token.value, std::move(request)}));
   }
   void ask_more(broker::AdmissionToken token, std::string data) override {
     worker_.ports.to_control(AdmitMore{worker_.self, token.value, std::move(data)});

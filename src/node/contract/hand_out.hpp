@@ -1,6 +1,7 @@
 #pragma once
 // How a hub finds the parts that a message is for.
 
+#include <memory>
 #include <tuple>
 
 #include "base/time.hpp"
@@ -11,6 +12,16 @@ template <class Part, class Message>
 concept Takes = requires(Part& part, Message& message, Now now) {
   part.handle(message, now);
 };
+
+/// A large message travels behind a pointer.
+template <class Message>
+Message& unboxed(std::unique_ptr<Message>& message) {
+  return *message;
+}
+template <class Message>
+Message& unboxed(Message& message) {
+  return message;
+}
 
 /// To every part that has a handle() for it.
 template <class Message, class... Parts>

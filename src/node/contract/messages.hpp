@@ -220,12 +220,14 @@ struct QuotaUsed {
 };
 using ToControl =
     std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
-                 RetainRequest, DelayRequest, QueryReply, AdmitRequest, AdmitMore, AdmitNoMore,
-                 ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered, SessionReleased,
-                 SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed, WillLeft,
-                 WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored, JournalChanges,
-                 JournalStored, AsksForReceipts, SessionKept, JournalRead, PageTurn, JournalBarrier,
-                 LongQueuesListed, QuotaUsed>;
+                 RetainRequest, DelayRequest, std::unique_ptr<QueryReply>, std::unique_ptr<AdmitRequest>,
+                 AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered,
+                 SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed,
+                 WillLeft, WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored,
+                 JournalChanges, JournalStored, AsksForReceipts, SessionKept, JournalRead, PageTurn,
+                 JournalBarrier, LongQueuesListed, QuotaUsed>;
+// Every message takes the room of the largest, so large ones travel behind a pointer.
+static_assert(sizeof(ToControl) <= 128);
 
 // ---------------------------------------------------------------- control -> worker
 
