@@ -39,7 +39,7 @@ void check_sessions(broker::Replayed& replayed) {
   const std::set<std::string> garbage(replayed.garbage.begin(), replayed.garbage.end());
   std::set<std::string> clients;
   for (broker::ReplayedSession& one : replayed.sessions) {
-    FUZZ_CHECK(clients.insert(one.session->client_id).second);
+    FUZZ_CHECK(clients.insert(one.session->client_id.str()).second);
     FUZZ_CHECK(!garbage.contains(row_key(RowKind::head, one.state->number)));
     one.state->open.for_each([&](broker::MessageRow message) {
       FUZZ_CHECK(message.row <= replayed.row_max &&

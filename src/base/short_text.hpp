@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -46,6 +47,7 @@ class ShortText {
   operator std::string_view() const { return view(); }
   std::string str() const { return std::string(view()); }
   bool operator==(std::string_view other) const { return view() == other; }
+  std::strong_ordering operator<=>(std::string_view other) const { return view() <=> other; }
 
  private:
   static constexpr std::uint8_t is_outside = 16;

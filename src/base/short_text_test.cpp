@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+#include <string>
+
 namespace meshmq {
 namespace {
 
@@ -16,6 +19,14 @@ TEST(ShortText, KeepsTextsOnBothSidesOfItsOwnRoom) {
     EXPECT_EQ(fmt::format("{}", kept), text);
     EXPECT_EQ(kept.empty(), size == 0);
   }
+}
+
+TEST(ShortText, IsFoundAmongStrings) {
+  const std::string long_name(20, 'm');
+  const std::set<std::string, std::less<>> names{"a", long_name, "z"};
+  EXPECT_TRUE(names.contains(ShortText(long_name)));
+  EXPECT_TRUE(names.contains(ShortText("z")));
+  EXPECT_FALSE(names.contains(ShortText("m")));
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 
 ClientInfo describe(const World& world, const Session& session) {
   const Config& zone = session.zone == nullptr ? world.zones.zone(0) : *session.zone;
-  ClientInfo info{.client_id = session.client_id,
+  ClientInfo info{.client_id = session.client_id.str(),
                   .username = session.username.str(),
                   .peername = session.peername.str(),
                   .clean_start = session.clean_start,
@@ -61,11 +61,11 @@ std::vector<SubscriptionInfo> Clients::subscriptions() const {
   for (const Session* session : world_.sessions.sorted()) {
     const std::size_t first = result.size();
     for (const SubscriptionRef& ref : session->subscriptions) {
-      result.push_back({session->client_id, std::string(SubscriptionTable::filter_of(*ref.list)),
+      result.push_back({session->client_id.str(), std::string(SubscriptionTable::filter_of(*ref.list)),
                         (*ref.list)[ref.index].options.qos()});
     }
     for (const SharedRef& ref : session->shared ? *session->shared : std::vector<SharedRef>()) {
-      result.push_back({session->client_id, std::string(ref.group->name->text()),
+      result.push_back({session->client_id.str(), std::string(ref.group->name->text()),
                         ref.group->members[ref.index].options.qos()});
     }
     std::sort(result.begin() + static_cast<std::ptrdiff_t>(first), result.end(),

@@ -127,7 +127,7 @@ Verdict Authenticating::handle(Channel& channel, const mqtt::Auth& packet) {
 Verdict Authenticating::begin_again(Channel& channel, const mqtt::Auth& packet) {
   if (channel.state != ChannelState::connected || channel.auth->exchange.value != 0)
     return Fatal{ReasonCode::protocol_error, "AUTH begins anew during an authentication"};
-  ask(channel, {.client_id = channel.session->client_id,
+  ask(channel, {.client_id = channel.session->client_id.str(),
                 .username = channel.auth->username,
                 .peername = channel.session->peername.str(),
                 .method = channel.auth->method,

@@ -138,7 +138,7 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
   if (standing.asking) return;
   standing.asking = purpose;
   const Session& session = *channel.session;
-  AdmissionRequest request{.client_id = session.client_id,
+  AdmissionRequest request{.client_id = session.client_id.str(),
                            .username = session.username.str(),
                            .peername = session.peername.str(),
                            .zone = standing.zone,

@@ -117,7 +117,8 @@ void Closing::trace_end(const Channel& channel, std::string_view text) const {
 
 void Closing::count_end(const Channel& channel, Now now) {
   if (!channel.zone->enable_flapping_detect) return;
-  FlappingClient client{.client_id = channel.session->client_id, .peername = channel.session->peername.str()};
+  FlappingClient client{.client_id = channel.session->client_id.str(),
+                        .peername = channel.session->peername.str()};
   if (world_.flapping.ended(client, now.mono)) world_.node.admissions.flapping(std::move(client));
 }
 

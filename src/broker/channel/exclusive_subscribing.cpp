@@ -33,7 +33,7 @@ ReasonCode Subscribing::join_exclusively(Session& session, std::string name, con
                               Wish{.options = options(session, wanted, subscription_id),
                                    .retain_handling = wanted.retain_handling,
                                    .had = world_.groups.contains(session, name)}});
-  filters.push_back({std::move(name), false, false, session.client_id});
+  filters.push_back({std::move(name), false, false, session.client_id.str()});
   return static_cast<ReasonCode>(mqtt::min_qos(wanted.qos, session.zone->qos_max));
 }
 

@@ -20,7 +20,7 @@ std::string_view address_of(std::string_view peername) {
 }
 
 std::vector<std::pair<std::string, Json>> common(const Session& session, const Channel& channel, Now now) {
-  return {{"clientid", session.client_id},
+  return {{"clientid", session.client_id.view()},
           {"ipaddress", address_of(session.peername)},
           {"proto_name", channel.version == mqtt::Version::v3_1 ? "MQIsdp" : "MQTT"},
           {"proto_ver", static_cast<int>(channel.version)},
@@ -55,12 +55,11 @@ void Presence::disconnected(const Session& session, const Channel& channel, Now 
 
 std::string Presence::topic_for(const Session& session, std::string_view what) {
   const std::string& topic = scratch_.assign(prefix_).append(session.client_id).append("/").append(what);
-  if (!topic::is_valid_name(topic)) return {};
   // This worker has a subscription before the routes do.
   bool subscribed = false;
   world_.subscriptions.match(topic, [&](const SubscriberList&) { subscribed = true; });
   if (!subscribed && !world_.node.router.may_route(topic)) return {};
-  return topic;
+  return topic::is_valid_name(topic) ? topic : std::string();
 }
 
 void Presence::say(std::string_view topic, const Json& fields, Now now) {

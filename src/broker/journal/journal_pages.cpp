@@ -27,7 +27,7 @@ void SessionJournal::add_behind(Session& session, Outgoing& outgoing, std::size_
 void SessionJournal::want_page(Session& session) {
   JournalState& state = *session.journal;
   if (std::exchange(state.reading, true)) return;
-  QueuePage page{state.number, session.client_id};
+  QueuePage page{state.number, session.client_id.str()};
   std::size_t bytes = 0;
   const RowNumber next = session.queue->front().row;
   session.queue->edit_front(page_depth(session), [&](Outgoing& outgoing) {

@@ -247,7 +247,7 @@ void SessionJournal::write_sessions() {
     JournalState& state = *session->journal;
     state.listed_urgent = false;
     if (std::exchange(state.head_changed, false))
-      next_.heads.push_back({number, session->client_id, head_value(*session)});
+      next_.heads.push_back({number, session->client_id.str(), head_value(*session)});
     if (std::exchange(state.window_changed, false))
       next_.rows.push_back({row_key(RowKind::window, number), window_value(*session)});
     if (state.open.empty()) state.open.reset();

@@ -68,7 +68,7 @@ struct Session {
   std::unique_ptr<TopicView> view;        ///< of the connection; nearly always absent
   std::unique_ptr<JournalState> journal;  ///< absent: the session is in memory only
   Traffic traffic;                        ///< of the connection, or of the last one that it had here
-  std::string client_id;
+  ShortText client_id;
 
   bool clean_start = true;
   bool bridge = false;  ///< another broker: gets retain flags as published and nothing of its own
@@ -113,7 +113,7 @@ struct Session {
 };
 
 // Allocations grow by 16 bytes.
-static_assert(sizeof(Session) <= 328);
+static_assert(sizeof(Session) <= 312);
 
 /// What waits at this QoS or above counts as got from now on, because it comes again if an older session
 /// elsewhere has it too. The session has an Arrival.

@@ -19,7 +19,7 @@ Session* SessionRegistry::find(std::string_view client_id) const {
 
 Session& SessionRegistry::create(std::string_view client_id, WallMillis now) {
   auto session = std::make_unique<Session>();
-  session->client_id = std::string(client_id);  // assigning the view would leave room to grow
+  session->client_id = client_id;
   session->serial = next_serial_++;
   session->created_at = now;
   const bool is_new = by_id_.insert(session.get()).second;
@@ -70,7 +70,7 @@ Session* SessionRegistry::due(TimePoint now) const {
 std::vector<const Session*> SessionRegistry::sorted() const {
   std::vector<const Session*> sessions(by_id_.begin(), by_id_.end());
   std::sort(sessions.begin(), sessions.end(),
-            [](const Session* a, const Session* b) { return a->client_id < b->client_id; });
+            [](const Session* a, const Session* b) { return a->client_id.view() < b->client_id.view(); });
   return sessions;
 }
 

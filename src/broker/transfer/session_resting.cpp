@@ -13,7 +13,7 @@ std::vector<RestingSession> SessionTransfer::rest(std::size_t count, Now now) {
   if (!to_rest_) {
     to_rest_.emplace();
     for (const Session* session : world_.sessions.sorted()) {
-      if (session->expiry_s != 0) to_rest_->push_back(session->client_id);
+      if (session->expiry_s != 0) to_rest_->push_back(session->client_id.str());
     }
     std::reverse(to_rest_->begin(), to_rest_->end());
   }
@@ -82,7 +82,7 @@ void SessionTransfer::begin_journal(RowNumber first) {
 }
 
 Session& SessionTransfer::wake(std::unique_ptr<Session> restored, Duration grace, Now now) {
-  const std::string client_id = restored->client_id;
+  const std::string client_id = restored->client_id.str();
   Session& session = settle_in(client_id, std::move(restored), now);
   // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
   session.arrived_at = 0;

@@ -58,7 +58,7 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
     world_.node.router.share(group, weight);
   });
   session->moving = Moving::leaving;
-  leaving_[session->client_id] = std::move(leaving);
+  leaving_[session->client_id.str()] = std::move(leaving);
   ++world_.metrics.session_takeovered;
   return image;
 }
@@ -181,7 +181,7 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
 
 Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
                                  std::vector<ImagedSubscription> subscriptions, bool newer, Now now) {
-  const std::string client_id = arriving->client_id;
+  const std::string client_id = arriving->client_id.str();
   std::optional<std::string> older;
   if (newer) older = export_image(client_id, now);
   Session* local = world_.sessions.find(client_id);

@@ -75,7 +75,7 @@ void CopyWaking::hand_over(Now now) {
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& woken) {
     ClientRow row = client_row_of(*woken);
     row.stamp = woken_stamp(row.stamp, context_.random.next());
-    return moves_.wake(copy().home, row, {woken->session->client_id, woken}, now);
+    return moves_.wake(copy().home, row, {woken->session->client_id.str(), woken}, now);
   });
   if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;

@@ -105,7 +105,7 @@ void JournalStore::restore(std::vector<broker::ReplayedSession> sessions, Durati
     ports_.to_worker(WorkerIndex(worker), SessionsReplayed{std::move(portion), grace});
   };
   for (broker::ReplayedSession& replayed : sessions) {
-    const std::string& client_id = replayed.session->client_id;
+    const std::string client_id = replayed.session->client_id.str();
     sessions_.moves().restore(client_id, client_row_of(replayed));
     const std::uint16_t home = broker::home_worker(client_id, config_.workers).value;
     portions[home].push_back(std::move(replayed));
