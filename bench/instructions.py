@@ -26,7 +26,7 @@ PATHS = (
     ("1 to 1, QoS 0, one in a turn", 4_800, "p2p -q 0 -n 2000 --window 1"),
     ("1 to 50, QoS 0", 410, "fan-out -S 50 -q 0 -n 8000 --window 32"),
     ("1 to 50, QoS 1", 950, "fan-out -S 50 -q 1 -n 3000 --window 16"),
-    ("a connection's whole life", 42_000, "connect -c 500"),
+    ("a connection's whole life", 39_000, "connect -c 500"),
 )
 
 

@@ -52,6 +52,14 @@ inline PackedRow find_row(std::string_view rows, std::string_view key, std::uint
   return {.whole = rows};
 }
 
+bool consists_of(std::string_view rows, std::initializer_list<std::string_view> parts) {
+  for (const std::string_view part : parts) {
+    if (!rows.starts_with(part)) return false;
+    rows.remove_prefix(part.size());
+  }
+  return rows.empty();
+}
+
 /// The bucket that has the rows of this one as long as this one does not exist.
 std::size_t parent_bucket(std::size_t bucket) {
   return bucket - std::bit_floor(bucket);
@@ -112,14 +120,16 @@ void PackedMap::set(std::string_view key, std::string_view value) {
 
 /// `parts` may lie in the block that is replaced.
 void PackedMap::replace(std::size_t bucket, std::initializer_list<std::string_view> parts) {
+  if (twin_ != nullptr && bucket < twin_->buckets_.size() && consists_of(twin_->rows_of(bucket), parts)) {
+    buckets_[bucket] = twin_->buckets_[bucket];
+    return;
+  }
   std::uint32_t bytes = 0;
   for (const std::string_view part : parts) bytes += static_cast<std::uint32_t>(part.size());
   auto* block = new (::operator new(sizeof(Block) + bytes)) Block{1, bytes};
   char* end = reinterpret_cast<char*>(block + 1);
   for (const std::string_view part : parts) end = std::copy(part.begin(), part.end(), end);
   buckets_[bucket] = IntrusivePtr<Block>::adopt(block);
-  if (twin_ != nullptr && bucket < twin_->buckets_.size() && twin_->rows_of(bucket) == rows_of(bucket))
-    buckets_[bucket] = twin_->buckets_[bucket];
 }
 
 void PackedMap::add_bucket() {

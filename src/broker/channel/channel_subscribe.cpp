@@ -353,10 +353,11 @@ const SubscriptionOptions* Subscribing::options_of(Session& session, const std::
 
 void Subscribing::send_retained(Session& session, const std::string& filter,
                                 const std::vector<mqtt::MessagePtr>& messages, std::uint64_t since, Now now) {
+  if (messages.empty()) return;
   const SubscriptionOptions* found = options_of(session, filter);
   // Unsubscribed in the meantime.
   if (found == nullptr) return;
-  if (messages.empty() || !world_.delivery.takes_retained(session, messages.size())) return;
+  if (!world_.delivery.takes_retained(session, messages.size())) return;
   const SubscriptionOptions options = *found;
   for (const mqtt::MessagePtr& stored : messages) {
     const FreshValues::Value* newer = world_.dispatcher.fresh().newer_than(*stored);

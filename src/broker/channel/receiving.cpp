@@ -5,7 +5,7 @@ namespace meshmq::broker {
 using mqtt::PacketType;
 using mqtt::ReasonCode;
 
-void Receiving::open(ConnId conn, Peer peer, Now now) {
+void Receiving::open(ConnId conn, Peer&& peer, Now now) {
   Channel& channel = world_.channels.open(conn);
   channel.zone = &world_.zones.zone(peer.zone);
   channel.listener_port = peer.listener_port;

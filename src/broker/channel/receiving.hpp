@@ -34,7 +34,7 @@ class Receiving {
 
   Receiving(World& world, const Handlers& handlers) : world_(world), to_(handlers) {}
 
-  void open(ConnId conn, Peer peer, Now now);
+  void open(ConnId conn, Peer&& peer, Now now);
   /// Returns how many bytes whole packets took.
   std::size_t handle(ConnId conn, std::string_view bytes, Now now);
   /// The client has taken its output: it is read again, and gets what waits.

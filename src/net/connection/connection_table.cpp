@@ -91,7 +91,8 @@ void ConnectionTable::adopt(MovedConnection connection) {
     c->transport->peer.name = std::move(connection.peername);
     set_deadline(*c, c->ledger->handshake_timeout);
   } else {
-    introduce(*c, c->transport ? c->transport->peer : broker::Peer{.name = connection.peername});
+    introduce(*c,
+              c->transport ? broker::Peer(c->transport->peer) : broker::Peer{.name = connection.peername});
     adopted_name_ = std::move(connection.peername);
     if (c->state == State::open && !connection.unread.empty()) receive(*c, connection.unread);
     if (c->transport) feed_rest(*c);
@@ -102,7 +103,7 @@ void ConnectionTable::adopt(MovedConnection connection) {
   if (takes_input(*c)) wait_readable(*c);
 }
 
-void ConnectionTable::introduce(Connection& c, broker::Peer peer) {
+void ConnectionTable::introduce(Connection& c, broker::Peer&& peer) {
   c.state = State::open;
   c.known = true;
   peer.zone = c.ledger->zone;

@@ -26,7 +26,8 @@ std::optional<ClientRow> ClientTable::erase(ClientKey key, Slot slot) {
 std::optional<ClientRow> ClientTable::exchange(ClientKey key, Slot slot,
                                                const std::optional<ClientRow>& row) {
   std::optional<ClientRow> earlier;
-  std::string packed;
+  std::string& packed = scratch_;
+  packed.clear();
   if (row) packed.append(as_packed(slot)).append(as_packed(*row));
   for (std::string_view rest = holders_.find(as_packed(key)); !rest.empty();) {
     const Holder holder = take_holder(rest);

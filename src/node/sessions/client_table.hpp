@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/packed_map.hpp"
@@ -52,6 +53,7 @@ class ClientTable {
 
   PackedMap holders_;  ///< all of one key in one value
   std::size_t size_ = 0;
+  std::string scratch_;
 };
 
 }  // namespace meshmq::node

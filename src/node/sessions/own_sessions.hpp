@@ -28,10 +28,8 @@ class OwnSessions {
     return value.empty() ? std::nullopt : std::optional(unpack(value));
   }
   void put(cluster::ClientKey key, const OwnSession& own) {
-    std::string value;
-    value.reserve(sizeof own + own.client_id.size());
-    value.append(as_packed(own.stamp)).append(as_packed(own.void_before)).append(as_packed(own.over));
-    sessions_.set(as_packed(key), value.append(own.client_id));
+    scratch_.assign(as_packed(own.stamp)).append(as_packed(own.void_before)).append(as_packed(own.over));
+    sessions_.set(as_packed(key), scratch_.append(own.client_id));
   }
   void erase(cluster::ClientKey key) { sessions_.set(as_packed(key), {}); }
   template <class Visit>
@@ -46,6 +44,7 @@ class OwnSessions {
   }
 
   PackedMap sessions_;
+  std::string scratch_;
 };
 
 }  // namespace meshmq::node

@@ -12,14 +12,15 @@ RowStamp SessionMoves::register_session(const std::string& client_id, RowStamp s
   OwnSession own = own_.find(key).value_or(OwnSession());
   own.stamp = std::max(own.stamp, stamp);
   own.over = false;
-  own.void_before = std::max(void_before(key), clean_start ? own.stamp.time : 0);
+  if (clean_start) own.void_before = std::max(own.void_before, own.stamp.time);
   own.client_id = client_id;
-  own_.put(key, own);
-  ports_.publish_row(key, {own.stamp, own.void_before});
-  // The table has this node's own row too.
   for (const ClientTable::Holder& holder : table_.holders(key)) {
+    own.void_before = std::max(own.void_before, holder.row.void_before);
+    // The table has this node's own row too.
     if (!ports_.node_of(holder.slot).empty()) rivals_.insert(client_id);
   }
+  own_.put(key, own);
+  ports_.publish_row(key, {own.stamp, own.void_before});
   return own.stamp;
 }
 
