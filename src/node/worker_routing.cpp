@@ -150,17 +150,27 @@ Parcel WorkerRouting::parcel_for(Destination to, const mqtt::MessagePtr& message
   return {message, std::make_shared<const broker::PickList>(to.ordinary, picks)};
 }
 
-void WorkerRouting::deliver_own(const Parcel& parcel) {
-  broker::Broker& broker = worker_.broker;
+bool WorkerRouting::hear_word(const Parcel& parcel) {
+  const mqtt::Message& word = *parcel.message;
   if (is_fence(parcel)) {
-    const mqtt::Message& fence = *parcel.message;
-    if (fences_.add(fence)) worker_.ports.to_control(FencePassed{std::string(fence.publisher()), fence.id()});
-    return;
+    if (fences_.add(word)) worker_.ports.to_control(FencePassed{std::string(word.publisher()), word.id()});
+  } else if (is_slow_down(parcel)) {
+    worker_.broker.pacing().slow_down(word.publisher(), now_);
+  } else if (is_stranded_word(parcel)) {
+    hear_of_stranded(word.payload());
+  } else if (Receipts::are_in(parcel)) {
+    receipts_.take(parcel);
+  } else if (LateMessages::are_in(word)) {
+    late_.take(word, now_);
+  } else {
+    return false;
   }
-  if (is_slow_down(parcel)) return broker.pacing().slow_down(parcel.message->publisher(), now_);
-  if (is_stranded_word(parcel)) return hear_of_stranded(parcel.message->payload());
-  if (Receipts::are_in(parcel)) return receipts_.take(parcel);
-  if (LateMessages::are_in(*parcel.message)) return late_.take(*parcel.message, now_);
+  return true;
+}
+
+inline void WorkerRouting::deliver_own(const Parcel& parcel) {
+  if (is_word(parcel) && hear_word(parcel)) return;
+  broker::Broker& broker = worker_.broker;
   if (parcel.ordinary()) broker.dispatcher().deliver(parcel.message, now_);
   if (parcel.picks) broker.shared().deliver(parcel.message, parcel.picks->picks(), now_);
 }
@@ -196,7 +206,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
 }
 
 /// A publisher's messages follow each other in a frame, mostly to one topic.
-void WorkerRouting::match_received(const Parcel& parcel) {
+inline void WorkerRouting::match_received(const Parcel& parcel) {
   if (parcel.ordinary() && parcel.message->topic() == matched_) return;
   clear_match();
   if (!parcel.ordinary()) return;
@@ -207,9 +217,11 @@ void WorkerRouting::match_received(const Parcel& parcel) {
 /// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
 /// that have lost their members here are the exception.
 void WorkerRouting::distribute(const Parcel& parcel) {
-  if (is_fence(parcel) || is_stranded_word(parcel) || LateMessages::are_in(*parcel.message))
-    return to_workers(parcel);
-  if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
+  if (is_word(parcel)) {
+    if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
+    if (is_fence(parcel) || is_stranded_word(parcel) || LateMessages::are_in(*parcel.message))
+      return to_workers(parcel);
+  }
   match_received(parcel);
   const bool shared = parcel.picks != nullptr;
   if (shared) shared_.resolve(parcel, now_);

@@ -86,6 +86,8 @@ class WorkerRouting final : public broker::Router, private ParcelPort {
   template <class Visit>
   void for_each_destination(bool shared, Visit&& visit);
   Parcel parcel_for(Destination to, const mqtt::MessagePtr& message, bool shared);
+  /// Returns false for a word that this version does not know.
+  bool hear_word(const Parcel& parcel);
   void deliver_own(const Parcel& parcel);
   void clear_match() {
     match_.clear();

@@ -2,6 +2,7 @@
 // A message for another worker of the node, with whom it is for.
 
 #include <cstdint>
+#include <string_view>
 
 #include "broker/contract/shared_pick.hpp"
 #include "mqtt/message.hpp"
@@ -22,5 +23,11 @@ struct Parcel {
 
   bool ordinary() const { return picks == nullptr || picks->ordinary(); }
 };
+
+/// Workers send each other words of their own, under topics that no client can publish to [MQTT-1.5.4-2].
+inline bool is_word(const Parcel& parcel) {
+  const std::string_view topic = parcel.message->topic();
+  return topic.front() == '\0' || topic.starts_with(std::string_view("$\0", 2));
+}
 
 }  // namespace meshmq::node
