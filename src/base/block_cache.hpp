@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <new>
 
+#include "base/large_block_cache.hpp"
 #include "base/prefetch.hpp"
 
 namespace meshmq {
@@ -23,15 +24,17 @@ class BlockCache {
 
   static void* allocate(std::size_t bytes) {
     const std::size_t index = class_of(bytes);
-    if (index >= class_count) return ::operator new(bytes);
+    if (index >= class_count)
+      return is_large(bytes) ? LargeBlockCache::allocate(bytes) : ::operator new(bytes);
     return here != nullptr && here->lists_[index] != nullptr ? here->take(index)
                                                              : ::operator new(bytes_of(index));
   }
   /// `bytes`: as they were allocated.
   static void release(void* block, std::size_t bytes) {
     const std::size_t index = class_of(bytes);
-    if (index >= class_count || here == nullptr || here->kept_bytes_ >= kept_bytes_max)
-      return ::operator delete(block);
+    if (index >= class_count)
+      return is_large(bytes) ? LargeBlockCache::release(block, bytes) : ::operator delete(block);
+    if (here == nullptr || here->kept_bytes_ >= kept_bytes_max) return ::operator delete(block);
     here->lists_[index] = new (block) Block{here->lists_[index]};
     here->kept_bytes_ += bytes_of(index);
   }
@@ -47,6 +50,7 @@ class BlockCache {
   // Classes are the sizes that glibc hands out, so rounding up costs no memory.
   static constexpr std::size_t class_count = 64;
   static constexpr std::size_t class_of(std::size_t bytes) { return (bytes + 7) / 16; }
+  static constexpr bool is_large(std::size_t bytes) { return bytes >= LargeBlockCache::block_bytes_min; }
   static constexpr std::size_t bytes_of(std::size_t index) { return index * 16 + 8; }
 
   Block* take(std::size_t index) {

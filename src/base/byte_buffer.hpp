@@ -10,6 +10,7 @@
 
 #include "base/assert.hpp"
 #include "base/bytes.hpp"
+#include "base/large_block_cache.hpp"
 
 namespace meshmq {
 
@@ -22,7 +23,9 @@ class ByteBuffer {
     std::swap(block_, other.block_);
     return *this;
   }
-  ~ByteBuffer() { std::free(block_.data); }
+  ~ByteBuffer() {
+    is_large(block_.capacity) ? LargeBlockCache::put({block_.data, block_.capacity}) : std::free(block_.data);
+  }
 
   /// The view lives until the next change.
   std::string_view bytes() const { return {block_.data, block_.size}; }
@@ -53,7 +56,21 @@ class ByteBuffer {
     std::size_t capacity = 0;
   };
 
+  static bool is_large(std::size_t capacity) { return capacity >= LargeBlockCache::block_bytes_min; }
+
+  /// A block that was in use has its pages already. It is not far above the need: a client may stall.
+  bool move_to_kept_block(std::size_t capacity) {
+    constexpr std::size_t excess_max = 8;
+    const auto kept = LargeBlockCache::take(capacity, excess_max * capacity);
+    if (kept.data == nullptr) return false;
+    put_bytes(kept.data, bytes());
+    std::free(block_.data);
+    block_ = {kept.data, block_.size, kept.capacity};
+    return true;
+  }
+
   void grow(std::size_t capacity) {
+    if (is_large(capacity) && move_to_kept_block(capacity)) return;
     void* const grown = std::realloc(block_.data, capacity);
     MESHMQ_ASSERT(grown != nullptr, "there is memory for a buffer");
     block_ = {static_cast<char*>(grown), block_.size, capacity};

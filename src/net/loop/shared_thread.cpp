@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/block_cache.hpp"
+#include "base/large_block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "net/loop/worker_loop.hpp"
 
@@ -98,6 +99,7 @@ void SharedThread::lend(std::uint16_t worker) {
   loans_.put({worker, std::move(promise)});
   host_.poller().wake();
   BlockCache::trim();
+  LargeBlockCache::trim();
   back.wait();
 }
 

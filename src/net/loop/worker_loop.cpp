@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "base/block_cache.hpp"
+#include "base/large_block_cache.hpp"
 #include "net/io/clock.hpp"
 #include "net/loop/shared_thread.hpp"
 
@@ -261,6 +262,7 @@ void WorkerLoop::set_tick() {
     worker_->tick(turn());
     connections_.tick(turn());
     BlockCache::trim();
+    LargeBlockCache::trim_if_idle(turn().mono);
     set_tick();
   });
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/block_cache.hpp"
+#include "base/large_block_cache.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/shared_thread.hpp"
 #include "net/loop/worker_loop.hpp"
@@ -67,6 +68,7 @@ Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
     const SignalsBlocked blocked;
     thread_ = std::thread([this] {
       const BlockCache blocks;
+      const LargeBlockCache large_blocks;
       shared_ ? shared_->run() : loop_->run();
       loop_->clean_up();
     });

@@ -13,6 +13,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/large_block_cache.hpp"
 #include "net/io/unique_fd.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/testing/raw_client.hpp"
@@ -66,6 +67,21 @@ std::thread::id thread_of(WorkerThread& worker, Duration work = {}) {
     std::this_thread::sleep_for(work);
   });
   return id.get();
+}
+
+TEST(WorkerThread, KeepsTheBlockOfALargeMessageForAWhile) {
+  TestNode node(TestNodeOptions{});
+  const auto kept_behind_message = [&](std::size_t payload_bytes) {
+    std::promise<std::size_t> promise;
+    auto kept = promise.get_future();
+    node.worker(0).post([payload_bytes, promise = std::move(promise)](WorkerScope&) mutable {
+      mqtt::Message::make({.topic = "t", .payload = std::string(payload_bytes, 'x')});
+      promise.set_value(LargeBlockCache::kept_bytes());
+    });
+    return kept.get();
+  };
+  EXPECT_GE(kept_behind_message(3'000'000), 3'000'000U);
+  EXPECT_TRUE(TestNode::eventually([&] { return kept_behind_message(100) == 0; }));
 }
 
 TEST(WorkerThread, WorkersShareAThreadOnlyWhileTheLoadIsSmall) {
