@@ -27,7 +27,7 @@ import time
 import loads
 import retained_lookup
 from brokers import AnyBroker, BenchError, MeshNode, Mosquitto, free_port, link_bytes, wait_until
-from report import COLUMNS, Report, add_out, place
+from report import COLUMNS, Report, Steal, add_out, place
 from turns import spread, table, tables, take_turns
 
 TLS_IDLE_CONNECTIONS = 2_000
@@ -392,14 +392,19 @@ def main():
     The generator runs on the same machine; each figure is the median of {options.rounds} rounds of
     {options.seconds:g} s (least to most), with MQTT 3.1.1 and, unless a row says otherwise, payloads of 100 bytes."""
     report = Report("MeshMQ and other brokers", about)
+    stolen = []
     with tempfile.TemporaryDirectory(prefix="meshmq-bench-") as directory:
         bench = Bench(options, directory)
         for name, part in PARTS.items():
             if name in skipped:
                 continue
             say(f"{name} ...")
+            steal = Steal()
             for line in (*part(bench), ""):
                 report.add(*(prose(line) if line and not line.startswith("|") else [line]))
+            stolen.append(f"{name} {100 * steal.share():.0f} %")
+    report.add("## The host", "")
+    report.text(f"The share of CPU time that a virtual machine wanted and did not get, by part: {', '.join(stolen)}.")
     report.write(place(options, "RESULTS.md", whole=not skipped and not options.only))
 
 

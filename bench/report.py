@@ -23,6 +23,23 @@ def machine() -> str:
     )
 
 
+class Steal:
+    """Steal is CPU time that a virtual machine wanted and did not get. It counts from this object's making."""
+
+    def __init__(self) -> None:
+        self.began = self.ticks()
+
+    @staticmethod
+    def ticks() -> tuple[int, int]:
+        words = pathlib.Path("/proc/stat").read_text().split()
+        user, nice, system, _idle, _iowait, irq, softirq, steal = map(int, words[1:9])
+        return steal, user + nice + system + irq + softirq + steal
+
+    def share(self) -> float:
+        stolen, wanted = (now - began for now, began in zip(self.ticks(), self.began, strict=True))
+        return stolen / max(wanted, 1)
+
+
 def revision() -> str:
     done = subprocess.run(
         ["git", "-C", str(ROOT), "describe", "--always", "--dirty"], capture_output=True, text=True, check=False
