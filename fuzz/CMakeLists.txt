@@ -32,9 +32,9 @@ if(MESHMQ_FUZZ)
                                       ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(
     fuzzed_wire
-    INTERFACE ${src}/cluster/forward.cpp ${src}/cluster/forward_wire.cpp
-              ${src}/cluster/membership.cpp ${src}/cluster/wire.cpp
-              ${src}/node/copies/copy_wire.cpp
+    INTERFACE ${src}/cluster/forwarding/forward.cpp ${src}/cluster/forwarding/forward_wire.cpp
+              ${src}/cluster/contract/membership.cpp ${src}/cluster/contract/wire.cpp
+              ${src}/node/replication/replica_wire.cpp
               ${src}/node/exclusive/exclusive_rows.cpp ${src}/node/sessions/session_wire.cpp ${src}/node/wills/will_rows.cpp)
 else()
   target_link_libraries(fuzzed_config INTERFACE meshmq_config)

@@ -1,14 +1,14 @@
 // What nodes say to each other and what they keep on disk: what is accepted comes out of the encoder
 // unchanged.
 
-#include "broker/transfer/session_image.hpp"
-#include "cluster/forward_wire.hpp"
-#include "cluster/membership.hpp"
-#include "cluster/wire.hpp"
+#include "broker/transfer/session_snapshot.hpp"
+#include "cluster/contract/membership.hpp"
+#include "cluster/contract/wire.hpp"
+#include "cluster/forwarding/forward_wire.hpp"
 #include "fuzz.hpp"
 #include "mqtt/message.hpp"
-#include "node/copies/copy_wire.hpp"
 #include "node/exclusive/exclusive_rows.hpp"
+#include "node/replication/replica_wire.hpp"
 #include "node/sessions/session_wire.hpp"
 #include "node/wills/will_rows.hpp"
 
@@ -33,7 +33,7 @@ void run_membership(std::string_view image) {
   auto restored = cluster::Membership::restore(copy.bytes(), self);
   if (!restored) return;
   FUZZ_CHECK(restored->self() == self);
-  const auto again = cluster::Membership::restore(restored->image(), self);
+  const auto again = cluster::Membership::restore(restored->snapshot(), self);
   FUZZ_CHECK(again.has_value() && *again == *restored);
   FUZZ_CHECK(!restored->merge(again->records()));
 }
@@ -52,23 +52,23 @@ void run_session_image(std::string_view bytes, WallMillis clock_ahead) {
   const ExactCopy copy(bytes);
   const Now now{TimePoint(Duration(1000)), 1000};
   broker::Session session;
-  session.client_id = broker::image_owner(copy.bytes());
+  session.client_id = broker::snapshot_client_id(copy.bytes());
   if (!broker::restore_session(copy.bytes(), session, now, clock_ahead)) return;
   session.journal = std::make_unique<broker::JournalState>();
-  const std::string plain = broker::resting_image(session, nullptr, now);
-  const std::string moving = broker::with_lineage(plain, session, "a@10.0.0.1");
-  FUZZ_CHECK(broker::without_lineage(moving) == plain);
+  const std::string plain = broker::offline_snapshot(session, nullptr, now);
+  const std::string moving = broker::with_former_owners(plain, session, "a@10.0.0.1");
+  FUZZ_CHECK(broker::without_former_owners(moving) == plain);
   broker::Session arrived;
   FUZZ_CHECK(broker::restore_session(moving, arrived, now).has_value());
-  FUZZ_CHECK(arrived.arrival->lineage.was_at("a@10.0.0.1"));
+  FUZZ_CHECK(arrived.arrival->former_owners.was_at("a@10.0.0.1"));
   FUZZ_CHECK(arrived.inflight.size() == session.inflight.size());
   FUZZ_CHECK(arrived.awaiting_rel.size() == session.awaiting_rel.size());
 }
 
 void run_copied_rows(std::string_view bytes) {
-  check_round_trip(bytes, node::copy_wire::read_rows, [](const node::StoreBatch& batch) {
+  check_round_trip(bytes, node::replica_wire::read_rows, [](const node::StoreBatch& batch) {
     std::string rows;
-    for (const node::StoreChange& change : batch) node::copy_wire::write_row(rows, change);
+    for (const node::StoreChange& change : batch) node::replica_wire::write_row(rows, change);
     return rows;
   });
 }
@@ -97,7 +97,7 @@ void run(Input input) {
     case 7:
       return check_round_trip(bytes, node::decode_claim, node::encode_claim);
     case 8:
-      return check_round_trip(bytes, node::copy_wire::decode, node::copy_wire::encode);
+      return check_round_trip(bytes, node::replica_wire::decode, node::replica_wire::encode);
     case 9:
       return run_copied_rows(bytes);
     default:

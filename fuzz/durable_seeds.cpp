@@ -1,8 +1,8 @@
 // First inputs about durable sessions: a journal, frames about its copy, an image with a lineage.
 
 #include "broker/journal/journal_rows.hpp"
-#include "broker/transfer/session_image.hpp"
-#include "node/copies/copy_wire.hpp"
+#include "broker/transfer/session_snapshot.hpp"
+#include "node/replication/replica_wire.hpp"
 #include "seeds.hpp"
 
 namespace meshmq::fuzz {
@@ -25,7 +25,7 @@ void make_busy(broker::Session& session) {
   session.client_id = "c";
   session.journal = std::make_unique<broker::JournalState>();
   session.arrival = std::make_unique<broker::Arrival>();
-  session.arrival->lineage.wake_from("b@10.0.0.2");
+  session.arrival->former_owners.promote_from("b@10.0.0.2");
   session.will = std::make_unique<broker::PendingWill>(broker::PendingWill{outgoing_of(0).message, 5});
   session.awaiting_rel.insert(9, {}, 77);
   (void)session.inflight.restore(1, broker::InflightState::awaiting_pubrec, outgoing_of(3), {});
@@ -53,28 +53,28 @@ void add_journal(Seeds& seeds, broker::Session& session) {
     add(RowKind::message, number, broker::message_value(receivers, *outgoing.message));
   std::string encoded;
   outgoing.message->encode(encoded);
-  add(RowKind::taken, 5, "\1\1\0\0\0\0\0\0\0\7"s);
-  add(RowKind::intake, 6, broker::intake_value({6, outgoing.message}));
-  add(RowKind::outbox, 7, broker::outbox_value("b", encoded));
-  add(RowKind::late, 8, broker::late_value({8, "b", outgoing.message}));
+  add(RowKind::dedup, 5, "\1\1\0\0\0\0\0\0\0\7"s);
+  add(RowKind::qos2_record, 6, broker::qos2_record_value({6, outgoing.message}));
+  add(RowKind::handoff, 7, broker::handoff_value("b", encoded));
+  add(RowKind::hint, 8, broker::hint_value({8, "b", outgoing.message}));
   for (const std::string& how : {"\0\0\0"s, "\0\0"s + counted("1"), "\1\x7F\0"s, "\2\x80\0"s})
     seeds.add("journal", how + rows);
 }
 
 void add_copy_frames(Seeds& seeds) {
-  namespace wire = node::copy_wire;
+  namespace wire = node::replica_wire;
   std::string rows;
   wire::write_row(rows, {node::StoreArea::journal, "key", "value"});
   wire::write_row(rows, {node::StoreArea::journal, "erased"});
   seeds.add("cluster_wire", "\x09" + rows);
   const node::LogPosition position{1, 2, 3};
   const std::vector<wire::Frame> frames = {
-      wire::Report{.start = position, .copies = {{"b", position}}, .fates = {{1, {"b", 2, position}}}},
+      wire::Report{.start = position, .copies = {{"b", position}}, .statuses = {{1, {"b", 2, position}}}},
       wire::Rows{1, 2, true, position, rows},
-      wire::Copied{1, 2},
+      wire::Replicated{1, 2},
       wire::Released{1},
-      wire::Wake{"b"},
-      wire::Twice{{1, 2}},
+      wire::Promote{"b"},
+      wire::Duplicates{{1, 2}},
   };
   for (const wire::Frame& frame : frames) seeds.add("cluster_wire", "\x08" + wire::encode(frame));
 }
@@ -84,9 +84,9 @@ void add_copy_frames(Seeds& seeds) {
 void add_durable_seeds(Seeds& seeds) {
   broker::Session session;
   make_busy(session);
-  const std::string image = resting_image(session, nullptr, {TimePoint(Duration(1000)), 1000});
+  const std::string image = offline_snapshot(session, nullptr, {TimePoint(Duration(1000)), 1000});
   for (const char* kind : {"\x05", "\x0A"})
-    seeds.add("cluster_wire", kind + with_lineage(image, session, "a"));
+    seeds.add("cluster_wire", kind + with_former_owners(image, session, "a"));
   add_journal(seeds, session);
   add_copy_frames(seeds);
 }

@@ -52,7 +52,7 @@ void check_sessions(broker::Replayed& replayed) {
 
 void run(Input input) {
   const std::size_t parts = input.below(3);
-  const broker::CopySlice slice{parts, 0, static_cast<std::int8_t>(input.byte())};
+  const broker::ReplicaSlice slice{parts, 0, static_cast<std::int8_t>(input.byte())};
   auto replay = parts == 0 ? broker::JournalReplay() : broker::JournalReplay(slice);
   const std::string_view superseded = input.text();
   for (const auto& [key, value] : rows_of(input)) {

@@ -157,7 +157,7 @@ class Play {
   /// Out of the broker and back into it, at once or never; its stub may stay.
   void move_session() {
     const std::string_view id = pick(client_ids);
-    const auto image = harness_.broker.transfer().export_image(id, harness_.now);
+    const auto image = harness_.broker.transfer().export_snapshot(id, harness_.now);
     if (!image) return;
     const std::uint8_t how = input_.byte();
     if ((how & 1) != 0) {

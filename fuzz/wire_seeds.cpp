@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/transfer/session_image.hpp"
-#include "cluster/forward.hpp"
-#include "cluster/membership.hpp"
-#include "cluster/wire.hpp"
+#include "broker/transfer/session_snapshot.hpp"
+#include "cluster/contract/membership.hpp"
+#include "cluster/contract/wire.hpp"
+#include "cluster/forwarding/forward.hpp"
 #include "erldist/epmd.hpp"
 #include "erldist/frame.hpp"
 #include "erldist/handshake.hpp"
@@ -33,8 +33,8 @@ std::string of_kind(char kind, std::string_view bytes) {
 
 void add_control_frames(Seeds& seeds) {
   namespace wire = cluster::wire;
-  const cluster::MemberRecords records = {{"a@10.0.0.1", {.standing = cluster::Standing::member}},
-                                          {"b@10.0.0.2", {.standing = cluster::Standing::cleaned}}};
+  const cluster::MemberRecords records = {{"a@10.0.0.1", {.standing = cluster::MemberStatus::member}},
+                                          {"b@10.0.0.2", {.standing = cluster::MemberStatus::cleaned}}};
   const std::vector<cluster::LogEntry> entries = {{.key = "t/#", .value = "v"},
                                                   {.add = false, .key = "k", .value = ""}};
   const std::vector<wire::Frame> frames = {
@@ -80,8 +80,8 @@ void add_session_frames(Seeds& seeds) {
 
 void add_images(Seeds& seeds) {
   cluster::Membership membership("meshmq@10.0.0.1", ClusterId(3));
-  membership.merge({{"b@10.0.0.2", {.standing = cluster::Standing::member}}});
-  seeds.add("cluster_wire", of_kind(1, membership.image()));
+  membership.merge({{"b@10.0.0.2", {.standing = cluster::MemberStatus::member}}});
+  seeds.add("cluster_wire", of_kind(1, membership.snapshot()));
 
   cluster::ForwardSender sender({.incarnation = 7, .node = "a@10.0.0.1", .worker = 1},
                                 std::chrono::seconds(1));
@@ -107,12 +107,12 @@ void add_images(Seeds& seeds) {
   session.client_id = "c";
   session.expiry_s = 100;
   seeds.add("cluster_wire",
-            of_kind(5, broker::session_image(session, nullptr, {TimePoint(Duration(1000)), 1000})));
+            of_kind(5, broker::session_snapshot(session, nullptr, {TimePoint(Duration(1000)), 1000})));
   session.disconnected_at = 900;
   session.will = std::make_unique<broker::PendingWill>(
       broker::PendingWill{mqtt::Message::make({.topic = "w", .payload = "x"}), 5});
   seeds.add("cluster_wire",
-            of_kind(5, broker::resting_image(session, nullptr, {TimePoint(Duration(1000)), 1000})));
+            of_kind(5, broker::offline_snapshot(session, nullptr, {TimePoint(Duration(1000)), 1000})));
   seeds.add("cluster_wire", of_kind(6, node::encode_will({session.will->message, 5, 900})));
   seeds.add("cluster_wire", of_kind(7, node::encode_claim({"client", {700, 3}, true})));
 }

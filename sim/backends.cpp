@@ -106,7 +106,7 @@ class AilingBackends final : public Scenario {
     node::Config config = next_node(3);
     config.auth_pending_max = 2 + random_.below(20);
     config.auth_cache.ttl = std::chrono::seconds(10 * random_.below(4));
-    config.auth_cache.rules_ttl = std::chrono::seconds(5 * random_.below(3));
+    config.auth_cache.acl_ttl = std::chrono::seconds(5 * random_.below(3));
     config.broker.auth_stale_max = std::chrono::seconds(30 * random_.below(3));
     config.broker.acl_cache_max = random_.below(4);
     launch(config, 1)->with_control([&](node::Control& control, Now) {

@@ -40,7 +40,7 @@ void Crashes::check_disks(bool with_ids, Faults& faults) {
   }
   if (rows[RowKind::head] < users_.size()) faults.emplace_back("a session is not on disk");
   for (const auto& [kind, count] : rows) {
-    if (kind >= RowKind::position || (kind == RowKind::taken && !with_ids)) continue;
+    if (kind >= RowKind::position || (kind == RowKind::dedup && !with_ids)) continue;
     if (count > (kind <= RowKind::window ? users_.size() : 0))
       faults.push_back(fmt::format("{} rows of kind {} are on the disks", count, static_cast<int>(kind)));
   }
@@ -53,7 +53,7 @@ void Crashes::check_copies(Faults& faults) {
   for (const std::string& node : names_) {
     for (const auto& [place, value] : disk(node).rows()) {
       const std::string_view key = place.second;
-      if (place.first == node::StoreArea::copies) --missing[{key.substr(sizeof(std::uint64_t)), value}];
+      if (place.first == node::StoreArea::replicas) --missing[{key.substr(sizeof(std::uint64_t)), value}];
       if (place.first == node::StoreArea::journal && static_cast<RowKind>(key[0]) < RowKind::position)
         missing[{key, value}] += wanted;
     }

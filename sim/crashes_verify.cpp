@@ -37,7 +37,7 @@ void Crashes::spoil_copy() {
   std::vector<std::pair<std::string, Disk::Rows::key_type>> copied;
   for (const std::string& node : names_) {
     for (const auto& [place, value] : disk(node).rows()) {
-      if (place.first == node::StoreArea::copies) copied.emplace_back(node, place);
+      if (place.first == node::StoreArea::replicas) copied.emplace_back(node, place);
     }
   }
   const auto& [node, place] = copied[random_.below(copied.size())];

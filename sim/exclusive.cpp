@@ -54,14 +54,14 @@ void Exclusive::build() {
   for (std::uint64_t i = 0; i < rivals; ++i) {
     const auto version = random_.percent(50) ? mqtt::Version::v5 : mqtt::Version::v3_1_1;
     const std::string id = fmt::format("rival{}", i);
-    rivals_.push_back({.client = std::make_shared<SimClient>(scheduler, id, version, listener),
-                       .persistent = random_.percent(40)});
+    duplicate_sessions_.push_back({.client = std::make_shared<SimClient>(scheduler, id, version, listener),
+                                   .persistent = random_.percent(40)});
   }
   publisher_ = std::make_shared<SimClient>(scheduler, publisher, mqtt::Version::v5, listener);
 }
 
 Exclusive::Rival& Exclusive::rival_of(const SimClient& client) {
-  return *std::find_if(rivals_.begin(), rivals_.end(),
+  return *std::find_if(duplicate_sessions_.begin(), duplicate_sessions_.end(),
                        [&](const Rival& rival) { return rival.client.get() == &client; });
 }
 
@@ -123,7 +123,7 @@ void Exclusive::calm_down() {
 void Exclusive::act() {
   if (over_) return;
   scheduler.after(static_cast<Micros>(1'000 + random_.below(120'000)), [this] { act(); });
-  Rival& rival = rivals_[random_.below(rivals_.size())];
+  Rival& rival = duplicate_sessions_[random_.below(duplicate_sessions_.size())];
   const std::uint64_t dice = random_.below(100);
   if (!rival.client->ready()) {
     if (dice < 30) connect(rival);
@@ -207,12 +207,13 @@ void Exclusive::refused(Rival& rival, const std::string& filter) {
   if (!calm()) return;
   ++outcome_.promises;
   const auto having = owners(filter);
-  const bool had = std::any_of(rivals_.begin(), rivals_.end(), [&](const Rival& other) {
-    if (&other == &rival) return false;
-    const auto touched = other.touched.find(filter);
-    return having.contains(other.client->id()) || other.asked.contains(filter) ||
-           (touched != other.touched.end() && touched->second + claim_known_after >= scheduler.now_us());
-  });
+  const bool had =
+      std::any_of(duplicate_sessions_.begin(), duplicate_sessions_.end(), [&](const Rival& other) {
+        if (&other == &rival) return false;
+        const auto touched = other.touched.find(filter);
+        return having.contains(other.client->id()) || other.asked.contains(filter) ||
+               (touched != other.touched.end() && touched->second + claim_known_after >= scheduler.now_us());
+      });
   if (!had) violated(fmt::format("{} is refused {}, which nobody has", rival.client->id(), filter));
 }
 
@@ -244,7 +245,7 @@ void Exclusive::publish() {
   const MessageId message = ++last_message_;
   ++outcome_.published;
   publisher_->publish(message, topic, mqtt::QoS::at_least_once);
-  for (Rival& rival : rivals_) {
+  for (Rival& rival : duplicate_sessions_) {
     if (calm() && rival.granted.contains(filter))
       scheduler.after(delivered, [this, filter, message, &rival, now = scheduler.now_us()] {
         check_message(filter, message, rival, now);
@@ -269,7 +270,7 @@ void Exclusive::check_message(const std::string& filter, MessageId message, Riva
 }
 
 void Exclusive::check_next_one() {
-  for (Rival& rival : rivals_) {
+  for (Rival& rival : duplicate_sessions_) {
     rival.client->connect(find(names_[random_.below(names_.size())]), true, 0);
     rival.asked.clear();
     rival.granted.clear();
@@ -277,7 +278,7 @@ void Exclusive::check_next_one() {
   }
   scheduler.run_until(scheduler.now_us() + claim_known_after);
   for (const std::string filter : filters) {
-    for (Rival& rival : rivals_) {
+    for (Rival& rival : duplicate_sessions_) {
       ask(rival, filter);
       scheduler.run_until(scheduler.now_us() + 2_s);
       ++outcome_.promises;

@@ -65,7 +65,7 @@ class Exclusive final : public Scenario {
   bool crashes_ = false;
   bool cuts_ = false;
   std::map<std::string, node::Config> configs_;
-  std::vector<Rival> rivals_;
+  std::vector<Rival> duplicate_sessions_;
   std::shared_ptr<SimClient> publisher_;
   MessageId last_message_ = 0;
   Micros disturbed_at_ = 0;

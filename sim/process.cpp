@@ -79,7 +79,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
 
   // ---------------------------------------------------------------- node::WorkerPorts
 
-  bool to_worker(node::WorkerIndex worker, node::Parcel parcel) override {
+  bool to_worker(node::WorkerIndex worker, node::Envelope parcel) override {
     Micros& last = process_.last_to_worker_[(index_ + 1U) * process_.config_.workers + worker.value];
     process_.later(last, [this, worker, parcel = std::move(parcel)] {
       process_.shells_[worker.value]->run([&](node::Worker& w, Now now) { w.deliver({&parcel, 1}, now); });
@@ -198,7 +198,7 @@ void Process::start() {
                                              random_.next(), now());
   for (const bool journal : {true, false}) {
     for (const auto& [key, value] : universe_.disk(name()).rows()) {
-      if (key.first == node::StoreArea::copies) continue;
+      if (key.first == node::StoreArea::replicas) continue;
       if ((key.first == node::StoreArea::journal) == journal) control_->load(key.first, key.second, value);
     }
   }

@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "cluster/route_table.hpp"
+#include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 #include "node/worker.hpp"
 #include "sim/disk.hpp"

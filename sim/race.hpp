@@ -34,7 +34,7 @@ class Race final : public Scenario {
   void check_messages();
   std::shared_ptr<Process> random_process() { return processes_[names_[random_.below(names_.size())]]; }
 
-  std::vector<std::shared_ptr<SimClient>> rivals_;
+  std::vector<std::shared_ptr<SimClient>> duplicate_sessions_;
   std::shared_ptr<SimClient> publisher_;
   std::set<MessageId> acknowledged_;
   std::set<MessageId> received_;

@@ -22,10 +22,11 @@ std::string description_of([[maybe_unused]] const Message& m) {
   return text;
 }
 
-std::string description_of(const node::WhereaboutsChanged& m) {
-  return fmt::format("unsure [{}] missing [{}] woken [{}] keepers [{}]{}", fmt::join(m.now->unsure, " "),
-                     fmt::join(m.now->missing, " "), fmt::join(m.now->woken, " "),
-                     fmt::join(m.now->keepers, " "), m.now->complete ? " complete" : "");
+std::string description_of(const node::PlacementChanged& m) {
+  return fmt::format("unsure [{}] missing [{}] woken [{}] keepers [{}]{}",
+                     fmt::join(m.now->stale_routes, " "), fmt::join(m.now->missing, " "),
+                     fmt::join(m.now->promoted, " "), fmt::join(m.now->replica_nodes, " "),
+                     m.now->complete ? " complete" : "");
 }
 
 }  // namespace

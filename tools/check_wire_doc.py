@@ -10,8 +10,8 @@ PAGE = "docs/wire/README.md"
 # Headline of the list -> where the enumeration is.
 LISTS = {
     "Messages of the control protocol": ("src/node/contract/peer_frames.hpp", "PeerFrame"),
-    "Tables that a node owns": ("src/cluster/tables.hpp", "OwnedTable"),
-    "Tables that all nodes share": ("src/cluster/tables.hpp", "SharedTable"),
+    "Tables that a node owns": ("src/cluster/contract/tables.hpp", "OwnedTable"),
+    "Tables that all nodes share": ("src/cluster/contract/tables.hpp", "SharedTable"),
 }
 
 

@@ -15,7 +15,7 @@ namespace meshmq::bench {
 class DeliveryWindow {
  public:
   DeliveryWindow(std::size_t size, std::uint32_t receivers)
-      : size_(size), receivers_(receivers), receipts_(new std::atomic<std::uint32_t>[size]()) {}
+      : size_(size), receivers_(receivers), worker_acks_(new std::atomic<std::uint32_t>[size]()) {}
 
   /// Whether message `sequence` may be sent.
   bool open(std::uint64_t sequence) {
@@ -32,12 +32,12 @@ class DeliveryWindow {
   }
 
  private:
-  std::atomic<std::uint32_t>& slot(std::uint64_t sequence) { return receipts_[sequence % size_]; }
+  std::atomic<std::uint32_t>& slot(std::uint64_t sequence) { return worker_acks_[sequence % size_]; }
 
   std::size_t size_;
   std::uint32_t receivers_;
   std::uint64_t oldest_ = 0;  ///< first message that somebody may still wait for
-  std::unique_ptr<std::atomic<std::uint32_t>[]> receipts_;
+  std::unique_ptr<std::atomic<std::uint32_t>[]> worker_acks_;
 };
 
 }  // namespace meshmq::bench

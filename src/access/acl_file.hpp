@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/rules/acl_rule.hpp"
+#include "broker/acl/acl_rule.hpp"
 
 namespace meshmq::access {
 

@@ -7,7 +7,7 @@
 #include <sstream>
 #include <string>
 
-#include "broker/rules/client_acl.hpp"
+#include "broker/acl/client_acl.hpp"
 
 namespace meshmq::access {
 namespace {

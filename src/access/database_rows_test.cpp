@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/rules/client_acl.hpp"
+#include "broker/acl/client_acl.hpp"
 
 namespace meshmq::access {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "broker/rules/acl_rule.hpp"
+#include "broker/acl/acl_rule.hpp"
 
 namespace meshmq::access {
 

@@ -10,7 +10,7 @@
 
 #include "access/text_pattern.hpp"
 #include "base/text.hpp"
-#include "broker/rules/message_filter.hpp"
+#include "broker/acl/message_filter.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::access {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "broker/rules/client_acl.hpp"
+#include "broker/acl/client_acl.hpp"
 
 namespace meshmq::access {
 namespace {

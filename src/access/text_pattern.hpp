@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "broker/rules/acl_rule.hpp"
+#include "broker/acl/acl_rule.hpp"
 
 namespace meshmq::access {
 

@@ -180,7 +180,7 @@ void Broker::reconfigure(const Config& config) {
   std::set<const Config*> used;
   world.channels.for_each([&](Channel& channel) { used.insert(channel.zone); });
   world.sessions.for_each([&](const Session& session) { used.insert(session.zone); });
-  parts_->transfer.add_zones_of_stubs(used);
+  parts_->transfer.add_zones_of_forwarders(used);
   parts_->life.add_zones(used);
   world.zones.keep_only(used);
 }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/channel/publish_rules.hpp"
+#include "broker/channel/publish_checks.hpp"
 #include "mqtt/encoder.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
@@ -45,10 +45,10 @@ std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, No
   const Session* session = question.publisher.empty() ? nullptr : world_.sessions.find(question.publisher);
   Channel* channel = session == nullptr || !session->online ? nullptr : world_.channels.find(session->conn);
   const std::string_view username = session == nullptr ? std::string_view() : session->username;
-  const PublishRules::Listener listener = [this](std::string_view step, bool ok, std::string text) {
+  const PublishChecks::Listener listener = [this](std::string_view step, bool ok, std::string text) {
     add(step, ok, std::move(text));
   };
-  PublishRules(world_).locate(
+  PublishChecks(world_).locate(
       {channel == nullptr ? world_.config : *channel->zone, {question.publisher, username}, channel},
       {question.topic, question.qos}, now, &listener);
   return std::move(steps_);

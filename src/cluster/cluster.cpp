@@ -127,7 +127,7 @@ void Cluster::meet_other_cluster(const std::string& node, const wire::Hello& hel
   const auto ours = hello.records.find(world_.settings.self);
   // It does not count on us. If we count on it, our Hello tells it so and it answers; a stranger may ask to
   // join.
-  if (ours == hello.records.end() || ours->second.standing == Standing::removed) return;
+  if (ours == hello.records.end() || ours->second.standing == MemberStatus::removed) return;
   // Perhaps a member of the cluster that this node is joining: the answer to the join decides.
   if (joining_.undecided()) return;
   members_.claimed_by_other(node, hello, now);
@@ -139,7 +139,7 @@ Meeting Cluster::meeting(const wire::Hello& hello) const {
     if (record.is_member()) ++result.members;
   }
   const auto self = hello.records.find(world_.settings.self);
-  result.removed_me = self != hello.records.end() && self->second.standing == Standing::removed;
+  result.removed_me = self != hello.records.end() && self->second.standing == MemberStatus::removed;
   return result;
 }
 

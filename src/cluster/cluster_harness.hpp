@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "cluster/client_rows.hpp"
 #include "cluster/cluster.hpp"
-#include "cluster/route_table.hpp"
+#include "cluster/replication/client_rows.hpp"
+#include "cluster/routing/route_table.hpp"
 
 namespace meshmq::cluster {
 

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
-#include "cluster/route_table.hpp"
-#include "cluster/routine_frame.hpp"
-#include "cluster/slot_set_pool.hpp"
-#include "cluster/wire.hpp"
+#include "cluster/contract/routine_frame.hpp"
+#include "cluster/contract/wire.hpp"
+#include "cluster/routing/route_table.hpp"
+#include "cluster/routing/slot_set_pool.hpp"
 
 namespace meshmq::cluster {
 namespace {
@@ -163,9 +163,10 @@ TEST(RouteTable, GroupsAreFoundTogetherWithRoutes) {
 
 TEST(ControlWire, EveryPrefixOfAFrameIsRefused) {
   const wire::Frame frames[] = {
-      wire::Hello{
-          .incarnation = 5, .cluster = ClusterId(9), .records = {{"a@h", {Standing::member, 2, {3, "b@h"}}}}},
-      wire::JoinAccept{ClusterId(1), {{"a@h", {Standing::cleaned, 1, {3, "b@h"}}}}, {"a@h", "b@h"}},
+      wire::Hello{.incarnation = 5,
+                  .cluster = ClusterId(9),
+                  .records = {{"a@h", {MemberStatus::member, 2, {3, "b@h"}}}}},
+      wire::JoinAccept{ClusterId(1), {{"a@h", {MemberStatus::cleaned, 1, {3, "b@h"}}}}, {"a@h", "b@h"}},
       wire::Append{
           1, 2, {{LogEntry::Table::routes, true, "t/#", ""}, {LogEntry::Table::shared, false, "x", "v"}}},
       wire::SnapshotPart{1, 2, true, false, {{LogEntry::Table::routes, true, "t/#", ""}}},

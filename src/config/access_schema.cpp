@@ -176,7 +176,7 @@ constexpr Key access_table[] = {
     {"enable_acl_cache", Type::flag, at_once, "on",
      "Whether answers of backends about rules and topics are kept", answer_cache<&Cached::rules>},
     {"acl_cache_ttl", Type::duration_or_integer, at_once, "1m",
-     "How long answers of backends about rules and topics are kept", answer_cache<&Cached::rules_ttl>,
+     "How long answers of backends about rules and topics are kept", answer_cache<&Cached::acl_ttl>,
      up_to_a_year},
     {"acl_cache_max_size",
      Type::integer,

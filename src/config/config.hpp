@@ -10,7 +10,7 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "cluster/discovery_sources.hpp"
+#include "cluster/discovery/discovery_sources.hpp"
 #include "config/access_options.hpp"
 #include "node/contract/config.hpp"
 #include "tls/options.hpp"

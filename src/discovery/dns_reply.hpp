@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 
 namespace meshmq::discovery {
 

@@ -8,8 +8,8 @@
 
 #include "base/log.hpp"
 #include "base/result.hpp"
-#include "cluster/discovery.hpp"
-#include "cluster/discovery_sources.hpp"
+#include "cluster/discovery/discovery.hpp"
+#include "cluster/discovery/discovery_sources.hpp"
 
 namespace boost::asio {
 class io_context;

@@ -14,7 +14,7 @@
 #include "base/log.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "cluster/link_error.hpp"
+#include "cluster/contract/link_error.hpp"
 #include "erldist/secure_channel.hpp"
 #include "erldist/services.hpp"
 #include "erldist/term.hpp"

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "cluster/settings.hpp"
+#include "cluster/contract/settings.hpp"
 #include "node/contract/config.hpp"
 
 namespace meshmq::node {

@@ -25,7 +25,7 @@ void Control::load(StoreArea area, std::string_view key, std::string_view value)
 }
 void Control::loaded(bool complete, Now now) {
   parts_->restoring.loaded(complete, now);
-  (void)parts_->access.tables().take_unwelcome(now);  // nobody is here yet
+  (void)parts_->access.tables().take_revoked(now);  // nobody is here yet
 }
 void Control::handle(ToControl message, Now now) {
   std::visit([&](auto& m) { hand_out(unboxed(m), now, parts_->all()); }, message);

@@ -11,9 +11,9 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "cluster/discovery.hpp"
-#include "cluster/heal_record.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/contract/heal_record.hpp"
+#include "cluster/discovery/discovery.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/cluster_status.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/memory_reading.hpp"
@@ -95,7 +95,7 @@ class Control {
   PeerCalls& calls() { return managed_.calls; }
   Evacuation& evacuation() { return managed_.evacuation; }
   const RouteListing& listing() const { return managed_.listing; }
-  KeptMessages& messages() { return managed_.messages; }
+  RetainedAndDelayed& messages() { return managed_.messages; }
   OperatorWrites& operator_writes() { return managed_.operator_writes; }
   SharedSettings& shared_settings() { return managed_.settings; }
   Watches& watches() { return managed_.watches; }

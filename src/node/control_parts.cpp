@@ -17,8 +17,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       ports(node_ports),
       log(logger),
       store(ports, log),
-      fences(config, ports, cluster),
-      sessions(config, ports, cluster, fences, store, log),
+      flush_barriers(config, ports, cluster),
+      sessions(config, ports, cluster, flush_barriers, store, log),
       events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms}),
       cluster(cluster_settings(config, incarnation), image, routes, sessions.moves(), tables, events, log,
               seed, now),
@@ -43,8 +43,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       wills(config, incarnation, ports, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
-      copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions, fences,
-             alarms),
+      copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
+             flush_barriers, alarms),
       restoring(config, ports, cluster, durable, sessions.keeper(), journal, copies, quarantine, log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
@@ -55,8 +55,8 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     durable.save(key, stamp, value);
   };
   store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
-  events.on_verified = std::bind_front(&SessionCopies::verify, &copies);
-  opening.on_ready = [this] { journal.resume_intakes(); };
+  events.on_verified = std::bind_front(&SessionReplication::verify, &copies);
+  opening.on_ready = [this] { journal.resume_qos2_records(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   events.write_rows(now);
 }
@@ -68,8 +68,8 @@ ControlStats ControlParts::stats() const {
           .retained = messages.retained_store().size(),
           .delayed = messages.delayed().size(),
           .durable_sessions = journal.size(),
-          .session_copies = copies.feeds().keepers().size(),
-          .copy_lag = copies.feeds().lag(),
+          .session_copies = copies.streams().replica_nodes().size(),
+          .copy_lag = copies.streams().lag(),
           .sessions_woken = copies.sessions_woken(),
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),

@@ -8,7 +8,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/access/access_admin.hpp"
 #include "node/access/admissions.hpp"
 #include "node/calls/peer_calls.hpp"
@@ -17,21 +17,21 @@
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
 #include "node/control_stats.hpp"
-#include "node/copies/session_copies.hpp"
 #include "node/discovery_driver.hpp"
 #include "node/forwarding/first_meetings.hpp"
-#include "node/kept_messages.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
 #include "node/peer_events.hpp"
 #include "node/quotas/quota_relay.hpp"
+#include "node/replication/session_replication.hpp"
 #include "node/restoring.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "node/route_listing.hpp"
 #include "node/sessions/clean_stop.hpp"
 #include "node/sessions/evacuation.hpp"
-#include "node/sessions/fences.hpp"
+#include "node/sessions/flush_barriers.hpp"
 #include "node/sessions/journal_store.hpp"
 #include "node/sessions/sessions.hpp"
 #include "node/sessions/store_limit.hpp"
@@ -59,8 +59,9 @@ struct ControlParts {
   /// In the order of the calls. Messages of workers find the part that handles them here, too.
   auto all() {
     return std::tie(clean_stop, events, restoring, meetings, journal, copies, store_limit, opening, access,
-                    admissions, settings, watches, sessions, subscribes, fences, calls, queries, wills,
-                    evacuation, discovery, disk, quarantine, messages, operator_writes, quotas, upkeep);
+                    admissions, settings, watches, sessions, subscribes, flush_barriers, calls, queries,
+                    wills, evacuation, discovery, disk, quarantine, messages, operator_writes, quotas,
+                    upkeep);
   }
 
   ManagedParts managed() {
@@ -75,7 +76,7 @@ struct ControlParts {
   // --- what parts have in common
   SharedTables tables;
   StoreWriter store;
-  Fences fences;
+  FlushBarriers flush_barriers;
   Sessions sessions;
   PeerEvents events;
   cluster::Cluster cluster;
@@ -87,7 +88,7 @@ struct ControlParts {
   MemoryGuard memory;
 
   // --- features
-  KeptMessages messages;
+  RetainedAndDelayed messages;
   SubscribeControl subscribes;
   RouteListing listing;
   WorkerQueries queries;
@@ -102,7 +103,7 @@ struct ControlParts {
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
-  SessionCopies copies;
+  SessionReplication copies;
   StoreLimit store_limit{config, ports, cluster, journal};
   FirstMeetings meetings{config, ports, cluster};
 

@@ -11,7 +11,7 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/ports.hpp"

@@ -4,7 +4,7 @@
 #include "node/access/access_admin.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/contract/alarms.hpp"
-#include "node/kept_messages.hpp"
+#include "node/retained_and_delayed.hpp"
 #include "node/route_listing.hpp"
 #include "node/sessions/evacuation.hpp"
 #include "node/tables/operator_writes.hpp"
@@ -19,7 +19,7 @@ struct ManagedParts {
   PeerCalls& calls;
   Evacuation& evacuation;
   const RouteListing& listing;
-  KeptMessages& messages;
+  RetainedAndDelayed& messages;
   OperatorWrites& operator_writes;
   SharedSettings& settings;
   Watches& watches;

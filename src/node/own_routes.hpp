@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/replicator.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/replication/replicator.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/messages.hpp"
 

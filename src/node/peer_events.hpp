@@ -67,7 +67,7 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
     verified_.emplace_back(operation, report);
   }
   void partition_alarm(const std::string& text) override;
-  std::uint64_t merged_sessions() const override { return node_.moves.taken_in(); }
+  std::uint64_t merged_sessions() const override { return node_.moves.merged_count(); }
   void met(const std::string& node, const cluster::Meeting& meeting) override {
     node_.discovery.met(node, meeting);
   }

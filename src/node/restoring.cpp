@@ -18,7 +18,7 @@ constexpr Duration meeting_time = std::chrono::seconds(10);
 void Restoring::load(StoreArea area, std::string_view key, std::string_view value) {
   if (area == about_store) return quarantine_.load(key, value);
   if (area == StoreArea::journal) {
-    const bool read = SessionCopies::owns(key) ? copies_.load(key, value) : journal_.load(key, value);
+    const bool read = SessionReplication::owns(key) ? copies_.load(key, value) : journal_.load(key, value);
     if (!read) quarantine_.unreadable_session(key, value);
     return;
   }

@@ -16,9 +16,9 @@
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
 #include "node/contract/ports.hpp"
-#include "node/copies/session_copies.hpp"
+#include "node/replication/session_replication.hpp"
 #include "node/sessions/journal_store.hpp"
-#include "node/sessions/session_keeper.hpp"
+#include "node/sessions/shutdown_snapshots.hpp"
 #include "node/tables/durable_tables.hpp"
 #include "node/tables/quarantine.hpp"
 
@@ -29,8 +29,8 @@ namespace meshmq::node {
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
-            SessionKeeper& keeper, JournalStore& journal, SessionCopies& copies, Quarantine& quarantine,
-            Logger log)
+            ShutdownSnapshots& keeper, JournalStore& journal, SessionReplication& copies,
+            Quarantine& quarantine, Logger log)
       : config_(config),
         ports_(ports),
         cluster_(cluster),
@@ -62,9 +62,9 @@ class Restoring final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   DurableTables& tables_;
-  SessionKeeper& keeper_;
+  ShutdownSnapshots& keeper_;
   JournalStore& journal_;
-  SessionCopies& copies_;
+  SessionReplication& copies_;
   Quarantine& quarantine_;
   Logger log_;
   std::size_t unreadable_ = 0;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cluster/cluster.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
 
 namespace meshmq::node {

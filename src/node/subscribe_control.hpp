@@ -10,7 +10,7 @@
 #include "base/histogram.hpp"
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"

@@ -85,9 +85,9 @@ void Worker::handle(ToWorker message, Now now) {
       message);
 }
 
-void Worker::deliver(std::span<const Parcel> parcels, Now now) {
+void Worker::deliver(std::span<const Envelope> envelopes, Now now) {
   parts_->routing.set_now(now);
-  if (!parts_->sessions.at_rest()) parts_->routing.deliver(parcels);
+  if (!parts_->sessions.frozen()) parts_->routing.deliver(envelopes);
 }
 
 void Worker::uncongested(Now now) {
@@ -113,7 +113,7 @@ void Worker::link_accepted(LinkId link, const std::string& origin, std::uint16_t
 void Worker::link_frame(LinkId link, std::string_view frame, Now now) {
   parts_->routing.set_now(now);
   // At rest it is not acknowledged: whoever sent it keeps it.
-  if (!parts_->sessions.at_rest()) parts_->routing.link_frame(link, frame);
+  if (!parts_->sessions.frozen()) parts_->routing.link_frame(link, frame);
 }
 
 void Worker::link_drained(LinkId link, Now now) {
@@ -129,11 +129,11 @@ void Worker::link_down(LinkId link, Now now) {
 
 void Worker::work(Now now) {
   parts_->routing.set_now(now);
-  if (!parts_->sessions.at_rest()) parts_->broker.work(now);
+  if (!parts_->sessions.frozen()) parts_->broker.work(now);
 }
 
 bool Worker::has_work() const {
-  return !parts_->sessions.at_rest() && parts_->broker.has_work();
+  return !parts_->sessions.frozen() && parts_->broker.has_work();
 }
 
 void Worker::end_of_turn(Now now) {
@@ -146,7 +146,7 @@ void Worker::end_of_turn(Now now) {
 
 void Worker::tick(Now now) {
   parts_->routing.set_now(now);
-  if (parts_->sessions.at_rest() || parts_->sessions.restoring()) return;
+  if (parts_->sessions.frozen() || parts_->sessions.restoring()) return;
   parts_->routing.tick();
   parts_->sessions.tick(now);
   parts_->broker.tick(now);

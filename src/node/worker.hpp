@@ -10,7 +10,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "broker/broker.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
 
@@ -35,7 +35,7 @@ class Worker {
 
   void handle(ToWorker message, Now now);
   /// Parcels from other workers of this node.
-  void deliver(std::span<const Parcel> parcels, Now now);
+  void deliver(std::span<const Envelope> envelopes, Now now);
   /// A mailbox that was congested has room.
   void uncongested(Now now);
 

@@ -36,7 +36,7 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::clients:
       reply.clients = clients.list(query.client_id);
       for (broker::ClientInfo& client : reply.clients) {
-        if (client.durable) client.copies_at = fmt::format("{}", fmt::join(keepers_, ", "));
+        if (client.durable) client.copies_at = fmt::format("{}", fmt::join(replica_nodes_, ", "));
       }
       break;
     case QueryKind::subscriptions:

@@ -12,7 +12,7 @@ class WorkerReports {
   WorkerReports(const WorkerContext& worker, WorkerRouting& routing) : worker_(worker), routing_(routing) {}
 
   void handle(const Query& query, Now now);
-  void handle(const WhereaboutsChanged& m, Now) { keepers_ = m.now->keepers; }
+  void handle(const PlacementChanged& m, Now) { replica_nodes_ = m.now->replica_nodes; }
 
  private:
   void explain(const Query& query, QueryReply& reply, Now now);
@@ -22,7 +22,7 @@ class WorkerReports {
 
   const WorkerContext worker_;
   WorkerRouting& routing_;
-  std::vector<std::string> keepers_;
+  std::vector<std::string> replica_nodes_;
 };
 
 }  // namespace meshmq::node

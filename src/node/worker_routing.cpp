@@ -16,7 +16,7 @@
 
 namespace meshmq::node {
 
-using SenderKind = Receipts::Sender::Kind;
+using SenderKind = WorkerAcks::Sender::Kind;
 
 WorkerRouting::WorkerRouting(const WorkerContext& worker, std::uint64_t incarnation,
                              const cluster::RouteReader& routes, std::uint64_t seed)
@@ -32,7 +32,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
                                          bool stored) {
   broker::RouteResult result;
   std::uint32_t confirmations = 0;
-  if (token.value != 0) receipts_.begin({SenderKind::publisher, token.value});
+  if (token.value != 0) worker_acks_.begin({SenderKind::publisher, token.value});
   const bool lasts = message->qos() != mqtt::QoS::at_most_once;
   const Token waits = worker_.config.forward_ack && lasts ? token.value : 0;
   clear_match();
@@ -50,16 +50,16 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
     } else if (!shared && to.slot.value >= worker_.config.workers) {
       confirmations +=
           links_.forward(to.slot, message, {}, waits, now_, waits == patient_) == Forwarded::tracked;
-    } else if (send(to.slot, parcel_for(to, message, shared), waits)) {
+    } else if (send(to.slot, envelope_for(to, message, shared), waits)) {
       ++confirmations;
     }
   });
-  const bool in_outbox =
-      lasts && (outbox_.has_unmet() || !match_.away.empty()) && keep(message, result) && waits != 0;
-  if (in_outbox) waits_.wait_for_outbox(waits, now_);
+  const bool in_handoff =
+      lasts && (handoff_.has_unmet() || !match_.away.empty()) && keep(message, result) && waits != 0;
+  if (in_handoff) waits_.wait_for_handoff(waits, now_);
   // Last, because it is borrowed until the next one.
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
-  result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_outbox;
+  result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
   if (mailbox_congested_ || links_.congested()) congested_ = result.congested = true;
   return result;
 }
@@ -67,21 +67,21 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
 bool WorkerRouting::may_route(std::string_view topic) {
   clear_match();
   routes_.peek(topic, match_);
-  return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || outbox_.has_unmet();
+  return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || handoff_.has_unmet();
 }
 
 bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {
-  bool saved = outbox_.has_unmet() && outbox_.keep_for_unmet(message, match_, now_);
+  bool saved = handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_);
   match_.away.for_each([&](Slot slot) {
     if (!links_.keep(slot, {message}, now_)) return;
     result.matched = true;
-    if (outbox_.save(slot)) saved = true;
+    if (handoff_.save(slot)) saved = true;
   });
   return saved;
 }
 
 bool WorkerRouting::awaits_journal(broker::PublishToken token) {
-  const bool waits = receipts_.end();
+  const bool waits = worker_acks_.end();
   if (waits) waits_.wait_for_sessions(token.value, now_);
   return waits;
 }
@@ -118,15 +118,15 @@ void WorkerRouting::slow_down(std::string_view client_id, std::uint16_t origin) 
 
 // ---------------------------------------------------------------- to their destinations
 
-bool WorkerRouting::send(Slot slot, Parcel parcel, Token token) {
-  if (slot.value < worker_.config.workers) parcel.receipt = receipts_.ask();
+bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
+  if (slot.value < worker_.config.workers) envelope.worker_ack = worker_acks_.ask();
   if (slot.value == worker_.self.value) {
-    own_parcels_.push_back(std::move(parcel));
+    own_envelopes_.push_back(std::move(envelope));
   } else if (slot.value < worker_.config.workers) {
     const WorkerIndex other(static_cast<std::uint16_t>(slot.value));
-    if (worker_.ports.to_worker(other, std::move(parcel))) mailbox_congested_ = true;
+    if (worker_.ports.to_worker(other, std::move(envelope))) mailbox_congested_ = true;
   } else {
-    return links_.forward(slot, parcel, token, now_, token == patient_) == Forwarded::tracked;
+    return links_.forward(slot, envelope, token, now_, token == patient_) == Forwarded::tracked;
   }
   return false;
 }
@@ -143,47 +143,48 @@ void WorkerRouting::for_each_destination(bool shared, Visit&& visit) {
   destinations_.for_each([&](Slot slot) { visit(Destination{slot, match_.slots.contains(slot)}); });
 }
 
-Parcel WorkerRouting::parcel_for(Destination to, const mqtt::MessagePtr& message, bool shared) {
+Envelope WorkerRouting::envelope_for(Destination to, const mqtt::MessagePtr& message, bool shared) {
   if (!shared) return {message};
   const auto picks = shared_.picks_for(to.slot);
   if (picks.empty()) return {message};
   return {message, std::make_shared<const broker::PickList>(to.ordinary, picks)};
 }
 
-bool WorkerRouting::hear_word(const Parcel& parcel) {
-  const mqtt::Message& word = *parcel.message;
-  if (is_fence(parcel)) {
-    if (fences_.add(word)) worker_.ports.to_control(FencePassed{std::string(word.publisher()), word.id()});
-  } else if (is_slow_down(parcel)) {
+bool WorkerRouting::handle_control_message(const Envelope& envelope) {
+  const mqtt::Message& word = *envelope.message;
+  if (is_flush_barrier(envelope)) {
+    if (flush_barriers_.add(word))
+      worker_.ports.to_control(FlushBarrierPassed{std::string(word.publisher()), word.id()});
+  } else if (is_slow_down(envelope)) {
     worker_.broker.pacing().slow_down(word.publisher(), now_);
-  } else if (is_stranded_word(parcel)) {
-    hear_of_stranded(word.payload());
-  } else if (Receipts::are_in(parcel)) {
-    receipts_.take(parcel);
-  } else if (LateMessages::are_in(word)) {
-    late_.take(word, now_);
+  } else if (is_stranded_signal(envelope)) {
+    handle_stranded_signal(word.payload());
+  } else if (WorkerAcks::are_in(envelope)) {
+    worker_acks_.take(envelope);
+  } else if (HintReplay::are_in(word)) {
+    hint_replay_.take(word, now_);
   } else {
     return false;
   }
   return true;
 }
 
-inline void WorkerRouting::deliver_own(const Parcel& parcel) {
-  if (is_word(parcel) && hear_word(parcel)) return;
+inline void WorkerRouting::deliver_own(const Envelope& envelope) {
+  if (is_control_message(envelope) && handle_control_message(envelope)) return;
   broker::Broker& broker = worker_.broker;
-  if (parcel.ordinary()) broker.dispatcher().deliver(parcel.message, now_);
-  if (parcel.picks) broker.shared().deliver(parcel.message, parcel.picks->picks(), now_);
+  if (envelope.ordinary()) broker.dispatcher().deliver(envelope.message, now_);
+  if (envelope.picks) broker.shared().deliver(envelope.message, envelope.picks->picks(), now_);
 }
 
 // ---------------------------------------------------------------- from other workers and nodes
 
-void WorkerRouting::deliver(std::span<const Parcel> parcels) {
-  for (const Parcel& parcel : parcels) {
-    const Receipt receipt = parcel.receipt;
-    if (receipt.id != 0)
-      receipts_.begin({SenderKind::worker, receipt.id, static_cast<std::uint16_t>(receipt.worker)});
-    deliver_own(parcel);
-    if (receipt.id != 0) receipts_.end();
+void WorkerRouting::deliver(std::span<const Envelope> envelopes) {
+  for (const Envelope& envelope : envelopes) {
+    const WorkerAck worker_ack = envelope.worker_ack;
+    if (worker_ack.id != 0)
+      worker_acks_.begin({SenderKind::worker, worker_ack.id, static_cast<std::uint16_t>(worker_ack.worker)});
+    deliver_own(envelope);
+    if (worker_ack.id != 0) worker_acks_.end();
   }
 }
 
@@ -191,13 +192,13 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
   received_.clear();
   confirmed_.clear();
   links_.link_frame(link, frame, received_, confirmed_, now_);
-  for (const Parcel& parcel : received_) {
-    const bool lasts = parcel.message->qos() != mqtt::QoS::at_most_once;
-    if (lasts) receipts_.begin({SenderKind::link, links_.last_frame()});
-    distribute(parcel);
-    if (lasts && parcel.ordinary() && late_.keep_if_straggler(parcel.message))
-      worker_.broker.journal().owe_earlier_copy();
-    if (lasts && receipts_.end()) links_.await_disk();
+  for (const Envelope& envelope : received_) {
+    const bool lasts = envelope.message->qos() != mqtt::QoS::at_most_once;
+    if (lasts) worker_acks_.begin({SenderKind::link, links_.last_frame()});
+    distribute(envelope);
+    if (lasts && envelope.ordinary() && hint_replay_.keep_if_straggler(envelope.message))
+      worker_.broker.journal().wait_for_original_commit();
+    if (lasts && worker_acks_.end()) links_.await_disk();
   }
   matched_ = {};
   received_.clear();
@@ -206,62 +207,63 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
 }
 
 /// A publisher's messages follow each other in a frame, mostly to one topic.
-inline void WorkerRouting::match_received(const Parcel& parcel) {
-  if (parcel.ordinary() && parcel.message->topic() == matched_) return;
+inline void WorkerRouting::match_received(const Envelope& envelope) {
+  if (envelope.ordinary() && envelope.message->topic() == matched_) return;
   clear_match();
-  if (!parcel.ordinary()) return;
-  matched_ = parcel.message->topic();
+  if (!envelope.ordinary()) return;
+  matched_ = envelope.message->topic();
   routes_.match(matched_, match_);
 }
 
 /// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
 /// that have lost their members here are the exception.
-void WorkerRouting::distribute(const Parcel& parcel) {
-  if (is_word(parcel)) {
-    if (is_slow_down(parcel)) return pass_on_slow_down(parcel);
-    if (is_fence(parcel) || is_stranded_word(parcel) || LateMessages::are_in(*parcel.message))
-      return to_workers(parcel);
+void WorkerRouting::distribute(const Envelope& envelope) {
+  if (is_control_message(envelope)) {
+    if (is_slow_down(envelope)) return pass_on_slow_down(envelope);
+    if (is_flush_barrier(envelope) || is_stranded_signal(envelope) || HintReplay::are_in(*envelope.message))
+      return to_workers(envelope);
   }
-  match_received(parcel);
-  const bool shared = parcel.picks != nullptr;
-  if (shared) shared_.resolve(parcel, now_);
+  match_received(envelope);
+  const bool shared = envelope.picks != nullptr;
+  if (shared) shared_.resolve(envelope, now_);
   std::optional<Destination> own;
   for_each_destination(shared, [&](Destination to) {
     if (to.slot.value == worker_.self.value) {
       own = to;
     } else if (to.slot.value < worker_.config.workers) {
-      send(to.slot, parcel_for(to, parcel.message, shared), 0);
+      send(to.slot, envelope_for(to, envelope.message, shared), 0);
     }
   });
-  if (own) shared ? deliver_own(parcel_for(*own, parcel.message, shared)) : deliver_own(parcel);
+  if (own) shared ? deliver_own(envelope_for(*own, envelope.message, shared)) : deliver_own(envelope);
   // Its subscriber has unsubscribed, or was here when it was kept for this node and is not any more.
-  if (parcel.ordinary() && match_.slots.empty()) ++unclaimed_;
+  if (envelope.ordinary() && match_.slots.empty()) ++unclaimed_;
 }
 
 /// One of this node's clients is meant.
-void WorkerRouting::pass_on_slow_down(const Parcel& parcel) {
-  const std::string_view client_id = parcel.message->publisher();
+void WorkerRouting::pass_on_slow_down(const Envelope& envelope) {
+  const std::string_view client_id = envelope.message->publisher();
   if (!worker_.broker.clients().has_session(client_id)) return slow_down(client_id, 0);
   worker_.broker.pacing().slow_down(client_id, now_);
 }
 
-void WorkerRouting::to_workers(const Parcel& parcel) {
+void WorkerRouting::to_workers(const Envelope& envelope) {
   for (std::uint16_t i = 0; i < worker_.config.workers; ++i) {
-    if (i != worker_.self.value) send(Slot(i), parcel, 0);
+    if (i != worker_.self.value) send(Slot(i), envelope, 0);
   }
-  deliver_own(parcel);
+  deliver_own(envelope);
 }
 
-bool WorkerRouting::offer_here(const Parcel& late) {
-  receipts_.begin({SenderKind::late});
+bool WorkerRouting::offer_here(const Envelope& late) {
+  worker_acks_.begin({SenderKind::late});
   to_workers(late);
-  return receipts_.end();
+  return worker_acks_.end();
 }
 
 void WorkerRouting::end_of_turn() {
   // What was passed on to this worker itself. Each round has fewer attempts left.
-  while (!own_parcels_.empty()) deliver(std::exchange(own_parcels_, {}));
-  receipts_.flush([this](std::uint16_t worker, Parcel parcel) { send(Slot(worker), std::move(parcel), 0); });
+  while (!own_envelopes_.empty()) deliver(std::exchange(own_envelopes_, {}));
+  worker_acks_.flush(
+      [this](std::uint16_t worker, Envelope envelope) { send(Slot(worker), std::move(envelope), 0); });
   links_.end_of_turn(now_);
 }
 
@@ -273,7 +275,7 @@ void WorkerRouting::tick() {
   settle_confirmed();
   shared_.tick(complete_, now_);
   offer_stranded();
-  outbox_.tick(now_);
+  handoff_.tick(now_);
   waits_.tick(now_);
   resume_if_uncongested();
 }
@@ -282,35 +284,35 @@ void WorkerRouting::tick() {
 
 /// A session that may run in a second place as well keeps what it has.
 void WorkerRouting::offer_stranded() {
-  if (!late_.complete()) return;
+  if (!hint_replay_.complete()) return;
   for (const std::string& group : worker_.broker.shared().stranded().take_offers())
-    tell(StrandedWord::offer, group);
+    tell(StrandedSignal::offer, group);
 }
 
 /// A node without durable sessions knows no such word, and would count it as a dropped message.
-void WorkerRouting::tell(StrandedWord word, std::string_view group) {
+void WorkerRouting::tell(StrandedSignal word, std::string_view group) {
   for (const Slot slot : shared_.concerned_by(word, group)) {
     if (slot.value < worker_.config.workers) {
-      send(slot, make_stranded_word(word, group), 0);
-    } else if (std::ranges::count(late_.audience(), slot) != 0) {
-      links_.tell(slot, make_stranded_word(word, group));
+      send(slot, make_stranded_signal(word, group), 0);
+    } else if (std::ranges::count(hint_replay_.replay_targets(), slot) != 0) {
+      links_.tell(slot, make_stranded_signal(word, group));
     }
   }
 }
 
-void WorkerRouting::hear_of_stranded(std::string_view payload) {
+void WorkerRouting::handle_stranded_signal(std::string_view payload) {
   broker::StrandedMessages& stranded = worker_.broker.shared().stranded();
-  const auto word = static_cast<StrandedWord>(payload.front());
+  const auto word = static_cast<StrandedSignal>(payload.front());
   const std::string_view group = payload.substr(1);
-  if (word == StrandedWord::want) stranded.give_back(group, now_);
-  if (word == StrandedWord::offer && stranded.wants(group)) tell(StrandedWord::want, group);
+  if (word == StrandedSignal::want) stranded.give_back(group, now_);
+  if (word == StrandedSignal::offer && stranded.wants(group)) tell(StrandedSignal::want, group);
 }
 
 // ---------------------------------------------------------------- what is confirmed, and what is not
 
-void WorkerRouting::kept(Receipts::Sender sender) {
-  if (sender.kind == SenderKind::late) return late_.kept_here();
-  sender.kind == SenderKind::link ? links_.kept(sender.id) : waits_.kept(sender.id);
+void WorkerRouting::committed(WorkerAcks::Sender sender) {
+  if (sender.kind == SenderKind::late) return hint_replay_.committed_here();
+  sender.kind == SenderKind::link ? links_.committed(sender.id) : waits_.committed(sender.id);
 }
 
 void WorkerRouting::settle_confirmed() {
@@ -321,8 +323,8 @@ void WorkerRouting::settle_confirmed() {
 void WorkerRouting::take_back() {
   for (const HandedBack& back : handed_back_) {
     std::uint32_t confirmations = 0;
-    for (const broker::SharedPick& pick : back.parcel.picks->picks()) {
-      if (shared_.redispatch(back.parcel.message, pick.group, back.token, now_)) ++confirmations;
+    for (const broker::SharedPick& pick : back.envelope.picks->picks()) {
+      if (shared_.redispatch(back.envelope.message, pick.group, back.token, now_)) ++confirmations;
     }
     if (back.token == 0) continue;
     if (confirmations > 0) waits_.add_nodes(back.token, confirmations);
@@ -354,16 +356,16 @@ void WorkerRouting::handle(SubscribeDone& m, Now now) {
 }
 
 void WorkerRouting::handle(JournalOpened& m, Now now) {
-  outbox_.restore(std::move(m.outbox), now);
-  late_.restore(std::move(m.late));
+  handoff_.restore(std::move(m.handoff), now);
+  hint_replay_.restore(std::move(m.late));
   if (m.restoring) too_early_.emplace();
 }
 
-void WorkerRouting::handle(const WhereaboutsChanged& m, Now now) {
-  const std::vector<std::string> unsure_before = late_.unsure();
-  late_.set_whereabouts(m.now);
-  outbox_.save_for_unsure(unsure_before);
-  if (!too_early_) outbox_.tick(now);
+void WorkerRouting::handle(const PlacementChanged& m, Now now) {
+  const std::vector<std::string> stale_before = hint_replay_.stale_routes();
+  hint_replay_.set_placement(m.now);
+  handoff_.save_for_stale_routes(stale_before);
+  if (!too_early_) handoff_.tick(now);
 }
 
 void WorkerRouting::handle(const RoutesRestored&, Now now) {
@@ -378,34 +380,34 @@ void WorkerRouting::handle(const PublishRequest& m, Now now) {
   m.system ? publishing.publish_system(m.message, now) : publishing.submit(m.message->parts(), now);
 }
 
-void WorkerRouting::handle(const AskForReceipts& m, Now) {
-  receipts_.set_asking(m.on);
-  if (m.on) worker_.ports.to_control(AsksForReceipts{});
+void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
+  worker_acks_.set_asking(m.on);
+  if (m.on) worker_.ports.to_control(WorkerAcksEnabled{});
 }
 
 void WorkerRouting::handle(const PeerUp& m, Now now) {
   links_.peer_up(m, now);
-  outbox_.peer_up(m, now);
+  handoff_.peer_up(m, now);
 }
 
 void WorkerRouting::handle(const PeerDown& m, Now) {
   confirmed_.clear();
   links_.peer_down(m.slot, handed_back_);
-  outbox_.save(m.slot);
+  handoff_.save(m.slot);
   take_back();
   settle_confirmed();
 }
 
 void WorkerRouting::handle(const PeerGone& m, Now) {
-  outbox_.peer_gone(m.slot);
+  handoff_.peer_gone(m.slot);
   confirmed_ = links_.peer_gone(m.slot, handed_back_);
   take_back();
   settle_confirmed();
 }
 
-void WorkerRouting::handle(const SendFence& m, Now) {
-  const Parcel fence = make_fence(m.round, worker_.config.name, worker_.config.workers);
-  m.slot.value < worker_.config.workers ? to_workers(fence) : links_.tell(m.slot, fence);
+void WorkerRouting::handle(const SendFlushBarrier& m, Now) {
+  const Envelope flush_barrier = make_flush_barrier(m.round, worker_.config.name, worker_.config.workers);
+  m.slot.value < worker_.config.workers ? to_workers(flush_barrier) : links_.tell(m.slot, flush_barrier);
 }
 
 }  // namespace meshmq::node

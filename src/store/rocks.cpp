@@ -104,7 +104,7 @@ Rocks::~Rocks() {
 rocksdb::ColumnFamilyHandle* Rocks::of(node::StoreArea area) const {
   switch (area) {
     case node::StoreArea::rows:
-    case node::StoreArea::copies:
+    case node::StoreArea::replicas:
       return families[1];
     case node::StoreArea::sessions:
     case node::StoreArea::journal:

@@ -14,9 +14,9 @@ namespace meshmq::admin {
 namespace {
 
 using broker::AclAction;
+using node::AclKey;
+using node::AclRow;
 using node::BanRow;
-using node::RuleKey;
-using node::RuleRow;
 using node::Subject;
 using node::SubjectKind;
 
@@ -65,10 +65,10 @@ void reload_acl(Context& context, const Call& call) {
 bool clean_cache(Context& context, const Call& call) {
   if (call.is("cache-clean", 1)) {
     const bool all = call.words[1] == "all";
-    forget_answers(context, call, {.client_id = all ? "" : call.words[1], .rules_only = true}, {},
+    forget_answers(context, call, {.client_id = all ? "" : call.words[1], .acl_only = true}, {},
                    all ? "Started ACL cache drain in all nodes\n" : "");
   } else if (call.is("cache-clean", 2) && call.words[1] == "node") {
-    forget_answers(context, call, {.rules_only = true}, call.words[2],
+    forget_answers(context, call, {.acl_only = true}, call.words[2],
                    fmt::format("ACL cache drain started on node {}.\n", call.words[2]));
   } else {
     return false;
@@ -78,10 +78,10 @@ bool clean_cache(Context& context, const Call& call) {
 
 // ---------------------------------------------------------------- acl: rules of the tables
 
-using Rules = std::vector<std::pair<RuleKey, RuleRow>>;
+using Rules = std::vector<std::pair<AclKey, AclRow>>;
 
 /// Names as an Erlang node prints its binaries.
-std::string format_rule(const RuleKey& key, const RuleRow& row) {
+std::string format_rule(const AclKey& key, const AclRow& row) {
   const auto& [kind, name] = key.subject;
   const std::string who =
       kind == SubjectKind::everybody ? "$all" : format_row("{} = <<\"{}\">>", to_string(kind), name);
@@ -89,7 +89,7 @@ std::string format_rule(const RuleKey& key, const RuleRow& row) {
                     action_word(row.action), row.allow ? "allow" : "deny");
 }
 
-Json rule_json(const std::pair<RuleKey, RuleRow>& rule) {
+Json rule_json(const std::pair<AclKey, AclRow>& rule) {
   const auto& [key, row] = rule;
   const bool all = key.subject.kind == SubjectKind::everybody;
   return Json::object(
@@ -134,7 +134,7 @@ bool add_rule(Context& context, const Call& call, const Subject& subject,
     call.refuse("Error: Input is illegal");
     return true;
   }
-  context.control.access().tables().put_rule(
+  context.control.access().tables().put_acl_rule(
       subject, words[0], {.created_at = call.now.wall, .action = *action, .allow = words[2] == "allow"},
       call.now);
   call.answer("ok\n", Json("ok"));
@@ -142,7 +142,7 @@ bool add_rule(Context& context, const Call& call, const Subject& subject,
 }
 
 bool delete_rule(Context& context, const Call& call, const Subject& subject, const std::string& topic) {
-  context.control.access().tables().remove_rule(subject, topic, call.now);
+  context.control.access().tables().remove_acl_rule(subject, topic, call.now);
   call.answer("ok\n", Json("ok"));
   return true;
 }

@@ -158,7 +158,7 @@ void forget_answers(Context& context, const Call& call, const broker::Forgetting
   };
   const auto tally = std::make_shared<Tally>(Tally{peers.size()});
   const RemoteCommand command{
-      {"auth", "forget-here", what.client_id, what.username, what.rules_only ? "rules" : "all"}};
+      {"auth", "forget-here", what.client_id, what.username, what.acl_only ? "rules" : "all"}};
   for (const std::string& peer : peers) {
     // A node too old to know the command has no backends, so any answer will do.
     context.ask_peer(peer, command, call.now, [tally, peer, call, text](const Result<Answer>& answer) {

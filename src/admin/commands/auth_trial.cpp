@@ -50,10 +50,10 @@ struct Trial {
   std::vector<TriedMember> tried{};  ///< the whole chain is the last
   std::size_t ended = 0;
 
-  std::vector<std::string> rules_of(const TriedMember& member) const {
+  std::vector<std::string> acl_of(const TriedMember& member) const {
     std::vector<std::string> rules;
     if (!member.outcome.admission.rights) return rules;
-    for (const broker::RuleLayer& layer : member.outcome.admission.rights->layers) {
+    for (const broker::AclLayer& layer : member.outcome.admission.rights->layers) {
       if (!layer.rules) continue;
       for (const broker::AclRule& rule : *layer.rules) {
         if (rule.who.means({client.client_id, client.username, address})) rules.push_back(to_string(rule));
@@ -66,7 +66,7 @@ struct Trial {
     std::string text;
     std::vector<Json> members;
     for (const TriedMember& member : std::span(tried).first(tried.size() - 1)) {
-      const std::vector<std::string> rules = rules_of(member);
+      const std::vector<std::string> rules = acl_of(member);
       text += member.line();
       if (!member.question().empty())
         text += fmt::format("  asked in {} ms: {}\n", member.took.count(), member.question());

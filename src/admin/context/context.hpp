@@ -14,7 +14,7 @@
 #include "admin/context/host.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "cluster/verify_report.hpp"
+#include "cluster/contract/verify_report.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::admin {

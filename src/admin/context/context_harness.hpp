@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "admin/context/context.hpp"
-#include "cluster/route_table.hpp"
+#include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::admin::testing {

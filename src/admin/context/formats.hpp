@@ -12,8 +12,8 @@
 #include "admin/context/host.hpp"
 #include "base/json.hpp"
 #include "base/time.hpp"
+#include "broker/acl/acl_rule.hpp"
 #include "broker/contract/client_info.hpp"
-#include "broker/rules/acl_rule.hpp"
 
 namespace meshmq::admin {
 

@@ -218,7 +218,7 @@ class Import {
       return "whom or what it is about is not to be read";
     if (access != "allow" && access != "deny") return "it neither allows nor denies";
     if (!action) return "its action is not to be read";
-    context_.control.access().tables().put_rule(
+    context_.control.access().tables().put_acl_rule(
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
         {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
     return {};
@@ -233,7 +233,7 @@ class Import {
     if (!action) return "its action is not to be read";
     const Subject subject =
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
-    context_.control.access().tables().put_rule(
+    context_.control.access().tables().put_acl_rule(
         subject, row.text("topic"),
         {.created_at = now_.wall + ++rules_of_logins_, .action = *action, .allow = row.boolean("allow")},
         now_);
@@ -245,10 +245,11 @@ class Import {
     for (const Subject& subject : superusers_) {
       const std::int64_t newest = now_.wall + rules_of_logins_ + 1;
       node::AccessTables& tables = context_.control.access().tables();
-      tables.put_rule(subject, "#",
-                      {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true}, now_);
-      tables.put_rule(subject, "$SYS/#",
-                      {.created_at = newest, .action = broker::AclAction::subscribe, .allow = true}, now_);
+      tables.put_acl_rule(subject, "#",
+                          {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true}, now_);
+      tables.put_acl_rule(subject, "$SYS/#",
+                          {.created_at = newest, .action = broker::AclAction::subscribe, .allow = true},
+                          now_);
     }
     if (!superusers_.empty())
       report_.remarks.push_back(fmt::format(

@@ -89,9 +89,9 @@ TEST_F(BackupTest, WhatWasEnteredComesBack) {
   run({"admins", "add", "root", "secret", "a remark"});
   run({"mgmt", "insert", "app1", "an app"});
   tables().put_ban({SubjectKind::client_id, "bad"}, {.by = "me", .reason = "spam", .at_s = 1}, now_);
-  tables().put_rule(ann, "a/+", {.created_at = 5, .action = broker::AclAction::subscribe, .allow = true},
-                    now_);
-  tables().put_rule({SubjectKind::everybody, ""}, "b/#", {.created_at = 6, .allow = false}, now_);
+  tables().put_acl_rule(ann, "a/+", {.created_at = 5, .action = broker::AclAction::subscribe, .allow = true},
+                        now_);
+  tables().put_acl_rule({SubjectKind::everybody, ""}, "b/#", {.created_at = 6, .allow = false}, now_);
   control_->shared_settings().put("log.level", "info", {}, now_);
   retain("kept/topic");
   turn();
@@ -104,8 +104,8 @@ TEST_F(BackupTest, WhatWasEnteredComesBack) {
   tables().remove_user(robot, now_);
   tables().remove_scram_user(sasl::Digest::sha256, "eve", now_);
   tables().remove_scram_user(sasl::Digest::sha512, "eve", now_);
-  tables().remove_rule(ann, "a/+", now_);
-  tables().remove_rule({SubjectKind::everybody, ""}, "b/#", now_);
+  tables().remove_acl_rule(ann, "a/+", now_);
+  tables().remove_acl_rule({SubjectKind::everybody, ""}, "b/#", now_);
   for (const auto& [subject, row] : tables().bans(now_)) tables().remove_ban(subject, now_);
   run({"admins", "del", "root"});
   run({"mgmt", "delete", "app1"});

@@ -27,8 +27,8 @@ void Access::set(AccessPolicy policy) {
   }
 }
 
-void Access::set_rules(RulesFor whom, std::string_view name, AclRulesPtr rules) {
-  RulesByName& all = whom == RulesFor::client_id ? by_client_id_ : by_username_;
+void Access::set_acl(AclSubject whom, std::string_view name, AclRulesPtr rules) {
+  AclByName& all = whom == AclSubject::client_id ? by_client_id_ : by_username_;
   if (rules) {
     all.insert_or_assign(std::string(name), std::move(rules));
   } else if (const auto it = all.find(name); it != all.end()) {
@@ -37,7 +37,7 @@ void Access::set_rules(RulesFor whom, std::string_view name, AclRulesPtr rules) 
   ++generation_;
 }
 
-AclRulesPtr Access::find(const RulesByName& rules, std::string_view name) {
+AclRulesPtr Access::find(const AclByName& rules, std::string_view name) {
   const auto it = rules.find(name);
   return it == rules.end() ? nullptr : it->second;
 }
@@ -49,20 +49,20 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
   const std::string address =
       address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername.view());
   const AclClient client{client_id, username, address};
-  Standing* standing = standing_of(channel);
-  if (standing == nullptr) return count(make(*channel.zone, client)->may_publish(topic));
-  if (const auto said = verdict_on(*standing, AclAction::publish, topic)) return count(*said);
-  return count(make(*channel.zone, client, standing->rights, /*superuser=*/false)->may_publish(topic));
+  CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth == nullptr) return count(make(*channel.zone, client)->may_publish(topic));
+  if (const auto said = verdict_on(*cached_auth, AclAction::publish, topic)) return count(*said);
+  return count(make(*channel.zone, client, cached_auth->rights, /*superuser=*/false)->may_publish(topic));
 }
 
 void Access::renew(Channel& channel) {
   const Session& session = *channel.session;
   const std::string address = address_of(session.peername);
   const AclClient client{session.client_id, session.username, address};
-  const Standing* standing = standing_of(channel);
-  channel.acl = standing == nullptr
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  channel.acl = cached_auth == nullptr
                     ? make(*channel.zone, client)
-                    : make(*channel.zone, client, standing->rights, standing->rights.superuser);
+                    : make(*channel.zone, client, cached_auth->rights, cached_auth->rights.superuser);
   channel.acl_generation = generation_;
 }
 

@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "broker/acl/access_policy.hpp"
+#include "broker/acl/client_acl.hpp"
 #include "broker/channel/channel.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/metrics.hpp"
-#include "broker/rules/access_policy.hpp"
-#include "broker/rules/client_acl.hpp"
 #include "topic/system_topic.hpp"
 
 namespace meshmq::broker {
@@ -28,7 +28,7 @@ class Access {
   /// Also for those who are connected.
   void set(AccessPolicy policy);
   /// nullptr: there are none.
-  void set_rules(RulesFor whom, std::string_view name, AclRulesPtr rules);
+  void set_acl(AclSubject whom, std::string_view name, AclRulesPtr rules);
   /// See AccessPolicy::ask.
   bool asks() const { return policy_.ask; }
 
@@ -66,11 +66,12 @@ class Access {
 
   // --- topics that a backend is asked about
   /// Whether a rule decides that comes before that backend.
-  bool decides_unasked(const Standing& standing, const AclClient& client, AclAction action,
+  bool decides_unasked(const CachedAuthorization& cached_auth, const AclClient& client, AclAction action,
                        std::string_view topic) const;
-  void learn(Standing& standing, const AclClient& client, std::vector<JudgedTopic> topics) const;
-  void drop_outdated_topics(Standing& standing) const {
-    if (std::exchange(standing.topics_generation, generation_) != generation_) standing.forget_topics();
+  void learn(CachedAuthorization& cached_auth, const AclClient& client,
+             std::vector<JudgedTopic> topics) const;
+  void drop_outdated_topics(CachedAuthorization& cached_auth) const {
+    if (std::exchange(cached_auth.topics_generation, generation_) != generation_) cached_auth.forget_topics();
   }
 
  private:
@@ -90,22 +91,23 @@ class Access {
     return allowed;
   }
   void renew(Channel& channel);
-  using RulesByName = std::map<std::string, AclRulesPtr, std::less<>>;
-  static AclRulesPtr find(const RulesByName& rules, std::string_view name);
+  using AclByName = std::map<std::string, AclRulesPtr, std::less<>>;
+  static AclRulesPtr find(const AclByName& rules, std::string_view name);
   ClientAclPtr make(const Config& zone, const AclClient& client);
   ClientAclPtr make(const Config& zone, const AclClient& client, const Rights& rights, bool superuser);
-  void add_rules(const RuleLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
+  void add_rules(const AclLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
   /// What holds whatever the client's ClientAcl says.
   static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic);
-  static std::optional<bool> verdict_on(Standing& standing, AclAction action, std::string_view topic);
+  static std::optional<bool> verdict_on(CachedAuthorization& cached_auth, AclAction action,
+                                        std::string_view topic);
   /// Which rules speak of the client, as a key; empty if one of them is personal.
   std::string share_key(const Config& zone, const AclClient& client) const;
 
   Metrics& metrics_;
   AccessPolicy policy_;
   std::vector<Layer> layers_;
-  RulesByName by_client_id_;
-  RulesByName by_username_;
+  AclByName by_client_id_;
+  AclByName by_username_;
   std::uint32_t generation_ = 0;
   std::unordered_map<std::string, ClientAclPtr> shared_;
 };

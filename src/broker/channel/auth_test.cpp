@@ -251,14 +251,14 @@ TEST(RulesForOne, AreAskedBeforeThoseForEverybodyAndHoldAtOnce) {
   h.broker.access().set({.everybody = rules(false, "t")});
   auto& a = h.connecting({.client_id = "a", .username = "ann"}).ignores();
   auto& b = h.connect("b");
-  h.broker.access().set_rules(RulesFor::username, "ann", rules(true, "t"));
+  h.broker.access().set_acl(AclSubject::username, "ann", rules(true, "t"));
   EXPECT_EQ(a.publishes("t", "x", 1).receives(), lines("PUBACK id=1 reason=10"));
   EXPECT_EQ(b.publishes("t", "x", 1).receives(), lines("PUBACK id=1 reason=87"));
-  h.broker.access().set_rules(RulesFor::client_id, "a", rules(false, "#"));
+  h.broker.access().set_acl(AclSubject::client_id, "a", rules(false, "#"));
   EXPECT_EQ(a.publishes("t", "x", 1).receives(), lines("PUBACK id=2 reason=87"));
-  h.broker.access().set_rules(RulesFor::client_id, "a", nullptr);
+  h.broker.access().set_acl(AclSubject::client_id, "a", nullptr);
   EXPECT_EQ(a.publishes("t", "x", 1).receives(), lines("PUBACK id=3 reason=10"));
-  h.broker.access().set_rules(RulesFor::username, "ann", nullptr);
+  h.broker.access().set_acl(AclSubject::username, "ann", nullptr);
   EXPECT_EQ(a.publishes("t", "x", 1).receives(), lines("PUBACK id=4 reason=87"));
 }
 

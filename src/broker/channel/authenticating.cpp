@@ -31,7 +31,7 @@ std::string text(const std::optional<std::string_view>& value) {
 const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect& packet,
                                            std::string_view client_id, std::string_view bytes) {
   if (channel.auth && channel.auth->admission) {
-    if (channel.auth->standing) complete_standing(channel, packet, client_id);
+    if (channel.auth->cached_auth) complete_authorization(channel, packet, client_id);
     return channel.auth->admission.get();
   }
   ++world_.metrics.client_authenticate;
@@ -85,15 +85,15 @@ std::string Authenticating::will_topic(const mqtt::Will& will) const {
   return std::string(world_.config.delayed ? topic::final_topic(will.topic) : will.topic);
 }
 
-void Authenticating::complete_standing(Channel& channel, const mqtt::Connect& packet,
-                                       std::string_view client_id) const {
-  Standing& standing = *channel.auth->standing;
-  standing.zone = channel.peer->zone;
-  if (packet.password && standing.rights.reviewable) standing.password = std::string(*packet.password);
-  if (packet.will) standing.will_topic = will_topic(*packet.will);
-  standing.rights.topics = std::vector<JudgedTopic>();
+void Authenticating::complete_authorization(Channel& channel, const mqtt::Connect& packet,
+                                            std::string_view client_id) const {
+  CachedAuthorization& cached_auth = *channel.auth->cached_auth;
+  cached_auth.zone = channel.peer->zone;
+  if (packet.password && cached_auth.rights.reviewable) cached_auth.password = std::string(*packet.password);
+  if (packet.will) cached_auth.will_topic = will_topic(*packet.will);
+  cached_auth.rights.topics = std::vector<JudgedTopic>();
   const std::string address = address_of(channel.peer->name);
-  world_.access.learn(standing, {client_id, packet.username.value_or(""), address},
+  world_.access.learn(cached_auth, {client_id, packet.username.value_or(""), address},
                       channel.auth->admission->rights->topics);
 }
 
@@ -102,7 +102,7 @@ void Authenticating::admitted(Channel& channel) {
   channel.auth->username = std::move(channel.auth->admission->username);
   channel.auth->admission.reset();
   channel.auth->connect = std::string();
-  if (channel.auth->method.empty() && !channel.auth->standing) channel.auth = nullptr;
+  if (channel.auth->method.empty() && !channel.auth->cached_auth) channel.auth = nullptr;
 }
 
 void Authenticating::ask(Channel& channel, AdmissionRequest request) {
@@ -159,7 +159,9 @@ Channel* Authenticating::answered(AdmissionToken token, Admission admission, Now
     return nullptr;
   }
   if (over) {
-    if (admission.rights) channel->auth->standing = std::make_unique<Standing>(Standing{*admission.rights});
+    if (admission.rights)
+      channel->auth->cached_auth =
+          std::make_unique<CachedAuthorization>(CachedAuthorization{*admission.rights});
     channel->auth->admission = std::make_unique<Admission>(std::move(admission));
     return channel;
   }

@@ -36,7 +36,8 @@ class Authenticating {
                               std::string_view client_id) const;
   std::string will_topic(const mqtt::Will& will) const;
   /// What the channel's Standing needs of CONNECT.
-  void complete_standing(Channel& channel, const mqtt::Connect& packet, std::string_view client_id) const;
+  void complete_authorization(Channel& channel, const mqtt::Connect& packet,
+                              std::string_view client_id) const;
   void ask(Channel& channel, AdmissionRequest request);
   Verdict begin_again(Channel& channel, const mqtt::Auth& packet);
   Verdict go_on(Channel& channel, const mqtt::Auth& packet);

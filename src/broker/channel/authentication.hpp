@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "broker/channel/standing.hpp"
+#include "broker/channel/cached_authorization.hpp"
 #include "broker/contract/admission.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/traffic.hpp"
@@ -24,7 +24,7 @@ struct Authentication {
   std::string connect;
   Traffic traffic{};        ///< AUTH, until the client is connected
   std::string assigned_id;  ///< of a client that brought none, until it is connected
-  std::unique_ptr<Standing> standing;
+  std::unique_ptr<CachedAuthorization> cached_auth;
 };
 
 }  // namespace meshmq::broker

@@ -36,15 +36,15 @@ Channel* Authorizing::channel_of(AdmissionToken token) const {
 // ---------------------------------------------------------------- packets that wait
 
 bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now) {
-  const Standing* standing = standing_of(channel);
+  const CachedAuthorization* cached_auth = authorization_of(channel);
   const bool publishes = type == mqtt::PacketType::publish;
-  if (standing == nullptr || channel.state != ChannelState::connected) return false;
+  if (cached_auth == nullptr || channel.state != ChannelState::connected) return false;
   if (!publishes && type != mqtt::PacketType::subscribe) return false;
   if (timekeeping_.ends_expired(channel, now)) return true;
-  if (standing->expired) return false;
+  if (cached_auth->expired) return false;
   const AclAction action = publishes ? AclAction::publish : AclAction::subscribe;
-  if (awaits_rules(channel, action, now)) return true;
-  if (standing->rights.superuser || !standing->asks_about_topics()) return false;
+  if (awaits_acl(channel, action, now)) return true;
+  if (cached_auth->rights.superuser || !cached_auth->asks_about_topics()) return false;
   if (publishes) {
     const std::string_view topic = topic_of(channel, decoder.publish(), now);
     return !topic.empty() && awaits_topics(channel, action, {&topic, 1}, now);
@@ -70,14 +70,15 @@ bool Authorizing::is_too_old(TimePoint fresh_until, Now now) const {
   return now.mono >= fresh_until && now.mono - fresh_until >= world_.config.auth_stale_max;
 }
 
-bool Authorizing::awaits_rules(Channel& channel, AclAction action, Now now) {
-  const Standing& standing = *standing_of(channel);
-  if (now.mono < standing.rights.fresh_until || now.mono < standing.retry_at) return false;
+bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
+  const CachedAuthorization& cached_auth = *authorization_of(channel);
+  if (now.mono < cached_auth.rights.fresh_until || now.mono < cached_auth.retry_at) return false;
   // A packet that has waited for its topics does not begin anew: with a slow backend it would never end.
-  if (standing.heard != Standing::Heard::nothing && !standing.forgotten) return false;
+  if (cached_auth.heard != CachedAuthorization::VersionVector::nothing && !cached_auth.forgotten)
+    return false;
   // A subscription outlasts the rules that allowed it, so it is worth the wait.
-  const bool urgent = !standing.failing && (standing.forgotten || action == AclAction::subscribe);
-  if (!urgent && !is_too_old(standing.rights.fresh_until, now)) {
+  const bool urgent = !cached_auth.failing && (cached_auth.forgotten || action == AclAction::subscribe);
+  if (!urgent && !is_too_old(cached_auth.rights.fresh_until, now)) {
     enqueue(channel, now.mono);
     return false;
   }
@@ -89,15 +90,17 @@ bool Authorizing::awaits_rules(Channel& channel, AclAction action, Now now) {
 /// `topics` are sorted.
 bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics,
                                 Now now) {
-  Standing& standing = *standing_of(channel);
-  world_.access.drop_outdated_topics(standing);
-  const Standing::Heard heard = std::exchange(standing.heard, Standing::Heard::nothing);
+  CachedAuthorization& cached_auth = *authorization_of(channel);
+  world_.access.drop_outdated_topics(cached_auth);
+  const CachedAuthorization::VersionVector heard =
+      std::exchange(cached_auth.heard, CachedAuthorization::VersionVector::nothing);
   std::vector<TopicUse> open;
   for (const std::string_view topic : topics) {
-    Standing::KnownTopic* known = standing.find(action, topic);
+    CachedAuthorization::KnownTopic* known = cached_auth.find(action, topic);
     // An answer that may not be kept still counts for the packet that has waited for it.
-    if (known != nullptr && (now.mono < known->ask_at || heard == Standing::Heard::answer)) continue;
-    if (known != nullptr && heard == Standing::Heard::failure &&
+    if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::VersionVector::answer))
+      continue;
+    if (known != nullptr && heard == CachedAuthorization::VersionVector::failure &&
         !is_too_old(known->verdict.fresh_until, now)) {
       known->ask_at = now.mono + ask_again_after;
     } else {
@@ -105,16 +108,16 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
     }
   }
   if (open.empty()) return false;
-  make_room(standing.topics(action), topics);
+  make_room(cached_auth.topics(action), topics);
   const std::string address = address_of(channel.session->peername);
   const AclClient client{channel.session->client_id, channel.session->username, address};
   std::erase_if(open, [&](const TopicUse& use) {
-    if (!world_.access.decides_unasked(standing, client, action, use.topic)) return false;
-    standing.topics(action)[use.topic] = {{}, TimePoint::max()};
+    if (!world_.access.decides_unasked(cached_auth, client, action, use.topic)) return false;
+    cached_auth.topics(action)[use.topic] = {{}, TimePoint::max()};
     return true;
   });
   if (open.empty()) return false;
-  if (heard == Standing::Heard::failure) {
+  if (heard == CachedAuthorization::VersionVector::failure) {
     closing_.fail(channel, backend_away, now);
     return true;
   }
@@ -124,7 +127,8 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
 }
 
 /// The node's cache still has what is dropped here.
-void Authorizing::make_room(Standing::Topics& known, std::span<const std::string_view> needed) const {
+void Authorizing::make_room(CachedAuthorization::Topics& known,
+                            std::span<const std::string_view> needed) const {
   for (auto next = known.begin(); next != known.end() && known.size() >= world_.config.acl_cache_max;) {
     const bool stays = std::binary_search(needed.begin(), needed.end(), std::string_view(next->first));
     next = stays ? std::next(next) : known.erase(next);
@@ -134,14 +138,14 @@ void Authorizing::make_room(Standing::Topics& known, std::span<const std::string
 // ---------------------------------------------------------------- questions
 
 void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<TopicUse> topics) {
-  Standing& standing = *standing_of(channel);
-  if (standing.asking) return;
-  standing.asking = purpose;
+  CachedAuthorization& cached_auth = *authorization_of(channel);
+  if (cached_auth.asking) return;
+  cached_auth.asking = purpose;
   const Session& session = *channel.session;
   AdmissionRequest request{.client_id = session.client_id.str(),
                            .username = session.username.str(),
                            .peername = session.peername.str(),
-                           .zone = standing.zone,
+                           .zone = cached_auth.zone,
                            .purpose = purpose,
                            .port = channel.listener_port,
                            .topics = std::move(topics)};
@@ -150,7 +154,7 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
     request.dn = channel.peer->dn;
   }
   if (purpose == AdmissionPurpose::review) {
-    request.password = standing.password;
+    request.password = cached_auth.password;
     request.mountpoint =
         expand_mountpoint(channel.zone->mountpoint, session.client_id, session.username).value_or("");
   } else if (session.view) {
@@ -160,14 +164,14 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
 }
 
 void Authorizing::ask_for_rights(Channel& channel) {
-  const Standing& standing = *standing_of(channel);
+  const CachedAuthorization& cached_auth = *authorization_of(channel);
   std::vector<TopicUse> topics;
-  if (channel.session->will) topics.push_back({.topic = standing.will_topic});
-  ask(channel, standing.forgotten.value_or(AdmissionPurpose::rules), std::move(topics));
+  if (channel.session->will) topics.push_back({.topic = cached_auth.will_topic});
+  ask(channel, cached_auth.forgotten.value_or(AdmissionPurpose::rules), std::move(topics));
 }
 
 void Authorizing::enqueue(Channel& channel, TimePoint at) {
-  if (!std::exchange(standing_of(channel)->queued, true)) queue_.emplace(at, token_for(channel));
+  if (!std::exchange(authorization_of(channel)->queued, true)) queue_.emplace(at, token_for(channel));
 }
 
 void Authorizing::tick(Now now) {
@@ -175,10 +179,10 @@ void Authorizing::tick(Now now) {
     const AdmissionToken token = queue_.extract(queue_.begin()).mapped();
     Channel* channel = channel_of(token);
     if (channel == nullptr || channel->state == ChannelState::closed) continue;
-    Standing& standing = *standing_of(*channel);
-    standing.queued = false;
-    if (now.mono < standing.rights.fresh_until) continue;
-    if (channel->state != ChannelState::connected || standing.asking) {
+    CachedAuthorization& cached_auth = *authorization_of(*channel);
+    cached_auth.queued = false;
+    if (now.mono < cached_auth.rights.fresh_until) continue;
+    if (channel->state != ChannelState::connected || cached_auth.asking) {
       enqueue(*channel, now.mono + world_.config.tick_interval);
     } else {
       background_.insert(token);
@@ -189,17 +193,17 @@ void Authorizing::tick(Now now) {
 
 void Authorizing::forget(const Forgetting& what, Now now) {
   world_.channels.for_each([&](Channel& channel) {
-    Standing* standing = standing_of(channel);
-    if (standing == nullptr) return;
+    CachedAuthorization* cached_auth = authorization_of(channel);
+    if (cached_auth == nullptr) return;
     // A client that is accepted but not yet connected has no names to go by, and counts as meant.
     const Session* session = channel.session;
     if (session != nullptr && !what.means(session->client_id, session->username)) return;
-    if (session != nullptr) standing->forget_topics();
-    if (!what.rules_only && standing->rights.reviewable) standing->forgotten = AdmissionPurpose::review;
-    if (!standing->forgotten) standing->forgotten = AdmissionPurpose::rules;
-    standing->rights.fresh_until = std::min(standing->rights.fresh_until, now.mono);
-    standing->retry_at = {};
-    standing->failing = false;
+    if (session != nullptr) cached_auth->forget_topics();
+    if (!what.acl_only && cached_auth->rights.reviewable) cached_auth->forgotten = AdmissionPurpose::review;
+    if (!cached_auth->forgotten) cached_auth->forgotten = AdmissionPurpose::rules;
+    cached_auth->rights.fresh_until = std::min(cached_auth->rights.fresh_until, now.mono);
+    cached_auth->retry_at = {};
+    cached_auth->failing = false;
     enqueue(channel, now.mono);
   });
   tick(now);
@@ -211,10 +215,11 @@ void Authorizing::answered(AdmissionToken token, const Admission& admission, Now
   background_.erase(token);
   Channel* channel = channel_of(token);
   if (channel != nullptr && channel->state == ChannelState::connected) {
-    Standing& standing = *standing_of(*channel);
-    const AdmissionPurpose purpose = std::exchange(standing.asking, {}).value_or(AdmissionPurpose::rules);
+    CachedAuthorization& cached_auth = *authorization_of(*channel);
+    const AdmissionPurpose purpose = std::exchange(cached_auth.asking, {}).value_or(AdmissionPurpose::rules);
     if (purpose == AdmissionPurpose::topics) {
-      standing.heard = admission.rights ? Standing::Heard::answer : Standing::Heard::failure;
+      cached_auth.heard = admission.rights ? CachedAuthorization::VersionVector::answer
+                                           : CachedAuthorization::VersionVector::failure;
       if (admission.rights) learn(*channel, admission.rights->topics);
     } else if (admission.rights) {
       take_rights(*channel, purpose, *admission.rights, now);
@@ -229,45 +234,46 @@ void Authorizing::answered(AdmissionToken token, const Admission& admission, Now
 void Authorizing::learn(Channel& channel, std::vector<JudgedTopic> topics) const {
   const Session& session = *channel.session;
   const std::string address = address_of(session.peername);
-  world_.access.learn(*standing_of(channel), {session.client_id, session.username, address},
+  world_.access.learn(*authorization_of(channel), {session.client_id, session.username, address},
                       std::move(topics));
 }
 
 void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const Rights& rights, Now now) {
-  Standing& standing = *standing_of(channel);
+  CachedAuthorization& cached_auth = *authorization_of(channel);
   // The review that an operator has asked for meanwhile is still to come.
-  if (standing.forgotten == AdmissionPurpose::review && purpose != AdmissionPurpose::review) return;
+  if (cached_auth.forgotten == AdmissionPurpose::review && purpose != AdmissionPurpose::review) return;
   if (purpose == AdmissionPurpose::review) {
-    if (rights.mountpoint != standing.rights.mountpoint) return closing_.fail(channel, other_mountpoint, now);
-    standing.rights = rights;
-    standing.expired = false;
+    if (rights.mountpoint != cached_auth.rights.mountpoint)
+      return closing_.fail(channel, other_mountpoint, now);
+    cached_auth.rights = rights;
+    cached_auth.expired = false;
     timekeeping_.watch(channel, now);
   } else {
-    for (RuleLayer& layer : standing.rights.layers) {
-      for (const RuleLayer& newer : rights.layers) {
+    for (AclLayer& layer : cached_auth.rights.layers) {
+      for (const AclLayer& newer : rights.layers) {
         if (newer.kind == layer.kind && newer.member == layer.member) layer = newer;
       }
     }
-    standing.rights.fresh_until = standing.rights.superuser ? TimePoint::max() : rights.fresh_until;
+    cached_auth.rights.fresh_until = cached_auth.rights.superuser ? TimePoint::max() : rights.fresh_until;
   }
-  standing.forgotten.reset();
-  standing.failing = false;
-  standing.retry_at = now.mono + ask_again_after;
-  standing.forget_topics();
+  cached_auth.forgotten.reset();
+  cached_auth.failing = false;
+  cached_auth.retry_at = now.mono + ask_again_after;
+  cached_auth.forget_topics();
   learn(channel, rights.topics);
   channel.acl = {};
   Session& session = *channel.session;
   if (!session.will ||
-      world_.access.may_leave_will(channel, session.client_id, session.username, standing.will_topic))
+      world_.access.may_leave_will(channel, session.client_id, session.username, cached_auth.will_topic))
     return;
   world_.log.about(about(session), LogLevel::info,
                    "client '{}' ({}) may no longer publish to '{}': its will is dropped", session.client_id,
-                   session.peername, standing.will_topic);
+                   session.peername, cached_auth.will_topic);
   life_.drop_will(session);
 }
 
 void Authorizing::take_refusal(Channel& channel, const Admission& admission, Now now) {
-  Standing& standing = *standing_of(channel);
+  CachedAuthorization& cached_auth = *authorization_of(channel);
   if (admission.reason != ReasonCode::server_unavailable && admission.reason != ReasonCode::server_busy) {
     const Session& session = *channel.session;
     world_.log.about(about(session), LogLevel::warning,
@@ -275,10 +281,10 @@ void Authorizing::take_refusal(Channel& channel, const Admission& admission, Now
                      session.peername, session.username, admission.why);
     return closing_.close(channel, CloseReason::not_authorized, ReasonCode::not_authorized, now);
   }
-  if (is_too_old(standing.rights.fresh_until, now)) return closing_.fail(channel, backend_away, now);
-  standing.failing = true;
-  standing.retry_at = now.mono + ask_again_after;
-  if (standing.forgotten) enqueue(channel, standing.retry_at);
+  if (is_too_old(cached_auth.rights.fresh_until, now)) return closing_.fail(channel, backend_away, now);
+  cached_auth.failing = true;
+  cached_auth.retry_at = now.mono + ask_again_after;
+  if (cached_auth.forgotten) enqueue(channel, cached_auth.retry_at);
 }
 
 }  // namespace meshmq::broker

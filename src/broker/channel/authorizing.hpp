@@ -40,11 +40,11 @@ class Authorizing {
 
   static AdmissionToken token_for(const Channel& channel);
   Channel* channel_of(AdmissionToken token) const;
-  bool awaits_rules(Channel& channel, AclAction action, Now now);
+  bool awaits_acl(Channel& channel, AclAction action, Now now);
   bool awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics, Now now);
-  /// The topic as PublishRules will ask about it; empty if it does not get that far.
+  /// The topic as PublishChecks will ask about it; empty if it does not get that far.
   std::string_view topic_of(const Channel& channel, const mqtt::Publish& packet, Now now) const;
-  void make_room(Standing::Topics& known, std::span<const std::string_view> needed) const;
+  void make_room(CachedAuthorization::Topics& known, std::span<const std::string_view> needed) const;
   bool is_too_old(TimePoint fresh_until, Now now) const;
   void ask(Channel& channel, AdmissionPurpose purpose, std::vector<TopicUse> topics);
   void ask_for_rights(Channel& channel);

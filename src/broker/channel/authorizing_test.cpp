@@ -17,7 +17,7 @@ struct Authorized : ::testing::Test {
   Rights allowing(const AclTopic& topic) const {
     const auto rules = std::make_shared<const AclRules>(
         AclRules{{.allow = true, .topics = {topic}}, AclRule::deny_the_rest()});
-    return {.layers = {{}, {RuleLayer::Kind::fetched, 1, rules}}, .fresh_until = h.now.mono + 1min};
+    return {.layers = {{}, {AclLayer::Kind::fetched, 1, rules}}, .fresh_until = h.now.mono + 1min};
   }
   TestClient& admit(const Rights& rights, const mqtt::Connect& packet = {.client_id = "a"}) {
     TestClient& client = h.connecting(packet);
@@ -85,7 +85,7 @@ TEST_F(Authorized, AClientThatStaysAfterItsTokenMayDoNothing) {
 }
 
 TEST_F(Authorized, AnAliasIsAskedAboutByItsTopic) {
-  auto& a = admit({.layers = {{}, {RuleLayer::Kind::asked, 1}}});
+  auto& a = admit({.layers = {{}, {AclLayer::Kind::asked, 1}}});
   a.sends(mqtt::Publish{.topic = "t", .topic_alias = 1});
   answer({.topics = {{AclAction::publish, "t", {true, h.now.mono}}}});
   a.sends(mqtt::Publish{.topic_alias = 1});

@@ -8,13 +8,13 @@
 #include <string_view>
 
 #include "base/time.hpp"
+#include "broker/acl/client_acl.hpp"
 #include "broker/channel/ack_queue.hpp"
 #include "broker/channel/authentication.hpp"
 #include "broker/channel/topic_aliases.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/peer.hpp"
 #include "broker/contract/ports.hpp"
-#include "broker/rules/client_acl.hpp"
 #include "broker/session/session.hpp"
 #include "mqtt/types.hpp"
 
@@ -85,8 +85,8 @@ struct Channel {
 // Allocations grow by 16 bytes.
 static_assert(sizeof(Channel) <= 136);
 
-inline Standing* standing_of(const Channel& channel) {
-  return channel.auth ? channel.auth->standing.get() : nullptr;
+inline CachedAuthorization* authorization_of(const Channel& channel) {
+  return channel.auth ? channel.auth->cached_auth.get() : nullptr;
 }
 
 }  // namespace meshmq::broker

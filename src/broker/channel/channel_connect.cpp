@@ -64,10 +64,10 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
   const Refusal refusal = check(*channel.zone, packet);
   if (refusal.reason != ReasonCode::success) return refuse(channel, refusal, packet.version, now);
   if (world_.turns_away) return refuse(channel, turned_away, packet.version, now);
-  if (!packet.client_id.empty() && home_of(packet.client_id) != world_.self) {
+  if (!packet.client_id.empty() && primary_of(packet.client_id) != world_.self) {
     channel.state = ChannelState::moved;
     world_.timers.disarm(channel.conn);
-    world_.output.move(channel.conn, home_of(packet.client_id));
+    world_.output.move(channel.conn, primary_of(packet.client_id));
     return;
   }
   std::string assigned = channel.auth ? channel.auth->assigned_id : std::string();
@@ -253,7 +253,7 @@ std::string_view Connecting::end_of(std::string_view topic) const {
   return world_.config.delayed ? topic::final_topic(topic) : topic;
 }
 
-WorkerIndex Connecting::home_of(std::string_view client_id) const {
+WorkerIndex Connecting::primary_of(std::string_view client_id) const {
   return home_worker(client_id, world_.config.worker_count);
 }
 
@@ -268,7 +268,7 @@ std::string Connecting::assign_client_id() {
     for (const std::uint64_t half : halves) {
       for (int shift = 60; shift >= 0; shift -= 4) id.push_back(digits[half >> shift & 0xF]);
     }
-  } while (home_of(id) != world_.self || world_.sessions.find(id) != nullptr);
+  } while (primary_of(id) != world_.self || world_.sessions.find(id) != nullptr);
   return id;
 }
 
@@ -412,8 +412,8 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
 std::unique_ptr<TopicView> Connecting::make_view(const Channel& channel, const Session& session,
                                                  std::uint16_t topic_alias_max) {
   const Config& config = *channel.zone;
-  const Standing* standing = standing_of(channel);
-  const auto given = standing == nullptr ? std::nullopt : standing->rights.mountpoint;
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  const auto given = cached_auth == nullptr ? std::nullopt : cached_auth->rights.mountpoint;
   // [MQTT-3.1.2-26], [MQTT-3.1.2-27]
   const std::uint16_t aliases = std::min(topic_alias_max, config.topic_alias_max_out);
   if (aliases == 0 && config.mountpoint.empty() && !given) return nullptr;

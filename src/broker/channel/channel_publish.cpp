@@ -30,9 +30,9 @@ bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   const std::uint32_t known = session.awaiting_rel.fingerprint(packet.packet_id);
   if (known == 0) return false;
   const Arrival* arrival = session.arrival.get();
-  const bool had_twin =
-      arrival != nullptr && (arrival->lineage.is_woken() || !arrival->there.filters.empty());
-  return known != fingerprint_of(packet) || (!packet.dup && had_twin);
+  const bool had_duplicate =
+      arrival != nullptr && (arrival->former_owners.is_promoted() || !arrival->there.filters.empty());
+  return known != fingerprint_of(packet) || (!packet.dup && had_duplicate);
 }
 
 /// A client that sends as fast as it is answered is never silent for so long, unless its network is slower
@@ -66,9 +66,9 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
   if (full_queues_ && acknowledged && feeds_full_queue(target.topic)) [[unlikely]]
     return refuse_for_store(channel, packet);
-  const bool intake = packet.qos == QoS::exactly_once && session.journal;
+  const bool qos2_record = packet.qos == QoS::exactly_once && session.journal;
   if (packet.qos == QoS::exactly_once)
-    session.awaiting_rel.insert(packet.packet_id, now.mono, intake ? fingerprint_of(packet) : 0);
+    session.awaiting_rel.insert(packet.packet_id, now.mono, qos2_record ? fingerprint_of(packet) : 0);
   const mqtt::MessagePtr message = mqtt::Message::make({.topic = target.topic,
                                                         .payload = packet.payload,
                                                         .properties = packet.properties,
@@ -82,11 +82,11 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   if (world_.observation.watching()) note_received(session, *message, packet);
   if (world_.allowance.published_bytes != SIZE_MAX) [[unlikely]]
     pacing_.count(channel, message->footprint(), now);
-  if (intake) {
-    begin_intake(channel, packet.packet_id, {0, message, target.due});
+  if (qos2_record) {
+    begin_inbound_qos2(channel, packet.packet_id, {0, message, target.due});
     return std::nullopt;
   }
-  if (acknowledged && is_patient(channel, now)) world_.node.router.set_patient(token);
+  if (acknowledged && is_patient(channel, now)) world_.node.router.allow_delayed_ack(token);
   const RouteResult result = target.due ? delay(message, *target.due, token) : publish(message, token, now);
   pause_if_congested(channel, result);
   if (acknowledged) {
@@ -204,7 +204,7 @@ Publishing::Owed Publishing::take(PublishToken token) {
   const auto target = tokens_.take(token);
   if (!target) return {};
   Channel* channel = world_.channels.find(target->conn, target->generation);
-  if (!unsettled_.empty()) end_intake(token, channel == nullptr ? nullptr : channel->session);
+  if (!unsettled_.empty()) end_inbound_qos2(token, channel == nullptr ? nullptr : channel->session);
   if (channel == nullptr || channel->state != ChannelState::connected) return {};
   return {channel, channel->acks.settle(target->number)};
 }

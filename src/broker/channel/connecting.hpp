@@ -71,7 +71,7 @@ class Connecting {
              std::string_view bytes, Now now);
   void refuse(Channel& channel, const Refusal& refusal, mqtt::Version version, Now now);
   void trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const;
-  WorkerIndex home_of(std::string_view client_id) const;
+  WorkerIndex primary_of(std::string_view client_id) const;
   /// [MQTT-3.1.3-6] One whose home is this worker, so that it can be resumed here.
   std::string assign_client_id();
   static void remember_messages(Session& session);

@@ -169,7 +169,7 @@ TEST_F(Exclusive, IsFreeWhenItsSessionEnds) {
 TEST_F(Exclusive, GoesAlongWithItsSession) {
   h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
   h.router.take();
-  const auto image = h.broker.transfer().export_image("a", h.now);
+  const auto image = h.broker.transfer().export_snapshot("a", h.now);
   ASSERT_TRUE(image);
   EXPECT_EQ(h.router.take(), lines("share $exclusive/t 0/1")) << "kept for it until it has arrived";
   Harness there{Config{.exclusive_subscription = true}, 0, 2};
@@ -185,7 +185,7 @@ TEST_F(Exclusive, WhatIsAskedForOnceMoreGoesAlongToo) {
   a.subscribes(exclusive_t);
   h.router.hold_subscribes = true;
   a.subscribes(exclusive_t, 1);
-  ASSERT_TRUE(h.broker.transfer().export_image("a", h.now));
+  ASSERT_TRUE(h.broker.transfer().export_snapshot("a", h.now));
   h.router.take();
   h.release_subscribes();
   EXPECT_EQ(h.router.take(), "");
@@ -193,12 +193,12 @@ TEST_F(Exclusive, WhatIsAskedForOnceMoreGoesAlongToo) {
 
 TEST_F(Exclusive, IsReleasedWhereASessionComesBackWithoutIt) {
   h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
-  const auto image = h.broker.transfer().export_image("a", h.now);
+  const auto image = h.broker.transfer().export_snapshot("a", h.now);
   ASSERT_TRUE(image);
   Harness there{Config{.exclusive_subscription = true}, 0, 2};
   ASSERT_TRUE(there.broker.transfer().import(*image, there.now));
   there.broker.subscribing().lose_exclusive(exclusive_t, "a", "b", there.now);
-  const auto back = there.broker.transfer().export_image("a", there.now);
+  const auto back = there.broker.transfer().export_snapshot("a", there.now);
   ASSERT_TRUE(back);
   h.router.take();
   ASSERT_TRUE(h.broker.transfer().import(*back, h.now));
@@ -238,7 +238,7 @@ TEST_F(Exclusive, IsLostByWhoIsAwayAndFoundOutLater) {
 
 TEST_F(Exclusive, OfTwoSessionsThatMetOnOneWorkerOneStays) {
   h.connect(lasting("a")).subscribes(exclusive_t).vanishes();
-  const auto image = h.broker.transfer().export_image("a", h.now);
+  const auto image = h.broker.transfer().export_snapshot("a", h.now);
   ASSERT_TRUE(image);
   Harness there{Config{.exclusive_subscription = true}, 0, 2};
   auto& b = there.connect("b").subscribes(exclusive_t).ignores();

@@ -25,10 +25,11 @@ void Pacing::count(Channel& channel, std::size_t bytes, Now now) {
 
 void Pacing::work(Now now) {
   if (world_.delivery.overload().any()) {
-    for (const Overload::Feeder& feeder : world_.delivery.overload().take_feeders()) {
-      const Session* session = world_.sessions.find(feeder.client_id);
+    for (const Overload::Producer& producer : world_.delivery.overload().take_producers()) {
+      const Session* session = world_.sessions.find(producer.client_id);
       const bool here = session != nullptr && session->online;
-      here ? slow_down(feeder.client_id, now) : world_.node.router.slow_down(feeder.client_id, feeder.origin);
+      here ? slow_down(producer.client_id, now)
+           : world_.node.router.slow_down(producer.client_id, producer.origin);
     }
   }
   if (paused_.empty()) return;

@@ -10,7 +10,7 @@
 
 #include "broker/channel/ack_queue.hpp"
 #include "broker/channel/pacing.hpp"
-#include "broker/channel/publish_rules.hpp"
+#include "broker/channel/publish_checks.hpp"
 #include "broker/channel/world.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/packet.hpp"
@@ -46,11 +46,11 @@ class Publishing {
   /// The disk has not taken the message in time. MQTT 5 is told so; MQTT 3 has no word for it, and waits on.
   void overdue(PublishToken token);
   /// A message that the node was routing when it crashed is routed anew, under its id.
-  void resume_intake(JournalIntake intake, Now now);
+  void resume_inbound_qos2(InboundQos2Record qos2_record, Now now);
   /// Writes that of a copy together with its packet id, which a crash must not leave on disk alone.
-  void inherit_intake(const JournalIntake& intake);
+  void inherit_inbound_qos2(const InboundQos2Record& qos2_record);
   /// The connection ends: its client has no PUBREC for what is not routed yet, and sends that again.
-  void cancel_intakes(Session& session);
+  void cancel_inbound_qos2(Session& session);
   /// [node.session_store_max] The queues of durable sessions that have at least so many bytes.
   LongQueues long_queues(std::size_t bytes_min) const;
   /// Messages of QoS 1 and 2 that match these are refused. `here`: this node is among the full ones.
@@ -92,17 +92,17 @@ class Publishing {
 
   void pause_if_congested(Channel& channel, const RouteResult& result);
 
-  // --- QoS 2 from durable sessions: channel_intake.cpp
-  struct UnroutedIntake {
-    JournalIntake intake;
+  // --- QoS 2 from durable sessions: channel_inbound_qos2.cpp
+  struct UnroutedQos2 {
+    InboundQos2Record qos2_record;
     PublishToken token;
     ConnId conn;
     mqtt::PacketId packet_id = 0;
   };
-  void begin_intake(Channel& channel, mqtt::PacketId packet_id, JournalIntake intake);
-  void intake_written(RowNumber row, Now now);
-  RouteResult route_intake(const JournalIntake& intake, PublishToken token, Now now);
-  void end_intake(PublishToken token, Session* publisher);
+  void begin_inbound_qos2(Channel& channel, mqtt::PacketId packet_id, InboundQos2Record qos2_record);
+  void qos2_record_written(RowNumber row, Now now);
+  RouteResult route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token, Now now);
+  void end_inbound_qos2(PublishToken token, Session* publisher);
 
   // --- channel_full_queues.cpp
   bool feeds_full_queue(std::string_view topic) const;
@@ -115,13 +115,13 @@ class Publishing {
 
   World& world_;
   Pacing& pacing_;
-  PublishRules rules_;
+  PublishChecks rules_;
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<int>> full_queues_;
   std::vector<PausedPublisher> paused_;
-  std::unordered_map<RowNumber, UnroutedIntake> unrouted_;
+  std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
   std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< intakes by their ids, until they are resumed
-  std::unordered_map<PublishToken, JournalIntake> unsettled_;
+  std::unordered_map<PublishToken, InboundQos2Record> unsettled_;
 };
 
 }  // namespace meshmq::broker

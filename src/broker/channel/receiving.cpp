@@ -96,7 +96,7 @@ void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, 
 bool Receiving::awaits_disk(const Channel& channel, PacketType type) {
   const JournalState& state = *channel.session->journal;
   if (state.deferred_bytes > world_.config.output_bytes_max) return true;
-  if (state.intakes.empty()) return false;
+  if (state.qos2_records.empty()) return false;
   if (type == PacketType::publish) return decoder_.publish().qos != mqtt::QoS::exactly_once;
   return type < PacketType::puback || type > PacketType::pubcomp;
 }

@@ -57,7 +57,7 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
   session.peername = std::exchange(channel.peer->name, std::string());
   if (!channel.peer->identified()) channel.peer = nullptr;
   session.connected_at = now.wall;
-  if (session.arrival) session.arrival->lineage.client_came();
+  if (session.arrival) session.arrival->former_owners.client_connected();
   session.disconnected_at = 0;
   session.traffic = channel.auth ? channel.auth->traffic : Traffic{};
   ++session.traffic.packets_received;  // CONNECT
@@ -109,7 +109,7 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
   --world_.connected_count;
   ++world_.metrics.client_disconnected;
   if (session.journal) {
-    publishing_.cancel_intakes(session);
+    publishing_.cancel_inbound_qos2(session);
     session.journal->prompt = false;
     session.journal->deferred.reset();
     session.journal->deferred_bytes = 0;

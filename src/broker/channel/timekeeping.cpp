@@ -38,17 +38,18 @@ void Timekeeping::watch(Channel& channel, Now now) {
     // What could not be repeated now, because the connection is full, is not tried in every bucket.
     next = std::min(next, std::max(retry, now.mono + std::chrono::seconds(1)));
   }
-  const Standing* standing = standing_of(channel);
-  if (standing != nullptr && standing->rights.until && !standing->expired)
-    next = std::min(next, now.mono + Duration(*standing->rights.until - now.wall));
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth != nullptr && cached_auth->rights.until && !cached_auth->expired)
+    next = std::min(next, now.mono + Duration(*cached_auth->rights.until - now.wall));
   world_.timers.arm(channel.conn, next, now.mono);
 }
 
 bool Timekeeping::ends_expired(Channel& channel, Now now) {
-  Standing* standing = standing_of(channel);
-  if (standing == nullptr || !standing->rights.until || now.wall < *standing->rights.until) return false;
-  standing->expired = true;
-  if (standing->rights.stays_after) return false;
+  CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth == nullptr || !cached_auth->rights.until || now.wall < *cached_auth->rights.until)
+    return false;
+  cached_auth->expired = true;
+  if (cached_auth->rights.stays_after) return false;
   closing_.fail(channel, {ReasonCode::not_authorized, "its token has expired", CloseReason::not_authorized},
                 now);
   return true;

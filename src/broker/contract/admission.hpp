@@ -62,7 +62,7 @@ struct Admission {
 struct Forgetting {
   std::string client_id{};  ///< empty: any
   std::string username{};   ///< empty: any
-  bool rules_only = false;
+  bool acl_only = false;
 
   bool means(std::string_view id, std::string_view user) const {
     return (client_id.empty() || client_id == id) && (username.empty() || username == user);

@@ -104,7 +104,7 @@ class Router {
   /// will name; `stored`: it waits for the disk as well, as RetainPort::retain() has said.
   virtual RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) = 0;
   /// The publisher of the next message, which has this token, is not slowed by a slightly later answer.
-  virtual void set_patient(PublishToken) {}
+  virtual void allow_delayed_ack(PublishToken) {}
   /// Whether route() may find somebody for this topic; if not, the broker need not make a message of its own.
   virtual bool may_route(std::string_view /*topic*/) { return true; }
   /// Follows route() with a token, when this worker's own sessions have the message. True: a disk does not

@@ -229,12 +229,12 @@ void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
   if (dropped.message) drop(session, dropped, Drop::queue_full);
   if (session.queue->bytes() <= queue_bytes_max(session)) [[likely]]
     return;
-  session.online ? slow_feeders(session, message, now) : relieve(session, message);
+  session.online ? slow_producers(session, message, now) : evict_oldest(session, message);
 }
 
 /// Twice as much goes as has come: what waited for a client while it was there is not lost at once when it
 /// goes.
-void Delivery::relieve(Session& session, const mqtt::Message& newest) {
+void Delivery::evict_oldest(Session& session, const mqtt::Message& newest) {
   MessageQueue& queue = *session.queue;
   const std::size_t twice = std::min(queue.bytes(), 2 * MessageQueue::bytes_of(newest));
   const std::size_t enough = std::max(queue_bytes_max(session), queue.bytes() - twice);
@@ -243,7 +243,7 @@ void Delivery::relieve(Session& session, const mqtt::Message& newest) {
   }
 }
 
-void Delivery::slow_feeders(Session& session, const mqtt::Message& newest, Now now) {
+void Delivery::slow_producers(Session& session, const mqtt::Message& newest, Now now) {
   const Config& zone = *session.zone;
   MessageQueue& queue = *session.queue;
   const TimePoint since = queue.falls_behind(now.mono);

@@ -126,8 +126,8 @@ class Delivery {
   void send(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
   void enqueue(Session& session, Outgoing outgoing, Now now);
   /// More bytes wait than may, and the client is away, or there.
-  void relieve(Session& session, const mqtt::Message& newest);
-  void slow_feeders(Session& session, const mqtt::Message& newest, Now now);
+  void evict_oldest(Session& session, const mqtt::Message& newest);
+  void slow_producers(Session& session, const mqtt::Message& newest, Now now);
   std::size_t queue_bytes_max(const Session& session) const {
     const Config& zone = *session.zone;
     return std::min(queue_bytes_max_, zone.queue_messages_max == 0 ? SIZE_MAX : zone.queue_bytes_max);

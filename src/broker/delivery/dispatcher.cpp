@@ -41,7 +41,7 @@ void Dispatcher::for_each_copy(const mqtt::MessagePtr& message,
   copies_.clear();
 }
 
-void Dispatcher::expect_twice(const std::vector<std::uint64_t>& ids) {
+void Dispatcher::expect_duplicates(const std::vector<std::uint64_t>& ids) {
   auto earlier = std::exchange(twice_, {});
   for (const std::uint64_t id : ids) twice_[id] = earlier[id];
   recent_.since(0, 0, [this](std::uint64_t id, mqtt::QoS) {

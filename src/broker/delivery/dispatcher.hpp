@@ -39,7 +39,7 @@ class Dispatcher {
   void for_each_copy(const mqtt::MessagePtr& message, const std::function<void(Session&, Outgoing)>& take);
   /// Messages with these ids, and no others, are routed by two nodes. Durable sessions know a repetition
   /// themselves; the others get only the first one.
-  void expect_twice(const std::vector<std::uint64_t>& ids);
+  void expect_duplicates(const std::vector<std::uint64_t>& ids);
   /// What the session's own subscriptions make of this copy now. False: none of them wants it.
   bool reconsider(Session& session, Outgoing& outgoing);
   const RecentMessages& recent() const { return recent_; }

@@ -19,7 +19,7 @@ namespace meshmq::broker {
 class Overload {
  public:
   /// Who is to publish nothing for a moment.
-  struct Feeder {
+  struct Producer {
     std::string client_id;
     std::uint16_t origin = 0;  ///< mqtt::Message::origin()
   };
@@ -29,15 +29,15 @@ class Overload {
     TimePoint& told = told_[hash_bytes(message.publisher())];
     if (told > now.mono) return;
     told = now.mono + told_for;
-    feeders_.push_back({std::string(message.publisher()), message.origin()});
+    producers_.push_back({std::string(message.publisher()), message.origin()});
   }
   /// Publishers have waited long enough for this one.
   void gives_up(ConnId reader) {
     if (readers_.empty() || readers_.back() != reader) readers_.push_back(reader);
   }
 
-  bool any() const { return !feeders_.empty() || !readers_.empty(); }
-  std::vector<Feeder> take_feeders() { return std::exchange(feeders_, {}); }
+  bool any() const { return !producers_.empty() || !readers_.empty(); }
+  std::vector<Producer> take_producers() { return std::exchange(producers_, {}); }
   std::vector<ConnId> take_readers() { return std::exchange(readers_, {}); }
   void tick(Now now) {
     if (told_.empty()) return;
@@ -48,7 +48,7 @@ class Overload {
   /// What was under way when a publisher was told needs no word of its own.
   static constexpr Duration told_for{50};
 
-  std::vector<Feeder> feeders_;
+  std::vector<Producer> producers_;
   std::vector<ConnId> readers_;
   std::unordered_map<std::uint64_t, TimePoint> told_;  ///< by the hash of the publisher's id
 };

@@ -21,7 +21,7 @@ void SessionJournal::add_behind(Session& session, Outgoing& outgoing, std::size_
   // A client that is there slows its publishers instead, unless it is still reading from the disk.
   const bool may_page = (!session.online || session.has_paged()) && !session.journal->pinned;
   if (may_page && is_worth_paging(outgoing, messages_ahead, bytes_ahead))
-    page_out(outgoing, unwritten_.back().stand_in);
+    page_out(outgoing, unwritten_.back().paged_out);
 }
 
 void SessionJournal::want_page(Session& session) {

@@ -22,15 +22,15 @@ bool JournalReplay::load(std::string_view key, std::string_view value) {
       return load_subscription(row, name.rest(), r);
     case RowKind::window:
       return load_window(row, r);
-    case RowKind::taken:
-      return load_taken(row, r);
+    case RowKind::dedup:
+      return load_dedup_ids(row, r);
     case RowKind::message:
       return load_message(row, r);
-    case RowKind::intake:
-      return load_intake(row, r);
-    case RowKind::outbox:
-    case RowKind::late:
-      return load_parcel(kind, row, r);
+    case RowKind::qos2_record:
+      return load_qos2_record(row, r);
+    case RowKind::handoff:
+    case RowKind::hint:
+      return load_hint(kind, row, r);
     default:
       return false;
   }
@@ -110,7 +110,7 @@ bool JournalReplay::load_window(RowNumber number, ByteReader& r) {
 
 // ---------------------------------------------------------------- messages
 
-bool JournalReplay::load_taken(RowNumber row, ByteReader& r) {
+bool JournalReplay::load_dedup_ids(RowNumber row, ByteReader& r) {
   std::size_t count = 0;
   for (; !r.at_end(); ++count) {
     Loading* owner = loading(r.varint());
@@ -160,11 +160,11 @@ void JournalReplay::give_messages() {
   auto receiver = receivers_.begin();
   for (const auto& [row, message, receivers] : ungiven_) {
     std::uint32_t readers = 0;
-    mqtt::MessagePtr stand_in;
+    mqtt::MessagePtr paged_out;
     for (std::size_t i = 0; i < receivers; ++i, ++receiver) {
       receiver->outgoing.message = message;
       receiver->outgoing.row = row;
-      if (give(std::move(*receiver), stand_in)) ++readers;
+      if (give(std::move(*receiver), paged_out)) ++readers;
     }
     result_.readers.set(row, readers);
     if (readers != 0) result_.message_bytes += message->footprint();
@@ -174,7 +174,7 @@ void JournalReplay::give_messages() {
   receivers_.clear();
 }
 
-bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
+bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& paged_out) {
   Loading* owner = loading(receiver.session);
   if (owner == nullptr) return false;
   const RowNumber row = receiver.outgoing.row;
@@ -195,35 +195,35 @@ bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& stand_in) {
     return true;
   }
   if (!slice_ && is_worth_paging(receiver.outgoing, owner->queue.size(), owner->queue.bytes()))
-    page_out(receiver.outgoing, stand_in);
+    page_out(receiver.outgoing, paged_out);
   (void)owner->queue.push(std::move(receiver.outgoing), 0);
   return true;
 }
 
-bool JournalReplay::load_intake(RowNumber row, ByteReader& r) {
+bool JournalReplay::load_qos2_record(RowNumber row, ByteReader& r) {
   const auto due = r.time();
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
-  result_.intakes.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
+  result_.qos2_records.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
   if (const auto publisher = by_client_.find((*message)->publisher());
       slice_ && publisher != by_client_.end())
-    publisher->second->replayed.intakes.push_back(result_.intakes.back());
-  intake_ids_.insert((*message)->id());
+    publisher->second->replayed.qos2_records.push_back(result_.qos2_records.back());
+  qos2_record_ids_.insert((*message)->id());
   return true;
 }
 
-bool JournalReplay::load_parcel(RowKind kind, RowNumber row, ByteReader& r) {
+bool JournalReplay::load_hint(RowKind kind, RowNumber row, ByteReader& r) {
   const std::string_view node = r.bytes16();
-  const bool for_residents = kind == RowKind::late && r.u8() != 0;
+  const bool for_residents = kind == RowKind::hint && r.u8() != 0;
   const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
   if (!message) return false;
-  if (kind == RowKind::late) {
+  if (kind == RowKind::hint) {
     result_.late.push_back({row, std::string(node), *message, for_residents});
-  } else if (intake_ids_.contains((*message)->id())) {
+  } else if (qos2_record_ids_.contains((*message)->id())) {
     // An intake is routed anew, to that node too.
-    result_.garbage.push_back(row_key(RowKind::outbox, row));
+    result_.garbage.push_back(row_key(RowKind::handoff, row));
   } else {
-    result_.outbox.push_back({row, std::string(node), *message});
+    result_.handoff.push_back({row, std::string(node), *message});
   }
   return true;
 }

@@ -24,18 +24,18 @@ struct ReplayedSession {
   std::unique_ptr<Session> session = std::make_unique<Session>();
   std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
-  std::vector<TakenId> taken;
-  std::vector<JournalIntake> intakes;  ///< of a copy: those of its client
-  std::string stamp;                   ///< what the node has put behind its head
-  bool head_changed = false;           ///< since it was read
+  std::vector<DedupId> taken;
+  std::vector<InboundQos2Record> qos2_records;  ///< of a copy: those of its client
+  std::string stamp;                            ///< what the node has put behind its head
+  bool head_changed = false;                    ///< since it was read
 };
 
 /// All that a journal holds.
 struct Replayed {
   std::vector<ReplayedSession> sessions;
-  std::vector<JournalIntake> intakes;
-  std::vector<JournalParcel> outbox;
-  std::vector<JournalParcel> late;
+  std::vector<InboundQos2Record> qos2_records;
+  std::vector<JournalHint> handoff;
+  std::vector<JournalHint> late;
   std::size_t message_bytes = 0;
   MessageReaders readers;
   std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
@@ -45,7 +45,7 @@ struct Replayed {
 };
 
 /// A part of another node's journal: the client ids whose hash, divided by `parts`, leaves `part`.
-struct CopySlice {
+struct ReplicaSlice {
   std::uint64_t parts = 1;
   std::uint64_t part = 0;
   WallMillis clock_ahead = 0;  ///< of this node, compared with that one
@@ -59,7 +59,7 @@ class JournalReplay {
 
   JournalReplay() = default;
   /// Sessions of a copy have all their messages in memory, and no row numbers.
-  explicit JournalReplay(CopySlice slice) : slice_(slice) {}
+  explicit JournalReplay(ReplicaSlice slice) : slice_(slice) {}
 
   std::size_t sessions() const { return sessions_.size(); }
   /// The bytes of all queues but for the last few messages, each as if it shared nothing.
@@ -96,24 +96,24 @@ class JournalReplay {
   bool load_head(RowNumber number, ByteReader& r);
   bool load_subscription(RowNumber number, std::string_view filter, ByteReader& r);
   bool load_window(RowNumber number, ByteReader& r);
-  bool load_taken(RowNumber row, ByteReader& r);
+  bool load_dedup_ids(RowNumber row, ByteReader& r);
   bool load_message(RowNumber row, ByteReader& r);
-  bool load_intake(RowNumber row, ByteReader& r);
-  bool load_parcel(RowKind kind, RowNumber row, ByteReader& r);
+  bool load_qos2_record(RowNumber row, ByteReader& r);
+  bool load_hint(RowKind kind, RowNumber row, ByteReader& r);
   void prefetch_queues();
   void give_messages();
   /// Sessions that are over, or done with the message, get nothing: false.
-  bool give(JournalReceiver receiver, mqtt::MessagePtr& stand_in);
+  bool give(JournalReceiver receiver, mqtt::MessagePtr& paged_out);
   void complete(Loading& loaded, Now now) const;
   WallMillis clock_ahead() const { return slice_ ? slice_->clock_ahead : 0; }
 
-  std::optional<CopySlice> slice_;
+  std::optional<ReplicaSlice> slice_;
   std::size_t queued_bytes_ = 0;
   boost::unordered_flat_map<RowNumber, std::unique_ptr<Loading>> sessions_;
   boost::unordered_flat_map<std::string_view, Loading*, StringHash> by_client_;  ///< keys borrow from them
   std::vector<Ungiven> ungiven_;
   std::vector<JournalReceiver> receivers_;
-  std::unordered_set<std::uint64_t> intake_ids_;
+  std::unordered_set<std::uint64_t> qos2_record_ids_;
   Replayed result_;
 };
 

@@ -10,7 +10,7 @@ namespace {
 constexpr unsigned head_clean_start = 1;
 constexpr unsigned head_bridge = 2;
 constexpr unsigned head_will = 4;
-constexpr unsigned head_lineage = 8;
+constexpr unsigned head_former_owners = 8;
 
 constexpr unsigned receiver_qos = 3;
 constexpr unsigned receiver_retain = 4;
@@ -37,12 +37,12 @@ std::string row_key(RowKind kind, RowNumber number, std::string_view suffix) {
 std::string head_value(const Session& session) {
   std::string value = new_row_value();
   ByteWriter w(value);
-  const bool has_moved = session.arrival && !session.arrival->lineage.empty();
+  const bool has_moved = session.arrival && !session.arrival->former_owners.empty();
   w.bytes16(session.client_id);
   w.bytes16(session.username);
   w.u8(static_cast<std::uint8_t>(
       bit_if(session.clean_start, head_clean_start) | bit_if(session.bridge, head_bridge) |
-      bit_if(session.will != nullptr, head_will) | bit_if(has_moved, head_lineage)));
+      bit_if(session.will != nullptr, head_will) | bit_if(has_moved, head_former_owners)));
   w.u8(static_cast<std::uint8_t>(session.version));
   w.u16(session.journal->zone);
   w.u32(session.expiry_s);
@@ -50,7 +50,7 @@ std::string head_value(const Session& session) {
   w.u64(static_cast<std::uint64_t>(session.disconnected_at));
   w.varint(session.enqueued_count);
   w.varint(session.dropped_count);
-  if (has_moved) session.arrival->lineage.write(w);
+  if (has_moved) session.arrival->former_owners.write(w);
   if (!session.will) return value;
   std::string will;
   session.will->message->encode(will);
@@ -73,7 +73,7 @@ bool read_head(ByteReader& r, Session& session, JournalState& state) {
   session.enqueued_count = r.varint();
   session.dropped_count = r.varint();
   session.arrival = std::make_unique<Arrival>();
-  if ((flags & head_lineage) != 0) session.arrival->lineage.read(r);
+  if ((flags & head_former_owners) != 0) session.arrival->former_owners.read(r);
   if ((flags & head_will) != 0) {
     const std::uint32_t delay_s = r.u32();
     auto will = mqtt::Message::decode(r.bytes32());
@@ -161,21 +161,21 @@ mqtt::MessagePtr message_in(std::string_view value) {
   return mqtt::Message::decode(r.rest()).value_or(mqtt::MessagePtr());
 }
 
-std::string late_value(const JournalParcel& parcel) {
-  std::string value = outbox_value(parcel.node, {});
-  ByteWriter(value).u8(parcel.for_residents ? 1 : 0);
-  parcel.message->encode(value);
+std::string hint_value(const JournalHint& envelope) {
+  std::string value = handoff_value(envelope.node, {});
+  ByteWriter(value).u8(envelope.for_residents ? 1 : 0);
+  envelope.message->encode(value);
   return value;
 }
 
-std::string intake_value(const JournalIntake& intake) {
+std::string qos2_record_value(const InboundQos2Record& qos2_record) {
   std::string value = new_row_value();
-  ByteWriter(value).u64(static_cast<std::uint64_t>(intake.due.value_or(0)));
-  intake.message->encode(value);
+  ByteWriter(value).u64(static_cast<std::uint64_t>(qos2_record.due.value_or(0)));
+  qos2_record.message->encode(value);
   return value;
 }
 
-std::string outbox_value(std::string_view node, std::string_view encoded_message) {
+std::string handoff_value(std::string_view node, std::string_view encoded_message) {
   std::string value = new_row_value();
   ByteWriter(value).bytes16(node);
   value += encoded_message;

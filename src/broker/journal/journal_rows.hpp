@@ -20,15 +20,15 @@ enum class RowKind : std::uint8_t {
   head = 1,
   subscription = 2,
   window = 3,
-  taken = 4,
+  dedup = 4,
   message = 5,
-  intake = 6,
-  outbox = 7,
-  late = 8,
+  qos2_record = 6,
+  handoff = 7,
+  hint = 8,
   // The kinds from here on speak of this disk alone, and are in no copy.
   position = 9,
-  fates = 10,
-  copy = 11,
+  statuses = 10,
+  replica = 11,
 };
 /// The first byte of a value.
 inline constexpr char journal_row_version = 1;
@@ -56,8 +56,8 @@ struct JournalBatch {
   std::vector<Head> heads;
   std::vector<std::pair<RowNumber, std::uint32_t>> readers;  ///< of new messages that have more than one
   std::vector<MessageRow> released;                          ///< messages, once for each reader that is done
-  RowNumber taken_row = 0;                                   ///< among `rows`; the node erases it in time
-  std::size_t taken_count = 0;
+  RowNumber dedup_row = 0;                                   ///< among `rows`; the node erases it in time
+  std::size_t dedup_count = 0;
   std::size_t message_bytes = 0;  ///< of the new messages
   std::size_t spared = 0;         ///< messages that their readers had before they were written
   std::size_t sessions = 0;       ///< durable ones of the worker
@@ -109,21 +109,21 @@ std::string message_value(std::string_view receivers, const mqtt::Message& messa
 mqtt::MessagePtr message_in(std::string_view value);
 
 /// A message of QoS 2 that a durable session's client has published, until all who need it have it.
-struct JournalIntake {
+struct InboundQos2Record {
   RowNumber row = 0;
   mqtt::MessagePtr message;
   std::optional<WallMillis> due{};  ///< of a delayed one
 };
-std::string intake_value(const JournalIntake& intake);
+std::string qos2_record_value(const InboundQos2Record& qos2_record);
 
 /// A message that a node has not acknowledged, although its publisher has been answered.
-struct JournalParcel {
+struct JournalHint {
   RowNumber row = 0;
   std::string node;
   mqtt::MessagePtr message;
   bool for_residents = false;  ///< of a late one: also for the sessions that are still at that node
 };
-std::string outbox_value(std::string_view node, std::string_view encoded_message);
-std::string late_value(const JournalParcel& parcel);
+std::string handoff_value(std::string_view node, std::string_view encoded_message);
+std::string hint_value(const JournalHint& envelope);
 
 }  // namespace meshmq::broker

@@ -54,8 +54,8 @@ void SessionJournal::open(Session& session) {
 }
 
 void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> state,
-                            const std::vector<TakenId>& taken) {
-  for (const TakenId id : taken) remember(*state, id);
+                            const std::vector<DedupId>& taken) {
+  for (const DedupId id : taken) remember(*state, id);
   sessions_[state->number] = &session;
   session.journal = std::move(state);
   inherit(session);
@@ -137,12 +137,12 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool p
   urgent_ = urgent_ || !unhurried;
   if (std::exchange(last_owed_, stored.row) != stored.row) ++owed_rows_;
   // Messages follow a session that moves while a member is away, or soon after.
-  const bool troubled = now_.mono + taken_wait / 2 < forgets_at_;
+  const bool troubled = now_.mono + dedup_retention / 2 < forgets_at_;
   const bool may_come_again =
       once || troubled ||
-      (session.moving != Moving::none && session.arrival && !session.arrival->lineage.empty());
+      (session.moving != Moving::none && session.arrival && !session.arrival->former_owners.empty());
   if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0) {
-    if (remember(state, {copy_id(outgoing), now_.wall}) && once) write_taken(state, copy_id(outgoing));
+    if (remember(state, {copy_id(outgoing), now_.wall}) && once) write_dedup_id(state, copy_id(outgoing));
   }
   return stored.row;
 }
@@ -150,7 +150,7 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool p
 void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row == 0) queue(session, entry.outgoing);
   if (entry.outgoing.row <= session.journal->provisional_max)
-    write_taken(*session.journal, copy_id(entry.outgoing));
+    write_dedup_id(*session.journal, copy_id(entry.outgoing));
   // [MQTT-4.3.3-2] The client knows a repetition by its packet id: after a crash it must be the same.
   change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
 }
@@ -263,7 +263,7 @@ void SessionJournal::write_messages() {
     next_.message_bytes += stored.message->footprint();
     if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
   }
-  if (!taken_.empty()) next_.taken_row = write(RowKind::taken, new_row_value() + std::exchange(taken_, {}));
+  if (!taken_.empty()) next_.dedup_row = write(RowKind::dedup, new_row_value() + std::exchange(taken_, {}));
 }
 
 JournalBatch SessionJournal::take_batch(Now now) {
@@ -298,10 +298,10 @@ void SessionJournal::confirm(BatchNumber batch) {
 
 void SessionJournal::tick(Now now) {
   now_ = now;
-  forget_taken(now);
+  expire_dedup_ids(now);
   // A process that has stood still cannot blame its disk.
-  if (now.mono - std::exchange(ticked_at_, now.mono) > patience / 2) under_way_since_ = now.mono;
-  stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= patience;
+  if (now.mono - std::exchange(ticked_at_, now.mono) > disk_timeout / 2) under_way_since_ = now.mono;
+  stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= disk_timeout;
   for (; !given_back_.empty() && given_back_.front().arrived <= now.mono; given_back_.pop_front()) {
     if (Session* session = find(given_back_.front().session))
       finish(*session, given_back_.front().row, false);

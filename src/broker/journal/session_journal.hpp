@@ -34,11 +34,11 @@ class SessionJournal {
   /// Waiters are called by run_waiters() only, never from within a verb.
   using Waiter = std::function<void(Now)>;
   /// A batch that is under way for longer: the disk is full, or hangs.
-  static constexpr Duration patience = std::chrono::seconds(5);
+  static constexpr Duration disk_timeout = std::chrono::seconds(5);
   /// A message for prompt readers starts no batch for so long: they may spare the disk the write.
   static constexpr Duration reader_wait{5};
   /// Ids of messages are remembered until all members have run for so long: nobody sends them again then.
-  static constexpr Duration taken_wait = std::chrono::seconds(30);
+  static constexpr Duration dedup_retention = std::chrono::seconds(30);
 
   /// Sessions may be durable from now on. This worker's rows are numbered `first`, `first + step`, ...
   void begin(RowNumber first, std::uint16_t step);
@@ -49,7 +49,7 @@ class SessionJournal {
   // --- sessions; their subscriptions are written and erased by the caller
   void open(Session& session);
   /// The session has come back from these rows.
-  void reopen(Session& session, std::unique_ptr<JournalState> state, const std::vector<TakenId>& taken = {});
+  void reopen(Session& session, std::unique_ptr<JournalState> state, const std::vector<DedupId>& taken = {});
   void close(Session& session);
   /// Names, times or the will have changed.
   void change_head(Session& session);
@@ -84,10 +84,10 @@ class SessionJournal {
     if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
   }
 
-  // --- messages that come twice, from a node that has crashed or by way of a former home: journal_taken.cpp
+  // --- messages that come twice, from a node that has crashed or by way of a former home: journal_dedup.cpp
   bool is_repetition(const Session& session, const Outgoing& outgoing);
   /// The first copy of the message that is being dispatched may not be on disk yet.
-  void owe_earlier_copy() { owed_rows_ += begun() ? 2 : 0; }
+  void wait_for_original_commit() { owed_rows_ += begun() ? 2 : 0; }
   /// Takes Arrival::inherited over.
   void inherit(Session& session);
   void set_all_members_run(bool all) { all_members_run_ = all; }
@@ -101,8 +101,8 @@ class SessionJournal {
   Session* page_in(const QueuePage& page);
 
   // --- intakes whose client has gone before they were routed
-  void cancel_intake(Session& session, RowNumber row) {
-    erase(RowKind::intake, row);
+  void cancel_qos2_record(Session& session, RowNumber row) {
+    erase(RowKind::qos2_record, row);
     change_window(session, Urgency::urgent);
     session.journal->cancelling = next_.number;
   }
@@ -160,7 +160,7 @@ class SessionJournal {
     std::string receivers{};
     std::uint32_t readers = 0;  ///< of the receivers: those that still need it
     Waiter waiter{};
-    mqtt::MessagePtr stand_in{};
+    mqtt::MessagePtr paged_out{};
   };
 
   RowNumber next_row() { return std::exchange(next_row_, next_row_ + step_); }
@@ -170,9 +170,9 @@ class SessionJournal {
   RowNumber add(Session& session, const Outgoing& outgoing, bool provisional);
   void add_behind(Session& session, Outgoing& outgoing, std::size_t messages_ahead, std::size_t bytes_ahead);
   bool readers_are_late();
-  bool remember(JournalState& state, TakenId taken);
-  void write_taken(const JournalState& state, std::uint64_t id);
-  void forget_taken(Now now);
+  bool remember(JournalState& state, DedupId taken);
+  void write_dedup_id(const JournalState& state, std::uint64_t id);
+  void expire_dedup_ids(Now now);
   void note_sent(Session& session, InflightEntry& entry);
   void finish(Session& session, RowNumber row, bool acknowledged);
   void release(MessageRow message, bool acknowledged);

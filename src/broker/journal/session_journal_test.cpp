@@ -51,7 +51,8 @@ class Journal : public ::testing::Test {
     h->broker.transfer().begin_journal(replayed.row_max + 1);
     h->broker.transfer().restore(replayed.sessions, {}, h->now);
     h->run();
-    for (const JournalIntake& intake : replayed.intakes) h->broker.publishing().resume_intake(intake, h->now);
+    for (const InboundQos2Record& intake : replayed.qos2_records)
+      h->broker.publishing().resume_inbound_qos2(intake, h->now);
   }
   /// The test goes on at another node, where this session arrives.
   void arrives(const std::string& image) {
@@ -155,7 +156,7 @@ TEST_F(Journal, AcknowledgementsOutOfOrderLeaveTheRightMessages) {
 
 TEST_F(Journal, WhatAnArrivingSessionHoldsBackOutlivesSeveralCrashesAndComesOnce) {
   reader("a");
-  arrives(h->broker.transfer().export_image("a", h->now).value());
+  arrives(h->broker.transfer().export_snapshot("a", h->now).value());
   comes("one", 2);
   for (int i = 0; i < 2; ++i) {
     write();
@@ -173,17 +174,18 @@ TEST_F(Journal, WhatAnArrivingSessionHoldsBackOutlivesSeveralCrashesAndComesOnce
 
 TEST_F(Journal, WhatAnArrivingSessionHoldsBackMovesOnWithItsPayloads) {
   reader("a");
-  arrives(h->broker.transfer().export_image("a", h->now).value());
+  arrives(h->broker.transfer().export_snapshot("a", h->now).value());
   const std::string filler(100, 'x');
   for (int i = 0; i < 150; ++i) comes(filler + std::to_string(i), 1);
   ASSERT_TRUE(h->broker.transfer().load_queue("a"));
-  EXPECT_NE(h->broker.transfer().export_image("a", h->now).value().find(filler + "149"), std::string::npos);
+  EXPECT_NE(h->broker.transfer().export_snapshot("a", h->now).value().find(filler + "149"),
+            std::string::npos);
 }
 
 TEST_F(Journal, AStepOfQos2ThatHasMovedWaitsForTheNewDisk) {
   reader("a");
   comes("one", 2);
-  arrives(h->broker.transfer().export_image("a", h->now).value());
+  arrives(h->broker.transfer().export_snapshot("a", h->now).value());
   TestClient& a = h->connecting(durable("a"));
   EXPECT_EQ(a.receives().find("PUBLISH"), std::string::npos);
   write();
@@ -195,7 +197,7 @@ TEST_F(Journal, PacketIdsOfAnOlderSessionAreReleased) {
   comes("one", 2);
   write();
   old.acks(PacketType::pubrec, 1);
-  const std::string image = h->broker.transfer().export_image("a", h->now).value();
+  const std::string image = h->broker.transfer().export_snapshot("a", h->now).value();
   disk.clear();
   crash();
   TestClient& a = reader("a");
@@ -208,7 +210,7 @@ TEST_F(Journal, AMessageThatHasPassedTheNewerSessionByComesFromTheOlderOne) {
   h->connect("other").subscribes("t", 1);
   h->connect(durable("a")).vanishes();
   comes("one", 1);
-  const std::string newer = h->broker.transfer().export_image("a", h->now).value();
+  const std::string newer = h->broker.transfer().export_snapshot("a", h->now).value();
   crash();
   reader("a").vanishes();
   comes("one", 1);
@@ -264,7 +266,7 @@ TEST_F(Journal, AtQos2AMessageIsRoutedWhenItIsOnDiskAndIsNotOvertaken) {
   EXPECT_EQ(p.ignores().acks(PacketType::pubrel, 1).receives(), "");
   write();
   EXPECT_EQ(p.receives(), lines("PUBCOMP id=1"));
-  EXPECT_EQ(rows(RowKind::intake), 0);
+  EXPECT_EQ(rows(RowKind::qos2_record), 0);
 }
 
 TEST_F(Journal, AnotherMessageUnderAnIdThatWasReleasedElsewhereIsNoRepetition) {
@@ -282,11 +284,11 @@ TEST_F(Journal, AnotherMessageUnderAnIdThatWasReleasedElsewhereIsNoRepetition) {
 TEST_F(Journal, ASessionLeavesWhenItsUnroutedMessageIsErasedOrTheDiskIsLate) {
   for (const bool disk_answers : {true, false}) {
     const TestClient& p = h->connecting(durable("p")).publishes("t", "one", 2);
-    EXPECT_FALSE(h->broker.transfer().cancel_intakes("p", h->now));
+    EXPECT_FALSE(h->broker.transfer().cancel_inbound_qos2("p", h->now));
     EXPECT_TRUE(p.closed());
     disk_answers ? write() : h->advance(std::chrono::seconds(1));
-    EXPECT_TRUE(h->broker.transfer().cancel_intakes("p", h->now));
-    EXPECT_EQ(rows(RowKind::intake), 0);
+    EXPECT_TRUE(h->broker.transfer().cancel_inbound_qos2("p", h->now));
+    EXPECT_EQ(rows(RowKind::qos2_record), 0);
   }
 }
 
@@ -313,7 +315,7 @@ TEST_F(Journal, ConnackOfACleanStartWaitsUntilTheOldSessionIsErased) {
 TEST_F(Journal, ADiskThatTakesNothingRefusesNewSubscriptions) {
   TestClient& a = h->connect(durable("a"));
   (void)h->broker.journal().take_batch(h->now);
-  h->advance(SessionJournal::patience + std::chrono::seconds(1));
+  h->advance(SessionJournal::disk_timeout + std::chrono::seconds(1));
   h->show_reason_strings = true;
   EXPECT_NE(a.subscribes("t", 1).receives().find("session_store_full"), std::string::npos);
 }
@@ -366,7 +368,7 @@ TEST_F(Journal, TheEndOfALongQueueComesFromTheDiskAlsoAfterACrash) {
 TEST_F(Journal, SlicesOfACopyHoldEachSessionOnce) {
   for (int i = 0; i < 20; ++i) reader("c" + std::to_string(i));
   std::size_t sessions = 0;
-  for (const CopySlice slice : {CopySlice{2, 0}, CopySlice{4, 1}, CopySlice{4, 3}}) {
+  for (const ReplicaSlice slice : {ReplicaSlice{2, 0}, ReplicaSlice{4, 1}, ReplicaSlice{4, 3}}) {
     JournalReplay replay(slice);
     for (const auto& [key, value] : disk) ASSERT_TRUE(replay.load(key, value));
     EXPECT_LT(replay.sessions(), 20U);

@@ -9,7 +9,7 @@
 #include "broker/contract/frame.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ring.hpp"
-#include "broker/session/taken_ids.hpp"
+#include "broker/session/dedup_window.hpp"
 
 namespace meshmq::broker {
 
@@ -39,9 +39,9 @@ struct JournalState {
   RowNumber provisional_max = 0;
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
-  std::vector<RowNumber> intakes;  ///< its client's messages of QoS 2 that are not routed yet
-  BatchNumber cancelling = 0;      ///< the last one that erases such a message
-  std::unique_ptr<TakenIds> taken;
+  std::vector<RowNumber> qos2_records;  ///< its client's messages of QoS 2 that are not routed yet
+  BatchNumber cancelling = 0;           ///< the last one that erases such a message
+  std::unique_ptr<DedupWindow> taken;
   std::uint16_t zone = 0;  ///< whose limits its queue has after a start
   bool head_changed = false;
   bool window_changed = false;

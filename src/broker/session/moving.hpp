@@ -10,8 +10,8 @@
 
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
-#include "broker/session/lineage.hpp"
-#include "broker/session/taken_ids.hpp"
+#include "broker/session/dedup_window.hpp"
+#include "broker/session/former_owners.hpp"
 
 namespace meshmq::broker {
 
@@ -28,7 +28,7 @@ enum class Moving : std::uint8_t {
 /// Why a session leaves its node.
 enum class Departure : std::uint8_t {
   to_client,  ///< which is elsewhere
-  to_rest,    ///< the node ends: it goes on waiting elsewhere
+  offline,    ///< the node ends: it goes on waiting elsewhere
 };
 
 /// How a message of its old home comes to a session.
@@ -43,9 +43,9 @@ enum class Relayed : std::uint8_t {
 };
 
 /// A session on its way to the disk.
-struct RestingSession {
+struct SessionSnapshot {
   std::string client_id;
-  std::string image;
+  std::string snapshot;
 };
 
 /// One message makes several copies for a client whose subscriptions have different identifiers. The id of
@@ -83,8 +83,8 @@ struct Arrival {
   Delivered there;  ///< to those that it took in
   /// An older session is out of reach: what this one gets at QoS 2 is remembered until they become one.
   bool remember = false;
-  Lineage lineage;
-  std::vector<TakenId> inherited;  ///< until the journal here has them
+  FormerOwners former_owners;
+  std::vector<DedupId> inherited;  ///< until the journal here has them
 };
 
 /// Decides for sessions that move, before Delivery does anything.

@@ -11,7 +11,7 @@ namespace meshmq::broker {
 
 /// The stand-in keeps topic, id and times, so that limits, priorities and merges need no disk. Its payload
 /// is the size of the whole.
-inline mqtt::MessagePtr stand_in_for(const mqtt::Message& message) {
+inline mqtt::MessagePtr paged_out_form(const mqtt::Message& message) {
   std::string size;
   ByteWriter(size).u32(static_cast<std::uint32_t>(message.footprint()));
   mqtt::MessageParts parts = message.parts();
@@ -21,9 +21,9 @@ inline mqtt::MessagePtr stand_in_for(const mqtt::Message& message) {
 }
 
 /// `stand_in` is made for the first reader of a message, and shared by the others.
-inline void page_out(Outgoing& outgoing, mqtt::MessagePtr& stand_in) {
-  if (!stand_in) stand_in = stand_in_for(*outgoing.message);
-  outgoing.message = stand_in;
+inline void page_out(Outgoing& outgoing, mqtt::MessagePtr& paged_out) {
+  if (!paged_out) paged_out = paged_out_form(*outgoing.message);
+  outgoing.message = paged_out;
   outgoing.paged = true;
 }
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "base/bytes.hpp"
-#include "broker/transfer/session_image.hpp"
+#include "broker/transfer/session_snapshot.hpp"
 #include "mqtt/decoder.hpp"
 #include "mqtt/testing/packet_text.hpp"
 #include "topic/filter.hpp"

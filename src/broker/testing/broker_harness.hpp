@@ -47,7 +47,7 @@ class TestRouter : public Router,
 
   // --- Router
   RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) override;
-  void set_patient(PublishToken) override { ++patient_publishes; }
+  void allow_delayed_ack(PublishToken) override { ++patient_publishes; }
   void subscribe(SubscribeToken token, std::vector<SubscribeFilter> filters) override;
   void unroute(std::string_view filter) override;
   void share(std::string_view group, GroupWeight weight) override;

@@ -23,8 +23,7 @@ bool is_due(const Session& session, Now now) {
 
 }  // namespace
 
-Session& SessionTransfer::settle_in(const std::string& client_id, std::unique_ptr<Session> arriving,
-                                    Now now) {
+Session& SessionTransfer::install(const std::string& client_id, std::unique_ptr<Session> arriving, Now now) {
   arriving->client_id = client_id;
   Session& session = world_.sessions.adopt(std::move(arriving));
   if (session.zone == nullptr) session.zone = &world_.zones.zone(0);  // until its client is here
@@ -36,26 +35,27 @@ Session& SessionTransfer::settle_in(const std::string& client_id, std::unique_pt
   remember_waiting(session);
   session.subscribed_at = world_.dispatcher.recent().end();
   // Where a stub stands, what was meant for the session never stopped coming.
-  const auto stub = leaving_.find(client_id);
-  session.arrived_at = stub == leaving_.end() ? now.wall : stub->second.stub->arrived_at;
+  const auto forwarder = leaving_.find(client_id);
+  session.arrived_at = forwarder == leaving_.end() ? now.wall : forwarder->second.forwarder->arrived_at;
   return session;
 }
 
 /// Two sessions that did not know of each other: the one here keeps its subscriptions and gets what the other
 /// one has, but what either client has got already.
-void SessionTransfer::take_in(Session& session, Session& other,
-                              const std::vector<ImagedSubscription>& of_other, Now now) {
+void SessionTransfer::merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other,
+                            Now now) {
   if (session.moving == Moving::arriving) drain(session, now);
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
   remember_waiting(session, mqtt::QoS::at_least_once);
-  for (const TakenId taken : arrival.inherited) arrival.seen.insert(taken.id);
-  for (const TakenId taken : other.arrival->inherited) {
+  for (const DedupId taken : arrival.inherited) arrival.seen.insert(taken.id);
+  for (const DedupId taken : other.arrival->inherited) {
     other.arrival->seen.insert(taken.id);
     arrival.inherited.push_back(taken);
   }
-  const bool durable = session.journal || !arrival.lineage.empty() || !other.arrival->lineage.empty();
-  arrival.lineage.unite(other.arrival->lineage);
+  const bool durable =
+      session.journal || !arrival.former_owners.empty() || !other.arrival->former_owners.empty();
+  arrival.former_owners.unite(other.arrival->former_owners);
   note_delivered(session, arrival.here);
   session.moving = Moving::arriving;
   arrival.buffering = true;
@@ -78,7 +78,7 @@ void SessionTransfer::take_in(Session& session, Session& other,
     got.erase(copy_id(outgoing));
   }
   arrival.there.ids.merge(got);
-  for (const ImagedSubscription& subscription : of_other) {
+  for (const SavedSubscription& subscription : of_other) {
     if (!topic::is_shared(subscription.filter)) arrival.there.filters.push_back(subscription.filter);
   }
   if (!session.online) forget_got_there(session);
@@ -99,7 +99,7 @@ void SessionTransfer::note_delivered(const Session& session, Delivered& delivere
   for (const SubscriptionRef& ref : session.subscriptions) {
     delivered.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
   }
-  for (const ImagedSubscription& group : shared_subscriptions(session))
+  for (const SavedSubscription& group : shared_subscriptions(session))
     delivered.filters.push_back(group.filter);
 }
 
@@ -109,7 +109,7 @@ void SessionTransfer::forget_got_there(Session& session) {
     if (!entry->outgoing.message || !got_there(arrival, entry->outgoing)) continue;
     world_.journal.drop(session, entry->outgoing);
     // The client may hold the id.
-    const bool owes_pubrel = entry->state == InflightState::awaiting_pubrec && !arrival.lineage.empty();
+    const bool owes_pubrel = entry->state == InflightState::awaiting_pubrec && !arrival.former_owners.empty();
     owes_pubrel ? session.inflight.received(*entry, entry->sent_at) : session.inflight.remove(*entry);
   }
   if (!session.has_waiting()) return;
@@ -171,7 +171,7 @@ bool SessionTransfer::is_known(std::string_view client_id, const Outgoing& outgo
   if (session == nullptr) {
     const auto it = leaving_.find(client_id);
     if (it == leaving_.end()) return true;
-    session = it->second.stub.get();
+    session = it->second.forwarder.get();
   }
   return session->arrival && has_got(*session->arrival, outgoing);
 }
@@ -188,9 +188,9 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
     const auto it = leaving_.find(client_id);
     if (it == leaving_.end()) return;
     world_.node.sessions.relay(client_id, outgoing);
-    Session& stub = *it->second.stub;
-    if (stub.journal && !outgoing.group && world_.dispatcher.reconsider(stub, outgoing))
-      keep(stub, std::move(outgoing));
+    Session& forwarder = *it->second.forwarder;
+    if (forwarder.journal && !outgoing.group && world_.dispatcher.reconsider(forwarder, outgoing))
+      keep(forwarder, std::move(outgoing));
     return;
   }
   // Without an arrival it is another one: the client began anew.
@@ -286,11 +286,11 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   }
   Arrival& arrival = *session.arrival;
   if (has_got(arrival, outgoing)) {
-    if (session.journal) world_.journal.owe_earlier_copy();
+    if (session.journal) world_.journal.wait_for_original_commit();
     return true;
   }
   const bool downgraded = outgoing.qos == mqtt::QoS::at_most_once && message.qos() != outgoing.qos;
-  if (downgraded && !arrival.lineage.empty() && arrival.seen.size() < RecentMessages::capacity / 4)
+  if (downgraded && !arrival.former_owners.empty() && arrival.seen.size() < RecentMessages::capacity / 4)
     arrival.seen.insert(downgraded_id(message));
   if (session.moving == Moving::settled) return false;
   if (arrival.buffering) {

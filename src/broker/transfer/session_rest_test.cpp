@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/testing/broker_harness.hpp"
-#include "broker/transfer/session_image.hpp"
+#include "broker/transfer/session_snapshot.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::broker::testing {
@@ -25,12 +25,12 @@ class Rest : public ::testing::Test {
     before.broker.clients().shut_down(before.now);
     after.now.wall = before.now.wall + away.count();
     while (true) {
-      const auto sessions = before.broker.transfer().rest(2, before.now);
+      const auto sessions = before.broker.transfer().snapshot_for_shutdown(2, before.now);
       if (sessions.empty()) break;
       EXPECT_LE(sessions.size(), 2U);
-      for (const RestingSession& session : sessions) {
+      for (const SessionSnapshot& session : sessions) {
         names += session.client_id + " ";
-        const auto restored = after.broker.transfer().restore(session.image, grace, after.now);
+        const auto restored = after.broker.transfer().restore(session.snapshot, grace, after.now);
         EXPECT_TRUE(restored) << restored.error().message;
       }
     }
@@ -133,9 +133,9 @@ TEST_F(Rest, DamagedRecordsAreRefused) {
   connect.will = mqtt::Will{.topic = "w", .payload = "x", .delay_s = 5};
   before.connect(connect).subscribes("t", 1);
   before.broker.clients().shut_down(before.now);
-  const auto sessions = before.broker.transfer().rest(1, before.now);
+  const auto sessions = before.broker.transfer().snapshot_for_shutdown(1, before.now);
   ASSERT_EQ(sessions.size(), 1U);
-  const std::string& image = sessions[0].image;
+  const std::string& image = sessions[0].snapshot;
   for (std::size_t size = 0; size < image.size(); ++size) {
     EXPECT_FALSE(
         after.broker.transfer().restore(std::string_view(image).substr(0, size), Duration(0), after.now));
@@ -151,7 +151,7 @@ TEST_F(Rest, ASessionThatMovesWithoutItsClientTakesItsWillAlong) {
   before.connect(connect).vanishes();
   before.advance(seconds(30));
   after.now.wall = before.now.wall;
-  const auto image = before.broker.transfer().export_image("a", before.now, Departure::to_rest);
+  const auto image = before.broker.transfer().export_snapshot("a", before.now, Departure::offline);
   ASSERT_TRUE(image);
   ASSERT_TRUE(after.broker.transfer().import(*image, after.now));
   after.run();
@@ -172,7 +172,7 @@ TEST_F(Rest, OthersKnowTheWillOfASessionThatMovesOrRests) {
   connect.will = mqtt::Will{.topic = "w", .payload = "x", .delay_s = 60};
   before.connect(connect).vanishes();
   after.now.wall = before.now.wall;
-  const auto image = before.broker.transfer().export_image("a", before.now, Departure::to_rest);
+  const auto image = before.broker.transfer().export_snapshot("a", before.now, Departure::offline);
   ASSERT_TRUE(image);
   EXPECT_EQ(before.router.wills.size(), 1U) << "it may never arrive";
   ASSERT_TRUE(after.broker.transfer().import(*image, after.now));
@@ -184,7 +184,7 @@ TEST_F(Rest, OthersKnowTheWillOfASessionThatMovesOrRests) {
   ASSERT_TRUE(third.broker.transfer().restore(*image, Duration(0), third.now));
   EXPECT_EQ(third.router.wills, after.router.wills);
   // Its client comes to another node.
-  ASSERT_TRUE(after.broker.transfer().export_image("a", after.now));
+  ASSERT_TRUE(after.broker.transfer().export_snapshot("a", after.now));
   EXPECT_EQ(after.router.wills.size(), 0U);
 }
 

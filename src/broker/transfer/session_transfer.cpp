@@ -15,8 +15,8 @@ using mqtt::ReasonCode;
 
 // ---------------------------------------------------------------- old home
 
-std::optional<std::string> SessionTransfer::export_image(std::string_view client_id, Now now,
-                                                         Departure departure) {
+std::optional<std::string> SessionTransfer::export_snapshot(std::string_view client_id, Now now,
+                                                            Departure departure) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr) return std::nullopt;
   // Messages that are queued from here on are part of the image, and must stay in memory.
@@ -39,16 +39,16 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
     session->arrival->relaying = false;
   }
   const RecentMessages* recent = fresh ? nullptr : &world_.dispatcher.recent();
-  std::string image;
+  std::string snapshot;
   if (departure == Departure::to_client) {
     // [MQTT-3.1.3-9] The client is back before the delay was over.
     life_.drop_will(*session);
-    image = session_image(*session, recent, now);
+    snapshot = session_snapshot(*session, recent, now);
   } else {
-    image = resting_image(*session, recent, now);
+    snapshot = offline_snapshot(*session, recent, now);
   }
   if (session->journal) {
-    image = with_lineage(image, *session, world_.config.node_name);
+    snapshot = with_former_owners(snapshot, *session, world_.config.node_name);
     session->journal->pinned = false;
   }
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
@@ -60,17 +60,18 @@ std::optional<std::string> SessionTransfer::export_image(std::string_view client
   session->moving = Moving::leaving;
   leaving_[session->client_id.str()] = std::move(leaving);
   ++world_.metrics.session_takeovered;
-  return image;
+  return snapshot;
 }
 
-bool SessionTransfer::cancel_intakes(std::string_view client_id, Now now) {
+bool SessionTransfer::cancel_inbound_qos2(std::string_view client_id, Now now) {
   constexpr Duration disk_wait = std::chrono::seconds(1);
   const Session* session = world_.sessions.find(client_id);
   if (session == nullptr || !session->journal) return true;
-  if (session->online && (!session->journal->intakes.empty() || world_.journal.is_cancelling(*session))) {
+  if (session->online &&
+      (!session->journal->qos2_records.empty() || world_.journal.is_cancelling(*session))) {
     closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
                    ReasonCode::session_taken_over, now);
-    return cancel_intakes(client_id, now);
+    return cancel_inbound_qos2(client_id, now);
   }
   return !world_.journal.is_cancelling(*session) || world_.journal.stuck() ||
          session->detached_at + disk_wait <= now.mono;
@@ -89,46 +90,49 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
 }
 
 /// For take_back(): the new home may never get it.
-void SessionTransfer::keep(Session& stub, Outgoing outgoing) {
-  if (world_.journal.is_repetition(stub, outgoing)) return;
-  if (stub.arrival && !stub.arrival->seen.insert(copy_id(outgoing)).second) return;
-  if (outgoing.qos == mqtt::QoS::at_most_once && !stub.zone->queue_store_qos0) return;
-  if (!stub.queue) stub.queue = std::make_unique<MessageQueue>();
-  const std::uint16_t priority = stub.zone->queue_priorities.of(outgoing.message->topic());
-  world_.journal.queue(stub, outgoing);
-  const Outgoing dropped = stub.queue->push(std::move(outgoing), stub.zone->queue_messages_max, priority);
-  if (dropped.message) world_.journal.drop(stub, dropped);
+void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
+  if (world_.journal.is_repetition(forwarder, outgoing)) return;
+  if (forwarder.arrival && !forwarder.arrival->seen.insert(copy_id(outgoing)).second) return;
+  if (outgoing.qos == mqtt::QoS::at_most_once && !forwarder.zone->queue_store_qos0) return;
+  if (!forwarder.queue) forwarder.queue = std::make_unique<MessageQueue>();
+  const std::uint16_t priority = forwarder.zone->queue_priorities.of(outgoing.message->topic());
+  world_.journal.queue(forwarder, outgoing);
+  const Outgoing dropped =
+      forwarder.queue->push(std::move(outgoing), forwarder.zone->queue_messages_max, priority);
+  if (dropped.message) world_.journal.drop(forwarder, dropped);
 }
 
 bool SessionTransfer::is_durable(std::string_view client_id) const {
   if (const Session* session = world_.sessions.find(client_id)) return session->journal != nullptr;
   const auto it = leaving_.find(client_id);
-  return it != leaving_.end() && it->second.stub->journal;
+  return it != leaving_.end() && it->second.forwarder->journal;
 }
 
-void SessionTransfer::kept_elsewhere(std::string_view client_id) {
+void SessionTransfer::committed_elsewhere(std::string_view client_id) {
   const auto it = leaving_.find(client_id);
   if (it == leaving_.end()) return;
-  Session& stub = *it->second.stub;
-  for (const ImagedSubscription& group : it->second.groups) world_.journal.unsubscribe(stub, group.filter);
-  life_.close_journal(stub);
+  Session& forwarder = *it->second.forwarder;
+  for (const SavedSubscription& group : it->second.groups)
+    world_.journal.unsubscribe(forwarder, group.filter);
+  life_.close_journal(forwarder);
 }
 
 void SessionTransfer::end_leaving(std::string_view client_id) {
   const auto it = leaving_.find(client_id);
   if (it == leaving_.end()) return;
-  kept_elsewhere(client_id);
+  committed_elsewhere(client_id);
   Leaving leaving = std::move(it->second);
   leaving_.erase(it);
   // Its new home has it now, unless there is another session here.
-  if (leaving.stub->will && world_.sessions.find(client_id) == nullptr) life_.drop_will(*leaving.stub);
-  life_.forget(std::move(leaving.stub));
+  if (leaving.forwarder->will && world_.sessions.find(client_id) == nullptr)
+    life_.drop_will(*leaving.forwarder);
+  life_.forget(std::move(leaving.forwarder));
   end_departure(client_id, leaving.groups);
 }
 
 void SessionTransfer::end_departure(std::string_view client_id,
-                                    const std::vector<ImagedSubscription>& groups) {
-  for (const ImagedSubscription& group : groups) {
+                                    const std::vector<SavedSubscription>& groups) {
+  for (const SavedSubscription& group : groups) {
     world_.node.router.share(group.filter, world_.groups.departed(group.filter));
     // It may have come back without it, or have begun anew.
     if (topic::is_exclusive(group.filter)) subscribing_.release_if_unused(client_id, group.filter);
@@ -141,24 +145,24 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   if (world_.sessions.find(client_id) != nullptr) return end_leaving(client_id);
   Leaving leaving = std::move(it->second);
   leaving_.erase(it);
-  if (leaving.stub->arrival) {
-    Arrival& arrival = *leaving.stub->arrival;
+  if (leaving.forwarder->arrival) {
+    Arrival& arrival = *leaving.forwarder->arrival;
     arrival.relaying = arriving;
-    leaving.stub->moving = arriving || arrival.remember ? Moving::arriving : Moving::settled;
-    if (leaving.stub->moving == Moving::settled) linger(*leaving.stub, now);
+    leaving.forwarder->moving = arriving || arrival.remember ? Moving::arriving : Moving::settled;
+    if (leaving.forwarder->moving == Moving::settled) linger(*leaving.forwarder, now);
   } else {
-    leaving.stub->moving = Moving::none;
+    leaving.forwarder->moving = Moving::none;
   }
-  if (leaving.departure == Departure::to_client) leaving.stub->detached_at = now.mono;
-  Session& session = world_.sessions.adopt(std::move(leaving.stub));
+  if (leaving.departure == Departure::to_client) leaving.forwarder->detached_at = now.mono;
+  Session& session = world_.sessions.adopt(std::move(leaving.forwarder));
   if (session.journal) session.inflight.diverge(world_.random.next());
-  for (const ImagedSubscription& group : leaving.groups) join_group(session, group);
+  for (const SavedSubscription& group : leaving.groups) join_group(session, group);
   end_departure(client_id, leaving.groups);
   life_.update_journal(session);
   world_.sessions.schedule(session);
 }
 
-void SessionTransfer::join_group(Session& session, const ImagedSubscription& wanted) {
+void SessionTransfer::join_group(Session& session, const SavedSubscription& wanted) {
   const auto [group, is_new] = world_.groups.join(session, wanted.filter, wanted.options);
   if (is_new) world_.node.router.share(wanted.filter, group.weight());
   world_.shared.stranded().note(wanted.filter);
@@ -168,11 +172,11 @@ void SessionTransfer::join_group(Session& session, const ImagedSubscription& wan
 
 // ---------------------------------------------------------------- new home
 
-Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer, WallMillis clock_ahead) {
-  const std::string client_id(image_owner(image));
+Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead) {
+  const std::string client_id(snapshot_client_id(snapshot));
   if (client_id.empty()) return fail(Errc::malformed, "session image without a client id");
   auto arriving = std::make_unique<Session>();
-  const auto subscriptions = restore_session(image, *arriving, now, clock_ahead);
+  const auto subscriptions = restore_session(snapshot, *arriving, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
   arriving->client_id = client_id;
   arrive(std::move(arriving), *subscriptions, newer, now);
@@ -180,16 +184,16 @@ Result<bool> SessionTransfer::import(std::string_view image, Now now, bool newer
 }
 
 Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
-                                 std::vector<ImagedSubscription> subscriptions, bool newer, Now now) {
+                                 std::vector<SavedSubscription> subscriptions, bool newer, Now now) {
   const std::string client_id = arriving->client_id.str();
   std::optional<std::string> older;
-  if (newer) older = export_image(client_id, now);
+  if (newer) older = export_snapshot(client_id, now);
   Session* local = world_.sessions.find(client_id);
   if (local != nullptr) {
-    strip_if_twin(*local, *arriving, subscriptions);
-    take_in(*local, *arriving, subscriptions, now);
+    strip_if_same_session(*local, *arriving, subscriptions);
+    merge(*local, *arriving, subscriptions, now);
   } else {
-    local = &settle_in(client_id, std::move(arriving), now);
+    local = &install(client_id, std::move(arriving), now);
   }
   Session& session = *local;
   session.arrival->due = now.mono + buffering_max;
@@ -200,8 +204,8 @@ Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
     Session other;
     auto others = restore_session(*older, other, now);
     MESHMQ_ASSERT(others, "it was written a moment ago");
-    strip_if_twin(session, other, *others);
-    take_in(session, other, *others, now);
+    strip_if_same_session(session, other, *others);
+    merge(session, other, *others, now);
     subscribe_all(session, *others);
   }
   end_leaving(client_id);
@@ -214,7 +218,7 @@ Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
   return session;
 }
 
-void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions) {
+void SessionTransfer::subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions) {
   const SubscribeToken token = world_.next_subscribe_token();
   std::vector<SubscribeFilter> filters;
   add_subscriptions(session, subscriptions, token, filters);
@@ -223,12 +227,11 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<ImagedSu
   world_.node.router.subscribe(token, std::move(filters));
 }
 
-void SessionTransfer::add_subscriptions(Session& session,
-                                        const std::vector<ImagedSubscription>& subscriptions,
+void SessionTransfer::add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                                         SubscribeToken token, std::vector<SubscribeFilter>& filters) {
   const std::unordered_set<std::string_view> had(session.arrival->here.filters.begin(),
                                                  session.arrival->here.filters.end());
-  for (const ImagedSubscription& wanted : subscriptions) {
+  for (const SavedSubscription& wanted : subscriptions) {
     // The newer session's own one stands.
     if (had.contains(wanted.filter)) continue;
     world_.journal.subscribe(session, wanted.filter, wanted.options.packed());

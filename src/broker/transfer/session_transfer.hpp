@@ -20,7 +20,7 @@
 #include "broker/channel/session_life.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "broker/channel/world.hpp"
-#include "broker/transfer/session_image.hpp"
+#include "broker/transfer/session_snapshot.hpp"
 
 namespace meshmq::broker {
 
@@ -30,7 +30,7 @@ struct ReplayedSession;
 /// catch what was sent there, and every message follows it. At its new home it takes what comes from the
 /// stub first and what comes directly behind that, each message once.
 ///
-///     old home:  export_image() -> leaving ----------------------------------> end_leaving()
+///     old home:  export_snapshot() -> leaving ----------------------------------> end_leaving()
 ///     new home:             import() -> arriving, buffering -> caught_up() -> arrival_over()
 ///
 /// Which node has it, and when the stages begin, is decided by node::SessionMoves. Thread rule: one owner.
@@ -53,14 +53,14 @@ class SessionTransfer final : public Diversion {
 
   // --- old home
   /// Ends the client's connection ([MQTT-3.1.4-3]); nothing if there is no session that outlives it.
-  std::optional<std::string> export_image(std::string_view client_id, Now now,
-                                          Departure departure = Departure::to_client);
+  std::optional<std::string> export_snapshot(std::string_view client_id, Now now,
+                                             Departure departure = Departure::to_client);
   /// Ends connection and session: another node has begun anew. False: there was none.
   bool discard(std::string_view client_id, Now now);
   /// The session is on disk, or the stub that it has left here.
   bool is_durable(std::string_view client_id) const;
   /// The new home has it on disk: the stub goes from this one.
-  void kept_elsewhere(std::string_view client_id);
+  void committed_elsewhere(std::string_view client_id);
   /// The new home is on its own from now on.
   void end_leaving(std::string_view client_id);
   /// The new home is lost: the session waits here again.
@@ -72,7 +72,7 @@ class SessionTransfer final : public Diversion {
   /// here already (the cluster was split), the newer one takes the other one in: it is the one that its
   /// client knows, with the packet ids of what is under way. True: its old home may have something to relay.
   /// `clock_ahead`: how far the clock here is ahead of that of the node which made the image.
-  Result<bool> import(std::string_view image, Now now, bool newer = false, WallMillis clock_ahead = 0);
+  Result<bool> import(std::string_view snapshot, Now now, bool newer = false, WallMillis clock_ahead = 0);
   /// A message from the old home.
   void relayed(std::string_view client_id, std::string_view outgoing, Relayed how, Now now,
                WallMillis clock_ahead = 0);
@@ -80,32 +80,32 @@ class SessionTransfer final : public Diversion {
   void arrival_over(std::string_view client_id, Now now);
   void tick(Now now);
 
-  // --- disk: session_resting.cpp
+  // --- disk: session_restart.cpp
   /// Up to `count` more sessions that outlive their connection and are not durable, by client id; none: these
   /// were all. Durable ones write their last changes. The worker must be at rest from the first call on: no
   /// event changes a session any more.
-  std::vector<RestingSession> rest(std::size_t count, Now now);
+  std::vector<SessionSnapshot> snapshot_for_shutdown(std::size_t count, Now now);
   /// One of those, in a new process: it waits for its client as if nothing had happened. A will or an end
   /// that was due meanwhile comes after `grace`: by then other nodes have said if the client was there.
-  Result<void> restore(std::string_view image, Duration grace, Now now);
+  Result<void> restore(std::string_view snapshot, Duration grace, Now now);
   /// Sessions of the journal come back likewise. Their routes are made together, before any client comes.
   void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
   /// See SessionJournal::begin(). Sessions that have come back as images become durable.
   void begin_journal(RowNumber first);
 
-  // --- copies and paged queues: session_waking.cpp
+  // --- copies and paged queues: session_failover.cpp
   /// As import(), for a session from the copy of another node's journal.
-  void wake_copy(ReplayedSession& replayed, bool newer, Now now);
+  void promote_replica(ReplayedSession& replayed, bool newer, Now now);
   /// A message that has waited for a node goes to the durable sessions that have left that node.
-  void follow(const JournalParcel& late, Now now);
+  void follow(const JournalHint& late, Now now);
   /// The sessions that came from the disk end without a trace: their copies have woken elsewhere. Rows from
   /// `first_row` on are not in those.
-  void give_up_restored(RowNumber first_row, Now now);
+  void discard_restored(RowNumber first_row, Now now);
   /// An image needs the whole queue in memory. Until it is there this is false, and the disk is asked.
   bool load_queue(std::string_view client_id);
   /// The client sends an unrouted message of QoS 2 again elsewhere, and a crash here would route it too.
   /// So this ends its connection, and is false until the disk has erased the message, a second at most.
-  bool cancel_intakes(std::string_view client_id, Now now);
+  bool cancel_inbound_qos2(std::string_view client_id, Now now);
   void page_in(const QueuePage& page, Now now);
 
   /// True if the token was one of ours.
@@ -113,25 +113,25 @@ class SessionTransfer final : public Diversion {
 
   bool divert(Session& session, const Outgoing& outgoing, Now now) override;
   /// For ZoneHistory::keep_only().
-  void add_zones_of_stubs(std::set<const Config*>& used) const {
-    for (const auto& [client_id, leaving] : leaving_) used.insert(leaving.stub->zone);
+  void add_zones_of_forwarders(std::set<const Config*>& used) const {
+    for (const auto& [client_id, leaving] : leaving_) used.insert(leaving.forwarder->zone);
   }
 
  private:
-  Session& arrive(std::unique_ptr<Session> arriving, std::vector<ImagedSubscription> subscriptions,
-                  bool newer, Now now);
-  static std::vector<ImagedSubscription> subscriptions_of(ReplayedSession& replayed);
-  Session& settle_in(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
+  Session& arrive(std::unique_ptr<Session> arriving, std::vector<SavedSubscription> subscriptions, bool newer,
+                  Now now);
+  static std::vector<SavedSubscription> subscriptions_of(ReplayedSession& replayed);
+  Session& install(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
   Session& wake(std::unique_ptr<Session> restored, Duration grace, Now now);
   void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
-  void subscribe_all(Session& session, const std::vector<ImagedSubscription>& subscriptions);
+  void subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions);
   /// Appends to `filters` what the router has to hear of.
-  void add_subscriptions(Session& session, const std::vector<ImagedSubscription>& subscriptions,
+  void add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
-  void take_in(Session& session, Session& other, const std::vector<ImagedSubscription>& of_other, Now now);
+  void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now);
   /// Leaves of a dormant copy of this very session only the messages that it still wants and has not got.
-  void strip_if_twin(Session& session, Session& other, std::vector<ImagedSubscription>& of_other);
+  void strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
   /// Since it came here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void forget_got_there(Session& session);
@@ -141,19 +141,19 @@ class SessionTransfer final : public Diversion {
   static bool note(Arrival& arrival, const Outgoing& outgoing);
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
-  void keep(Session& stub, Outgoing outgoing);
+  void keep(Session& forwarder, Outgoing outgoing);
   /// For Arrival::buffered.
   Outgoing provisional(Session& session, Outgoing outgoing);
   void linger(Session& session, Now now);
   void drain(Session& session, Now now);
-  void join_group(Session& session, const ImagedSubscription& wanted);
+  void join_group(Session& session, const SavedSubscription& wanted);
 
   struct Leaving {
-    std::unique_ptr<Session> stub;
-    std::vector<ImagedSubscription> groups;  ///< which it was a member of
+    std::unique_ptr<Session> forwarder;
+    std::vector<SavedSubscription> groups;  ///< which it was a member of
     Departure departure = Departure::to_client;
   };
-  void end_departure(std::string_view client_id, const std::vector<ImagedSubscription>& groups);
+  void end_departure(std::string_view client_id, const std::vector<SavedSubscription>& groups);
 
   World& world_;
   SessionLife& life_;
@@ -172,7 +172,7 @@ class SessionTransfer final : public Diversion {
   /// The same of arrivals that are over, until no late copy can come any more.
   std::deque<std::pair<TimePoint, std::string>> lingering_;
   /// Client ids that rest() has not reached yet, the last one first.
-  std::optional<std::vector<std::string>> to_rest_;
+  std::optional<std::vector<std::string>> to_snapshot_;
 };
 
 }  // namespace meshmq::broker

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/testing/broker_harness.hpp"
-#include "broker/transfer/session_image.hpp"
+#include "broker/transfer/session_snapshot.hpp"
 
 namespace meshmq::broker::testing {
 namespace {
@@ -21,13 +21,13 @@ Connect travelling(std::string_view id) {
 class Transfer : public ::testing::Test {
  protected:
   void move(std::string_view client_id) {
-    const auto image = old_home.broker.transfer().export_image(client_id, old_home.now);
+    const auto image = old_home.broker.transfer().export_snapshot(client_id, old_home.now);
     ASSERT_TRUE(image.has_value());
     ASSERT_TRUE(new_home.broker.transfer().import(*image, new_home.now).has_value());
     new_home.run();
   }
   void move_back(std::string_view client_id) {
-    const auto image = new_home.broker.transfer().export_image(client_id, new_home.now);
+    const auto image = new_home.broker.transfer().export_snapshot(client_id, new_home.now);
     ASSERT_TRUE(image && old_home.broker.transfer().import(*image, old_home.now));
     old_home.run();
   }
@@ -253,7 +253,7 @@ TEST_F(Transfer, WhatHasWaitedForLongComesOnceThoughAnotherSessionHasItToo) {
   move("a");
   Harness second_home{{}, 0, 3};
   second_home.connect(travelling("a")).subscribes("t", 2).vanishes();
-  const auto image = second_home.broker.transfer().export_image("a", second_home.now);
+  const auto image = second_home.broker.transfer().export_snapshot("a", second_home.now);
   ASSERT_TRUE(image && new_home.broker.transfer().import(*image, new_home.now));
   // It had waited for a link to that node.
   second_home.delivers(message);
@@ -286,7 +286,7 @@ TEST_F(Transfer, OfTwoSessionsTheNewerOneIsThatWhichItsClientKnows) {
     old_home.delivers({.topic = "t", .payload = payload, .qos = mqtt::QoS::exactly_once, .id = id});
   }
   a.acks(mqtt::PacketType::pubrec, 1).vanishes();
-  const auto image = old_home.broker.transfer().export_image("a", old_home.now);
+  const auto image = old_home.broker.transfer().export_snapshot("a", old_home.now);
   ASSERT_TRUE(image && new_home.broker.transfer().import(*image, new_home.now, true));
   new_home.run();
   EXPECT_EQ(new_home.router.take().find("unroute"), std::string::npos);
@@ -312,14 +312,14 @@ TEST_F(Transfer, TheConnectedClientIsToldAndItsWillDoesNotOutliveTheMove) {
 
 TEST_F(Transfer, ASessionThatEndsWithItsConnectionDoesNotMove) {
   old_home.connect("a").subscribes("t");
-  EXPECT_FALSE(old_home.broker.transfer().export_image("a", old_home.now).has_value());
+  EXPECT_FALSE(old_home.broker.transfer().export_snapshot("a", old_home.now).has_value());
   EXPECT_FALSE(old_home.router.has_route("t"));
-  EXPECT_FALSE(old_home.broker.transfer().export_image("nobody", old_home.now).has_value());
+  EXPECT_FALSE(old_home.broker.transfer().export_snapshot("nobody", old_home.now).has_value());
 }
 
 TEST_F(Transfer, AStubThatIsTakenBackIsASessionAgain) {
   old_home.connect(travelling("a")).subscribes("t", 1).says_goodbye();
-  ASSERT_TRUE(old_home.broker.transfer().export_image("a", old_home.now).has_value());
+  ASSERT_TRUE(old_home.broker.transfer().export_snapshot("a", old_home.now).has_value());
   EXPECT_EQ(old_home.broker.clients().list().size(), 0U);
   old_home.broker.transfer().take_back("a", false, old_home.now);
   old_home.delivers({.topic = "t", .payload = "1", .qos = mqtt::QoS::at_least_once});
@@ -330,7 +330,7 @@ TEST_F(Transfer, AStubThatIsTakenBackIsASessionAgain) {
 TEST_F(Transfer, ThereAndBackAgain) {
   old_home.connect(travelling("a")).subscribes("t", 1).says_goodbye();
   move("a");
-  const auto image = new_home.broker.transfer().export_image("a", new_home.now);
+  const auto image = new_home.broker.transfer().export_snapshot("a", new_home.now);
   ASSERT_TRUE(image.has_value());
   ASSERT_TRUE(old_home.broker.transfer().import(*image, old_home.now).has_value());
   old_home.run();
@@ -427,7 +427,7 @@ TEST_F(Transfer, AConnectionThatEndsBeforeItsSessionIsKnownStillHearsWhy) {
 TEST_F(Transfer, DamagedImagesAreRefused) {
   old_home.connect(travelling("a")).subscribes("t", 1).says_goodbye();
   old_home.delivers({.topic = "t", .payload = "1", .qos = mqtt::QoS::at_least_once, .id = 9});
-  const auto image = old_home.broker.transfer().export_image("a", old_home.now);
+  const auto image = old_home.broker.transfer().export_snapshot("a", old_home.now);
   ASSERT_TRUE(image.has_value());
   for (std::size_t size = 0; size < image->size(); ++size) {
     EXPECT_FALSE(new_home.broker.transfer().import(image->substr(0, size), new_home.now).has_value()) << size;

@@ -7,7 +7,7 @@
 
 namespace meshmq::net {
 
-/// Protocol of the one receiver:  lie_down(); if (mailboxes are empty) sleep; get_up();  and of every sender:
+/// Protocol of the one receiver:  prepare_to_sleep(); if (mailboxes are empty) sleep; get_up();  and of every sender:
 /// put something into a mailbox, then ring(). Whatever the interleaving, either the sender sees the receiver
 /// lying down or the receiver sees the mail: both sides store first and load second, in the single order of
 /// seq_cst operations.
@@ -17,7 +17,7 @@ class Doorbell {
   /// thread-safe.
   explicit Doorbell(std::function<void()> wake) : wake_(std::move(wake)) {}
 
-  void lie_down() { asleep_.store(true); }
+  void prepare_to_sleep() { asleep_.store(true); }
   void get_up() { asleep_.store(false, std::memory_order_relaxed); }
 
   void ring() {

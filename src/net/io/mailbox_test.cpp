@@ -101,7 +101,7 @@ TEST(Doorbell, NeverLosesAWakeUpAndKeepsEachSendersOrder) {
   std::vector<std::uint64_t> taken;
   std::uint32_t total = 0;
   while (total < senders * each) {
-    doorbell.lie_down();
+    doorbell.prepare_to_sleep();
     if (!mailbox.waiting()) {
       ASSERT_TRUE(sleeper.sleep()) << "woken too late, at " << total;
     }

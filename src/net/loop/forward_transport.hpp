@@ -9,7 +9,7 @@
 
 #include "base/gathered.hpp"
 #include "base/time.hpp"
-#include "cluster/slot.hpp"
+#include "cluster/routing/slot.hpp"
 
 namespace meshmq::net {
 

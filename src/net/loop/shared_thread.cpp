@@ -31,7 +31,7 @@ void SharedThread::run() {
   running_here = this;
   while (!host_.stopping()) {
     if (awake_.empty()) host_.rest(moderation_);
-    host_.poller().collect(Poller::Sleep{awake_.empty() && host_.lie_down()});
+    host_.poller().collect(Poller::Sleep{awake_.empty() && host_.prepare_to_sleep()});
     host_.take_turn(moderation_);
     balance(host_);
     if (loans_.waiting()) seat_guests();
@@ -67,7 +67,7 @@ void SharedThread::serve_guests() {
       give_back(*seat);
       continue;
     }
-    if (!loop.lie_down()) rouse(*seat);
+    if (!loop.prepare_to_sleep()) rouse(*seat);
     balance(loop);
   }
   serving_.clear();

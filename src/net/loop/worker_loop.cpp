@@ -64,7 +64,7 @@ void WorkerLoop::run() {
   WakeModeration moderation;
   while (!stopping_) {
     rest(moderation);
-    poller_.collect(Poller::Sleep{lie_down()});
+    poller_.collect(Poller::Sleep{prepare_to_sleep()});
     take_turn(moderation);
     if (interlude_ && !stopping_) std::exchange(interlude_, nullptr)();
   }
@@ -112,9 +112,9 @@ bool WorkerLoop::mail() const {
          uncongested_.load() || (waiting_senders_.waiting() && load_.low());
 }
 
-bool WorkerLoop::lie_down() {
+bool WorkerLoop::prepare_to_sleep() {
   if (left_over_ || poller_.has_events()) return false;
-  doorbell_.lie_down();
+  doorbell_.prepare_to_sleep();
   return !mail();
 }
 
@@ -195,14 +195,14 @@ void WorkerLoop::read_messages() {
   }
   std::size_t count = 0;
   std::size_t bytes = 0;
-  const std::span<node::Parcel> rest = std::span(taken_messages_).subspan(taken_at_);
+  const std::span<node::Envelope> rest = std::span(taken_messages_).subspan(taken_at_);
   while (count < rest.size() && count < messages_max && bytes < message_bytes_max) {
     bytes += rest[count++].message->footprint();
   }
   if (count > 0) {
     stir();
     worker_->deliver(rest.first(count), turn());
-    for (node::Parcel& parcel : rest.first(count)) parcel = {};
+    for (node::Envelope& parcel : rest.first(count)) parcel = {};
     taken_at_ += count;
     load_.remove(count, bytes);
   }
@@ -306,7 +306,7 @@ void WorkerLoop::put(Task task) {
   doorbell_.ring();
 }
 
-void WorkerLoop::put(std::vector<node::Parcel>& messages, std::size_t bytes, broker::WorkerIndex from,
+void WorkerLoop::put(std::vector<node::Envelope>& messages, std::size_t bytes, broker::WorkerIndex from,
                      bool told) {
   load_.add(messages.size(), bytes);
   messages_.put(messages);
@@ -343,8 +343,8 @@ void WorkerLoop::hand_over(broker::WorkerIndex home, MovedConnection connection)
   peers_[home.value]->put(std::move(connection));
 }
 
-bool WorkerLoop::to_worker(broker::WorkerIndex worker, node::Parcel parcel) {
-  Outbox& out = outboxes_[worker.value];
+bool WorkerLoop::to_worker(broker::WorkerIndex worker, node::Envelope parcel) {
+  HintedHandoff& out = outboxes_[worker.value];
   out.bytes += parcel.message->footprint();
   out.messages.push_back(std::move(parcel));
   const bool high = peers_[worker.value]->load().high(out.messages.size(), out.bytes);
@@ -354,7 +354,7 @@ bool WorkerLoop::to_worker(broker::WorkerIndex worker, node::Parcel parcel) {
 }
 
 void WorkerLoop::send_outbox(broker::WorkerIndex worker) {
-  Outbox& out = outboxes_[worker.value];
+  HintedHandoff& out = outboxes_[worker.value];
   const bool told = std::exchange(out.told, false);
   peers_[worker.value]->put(out.messages, std::exchange(out.bytes, 0), options_.self, told);
 }

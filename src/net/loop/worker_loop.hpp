@@ -54,7 +54,7 @@ class WorkerLoop final : public WorkerScope,
   /// Pauses as long as `moderation` says, unless there is work. Mail needs no wake meanwhile.
   void rest(WakeModeration& moderation) const;
   /// Returns false if there is work. Otherwise the next mail wakes the poller.
-  bool lie_down();
+  bool prepare_to_sleep();
   /// Handles what the poller has collected, the mail, and what was left over.
   void take_turn(WakeModeration& moderation);
   bool stopping() const { return stopping_; }
@@ -70,7 +70,7 @@ class WorkerLoop final : public WorkerScope,
   void put(MovedConnection connection);
   void put(Task task);
   /// Empties `messages`. `told`: the sender wants to be called uncongested() as soon as there is room.
-  void put(std::vector<node::Parcel>& messages, std::size_t bytes, broker::WorkerIndex from, bool told);
+  void put(std::vector<node::Envelope>& messages, std::size_t bytes, broker::WorkerIndex from, bool told);
   void put_uncongested();
   const MailboxLoad& load() const { return load_; }
   broker::WorkerIndex index() const { return options_.self; }
@@ -91,7 +91,7 @@ class WorkerLoop final : public WorkerScope,
   void hand_over(broker::WorkerIndex home, MovedConnection connection) override;
 
   // --- node::WorkerPorts
-  bool to_worker(broker::WorkerIndex worker, node::Parcel parcel) override;
+  bool to_worker(broker::WorkerIndex worker, node::Envelope parcel) override;
   void to_control(node::ToControl message) override;
   void dial(cluster::Slot slot, const std::string& node) override;
   std::size_t link_send(node::LinkId link, Gathered frame) override;
@@ -114,8 +114,8 @@ class WorkerLoop final : public WorkerScope,
   static constexpr std::size_t outbox_messages_max = 256;
 
   /// Messages of this turn for one other worker.
-  struct Outbox {
-    std::vector<node::Parcel> messages;
+  struct HintedHandoff {
+    std::vector<node::Envelope> messages;
     std::size_t bytes = 0;
     bool told = false;  ///< the worker has been told to pause
   };
@@ -155,7 +155,7 @@ class WorkerLoop final : public WorkerScope,
   LinkTable links_;
   std::unique_ptr<node::Worker> worker_;
   std::vector<WorkerLoop*> peers_;
-  std::vector<Outbox> outboxes_;  ///< one for each worker of the node
+  std::vector<HintedHandoff> outboxes_;  ///< one for each worker of the node
   std::vector<node::ToControl> to_control_;
 
   bool in_turn_ = false;
@@ -174,7 +174,7 @@ class WorkerLoop final : public WorkerScope,
   Mailbox<node::ToWorker> orders_;
   Mailbox<MovedConnection> arrivals_;
   Mailbox<Task> tasks_;
-  Mailbox<node::Parcel> messages_;
+  Mailbox<node::Envelope> messages_;
   Mailbox<broker::WorkerIndex> waiting_senders_;  ///< told to pause because of this mailbox
   MailboxLoad load_;
   std::atomic<bool> uncongested_{false};
@@ -182,7 +182,7 @@ class WorkerLoop final : public WorkerScope,
   std::vector<node::ToWorker> taken_orders_;
   std::vector<MovedConnection> taken_arrivals_;
   std::vector<Task> taken_tasks_;
-  std::vector<node::Parcel> taken_messages_;
+  std::vector<node::Envelope> taken_messages_;
   std::vector<broker::WorkerIndex> taken_senders_;
   std::size_t taken_at_ = 0;   ///< how many messages have been delivered
   std::size_t orders_at_ = 0;  ///< how many orders have been carried out

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/route_table.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/route_table.hpp"
+#include "cluster/routing/routes.hpp"
 
 namespace meshmq::net {
 

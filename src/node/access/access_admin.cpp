@@ -7,7 +7,7 @@
 
 namespace meshmq::node {
 
-void AccessAdmin::set_file_rules(broker::AclRulesPtr rules) {
+void AccessAdmin::set_file_acl(broker::AclRulesPtr rules) {
   policy_.file = std::move(rules);
   policy_changed_ = true;
 }
@@ -56,8 +56,8 @@ void AccessAdmin::handle(const ClientFlapping& m, Now now) {
 }
 
 void AccessAdmin::write_rows(Now now) {
-  tell_rules();
-  for (ClientsUnwelcome& whom : tables_.take_unwelcome(now)) {
+  send_acl();
+  for (AccessRevoked& whom : tables_.take_revoked(now)) {
     for (const ConfiguredUser& user : config_.users) {
       if (whom.reason != mqtt::ReasonCode::banned)
         (user.by_client_id ? whom.client_ids : whom.usernames).erase(user.name);
@@ -71,16 +71,16 @@ void AccessAdmin::write_rows(Now now) {
   tell_workers(ports_, config_.workers, AccessChanged{policy_});
 }
 
-void AccessAdmin::tell_rules() {
-  RulesChanged changed;
-  for (const Subject& subject : tables_.take_changed_rules()) {
-    broker::AclRulesPtr rules = tables_.rules_of(subject);
+void AccessAdmin::send_acl() {
+  AclChanged changed;
+  for (const Subject& subject : tables_.take_changed_acl()) {
+    broker::AclRulesPtr rules = tables_.acl_of(subject);
     if (subject.kind == SubjectKind::everybody) {
       policy_.everybody = std::move(rules);
       policy_changed_ = true;
     } else {
       const bool by_client_id = subject.kind == SubjectKind::client_id;
-      changed.changes.push_back({by_client_id ? broker::RulesFor::client_id : broker::RulesFor::username,
+      changed.changes.push_back({by_client_id ? broker::AclSubject::client_id : broker::AclSubject::username,
                                  subject.name, std::move(rules)});
     }
   }

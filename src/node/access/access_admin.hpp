@@ -9,7 +9,7 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "broker/rules/access_policy.hpp"
+#include "broker/acl/access_policy.hpp"
 #include "node/access/access_tables.hpp"
 #include "node/access/api_accounts.hpp"
 #include "node/access/auth_chain.hpp"
@@ -38,7 +38,7 @@ class AccessAdmin final : public ControlPart {
         seed_(seed) {}
 
   /// Rules of acl_file, of this node only.
-  void set_file_rules(broker::AclRulesPtr rules);
+  void set_file_acl(broker::AclRulesPtr rules);
   /// See AuthChain::add().
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   /// This node drops what backends have said of these clients, and asks again about those that are connected.
@@ -57,7 +57,7 @@ class AccessAdmin final : public ControlPart {
   void write_rows(Now now) override;
 
  private:
-  void tell_rules();
+  void send_acl();
 
   const Config& config_;
   ControlPorts& ports_;

@@ -17,14 +17,14 @@ void write_time(ByteWriter& w, WallMillis time) {
   w.u64(static_cast<std::uint64_t>(time));
 }
 
-void write_rule(ByteWriter& w, const RuleRow& row) {
+void write_acl_rule(ByteWriter& w, const AclRow& row) {
   write_time(w, row.created_at);
   w.u8(static_cast<std::uint8_t>(row.action));
   w.u8(row.allow ? 1 : 0);
 }
 
-std::optional<RuleRow> read_rule(ByteReader& r) {
-  RuleRow row;
+std::optional<AclRow> read_acl_rule(ByteReader& r) {
+  AclRow row;
   row.created_at = read_time(r);
   const std::uint8_t action = r.u8();
   row.allow = r.u8() != 0;
@@ -34,7 +34,7 @@ std::optional<RuleRow> read_rule(ByteReader& r) {
 }
 
 /// False: nothing is left, and the row is as it was.
-bool leave_out(RuleRow& row, broker::AclAction action) {
+bool leave_out(AclRow& row, broker::AclAction action) {
   const unsigned left = static_cast<unsigned>(row.action) & ~static_cast<unsigned>(action);
   if (left != 0) row.action = static_cast<broker::AclAction>(left);
   return left != 0;
@@ -93,33 +93,33 @@ std::optional<UserRow> UserRow::decode(std::string_view bytes) {
   return row;
 }
 
-void RuleRows::put(const RuleRow& row) {
-  std::vector<RuleRow> rows = {row};
-  for (RuleRow old : rows_) {
+void AclRows::put(const AclRow& row) {
+  std::vector<AclRow> rows = {row};
+  for (AclRow old : rows_) {
     if (leave_out(old, row.action)) rows.push_back(old);
   }
   rows_ = std::move(rows);
 }
 
-std::string RuleRows::encode() const {
+std::string AclRows::encode() const {
   std::string bytes;
   ByteWriter w(bytes);
-  std::vector<RuleRow> rows = rows_;
+  std::vector<AclRow> rows = rows_;
   // Nodes that read the first verdict alone shall at least forbid what is forbidden.
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return !a.allow && b.allow; });
   if (rows.size() == 2 && rows[0].allow == rows[1].allow) rows[0].action = broker::AclAction::pubsub;
-  for (const RuleRow& row : rows) write_rule(w, row);
+  for (const AclRow& row : rows) write_acl_rule(w, row);
   return bytes;
 }
 
-std::optional<RuleRows> RuleRows::decode(std::string_view bytes) {
+std::optional<AclRows> AclRows::decode(std::string_view bytes) {
   ByteReader r(bytes);
-  auto first = read_rule(r);
+  auto first = read_acl_rule(r);
   if (!first) return std::nullopt;
   // The second one speaks for its action, the first one for what is left.
-  const auto second = read_rule(r);
-  RuleRows result;
+  const auto second = read_acl_rule(r);
+  AclRows result;
   if (second && second->action != broker::AclAction::pubsub && leave_out(*first, second->action)) {
     result.rows_ = {*first, *second};
     if (second->created_at > first->created_at) std::swap(result.rows_[0], result.rows_[1]);
@@ -129,7 +129,7 @@ std::optional<RuleRows> RuleRows::decode(std::string_view bytes) {
   return result;
 }
 
-std::string rule_key(const Subject& subject, std::string_view topic) {
+std::string acl_key(const Subject& subject, std::string_view topic) {
   std::string bytes;
   ByteWriter w(bytes);
   w.u8(static_cast<std::uint8_t>(subject.kind));
@@ -138,10 +138,10 @@ std::string rule_key(const Subject& subject, std::string_view topic) {
   return bytes;
 }
 
-std::optional<RuleKey> rule_from_key(std::string_view key) {
+std::optional<AclKey> acl_from_key(std::string_view key) {
   ByteReader r(key);
   const std::uint8_t kind = r.u8();
-  RuleKey result;
+  AclKey result;
   result.subject = {static_cast<SubjectKind>(kind), std::string(r.bytes16())};
   result.topic = r.rest();
   if (!r.ok() || kind > 2) return std::nullopt;

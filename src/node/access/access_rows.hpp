@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "broker/rules/acl_rule.hpp"
+#include "broker/acl/acl_rule.hpp"
 #include "sasl/scram.hpp"
 
 namespace meshmq::node {
@@ -44,35 +44,35 @@ struct UserRow {
 };
 
 /// One verdict about one topic of one subject.
-struct RuleRow {
+struct AclRow {
   WallMillis created_at = 0;
   broker::AclAction action = broker::AclAction::pubsub;
   bool allow = false;
 
-  friend bool operator==(const RuleRow&, const RuleRow&) = default;
+  friend bool operator==(const AclRow&, const AclRow&) = default;
 };
-/// All verdicts about a topic: one about both actions, or up to one about each. Key: rule_key().
-class RuleRows {
+/// All verdicts about a topic: one about both actions, or up to one about each. Key: acl_key().
+class AclRows {
  public:
-  RuleRows() = default;
-  explicit RuleRows(const RuleRow& first) : rows_{first} {}
+  AclRows() = default;
+  explicit AclRows(const AclRow& first) : rows_{first} {}
   /// Takes the place of what was said about its action, and of nothing else.
-  void put(const RuleRow& row);
+  void put(const AclRow& row);
   /// The newest first.
-  const std::vector<RuleRow>& all() const { return rows_; }
+  const std::vector<AclRow>& all() const { return rows_; }
 
   std::string encode() const;
-  static std::optional<RuleRows> decode(std::string_view bytes);
+  static std::optional<AclRows> decode(std::string_view bytes);
 
  private:
-  std::vector<RuleRow> rows_;
+  std::vector<AclRow> rows_;
 };
-std::string rule_key(const Subject& subject, std::string_view topic);
-struct RuleKey {
+std::string acl_key(const Subject& subject, std::string_view topic);
+struct AclKey {
   Subject subject;
   std::string topic;
 };
-std::optional<RuleKey> rule_from_key(std::string_view key);
+std::optional<AclKey> acl_from_key(std::string_view key);
 
 /// Somebody who may not connect. Key: Subject::key().
 struct BanRow {

@@ -10,7 +10,7 @@ namespace meshmq::node {
 
 namespace {
 
-bool newer(const std::pair<RuleKey, RuleRow>& a, const std::pair<RuleKey, RuleRow>& b) {
+bool newer(const std::pair<AclKey, AclRow>& a, const std::pair<AclKey, AclRow>& b) {
   if (a.second.created_at != b.second.created_at) return a.second.created_at > b.second.created_at;
   return std::tie(a.first.subject, a.first.topic, a.second.action) <
          std::tie(b.first.subject, b.first.topic, b.second.action);
@@ -21,9 +21,9 @@ bool newer(const std::pair<RuleKey, RuleRow>& a, const std::pair<RuleKey, RuleRo
 AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_(writer) {
   shared.add(SharedTable::users, users_);
   shared.add(SharedTable::scram_users, scram_users_);
-  shared.add(SharedTable::rules, rules_);
+  shared.add(SharedTable::acl, rules_);
   shared.add(SharedTable::bans, bans_);
-  rules_.on_change = [this](std::string_view key, std::string_view value) { rule_changed(key, value); };
+  rules_.on_change = [this](std::string_view key, std::string_view value) { acl_changed(key, value); };
   bans_.on_change = [this](std::string_view key, std::string_view value) {
     auto subject = value.empty() ? std::nullopt : Subject::from_key(key);
     if (subject) new_bans_.insert(std::move(*subject));
@@ -106,10 +106,10 @@ bool AccessTables::knows_user(const Subject& subject) const {
   return subject.kind == SubjectKind::username && is_scram_user(subject.name);
 }
 
-std::vector<ClientsUnwelcome> AccessTables::take_unwelcome(Now now) {
-  ClientsUnwelcome banned{.reason = mqtt::ReasonCode::banned};
-  ClientsUnwelcome strangers{.reason = mqtt::ReasonCode::not_authorized};
-  const auto add = [](ClientsUnwelcome& to, const Subject& subject) {
+std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
+  AccessRevoked banned{.reason = mqtt::ReasonCode::banned};
+  AccessRevoked strangers{.reason = mqtt::ReasonCode::not_authorized};
+  const auto add = [](AccessRevoked& to, const Subject& subject) {
     const bool by_host = subject.kind == SubjectKind::peerhost;
     (subject.kind == SubjectKind::client_id ? to.client_ids
      : by_host                              ? to.hosts
@@ -122,8 +122,8 @@ std::vector<ClientsUnwelcome> AccessTables::take_unwelcome(Now now) {
   for (const Subject& subject : std::exchange(lost_users_, {})) {
     if (!knows_user(subject)) add(strangers, subject);
   }
-  std::vector<ClientsUnwelcome> result;
-  for (ClientsUnwelcome* whom : {&banned, &strangers}) {
+  std::vector<AccessRevoked> result;
+  for (AccessRevoked* whom : {&banned, &strangers}) {
     if (whom->client_ids.size() + whom->usernames.size() + whom->hosts.size() > 0)
       result.push_back(std::move(*whom));
   }
@@ -132,42 +132,42 @@ std::vector<ClientsUnwelcome> AccessTables::take_unwelcome(Now now) {
 
 // ---------------------------------------------------------------- rules
 
-void AccessTables::put_rule(const Subject& subject, std::string_view topic, const RuleRow& row, Now now) {
-  const std::string key = rule_key(subject, topic);
-  RuleRows rows = find_row<RuleRows>(rules_, key).value_or(RuleRows());
+void AccessTables::put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now) {
+  const std::string key = acl_key(subject, topic);
+  AclRows rows = find_row<AclRows>(rules_, key).value_or(AclRows());
   rows.put(row);
-  writer_.write(SharedTable::rules, rules_, key, rows.encode(), now);
+  writer_.write(SharedTable::acl, rules_, key, rows.encode(), now);
 }
 
-bool AccessTables::remove_rule(const Subject& subject, std::string_view topic, Now now) {
-  const std::string key = rule_key(subject, topic);
+bool AccessTables::remove_acl_rule(const Subject& subject, std::string_view topic, Now now) {
+  const std::string key = acl_key(subject, topic);
   if (rules_.find(key) == nullptr) return false;
-  writer_.write(SharedTable::rules, rules_, key, {}, now);
+  writer_.write(SharedTable::acl, rules_, key, {}, now);
   return true;
 }
 
-void AccessTables::rule_changed(std::string_view key, std::string_view value) {
-  auto rule = rule_from_key(key);
+void AccessTables::acl_changed(std::string_view key, std::string_view value) {
+  auto rule = acl_from_key(key);
   if (!rule) return;
-  changed_rules_.insert(rule->subject);
-  SubjectRules& rules = subjects_[rule->subject];
+  changed_acl_.insert(rule->subject);
+  SubjectAcl& rules = subjects_[rule->subject];
   rules.asked.reset();
   if (!value.empty()) {
-    rules.by_topic[std::move(rule->topic)] = RuleRows::decode(value).value_or(RuleRows(RuleRow{}));
+    rules.by_topic[std::move(rule->topic)] = AclRows::decode(value).value_or(AclRows(AclRow{}));
     return;
   }
   rules.by_topic.erase(rule->topic);
   if (rules.by_topic.empty()) subjects_.erase(rule->subject);
 }
 
-broker::AclRulesPtr AccessTables::rules_of(const Subject& subject) {
+broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
   const auto it = subjects_.find(subject);
   if (it == subjects_.end()) return nullptr;
-  SubjectRules& rules = it->second;
+  SubjectAcl& rules = it->second;
   if (rules.asked) return rules.asked;
-  std::vector<std::pair<RuleKey, RuleRow>> sorted;
+  std::vector<std::pair<AclKey, AclRow>> sorted;
   for (const auto& [topic, rows] : rules.by_topic) {
-    for (const RuleRow& row : rows.all()) sorted.push_back({{subject, topic}, row});
+    for (const AclRow& row : rows.all()) sorted.push_back({{subject, topic}, row});
   }
   std::sort(sorted.begin(), sorted.end(), newer);
   auto made = std::make_shared<broker::AclRules>();
@@ -177,12 +177,12 @@ broker::AclRulesPtr AccessTables::rules_of(const Subject& subject) {
   return rules.asked = std::move(made);
 }
 
-std::vector<std::pair<RuleKey, RuleRow>> AccessTables::rules(SubjectKind kind) const {
-  std::vector<std::pair<RuleKey, RuleRow>> result;
+std::vector<std::pair<AclKey, AclRow>> AccessTables::rules(SubjectKind kind) const {
+  std::vector<std::pair<AclKey, AclRow>> result;
   for (const auto& [subject, rules] : subjects_) {
     if (subject.kind != kind) continue;
     for (const auto& [topic, rows] : rules.by_topic) {
-      for (const RuleRow& row : rows.all()) result.push_back({{subject, topic}, row});
+      for (const AclRow& row : rows.all()) result.push_back({{subject, topic}, row});
     }
   }
   std::sort(result.begin(), result.end(), newer);

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "broker/rules/acl_rule.hpp"
+#include "broker/acl/acl_rule.hpp"
 #include "node/access/access_rows.hpp"
 #include "node/contract/messages.hpp"
 #include "node/tables/lww_rows.hpp"
@@ -46,13 +46,13 @@ class AccessTables {
 
   // --- rules
   /// What is said about the other action of this topic stays.
-  void put_rule(const Subject& subject, std::string_view topic, const RuleRow& row, Now now);
+  void put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now);
   /// All that is said about it.
-  bool remove_rule(const Subject& subject, std::string_view topic, Now now);
+  bool remove_acl_rule(const Subject& subject, std::string_view topic, Now now);
   /// The newest first.
-  std::vector<std::pair<RuleKey, RuleRow>> rules(SubjectKind kind) const;
+  std::vector<std::pair<AclKey, AclRow>> rules(SubjectKind kind) const;
   /// As they are asked; nullptr: there are none.
-  broker::AclRulesPtr rules_of(const Subject& subject);
+  broker::AclRulesPtr acl_of(const Subject& subject);
 
   // --- bans
   std::optional<BanRow> ban(const Subject& subject, Now now) const;
@@ -63,12 +63,12 @@ class AccessTables {
   /// Whether CONNECT must be asked about at all.
   bool anybody() const { return users_.size() + scram_users_.size() + bans_.size() != 0; }
   /// Whose rules have changed since the last call.
-  std::set<Subject> take_changed_rules() { return std::exchange(changed_rules_, {}); }
+  std::set<Subject> take_changed_acl() { return std::exchange(changed_acl_, {}); }
   /// Who has lost the right to be connected since the last call: bans that were made, users that are gone.
-  std::vector<ClientsUnwelcome> take_unwelcome(Now now);
+  std::vector<AccessRevoked> take_revoked(Now now);
 
  private:
-  void rule_changed(std::string_view key, std::string_view value);
+  void acl_changed(std::string_view key, std::string_view value);
   /// Of either kind.
   bool knows_user(const Subject& subject) const;
 
@@ -78,12 +78,12 @@ class AccessTables {
   LwwRows rules_;
   LwwRows bans_;
   /// Of each subject: its rules by topic, and how they are asked once somebody did.
-  struct SubjectRules {
-    std::map<std::string, RuleRows> by_topic;
+  struct SubjectAcl {
+    std::map<std::string, AclRows> by_topic;
     broker::AclRulesPtr asked;
   };
-  std::map<Subject, SubjectRules> subjects_;
-  std::set<Subject> changed_rules_;
+  std::map<Subject, SubjectAcl> subjects_;
+  std::set<Subject> changed_acl_;
   std::set<Subject> new_bans_;
   std::set<Subject> lost_users_;
 };

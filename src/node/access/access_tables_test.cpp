@@ -43,20 +43,20 @@ TEST(AccessRows, AreReadAsTheyWereWritten) {
 
 TEST(AccessRows, DamagedOnesAreNone) {
   expect_whole(UserRow{.created_at = 7, .hash = "hash"});
-  expect_whole(RuleRows({.created_at = 7, .action = AclAction::publish, .allow = true}));
+  expect_whole(AclRows({.created_at = 7, .action = AclAction::publish, .allow = true}));
   expect_whole(BanRow{.by = "b", .reason = "r", .at_s = 1, .until_s = 2});
   expect_whole(ScramRow{.created_at = 3, .verifier = {.salt = "s", .stored_key = "k", .server_key = "v"}});
 }
 
 TEST(AccessRows, AVerdictTakesThePlaceOfWhatWasSaidAboutItsAction) {
-  const RuleRow no_publish{.created_at = 1, .action = AclAction::publish, .allow = false};
-  const RuleRow no_subscribe{.created_at = 2, .action = AclAction::subscribe, .allow = false};
-  const RuleRow subscribe{.created_at = 3, .action = AclAction::subscribe, .allow = true};
-  const RuleRow both{.created_at = 4, .action = AclAction::pubsub, .allow = true};
-  RuleRows rows(no_publish);
+  const AclRow no_publish{.created_at = 1, .action = AclAction::publish, .allow = false};
+  const AclRow no_subscribe{.created_at = 2, .action = AclAction::subscribe, .allow = false};
+  const AclRow subscribe{.created_at = 3, .action = AclAction::subscribe, .allow = true};
+  const AclRow both{.created_at = 4, .action = AclAction::pubsub, .allow = true};
+  AclRows rows(no_publish);
   const auto kept = [&] {
-    const auto read = RuleRows::decode(rows.encode());
-    return read ? read->all() : std::vector<RuleRow>();
+    const auto read = AclRows::decode(rows.encode());
+    return read ? read->all() : std::vector<AclRow>();
   };
   rows.put(no_subscribe);
   EXPECT_EQ(kept(), (std::vector{no_subscribe, no_publish}));
@@ -65,20 +65,20 @@ TEST(AccessRows, AVerdictTakesThePlaceOfWhatWasSaidAboutItsAction) {
   rows.put(both);
   EXPECT_EQ(kept(), std::vector{both});
   rows.put(no_publish);
-  const RuleRow rest{.created_at = 4, .action = AclAction::subscribe, .allow = true};
+  const AclRow rest{.created_at = 4, .action = AclAction::subscribe, .allow = true};
   EXPECT_EQ(kept(), (std::vector{rest, no_publish})) << "the newest first";
 }
 
 /// They read ten bytes and leave the rest.
 TEST(AccessRows, NodesThatKnowOneVerdictForbidWhatIsForbidden) {
-  const auto seen = [](const RuleRow& first, const RuleRow& second) {
-    RuleRows rows(first);
+  const auto seen = [](const AclRow& first, const AclRow& second) {
+    AclRows rows(first);
     rows.put(second);
-    return RuleRows::decode(rows.encode().substr(0, 10))->all().at(0);
+    return AclRows::decode(rows.encode().substr(0, 10))->all().at(0);
   };
-  const RuleRow no_publish{.created_at = 1, .action = AclAction::publish, .allow = false};
-  const RuleRow no_subscribe{.created_at = 2, .action = AclAction::subscribe, .allow = false};
-  const RuleRow subscribe{.created_at = 3, .action = AclAction::subscribe, .allow = true};
+  const AclRow no_publish{.created_at = 1, .action = AclAction::publish, .allow = false};
+  const AclRow no_subscribe{.created_at = 2, .action = AclAction::subscribe, .allow = false};
+  const AclRow subscribe{.created_at = 3, .action = AclAction::subscribe, .allow = true};
   EXPECT_EQ(seen(no_publish, subscribe), no_publish);
   EXPECT_EQ(seen(subscribe, no_publish), no_publish);
   EXPECT_EQ(seen(no_publish, no_subscribe).action, AclAction::pubsub);
@@ -89,11 +89,11 @@ TEST(AccessRows, KeysTellTheirSubject) {
   EXPECT_EQ(Subject::from_key(ann.key()), ann);
   EXPECT_FALSE(Subject::from_key(""));
   EXPECT_FALSE(Subject::from_key("\x09x"));
-  const auto key = rule_from_key(rule_key(ann, "a/+/#"));
+  const auto key = acl_from_key(acl_key(ann, "a/+/#"));
   ASSERT_TRUE(key);
   EXPECT_EQ(key->subject, ann);
   EXPECT_EQ(key->topic, "a/+/#");
-  EXPECT_FALSE(rule_from_key("\x02"));
+  EXPECT_FALSE(acl_from_key("\x02"));
 }
 
 TEST(AccessRows, AnAddressHasOneText) {

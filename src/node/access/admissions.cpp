@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "node/access/turning_out.hpp"
+#include "node/access/revocation.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/bytes.hpp"
-#include "broker/rules/client_acl.hpp"
-#include "cluster/route_table.hpp"
+#include "broker/acl/client_acl.hpp"
+#include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
@@ -30,7 +30,7 @@ class AdmissionsTest : public ::testing::Test {
     void to_worker(WorkerIndex, ToWorker message) override {
       if (auto* admitted = std::get_if<Admitted>(&message)) answers.push_back(std::move(*admitted));
       if (auto* access = std::get_if<AccessChanged>(&message)) policy = access->policy;
-      if (auto* rules = std::get_if<RulesChanged>(&message)) changes = rules->changes;
+      if (auto* rules = std::get_if<AclChanged>(&message)) changes = rules->changes;
     }
     void dial(const std::string&) override {}
     void hang_up(const std::string&) override {}
@@ -48,7 +48,7 @@ class AdmissionsTest : public ::testing::Test {
     std::vector<std::pair<PasswordCheckId, std::string>> checks;
     std::vector<std::size_t> check_sizes;
     broker::AccessPolicy policy;
-    std::vector<RulesChanged::Rules> changes;
+    std::vector<AclChanged::Rules> changes;
   };
 
   AdmissionsTest() {
@@ -384,8 +384,8 @@ TEST_F(ScramTest, ABanHoldsForTheNameThatIsProven) {
 
 TEST_F(AdmissionsTest, ARuleForEachActionStandsBesideTheOther) {
   const Subject subject{SubjectKind::username, "ann"};
-  tables().put_rule(subject, "t/a", {.created_at = 1, .action = broker::AclAction::publish}, now);
-  tables().put_rule(subject, "t/a", {.created_at = 2, .action = broker::AclAction::subscribe}, now);
+  tables().put_acl_rule(subject, "t/a", {.created_at = 1, .action = broker::AclAction::publish}, now);
+  tables().put_acl_rule(subject, "t/a", {.created_at = 2, .action = broker::AclAction::subscribe}, now);
   end_turn();
   const broker::AclRulesPtr layers[] = {ports.changes.at(0).rules};
   const auto acl =
@@ -393,7 +393,7 @@ TEST_F(AdmissionsTest, ARuleForEachActionStandsBesideTheOther) {
   EXPECT_FALSE(acl->may_publish("t/a"));
   EXPECT_FALSE(acl->may_subscribe("t/a"));
   EXPECT_EQ(tables().rules(SubjectKind::username).size(), 2U);
-  EXPECT_TRUE(tables().remove_rule(subject, "t/a", now));
+  EXPECT_TRUE(tables().remove_acl_rule(subject, "t/a", now));
   EXPECT_TRUE(tables().rules(SubjectKind::username).empty());
 }
 
@@ -409,9 +409,9 @@ TEST_F(AdmissionsTest, RowsThatCannotBeReadShut) {
     w.u8(0xFF);
     control->load(StoreArea::rows, SharedTables::key_of(table, key), row);
   };
-  load(SharedTable::rules, rule_key(subject, "t/a"));
+  load(SharedTable::acl, acl_key(subject, "t/a"));
   ASSERT_EQ(tables().rules(SubjectKind::username).size(), 1U);
-  EXPECT_EQ(tables().rules(SubjectKind::username)[0].second, RuleRow{}) << "forbids both actions";
+  EXPECT_EQ(tables().rules(SubjectKind::username)[0].second, AclRow{}) << "forbids both actions";
   load(SharedTable::users, subject.key());
   ask(ann());
   ASSERT_EQ(ports.checks.size(), 1U) << "she is known";
@@ -426,21 +426,21 @@ TEST_F(AdmissionsTest, RowsThatCannotBeReadShut) {
 
 TEST_F(AdmissionsTest, WorkersHearOfRulesInTheOrderInWhichTheyAreAsked) {
   const Subject subject{SubjectKind::username, "ann"};
-  const RuleRow allow{.created_at = 1, .action = broker::AclAction::publish, .allow = true};
-  tables().put_rule(subject, "old", allow, now);
-  tables().put_rule(subject, "new", {.created_at = 2}, now);
-  tables().put_rule({SubjectKind::everybody, {}}, "all", allow, now);
+  const AclRow allow{.created_at = 1, .action = broker::AclAction::publish, .allow = true};
+  tables().put_acl_rule(subject, "old", allow, now);
+  tables().put_acl_rule(subject, "new", {.created_at = 2}, now);
+  tables().put_acl_rule({SubjectKind::everybody, {}}, "all", allow, now);
   end_turn();
   ASSERT_EQ(ports.changes.size(), 1U);
   EXPECT_EQ(ports.changes[0].name, "ann");
-  EXPECT_EQ(ports.changes[0].whom, broker::RulesFor::username);
+  EXPECT_EQ(ports.changes[0].whom, broker::AclSubject::username);
   ASSERT_EQ(ports.changes[0].rules->size(), 2U);
   EXPECT_EQ(ports.changes[0].rules->at(0).topics.at(0).filter, "new");
   EXPECT_EQ(ports.policy.everybody->at(0).topics.at(0).filter, "all");
   EXPECT_FALSE(ports.policy.ask) << "rules do not say who may come in";
-  tables().remove_rule(subject, "old", now);
-  tables().remove_rule(subject, "new", now);
-  EXPECT_FALSE(tables().remove_rule(subject, "new", now));
+  tables().remove_acl_rule(subject, "old", now);
+  tables().remove_acl_rule(subject, "new", now);
+  EXPECT_FALSE(tables().remove_acl_rule(subject, "new", now));
   end_turn();
   EXPECT_EQ(ports.changes.at(0).rules, nullptr);
   EXPECT_EQ(tables().rules(SubjectKind::username).size(), 0U);

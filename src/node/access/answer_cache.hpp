@@ -27,7 +27,7 @@ struct AnswerScope {
     const auto fits = [](const std::optional<std::size_t>& own, const std::string& name) {
       return name.empty() || !own || *own == hash(name);
     };
-    return (of_rules || !what.rules_only) && fits(client_id, what.client_id) && fits(username, what.username);
+    return (of_rules || !what.acl_only) && fits(client_id, what.client_id) && fits(username, what.username);
   }
 };
 

@@ -12,7 +12,7 @@
 
 #include "base/strong_id.hpp"
 #include "base/time.hpp"
-#include "broker/rules/rights.hpp"
+#include "broker/acl/rights.hpp"
 #include "mqtt/reason_code.hpp"
 
 namespace meshmq::node {

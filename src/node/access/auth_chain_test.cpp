@@ -223,7 +223,7 @@ TEST_F(AuthChainTest, RulesAreNeededForAllButSuperusers) {
   ask("stranger");
   answer(db, 4, AuthAnswer::with_rules({broker::AclRule::deny_the_rest()}));
   EXPECT_EQ(last.rights->layers.at(0).rules->size(), 1U);
-  EXPECT_EQ(last.rights->layers.at(1).kind, broker::RuleLayer::Kind::tables);
+  EXPECT_EQ(last.rights->layers.at(1).kind, broker::AclLayer::Kind::tables);
 }
 
 TEST_F(AuthChainTest, QuickDenyAsksNobodyAboutAClientWithoutUserName) {

@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/access/turning_out.hpp"
+#include "node/access/revocation.hpp"
 
 namespace meshmq::node {
 
 using About = AuthQuestion::About;
 using Says = AuthAnswer::Says;
+using broker::AclLayer;
 using broker::AdmissionPurpose;
-using broker::RuleLayer;
 using mqtt::ReasonCode;
 
 namespace {
@@ -65,7 +65,7 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
     plan_topics(members(zone().acl_order));
   } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
     outcome_.admission = plan_.proven.value_or(broker::Admission());
-    plan_rules();
+    plan_acl();
   } else if (zone().quick_deny && question_.username.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
                           .why = "it has no user name, and allow_anonymous is false_quick_deny"};
@@ -170,7 +170,7 @@ void AuthWalk::accept(AuthMember& member) {
              .until = answer.until,
              .mountpoint = answer.mountpoint};
   if (answer.mountpoint) question_.mountpoint = *answer.mountpoint;
-  if (answer.superuser || !member.is_asked(About::superuser) || !zone().enable_acl) return plan_rules();
+  if (answer.superuser || !member.is_asked(About::superuser) || !zone().enable_acl) return plan_acl();
   steps_.push_back({About::superuser, &member, member.gate.get()});
 }
 
@@ -181,28 +181,28 @@ void AuthWalk::decide_unknown() {
     return;
   }
   outcome_.admission.anonymous = true;
-  plan_rules();
+  plan_acl();
 }
 
 // ---------------------------------------------------------------- what the client may do
 
-void AuthWalk::plan_rules() {
+void AuthWalk::plan_acl() {
   // A superuser's will is checked like any other.
-  const bool needs_rules = zone().enable_acl && (!rights_.superuser || !plan_.request.topics.empty());
-  if (!needs_rules) return rights_.layers.push_back({});
+  const bool needs_acl = zone().enable_acl && (!rights_.superuser || !plan_.request.topics.empty());
+  if (!needs_acl) return rights_.layers.push_back({});
   const std::vector<AuthMember*> order = members(zone().acl_order);
   for (AuthMember* member : order) {
     if (!member->gate) rights_.layers.push_back({});
     if (member->name == outcome_.member && outcome_.answer.rules)
       rights_.layers.push_back(
-          {RuleLayer::Kind::given, member->number, outcome_.answer.rules, outcome_.answer.origin});
+          {AclLayer::Kind::given, member->number, outcome_.answer.rules, outcome_.answer.origin});
     if (member->is_asked(About::rules)) {
       steps_.push_back({About::rules, member, member->gate.get(), rights_.layers.size()});
-      rights_.layers.push_back({RuleLayer::Kind::fetched, member->number});
+      rights_.layers.push_back({AclLayer::Kind::fetched, member->number});
     }
     if (member->is_asked(About::topic)) {
       rights_.layers.push_back(
-          {RuleLayer::Kind::asked, member->number, nullptr,
+          {AclLayer::Kind::asked, member->number, nullptr,
            std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member->name, {}})});
     }
   }
@@ -231,7 +231,7 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   const TimePoint fresh_until = failed ? context_.now.mono + std::chrono::seconds(1) : good_until;
   if (step.about == About::superuser) {
     rights_.superuser = answer.says == Says::allow;
-    plan_rules();
+    plan_acl();
   } else if (step.about == About::rules) {
     rights_.layers[step.index].rules = answer.rules;
     rights_.layers[step.index].origin = answer.origin;
@@ -275,10 +275,10 @@ void AuthWalk::give_up() {
 }
 
 AuthOutcome AuthWalk::finish() {
-  const bool backends_speak =
-      rights_.reviewable ||
-      std::any_of(rights_.layers.begin(), rights_.layers.end(),
-                  [](const RuleLayer& layer) { return layer.kind != RuleLayer::Kind::tables; });
+  const bool backends_speak = rights_.reviewable || std::any_of(rights_.layers.begin(), rights_.layers.end(),
+                                                                [](const AclLayer& layer) {
+                                                                  return layer.kind != AclLayer::Kind::tables;
+                                                                });
   const bool is_wanted = backends_speak || plan_.request.purpose != AdmissionPurpose::connect;
   if (is_wanted && outcome_.admission.reason == ReasonCode::success)
     outcome_.admission.rights = std::make_shared<const broker::Rights>(std::move(rights_));

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/acl/rights.hpp"
 #include "broker/contract/admission.hpp"
-#include "broker/rules/rights.hpp"
 #include "node/access/auth_member.hpp"
 
 namespace meshmq::node {
@@ -60,7 +60,7 @@ class AuthWalk {
   void count(const Step& step, AuthAnswer::Says says) const;
   void accept(AuthMember& member);
   void decide_unknown();
-  void plan_rules();
+  void plan_acl();
   void plan_topics(const std::vector<AuthMember*>& order);
   void refuse(const AuthMember& member, const AuthAnswer& answer);
 

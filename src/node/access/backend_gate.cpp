@@ -143,7 +143,7 @@ Duration BackendGate::lifetime(const Query& query, const AuthAnswer& answer) con
   const AuthCacheSettings& cache = context_.config.auth_cache;
   Duration time = cache.ttl;
   if (scope_of(query.question).of_rules) {
-    time = cache.rules ? cache.rules_ttl : Duration();
+    time = cache.rules ? cache.acl_ttl : Duration();
   } else if (query.question.about == About::connect &&
              (answer.says == Says::deny || answer.says == Says::unknown)) {
     time = std::min(cache.ttl, cache.negative_ttl);

@@ -8,7 +8,7 @@
 #include "broker/channel/authorizing.hpp"
 #include "broker/channel/connecting.hpp"
 #include "broker/contract/admission_port.hpp"
-#include "node/access/turning_out.hpp"
+#include "node/access/revocation.hpp"
 #include "node/contract/worker_context.hpp"
 
 namespace meshmq::node {
@@ -39,12 +39,11 @@ class WorkerAccess final : public broker::AdmissionPort {
   }
   void handle(const AnswersForgotten& m, Now now) { worker_.broker.authorizing().forget(m.what, now); }
   void handle(AccessChanged& m, Now) { worker_.broker.access().set(std::move(m.policy)); }
-  void handle(RulesChanged& m, Now) {
-    for (auto& [whom, name, rules] : m.changes)
-      worker_.broker.access().set_rules(whom, name, std::move(rules));
+  void handle(AclChanged& m, Now) {
+    for (auto& [whom, name, rules] : m.changes) worker_.broker.access().set_acl(whom, name, std::move(rules));
   }
-  void handle(const ClientsUnwelcome& m, Now now) {
-    turn_out(worker_.broker.clients(), worker_.config, m, now);
+  void handle(const AccessRevoked& m, Now now) {
+    disconnect_revoked(worker_.broker.clients(), worker_.config, m, now);
   }
 
  private:

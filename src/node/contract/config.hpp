@@ -8,7 +8,7 @@
 
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
-#include "cluster/discovery.hpp"
+#include "cluster/discovery/discovery.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/watch_limits.hpp"
 #include "sasl/password_hash.hpp"
@@ -30,7 +30,7 @@ struct AuthCacheSettings {
   Duration negative_ttl = std::chrono::seconds(5);  ///< auth.cache.negative_ttl
   std::size_t entries_max = 100'000;                ///< auth.cache.max_entries
   bool rules = true;                                ///< enable_acl_cache
-  Duration rules_ttl = std::chrono::minutes(1);     ///< acl_cache_ttl
+  Duration acl_ttl = std::chrono::minutes(1);       ///< acl_cache_ttl
 };
 
 struct Config {

@@ -9,7 +9,7 @@
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/journal/journal_rows.hpp"
-#include "cluster/slot.hpp"
+#include "cluster/routing/slot.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::broker {
@@ -45,10 +45,10 @@ struct JournalBarrier {
 struct LongQueuesListed {
   broker::LongQueues queues;
 };
-/// Answer to AskForReceipts.
-struct AsksForReceipts {};
-/// Answer to SessionKeep.
-struct SessionKept {
+/// Answer to EnableWorkerAcks.
+struct WorkerAcksEnabled {};
+/// Answer to CommitSession.
+struct SessionCommitted {
   std::string node;
   std::uint64_t request = 0;
 };
@@ -58,8 +58,8 @@ struct SessionKept {
 struct JournalOpened {
   broker::RowNumber first_row = 0;
   bool restoring = false;  ///< no message may be routed here before RoutesRestored
-  std::vector<broker::JournalParcel> outbox{};
-  std::vector<broker::JournalParcel> late{};
+  std::vector<broker::JournalHint> handoff{};
+  std::vector<broker::JournalHint> late{};
 };
 struct SessionsReplayed {
   std::shared_ptr<std::vector<broker::ReplayedSession>> sessions;
@@ -68,63 +68,63 @@ struct SessionsReplayed {
 /// The routes of all sessions that were on disk are committed.
 struct RoutesRestored {};
 /// The node has met its cluster: what it was routing when it crashed is routed anew.
-struct ResumeIntake {
-  broker::JournalIntake intake;  ///< row 0: it comes from a copy
+struct ResumeInboundQos2 {
+  broker::InboundQos2Record qos2_record;  ///< row 0: it comes from a copy
 };
 struct JournalWritten {
   broker::BatchNumber batch = 0;
 };
-/// The node has durable sessions, or none any more: see Receipts.
-struct AskForReceipts {
+/// The node has durable sessions, or none any more: see WorkerAcks.
+struct EnableWorkerAcks {
   bool on = false;
 };
-/// Members whose routes this process does not know yet: see Outbox.
+/// Members whose routes this process does not know yet: see HintedHandoff.
 struct UnmetMembers {
   std::vector<std::string> nodes;
 };
 /// The old home of a session wants to hear when the disk has all that came from there.
-struct SessionKeep {
+struct CommitSession {
   std::string client_id;
-  SessionKept answer;
+  SessionCommitted answer;
 };
 /// The new home of a session has said so.
-struct SessionKeptElsewhere {
+struct SessionCommittedElsewhere {
   std::string client_id;
 };
 
 /// A session from the copy of another node's journal; answered by SessionImported.
-struct SessionWoken {
+struct SessionPromoted {
   std::string client_id;
   std::shared_ptr<broker::ReplayedSession> session;
   bool newer = false;  ///< than what is here
 };
 /// Messages that the home of such a copy kept for other nodes.
-struct LateInherited {
-  std::vector<broker::JournalParcel> parcels;
+struct HintsInherited {
+  std::vector<broker::JournalHint> envelopes;
 };
 /// The sessions that came from this node's disk have woken elsewhere.
-struct GiveUpRestored {};
-/// See Dispatcher::expect_twice().
-struct ExpectTwice {
+struct DiscardRestored {};
+/// See Dispatcher::expect_duplicates().
+struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;
 };
-/// See LateMessages::expect_stragglers().
+/// See HintReplay::expect_stragglers().
 struct ExpectStragglers {};
-/// What is known of where the cluster's durable sessions are: see LateMessages.
-struct Whereabouts {
+/// What is known of where the cluster's durable sessions are: see HintReplay.
+struct SessionPlacement {
   bool any_durable = false;
-  bool complete = true;                   ///< every session is on a node that runs, and its routes are here
-  std::vector<std::string> unsure{};      ///< nodes whose routes may lack those of their sessions
-  std::vector<std::string> unheard{};     ///< nodes whose new routes do not come here: see PartialCuts
-  std::vector<std::string> missing{};     ///< nodes whose sessions are not running anywhere
-  std::vector<std::string> woken{};       ///< nodes whose sessions run elsewhere
-  std::vector<cluster::Slot> audience{};  ///< running nodes that know late messages
-  std::vector<std::string> keepers{};     ///< of this node's copies
+  bool complete = true;                     ///< every session is on a node that runs, and its routes are here
+  std::vector<std::string> stale_routes{};  ///< nodes whose routes may lack those of their sessions
+  std::vector<std::string> partitioned{};  ///< nodes whose new routes do not come here: see PartialPartitions
+  std::vector<std::string> missing{};      ///< nodes whose sessions are not running anywhere
+  std::vector<std::string> promoted{};     ///< nodes whose sessions run elsewhere
+  std::vector<cluster::Slot> replay_targets{};  ///< running nodes that know late messages
+  std::vector<std::string> replica_nodes{};     ///< of this node's copies
 
-  friend bool operator==(const Whereabouts&, const Whereabouts&) = default;
+  friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };
-struct WhereaboutsChanged {
-  std::shared_ptr<const Whereabouts> now;
+struct PlacementChanged {
+  std::shared_ptr<const SessionPlacement> now;
 };
 struct ListLongQueues {
   std::size_t bytes_min = 0;

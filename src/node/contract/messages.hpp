@@ -13,6 +13,7 @@
 
 #include "base/histogram.hpp"
 #include "base/strong_id.hpp"
+#include "broker/acl/access_policy.hpp"
 #include "broker/contract/admission.hpp"
 #include "broker/contract/client_info.hpp"
 #include "broker/contract/flapping.hpp"
@@ -24,10 +25,9 @@
 #include "broker/explain.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
-#include "broker/rules/access_policy.hpp"
 #include "broker/session/moving.hpp"
-#include "cluster/shared_rows.hpp"
-#include "cluster/slot.hpp"
+#include "cluster/contract/shared_rows.hpp"
+#include "cluster/routing/slot.hpp"
 #include "mqtt/message.hpp"
 #include "node/contract/journal_messages.hpp"
 
@@ -160,7 +160,7 @@ struct SessionReleased {
 /// Answer to SessionExport; no image: there is no session any more.
 struct SessionExported {
   std::string client_id;
-  std::optional<std::string> image;
+  std::optional<std::string> snapshot;
   bool durable = false;
 };
 /// A session has arrived: what was released before was an older one.
@@ -177,7 +177,7 @@ struct SessionAdopted {
 };
 // --- what is under way: Fences
 /// All fences of a node have come to this worker.
-struct FencePassed {
+struct FlushBarrierPassed {
   std::string node;
   std::uint64_t round = 0;
 };
@@ -199,15 +199,15 @@ struct SentAway {
   std::size_t connections = 0;  ///< that are left
   std::size_t sessions = 0;
 };
-// --- the end of a node and its next beginning: CleanStop, SessionKeeper
+// --- the end of a node and its next beginning: CleanStop, ShutdownSnapshots
 /// Answer to ShutDown: all connections are closed.
 struct ClientsGone {
   WorkerIndex worker;
 };
-/// Answer to SessionsRest; none: there are no more.
-struct SessionsRested {
+/// Answer to SnapshotSessions; none: there are no more.
+struct SessionsSnapshotted {
   WorkerIndex worker;
-  std::vector<broker::RestingSession> sessions;
+  std::vector<broker::SessionSnapshot> sessions;
 };
 /// Answer to RestoreEnd.
 struct SessionsRestored {
@@ -222,10 +222,10 @@ using ToControl =
     std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
                  RetainRequest, DelayRequest, std::unique_ptr<QueryReply>, std::unique_ptr<AdmitRequest>,
                  AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered,
-                 SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted, FencePassed,
-                 WillLeft, WillDropped, SentAway, ClientsGone, SessionsRested, SessionsRestored,
-                 JournalChanges, JournalStored, AsksForReceipts, SessionKept, JournalRead, PageTurn,
-                 JournalBarrier, LongQueuesListed, QuotaUsed>;
+                 SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted,
+                 FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone, SessionsSnapshotted,
+                 SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted,
+                 JournalRead, PageTurn, JournalBarrier, LongQueuesListed, QuotaUsed>;
 // Every message takes the room of the largest, so large ones travel behind a pointer.
 static_assert(sizeof(ToControl) <= 128);
 
@@ -277,16 +277,16 @@ struct AccessChanged {
   broker::AccessPolicy policy;
 };
 /// Rules for single clients that have changed.
-struct RulesChanged {
+struct AclChanged {
   struct Rules {
-    broker::RulesFor whom = broker::RulesFor::client_id;
+    broker::AclSubject whom = broker::AclSubject::client_id;
     std::string name;
     broker::AclRulesPtr rules;  ///< nullptr: there are none
   };
   std::vector<Rules> changes;
 };
 /// Whoever is connected as one of these may not stay.
-struct ClientsUnwelcome {
+struct AccessRevoked {
   using Names = std::set<std::string, std::less<>>;
   mqtt::ReasonCode reason = mqtt::ReasonCode::banned;
   Names client_ids{};
@@ -367,7 +367,7 @@ struct SessionExport {
 };
 struct SessionImport {
   std::string client_id;
-  std::string image;
+  std::string snapshot;
   bool newer = false;          ///< than what is here
   WallMillis clock_ahead = 0;  ///< of this node, compared with the one that made the image
 };
@@ -392,31 +392,30 @@ struct SessionTakeBack {
 };
 // --- what is under way: Fences
 /// Behind all messages for that node; a slot of this node's own workers: for all of them.
-struct SendFence {
+struct SendFlushBarrier {
   Slot slot;
   std::uint64_t round = 0;
 };
 /// Give up to `count` more sessions for the disk; from the first time on nothing else is done.
-struct SessionsRest {
+struct SnapshotSessions {
   std::size_t count = 0;
 };
 /// A session that was on disk.
 struct SessionRestore {
   std::string client_id;
-  std::string image;
+  std::string snapshot;
   Duration grace{0};  ///< what was over meanwhile ends no sooner than in this time
 };
 /// These were all.
 struct RestoreEnd {};
-using ToWorker =
-    std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
-                 MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, RulesChanged,
-                 ClientsUnwelcome, AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway,
-                 ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
-                 SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFence, SessionsRest,
-                 SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored, ResumeIntake,
-                 JournalWritten, AskForReceipts, UnmetMembers, SessionKeep, SessionKeptElsewhere, PageTurn,
-                 JournalBarrier, SessionWoken, LateInherited, GiveUpRestored, ExpectTwice, ExpectStragglers,
-                 WhereaboutsChanged, ListLongQueues, FullQueues, QuotaUsed>;
+using ToWorker = std::variant<
+    SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
+    ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked, AnswersForgotten,
+    Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
+    SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack,
+    SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed,
+    RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
+    SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored,
+    ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, FullQueues, QuotaUsed>;
 
 }  // namespace meshmq::node

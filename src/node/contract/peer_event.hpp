@@ -5,8 +5,8 @@
 #include <string>
 #include <variant>
 
-#include "cluster/link_error.hpp"
-#include "cluster/slot.hpp"
+#include "cluster/contract/link_error.hpp"
+#include "cluster/routing/slot.hpp"
 
 namespace meshmq::node {
 

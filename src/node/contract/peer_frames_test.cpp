@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "cluster/tables.hpp"
+#include "cluster/contract/tables.hpp"
 
 namespace meshmq::node {
 namespace {
@@ -29,7 +29,7 @@ TEST(PeerFrames, KeepTheNumbersOfEarlierVersions) {
   EXPECT_EQ(static_cast<int>(PeerFrame::reply), 33);
   EXPECT_EQ(static_cast<int>(PeerFrame::settled), 50);
   EXPECT_EQ(static_cast<int>(PeerFrame::load), 57);
-  EXPECT_EQ(static_cast<int>(PeerFrame::fence), 64);
+  EXPECT_EQ(static_cast<int>(PeerFrame::flush_barrier), 64);
   EXPECT_EQ(static_cast<int>(PeerFrame::quarantine), 72);
 }
 

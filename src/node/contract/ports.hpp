@@ -10,11 +10,11 @@
 #include "base/gathered.hpp"
 #include "base/result.hpp"
 #include "base/strong_id.hpp"
-#include "cluster/link_error.hpp"
-#include "cluster/ports.hpp"
-#include "cluster/verify_report.hpp"
+#include "cluster/contract/link_error.hpp"
+#include "cluster/contract/ports.hpp"
+#include "cluster/contract/verify_report.hpp"
+#include "node/contract/envelope.hpp"
 #include "node/contract/messages.hpp"
-#include "node/contract/parcel.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::node {
@@ -32,7 +32,7 @@ class WorkerPorts {
   virtual ~WorkerPorts() = default;
   /// One copy for another worker of this node. Returns true if that mailbox is above its high watermark; the
   /// shell calls Worker::uncongested() when it has room again.
-  virtual bool to_worker(WorkerIndex worker, Parcel parcel) = 0;
+  virtual bool to_worker(WorkerIndex worker, Envelope envelope) = 0;
   virtual void to_control(ToControl message) = 0;
   /// Opens this worker's forwarding link to a node. Answered by Worker::link_up() or Worker::link_down().
   virtual void dial(Slot slot, const std::string& node) = 0;

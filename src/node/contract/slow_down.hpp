@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "mqtt/message.hpp"
-#include "node/contract/parcel.hpp"
+#include "node/contract/envelope.hpp"
 
 namespace meshmq::node {
 
@@ -12,11 +12,11 @@ namespace meshmq::node {
 /// not known it reaches nobody.
 inline constexpr std::string_view slow_down_topic{"$\0slow_down", 11};
 
-inline bool is_slow_down(const Parcel& parcel) {
-  return parcel.message->topic() == slow_down_topic;
+inline bool is_slow_down(const Envelope& envelope) {
+  return envelope.message->topic() == slow_down_topic;
 }
 
-inline Parcel make_slow_down(std::string_view client_id) {
+inline Envelope make_slow_down(std::string_view client_id) {
   return {mqtt::Message::make({.topic = slow_down_topic, .publisher = client_id})};
 }
 

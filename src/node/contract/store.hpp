@@ -13,9 +13,9 @@ namespace meshmq::node {
 /// Kinds of rows that the disk keeps apart. Numbered on disk.
 enum class StoreArea : std::uint8_t {
   rows = 0,      ///< of the last-writer-wins tables: DurableTables
-  sessions = 1,  ///< of clients, as images: SessionKeeper
+  sessions = 1,  ///< of clients, as images: ShutdownSnapshots
   journal = 3,   ///< of durable sessions, in a database of their own: JournalStore
-  copies = 4,    ///< of other nodes' journals, beside the own one: HeldCopies
+  replicas = 4,  ///< of other nodes' journals, beside the own one: ReplicaStore
 };
 
 /// One row written, or erased if there is no value.

@@ -1,7 +1,7 @@
 #include "node/exclusive/exclusive_rows.hpp"
 
 #include "base/bytes.hpp"
-#include "cluster/wire.hpp"
+#include "cluster/contract/wire.hpp"
 
 namespace meshmq::node {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
 #include "node/tables/plain_rows.hpp"
 
 namespace meshmq::node {

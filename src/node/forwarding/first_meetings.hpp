@@ -1,5 +1,5 @@
 #pragma once
-// The control thread's half of Outbox: which members this process has yet to meet.
+// The control thread's half of HintedHandoff: which members this process has yet to meet.
 
 #include <string>
 #include <vector>

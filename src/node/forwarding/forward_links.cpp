@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "base/hash.hpp"
-#include "node/contract/fence.hpp"
-#include "node/contract/parcel_wire.hpp"
+#include "node/contract/envelope_wire.hpp"
+#include "node/contract/flush_barrier.hpp"
 
 namespace meshmq::node {
 
@@ -17,12 +17,13 @@ namespace {
 constexpr WallMillis clock_step = 5000;
 
 /// Leaves of a parcel what has not come from this sender before. False: that is nothing.
-bool take_once(ForwardOrigin& origin, Parcel& parcel) {
-  const bool once = parcel.message->qos() != mqtt::QoS::at_most_once && parcel.ordinary();
-  if (!once || origin.take_id(parcel.message->id())) return true;
+bool take_once(ForwardOrigin& origin, Envelope& envelope) {
+  const bool once = envelope.message->qos() != mqtt::QoS::at_most_once && envelope.ordinary();
+  if (!once || origin.take_id(envelope.message->id())) return true;
   // Members of groups were picked anew, and nobody knows whether the first ones have it.
-  if (parcel.picks) parcel.picks = std::make_shared<const broker::PickList>(false, parcel.picks->picks());
-  return parcel.picks != nullptr;
+  if (envelope.picks)
+    envelope.picks = std::make_shared<const broker::PickList>(false, envelope.picks->picks());
+  return envelope.picks != nullptr;
 }
 
 }  // namespace
@@ -65,7 +66,7 @@ void ForwardLinks::hand_back(Outbound& out, Which&& which, std::vector<HandedBac
   out.sender.withdraw_shared([&](cluster::ForwardSender::Kept& kept, bool sent) {
     if (!which(kept, sent)) return;
     back.push_back({{kept.message, decode_picks(std::exchange(kept.picks, {}))}});
-    if (back.back().parcel.ordinary()) return;
+    if (back.back().envelope.ordinary()) return;
     back.back().token = std::exchange(kept.token, 0);
     kept.message = nullptr;
   });
@@ -106,8 +107,8 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
 
 // ---------------------------------------------------------------- outgoing
 
-Forwarded ForwardLinks::forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient) {
-  return forward(slot, parcel.message, encode_picks(parcel), token, now, patient);
+Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token, Now now, bool patient) {
+  return forward(slot, envelope.message, encode_picks(envelope), token, now, patient);
 }
 
 Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks,
@@ -136,7 +137,7 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
   return Forwarded::sent;
 }
 
-bool ForwardLinks::keep(Slot slot, const Parcel& parcel, Now now) {
+bool ForwardLinks::keep(Slot slot, const Envelope& envelope, Now now) {
   Outbound* out = outbound(slot);
   if (out == nullptr || out->sender.queued_bytes() >= config_.forward_keep_bytes) {
     ++counters_.dropped;
@@ -147,12 +148,12 @@ bool ForwardLinks::keep(Slot slot, const Parcel& parcel, Now now) {
     return false;
   }
   out->dirty = true;
-  out->sender.push_numbered(0, now, parcel.message);
+  out->sender.push_numbered(0, now, envelope.message);
   count_sent(*out);
   return true;
 }
 
-void ForwardLinks::tell(Slot slot, const Parcel& word) {
+void ForwardLinks::tell(Slot slot, const Envelope& word) {
   Outbound* out = outbound(slot);
   if (out == nullptr) return;
   out->dirty = true;
@@ -260,7 +261,7 @@ void ForwardLinks::link_accepted(LinkId link, const std::string& origin, std::ui
 }
 
 void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
-                                  std::vector<Parcel>& received, Now now) {
+                                  std::vector<Envelope>& received, Now now) {
   if (frame.sent_at != 0) {
     // Times of acceptance by our clock: expiry counts the same wherever a message is. Frames that were held
     // up make the difference look too large, none too small; much too large: a clock was put right.
@@ -280,7 +281,7 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
     }
     in.origin = &origins_[in.from];
     in.origin->greet(frame.hello.incarnation);
-    in.acknowledged = in.origin->kept_until();
+    in.acknowledged = in.origin->committed_until();
     send_frame(link, cluster::encode_forward_welcome(in.acknowledged));
     return;
   }
@@ -290,7 +291,7 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
   if (in.origin->last_seq() != before) in.delay.note_frame(frame.patient, now.mono);
 }
 
-void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Parcel>& received) {
+void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Envelope>& received) {
   if (in.slot == Slot()) {
     const auto known = std::find_if(outbound_.begin(), outbound_.end(),
                                     [&](const auto& item) { return item.second->node == in.from.first; });
@@ -305,28 +306,28 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
       continue;
     }
     if (bytes.empty()) continue;  // withdrawn
-    auto parcel =
-        decode_parcel(bytes, shared, in.clock_ahead.value_or(0), static_cast<std::uint16_t>(in.slot.value));
-    if (!parcel) {
-      log_.error("From {}: {}", in.from.first, parcel.error().message);
+    auto envelope =
+        decode_envelope(bytes, shared, in.clock_ahead.value_or(0), static_cast<std::uint16_t>(in.slot.value));
+    if (!envelope) {
+      log_.error("From {}: {}", in.from.first, envelope.error().message);
       ++counters_.dropped;
       continue;
     }
-    if (!take_once(origin, *parcel)) continue;
-    if (!is_fence(*parcel)) ++counters_.received;
-    received.push_back(std::move(*parcel));
+    if (!take_once(origin, *envelope)) continue;
+    if (!is_flush_barrier(*envelope)) ++counters_.received;
+    received.push_back(std::move(*envelope));
   }
 }
 
-void ForwardLinks::kept(std::uint64_t frame) {
+void ForwardLinks::committed(std::uint64_t frame) {
   for (auto& [from, origin] : origins_) {
-    if (origin.kept(frame)) return;
+    if (origin.committed(frame)) return;
   }
 }
 
 // ---------------------------------------------------------------- both
 
-void ForwardLinks::link_frame(LinkId link, std::string_view bytes, std::vector<Parcel>& received,
+void ForwardLinks::link_frame(LinkId link, std::string_view bytes, std::vector<Envelope>& received,
                               std::vector<Token>& confirmed, Now now) {
   const auto frame = cluster::decode_forward_frame(bytes);
   const auto out = outbound_by_link_.find(link);
@@ -363,7 +364,7 @@ void ForwardLinks::end_of_turn(Now now) {
     out->dirty = out->urgent = false;
   }
   for (auto& [link, in] : inbound_) {
-    if (in.origin != nullptr && (in.origin->kept_until() != in.acknowledged || in.resent))
+    if (in.origin != nullptr && (in.origin->committed_until() != in.acknowledged || in.resent))
       acknowledge(link, in, now);
   }
 }
@@ -376,7 +377,7 @@ void ForwardLinks::acknowledge(LinkId link, Inbound& in, Now now) {
   }
   in.delay.end();
   in.resent = false;
-  in.acknowledged = in.origin->kept_until();
+  in.acknowledged = in.origin->committed_until();
   send_frame(link, cluster::encode_forward_acknowledge(in.acknowledged));
 }
 

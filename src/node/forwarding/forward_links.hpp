@@ -15,9 +15,9 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "broker/explain.hpp"
-#include "cluster/forward.hpp"
+#include "cluster/forwarding/forward.hpp"
 #include "node/contract/config.hpp"
-#include "node/contract/parcel.hpp"
+#include "node/contract/envelope.hpp"
 #include "node/contract/ports.hpp"
 #include "node/contract/settle.hpp"
 #include "node/forwarding/ack_delay.hpp"
@@ -34,8 +34,8 @@ struct ForwardCounters {
 
 /// A message for shared groups that its destination has not acknowledged: somebody else is to get it.
 struct HandedBack {
-  Parcel parcel;    ///< the picks; its ordinary part stays with the link
-  Token token = 0;  ///< not 0: its wait is the owner's from now on
+  Envelope envelope;  ///< the picks; its ordinary part stays with the link
+  Token token = 0;    ///< not 0: its wait is the owner's from now on
 };
 
 /// What became of one copy.
@@ -63,14 +63,14 @@ class ForwardLinks {
 
   // --- outgoing
   /// `token` 0: nobody waits. `patient`: see AckDelay.
-  Forwarded forward(Slot slot, const Parcel& parcel, Token token, Now now, bool patient = false);
-  /// Forwards without a Parcel, whose reference costs two locked instructions. `picks`: encoded.
+  Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now, bool patient = false);
+  /// Forwards without a Envelope, whose reference costs two locked instructions. `picks`: encoded.
   Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
                     bool patient);
   /// Keeps a message of QoS 1 or 2 for a node that is away: it is sent when the node is back. False: dropped.
-  bool keep(Slot slot, const Parcel& parcel, Now now);
+  bool keep(Slot slot, const Envelope& envelope, Now now);
   /// A word to the node itself, behind everything that has been forwarded there. Lost with the link.
-  void tell(Slot slot, const Parcel& word);
+  void tell(Slot slot, const Envelope& word);
   /// Only of a node that has been up and is not gone.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
   /// True if a link has more waiting than `cluster.link_high_watermark` allows.
@@ -83,13 +83,13 @@ class ForwardLinks {
   void link_accepted(LinkId link, const std::string& origin, std::uint16_t origin_worker);
   /// Names the frame of messages that has come last.
   std::uint64_t last_frame() const { return last_frame_.number; }
-  /// One more message of that frame waits for the disk: it is not acknowledged before kept().
+  /// One more message of that frame waits for the disk: it is not acknowledged before committed().
   void await_disk() { last_frame_.origin->await_disk(last_frame_.number, last_frame_.seq_before); }
-  void kept(std::uint64_t frame);
+  void committed(std::uint64_t frame);
 
   // --- both
   /// Appends received messages to `received` and tokens that were confirmed to `confirmed`.
-  void link_frame(LinkId link, std::string_view frame, std::vector<Parcel>& received,
+  void link_frame(LinkId link, std::string_view frame, std::vector<Envelope>& received,
                   std::vector<Token>& confirmed, Now now);
   void link_down(LinkId link, Now now);
   void end_of_turn(Now now);
@@ -145,9 +145,9 @@ class ForwardLinks {
   void handle_outbound(Outbound& out, const cluster::ForwardFrame& frame, std::vector<Token>& confirmed,
                        Now now);
   void handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
-                      std::vector<Parcel>& received, Now now);
+                      std::vector<Envelope>& received, Now now);
   void acknowledge(LinkId link, Inbound& in, Now now);
-  void receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Parcel>& received);
+  void receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Envelope>& received);
 
   const Config& config_;
   WorkerIndex self_;

@@ -15,7 +15,7 @@ class ForwardLinksTest : public ::testing::Test {
  protected:
   class Ports final : public WorkerPorts {
    public:
-    bool to_worker(WorkerIndex, Parcel) override { return false; }
+    bool to_worker(WorkerIndex, Envelope) override { return false; }
     void to_control(ToControl) override {}
     void dial(Slot, const std::string&) override { ++dials; }
     std::size_t link_send(LinkId, Gathered frame) override {
@@ -74,7 +74,7 @@ class ForwardLinksTest : public ::testing::Test {
     while (!from.sent.empty()) {
       const std::string frame = from.sent.front();
       from.sent.pop_front();
-      std::vector<Parcel> messages;
+      std::vector<Envelope> messages;
       to.link_frame(LinkId(link), frame, messages, confirmed, now);
       for (const auto& m : messages) received += std::string(m.message->payload()) + " ";
     }
@@ -249,7 +249,7 @@ class SharedForwards : public ForwardLinksTest {
   std::string handed_back() {
     std::string result;
     for (const HandedBack& each : std::exchange(back, {})) {
-      result += std::string(each.parcel.message->payload()) + ":" + std::to_string(each.token) + " ";
+      result += std::string(each.envelope.message->payload()) + ":" + std::to_string(each.token) + " ";
     }
     return result;
   }
@@ -333,7 +333,7 @@ TEST_F(ForwardLinksTest, ANodeThatPartsStillKnowsWhatItHasReceived) {
 TEST_F(ForwardLinksTest, ALinkThatLiesAboutItsOriginIsClosed) {
   b.link_accepted(LinkId(5), "somebody@else", 0);
   cluster::ForwardSender sender({.incarnation = 1, .node = "a@h", .worker = 0}, std::chrono::seconds(1));
-  std::vector<Parcel> messages;
+  std::vector<Envelope> messages;
   b.link_frame(LinkId(5), sender.link_up(), messages, confirmed, now);
   EXPECT_EQ(ports_b.closes, 1);
   b.link_frame(LinkId(5), "nonsense", messages, confirmed, now);

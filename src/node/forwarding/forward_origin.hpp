@@ -21,7 +21,7 @@ class ForwardOrigin {
     if (incarnation == incarnation_) return;
     incarnation_ = incarnation;
     last_seq_ = 0;
-    for (auto& [frame, unkept] : unkept_) unkept.seq_before = 0;
+    for (auto& [frame, unkept] : uncommitted_) unkept.seq_before = 0;
     of_earlier_lives_.clear();
     recent_.for_each([this](std::uint64_t id) { of_earlier_lives_.insert(id); });
   }
@@ -43,29 +43,29 @@ class ForwardOrigin {
 
   /// One more message of the frame waits for the disk. Later frames have greater numbers.
   void await_disk(std::uint64_t frame, std::uint64_t seq_before) {
-    ++unkept_.try_emplace(frame, Unkept{seq_before, 0}).first->second.messages;
+    ++uncommitted_.try_emplace(frame, Uncommitted{seq_before, 0}).first->second.messages;
   }
   /// Frames of another sender are left alone: false.
-  bool kept(std::uint64_t frame) {
-    const auto it = unkept_.find(frame);
-    if (it == unkept_.end()) return false;
-    if (--it->second.messages == 0) unkept_.erase(it);
+  bool committed(std::uint64_t frame) {
+    const auto it = uncommitted_.find(frame);
+    if (it == uncommitted_.end()) return false;
+    if (--it->second.messages == 0) uncommitted_.erase(it);
     return true;
   }
   /// The sender may forget all messages up to this number.
-  std::uint64_t kept_until() const {
-    return unkept_.empty() ? last_seq_ : unkept_.begin()->second.seq_before;
+  std::uint64_t committed_until() const {
+    return uncommitted_.empty() ? last_seq_ : uncommitted_.begin()->second.seq_before;
   }
 
  private:
-  struct Unkept {
+  struct Uncommitted {
     std::uint64_t seq_before;
     std::size_t messages;
   };
 
   std::uint64_t incarnation_ = 0;
   std::uint64_t last_seq_ = 0;
-  std::map<std::uint64_t, Unkept> unkept_;
+  std::map<std::uint64_t, Uncommitted> uncommitted_;
   broker::Ring<std::uint64_t> recent_;
   std::unordered_set<std::uint64_t> of_earlier_lives_;
 };

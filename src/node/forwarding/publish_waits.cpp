@@ -24,12 +24,12 @@ void PublishWaits::retained(const Retained& m, Now now) {
   worker_.broker.publish_refused(broker::PublishToken(m.token), m.refusal, now);
 }
 
-void PublishWaits::wait_for_outbox(Token token, Now now) {
+void PublishWaits::wait_for_handoff(Token token, Now now) {
   journals_.wait_for(token, 1, now);
-  worker_.broker.journal().wait([this, token](Now) { kept(token); });
+  worker_.broker.journal().wait([this, token](Now) { committed(token); });
 }
 
-void PublishWaits::kept(Token token) {
+void PublishWaits::committed(Token token) {
   if (journals_.confirm(token)) conclude(token);
 }
 
@@ -37,7 +37,7 @@ void PublishWaits::give_up(Token token, Now now) {
   // Where the journal is late as well, its rule holds: MQTT 3 is not answered.
   if (unretained_.erase(token) != 0 && !journals_.waits(token))
     return worker_.broker.publish_refused(broker::PublishToken(token), broker::PublishRefusal::disk, now);
-  if (outbox_.save_overdue(now)) wait_for_outbox(token, now);
+  if (handoff_.save_overdue(now)) wait_for_handoff(token, now);
   conclude(token);
 }
 

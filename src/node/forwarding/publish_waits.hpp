@@ -6,7 +6,7 @@
 
 #include "node/contract/settle.hpp"
 #include "node/contract/worker_context.hpp"
-#include "node/forwarding/outbox.hpp"
+#include "node/forwarding/hinted_handoff.hpp"
 
 namespace meshmq::node {
 
@@ -14,9 +14,9 @@ namespace meshmq::node {
 /// stands in for the journal. Thread rule: one owner.
 class PublishWaits {
  public:
-  PublishWaits(const WorkerContext& worker, Outbox& outbox)
+  PublishWaits(const WorkerContext& worker, HintedHandoff& handoff)
       : worker_(worker),
-        outbox_(outbox),
+        handoff_(handoff),
         confirmations_(worker.config.forward_ack_wait),
         journals_(worker.config.forward_ack_wait) {}
 
@@ -33,8 +33,8 @@ class PublishWaits {
 
   /// Until kept() is called.
   void wait_for_sessions(Token token, Now now) { journals_.wait_for(token, 1, now); }
-  void wait_for_outbox(Token token, Now now);
-  void kept(Token token);
+  void wait_for_handoff(Token token, Now now);
+  void committed(Token token);
   void tick(Now now);
 
  private:
@@ -42,7 +42,7 @@ class PublishWaits {
   void give_up(Token token, Now now);
 
   const WorkerContext worker_;
-  Outbox& outbox_;
+  HintedHandoff& handoff_;
   Settling confirmations_;
   Settling journals_;
   std::unordered_set<Token> unretained_;

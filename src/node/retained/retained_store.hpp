@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
 #include "mqtt/message.hpp"
 #include "node/tables/deletion_marks.hpp"
 

@@ -23,12 +23,12 @@ void CleanStop::enter(Stage stage, Now now) {
   since_ = now.mono;
 }
 
-void CleanStop::handle(const SessionsRested& m, Now) {
+void CleanStop::handle(const SessionsSnapshotted& m, Now) {
   if (stage_ != Stage::sessions || m.worker.value != resting_) return;
   asked_ = false;
   if (m.sessions.empty()) ++resting_;
   handed_ += m.sessions.size();
-  for (const broker::RestingSession& session : m.sessions) keeper_.keep(session);
+  for (const broker::SessionSnapshot& session : m.sessions) keeper_.keep(session);
 }
 
 bool CleanStop::links_are_down() const {
@@ -39,18 +39,18 @@ bool CleanStop::links_are_down() const {
 
 bool CleanStop::ask_for_sessions(Now now) {
   if (resting_ == config_.workers) return true;
-  if (since_ + (asked_ ? worker_wait : disk_patience()) <= now.mono) return true;
+  if (since_ + (asked_ ? worker_wait : disk_timeout()) <= now.mono) return true;
   if (store_.idle()) kept_ += std::exchange(handed_, 0);
   // One batch at a time: the next one when the disk has this one.
   if (asked_ || !store_.idle()) return false;
   asked_ = true;
   since_ = now.mono;
-  ports_.to_worker(WorkerIndex(resting_), SessionsRest{sessions_per_batch});
+  ports_.to_worker(WorkerIndex(resting_), SnapshotSessions{sessions_per_batch});
   return false;
 }
 
 bool CleanStop::disk_is_done(Now now) const {
-  return (store_.idle() && journal_.writer().idle()) || since_ + disk_patience() <= now.mono;
+  return (store_.idle() && journal_.writer().idle()) || since_ + disk_timeout() <= now.mono;
 }
 
 void CleanStop::conclude() {

@@ -56,7 +56,7 @@ class CleanStop final : public ControlPart {
   bool over() const { return stage_ == Stage::over; }
   /// A worker's clients are gone.
   void handle(const ClientsGone& m, Now) { waiting_for_.erase(m.worker.value); }
-  void handle(const SessionsRested& m, Now now);
+  void handle(const SessionsSnapshotted& m, Now now);
   void write_rows(Now now) override;
 
  private:
@@ -69,7 +69,7 @@ class CleanStop final : public ControlPart {
   bool ask_for_sessions(Now now);
   bool disk_is_done(Now now) const;
   void conclude();
-  Duration disk_patience() const {
+  Duration disk_timeout() const {
     return store_.failing() || journal_.writer().failing() ? disk_wait : slow_disk_wait;
   }
 
@@ -77,7 +77,7 @@ class CleanStop final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;
-  SessionKeeper& keeper_;
+  ShutdownSnapshots& keeper_;
   JournalStore& journal_;
   StoreWriter& store_;
   const DiskWatch& disk_;

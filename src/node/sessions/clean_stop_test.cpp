@@ -33,12 +33,12 @@ class CleanStopTest : public ControlTest {
     turns(1);
   }
   /// This worker is asked, and has these; then it is asked once more.
-  void rests(std::uint16_t worker, std::vector<broker::RestingSession> sessions) {
+  void rests(std::uint16_t worker, std::vector<broker::SessionSnapshot> sessions) {
     write_to_disk();
     turns(1);
-    ASSERT_EQ(take<SessionsRest>(worker).size(), 1U);
+    ASSERT_EQ(take<SnapshotSessions>(worker).size(), 1U);
     const bool more = !sessions.empty();
-    control->handle(SessionsRested{WorkerIndex(worker), std::move(sessions)}, now);
+    control->handle(SessionsSnapshotted{WorkerIndex(worker), std::move(sessions)}, now);
     write_to_disk();
     turns(1);
     if (more) rests(worker, {});
@@ -77,7 +77,7 @@ TEST_F(CleanStopTest, ANodeThatIsAloneWritesItsSessionsDownAndFindsThem) {
   std::string restored;
   for (std::uint16_t i = 0; i < config.workers; ++i) {
     for (const SessionRestore& order : take<SessionRestore>(i)) {
-      restored += order.client_id + "=" + order.image + " ";
+      restored += order.client_id + "=" + order.snapshot + " ";
       EXPECT_EQ(order.grace, Duration(0)) << "there is nobody to meet";
     }
     EXPECT_EQ(take<RestoreEnd>(i).size(), 1U) << "behind them";
@@ -132,7 +132,7 @@ TEST_F(CleanStopTest, SessionsAreOfferedToARunningMember) {
     }
   }
   ASSERT_EQ(exports.size(), 1U);
-  EXPECT_EQ(exports[0].departure, broker::Departure::to_rest);
+  EXPECT_EQ(exports[0].departure, broker::Departure::offline);
   control->handle(SessionExported{"a", "image"}, now);
   send(wire::Adopted{7});
   later(std::chrono::milliseconds(300));
@@ -155,7 +155,7 @@ TEST_F(CleanStopTest, AnOfferThatNobodyTakesEndsOnDisk) {
   control->shut_down(now);
   clients_are_gone();
   later(std::chrono::seconds(4));
-  EXPECT_TRUE(take<SessionsRest>(0).empty());
+  EXPECT_TRUE(take<SnapshotSessions>(0).empty());
   later(std::chrono::seconds(2));
   control->link_down("b@h", LinkError::closed, "", now);
   turns(1);
@@ -181,8 +181,8 @@ TEST_F(CleanStopTest, ADiskThatRefusesCostsTheSessionsButNotTheEnd) {
   add_session(1, "b");
   control->shut_down(now);
   clients_are_gone();
-  ASSERT_EQ(take<SessionsRest>(0).size(), 1U);
-  control->handle(SessionsRested{WorkerIndex(0), {{"a", "image"}}}, now);
+  ASSERT_EQ(take<SnapshotSessions>(0).size(), 1U);
+  control->handle(SessionsSnapshotted{WorkerIndex(0), {{"a", "image"}}}, now);
   for (int i = 0; i < 20 && !control->stopped(); ++i) {
     turns(1);
     for (StoreBatch& batch : std::exchange(ports.batches, {})) {
@@ -200,8 +200,8 @@ TEST_F(CleanStopTest, OnlyWhatTheDiskHasCountsAsWrittenDown) {
   control->shut_down(now);
   clients_are_gone();
   rests(0, {{"a", "image"}});
-  ASSERT_EQ(take<SessionsRest>(1).size(), 1U);
-  control->handle(SessionsRested{WorkerIndex(1), {{"b", "image"}}}, now);
+  ASSERT_EQ(take<SnapshotSessions>(1).size(), 1U);
+  control->handle(SessionsSnapshotted{WorkerIndex(1), {{"b", "image"}}}, now);
   for (int i = 0; i < 20 && !control->stopped(); ++i) {
     turns(1);
     for (StoreBatch& batch : std::exchange(ports.batches, {})) {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/packed_map.hpp"
-#include "cluster/client_rows.hpp"
+#include "cluster/replication/client_rows.hpp"
 
 namespace meshmq::node {
 
@@ -20,10 +20,10 @@ using cluster::Slot;
 
 /// A session that wakes from a copy is a little older than its original, which wins if that still runs. Its
 /// stamp keeps the time, and has a writer from a range that hashes of names do not hit.
-inline RowStamp woken_stamp(RowStamp original, std::uint64_t chance) {
+inline RowStamp promoted_stamp(RowStamp original, std::uint64_t chance) {
   return {original.time, std::min(original.writer, std::uint64_t{1} << 40) - 1 - chance % (1U << 20)};
 }
-inline bool is_woken(RowStamp stamp) {
+inline bool is_promoted(RowStamp stamp) {
   return stamp.writer >> 39 == 1;
 }
 

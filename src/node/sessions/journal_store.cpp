@@ -38,9 +38,9 @@ bool JournalStore::load(std::string_view key, std::string_view value) {
   return read;
 }
 
-bool JournalStore::supersedes(std::string_view client_id, RowStamp image) {
+bool JournalStore::supersedes(std::string_view client_id, RowStamp snapshot) {
   const broker::ReplayedSession* own = replay_->find(client_id);
-  if (own != nullptr && image <= client_row_of(*own).stamp) return true;
+  if (own != nullptr && snapshot <= client_row_of(*own).stamp) return true;
   replay_->discard(client_id);
   return false;
 }
@@ -48,7 +48,7 @@ bool JournalStore::supersedes(std::string_view client_id, RowStamp image) {
 /// Any row of it may be missing, so it knows no better than its copy what was subscribed and what was got.
 void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   broker::Arrival& arrival = *replayed.session->arrival;
-  arrival.lineage.wake_from(config_.name);
+  arrival.former_owners.promote_from(config_.name);
   arrival.seen.clear();
   replayed.taken.clear();
   replayed.head_changed = true;
@@ -68,15 +68,15 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
     }
   }
   restore(std::move(replayed.sessions), grace);
-  ask_for_receipts(size() + sessions_.keeper().size() != 0);
+  enable_worker_acks(size() + sessions_.keeper().size() != 0);
   // What seems to belong to nobody may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();
   for (const std::string& key : replayed.garbage) writer_.erase(StoreArea::journal, key);
   if (replayed.stopped) erase(RowKind::stopped, 0);
-  for (const auto& [row, ids] : replayed.taken) remember_taken(row, ids, now);
+  for (const auto& [row, ids] : replayed.taken) remember_dedup_ids(row, ids, now);
   readers_ = std::move(replayed.readers);
   message_bytes_ = replayed.message_bytes;
-  intakes_ = std::move(replayed.intakes);
+  qos2_records_ = std::move(replayed.qos2_records);
   return size();
 }
 
@@ -87,8 +87,8 @@ void JournalStore::open_workers(broker::Replayed& replayed) {
   const bool restoring = !replayed.sessions.empty() || sessions_.keeper().size() != 0;
   for (std::uint16_t i = 0; i < workers; ++i) {
     JournalOpened opened{first + i, restoring};
-    const auto is_own = [&](const broker::JournalParcel& parcel) { return parcel.row % workers == i; };
-    std::ranges::copy_if(replayed.outbox, std::back_inserter(opened.outbox), is_own);
+    const auto is_own = [&](const broker::JournalHint& envelope) { return envelope.row % workers == i; };
+    std::ranges::copy_if(replayed.handoff, std::back_inserter(opened.handoff), is_own);
     std::ranges::copy_if(replayed.late, std::back_inserter(opened.late), is_own);
     ports_.to_worker(WorkerIndex(i), std::move(opened));
   }
@@ -120,15 +120,17 @@ void JournalStore::routes_restored() {
   if (ports_.journal_disk() != nullptr) tell_workers(ports_, config_.workers, RoutesRestored{});
 }
 
-void JournalStore::resume_intakes() {
-  for (const broker::JournalIntake& intake : std::exchange(intakes_, {})) {
-    ports_.to_worker(broker::home_worker(intake.message->publisher(), config_.workers), ResumeIntake{intake});
+void JournalStore::resume_qos2_records() {
+  for (const broker::InboundQos2Record& qos2_record : std::exchange(qos2_records_, {})) {
+    ports_.to_worker(broker::home_worker(qos2_record.message->publisher(), config_.workers),
+                     ResumeInboundQos2{qos2_record});
   }
 }
 
-void JournalStore::give_up_restored() {
-  for (const broker::JournalIntake& intake : std::exchange(intakes_, {})) erase(RowKind::intake, intake.row);
-  tell_workers(ports_, config_.workers, GiveUpRestored{});
+void JournalStore::discard_restored() {
+  for (const broker::InboundQos2Record& qos2_record : std::exchange(qos2_records_, {}))
+    erase(RowKind::qos2_record, qos2_record.row);
+  tell_workers(ports_, config_.workers, DiscardRestored{});
 }
 
 void JournalStore::note_stop() {
@@ -159,7 +161,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
   }
   for (broker::JournalBatch::Head& head : changes.heads) {
     write_head(head);
-    if (sessions_.keeper().has(head.client_id)) batch.imaged.push_back(head.client_id);
+    if (sessions_.keeper().has(head.client_id)) batch.saved.push_back(head.client_id);
   }
   for (const auto& [message, readers] : changes.readers) readers_.set(message, readers);
   message_bytes_ += changes.message_bytes;
@@ -169,15 +171,15 @@ void JournalStore::handle(JournalChanges& m, Now now) {
     erase(RowKind::message, message.row);
     message_bytes_ -= message.bytes;
   }
-  if (changes.taken_row != 0) remember_taken(changes.taken_row, changes.taken_count, now);
+  if (changes.dedup_row != 0) remember_dedup_ids(changes.dedup_row, changes.dedup_count, now);
   sizes_[m.worker.value] = changes.sessions;
-  if (changes.sessions != 0) ask_for_receipts(true);
+  if (changes.sessions != 0) enable_worker_acks(true);
   batch.change = writer_.last();
   batches_.push_back(std::move(batch));
 }
 
 void JournalStore::store(StoreBatch batch) {
-  feed_->writing(batch);
+  replication_->writing(batch);
   ports_.journal_disk()->store(std::move(batch));
 }
 
@@ -202,29 +204,29 @@ void JournalStore::handle(PageTurn& m, Now) {
 void JournalStore::handle(JournalStored& m, Now now) {
   disk_.stored(m.outcome, now);
   writer_.stored(std::move(m.outcome), now);
-  if (!writer_.failing()) feed_->written(now);
+  if (!writer_.failing()) replication_->written(now);
 }
 
 bool JournalStore::answer_waiting(Now now) {
   writer_.end_of_turn(now);
   // A SUBACK waits for its batch: behind it no worker acknowledges a message without asking the others.
   if (unaware_workers_ != 0) return false;
-  for (; !batches_.empty() && batches_.front().change <= feed_->kept(); batches_.pop_front()) {
+  for (; !batches_.empty() && batches_.front().change <= replication_->committed(); batches_.pop_front()) {
     const Batch& batch = batches_.front();
     keeping_times_.add_ms((now.mono - batch.since).count());
-    for (const std::string& client_id : batch.imaged) sessions_.keeper().changed(client_id);
+    for (const std::string& client_id : batch.saved) sessions_.keeper().changed(client_id);
     ports_.to_worker(batch.worker, JournalWritten{batch.number});
   }
   return false;
 }
 
-void JournalStore::ask_for_receipts(bool on) {
-  if (std::exchange(receipts_, on) == on) return;
+void JournalStore::enable_worker_acks(bool on) {
+  if (std::exchange(worker_acks_, on) == on) return;
   if (on) unaware_workers_ += config_.workers;
-  tell_workers(ports_, config_.workers, AskForReceipts{on});
+  tell_workers(ports_, config_.workers, EnableWorkerAcks{on});
 }
 
-void JournalStore::remember_taken(broker::RowNumber row, std::size_t ids, Now now) {
+void JournalStore::remember_dedup_ids(broker::RowNumber row, std::size_t ids, Now now) {
   taken_.push_back({row, ids, now.mono});
   taken_ids_ += ids;
 }
@@ -232,14 +234,14 @@ void JournalStore::remember_taken(broker::RowNumber row, std::size_t ids, Now no
 void JournalStore::tick(Now now) {
   disk_.tick(now);
   reads_.tick(now);
-  if (size() + sessions_.keeper().size() == 0) ask_for_receipts(false);
-  if (!cluster_.everybody_runs() || !intakes_.empty() || writer_.failing()) incomplete_at_ = now.mono;
+  if (size() + sessions_.keeper().size() == 0) enable_worker_acks(false);
+  if (!cluster_.everybody_runs() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
   for (; !taken_.empty(); taken_.pop_front()) {
     const Taken& oldest = taken_.front();
     if (taken_ids_ <= taken_max &&
-        std::max(oldest.since, incomplete_at_) + broker::SessionJournal::taken_wait > now.mono)
+        std::max(oldest.since, incomplete_at_) + broker::SessionJournal::dedup_retention > now.mono)
       return;
-    erase(RowKind::taken, oldest.row);
+    erase(RowKind::dedup, oldest.row);
     taken_ids_ -= oldest.ids;
   }
 }

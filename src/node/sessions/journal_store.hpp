@@ -25,14 +25,14 @@ namespace meshmq::node {
 ClientRow client_row_of(const broker::ReplayedSession& replayed);
 
 /// The way of a journal's changes to its copies.
-class JournalFeed {
+class JournalReplication {
  public:
-  virtual ~JournalFeed() = default;
+  virtual ~JournalReplication() = default;
   /// The batch goes to the disk, and may get more rows.
   virtual void writing(StoreBatch& batch) = 0;
   virtual void written(Now now) = 0;
   /// The newest change, as StoreWriter counts, that disk and copies have.
-  virtual std::uint64_t kept() const = 0;
+  virtual std::uint64_t committed() const = 0;
 };
 
 /// Workers' batches become one write, and each worker hears when its own is kept. At a start the
@@ -50,16 +50,16 @@ class JournalStore final : public ControlPart, private StorePort {
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   /// Whether the journal has this session, and none that is older than an image with this stamp. If not, it
   /// gives its own up.
-  bool supersedes(std::string_view client_id, RowStamp image);
+  bool supersedes(std::string_view client_id, RowStamp snapshot);
   /// Returns how many sessions have come back. `grace`: as in SessionRestore.
   std::size_t loaded(bool damaged, Duration grace, Now now);
   void routes_restored();
   /// The node has met its cluster.
-  void resume_intakes();
+  void resume_qos2_records();
   /// What came from the disk has woken elsewhere.
-  void give_up_restored();
+  void discard_restored();
 
-  void set_feed(JournalFeed& feed) { feed_ = &feed; }
+  void set_replication(JournalReplication& feed) { replication_ = &feed; }
   /// Calls `passed` when all that the workers have been given so far is kept.
   void await_workers(std::function<void(Now)> passed);
   void handle(const JournalBarrier& m, Now now);
@@ -67,7 +67,7 @@ class JournalStore final : public ControlPart, private StorePort {
   void handle(PageTurn& m, Now now);
   void handle(JournalChanges& m, Now now);
   void handle(JournalStored& m, Now now);
-  void handle(const AsksForReceipts&, Now) { --unaware_workers_; }
+  void handle(const WorkerAcksEnabled&, Now) { --unaware_workers_; }
   void tick(Now now) override;
   bool answer_waiting(Now now) override;
 
@@ -89,8 +89,8 @@ class JournalStore final : public ControlPart, private StorePort {
     WorkerIndex worker;
     broker::BatchNumber number = 0;
     TimePoint since{};
-    std::uint64_t change = 0;           ///< its last one
-    std::vector<std::string> imaged{};  ///< client ids whose images it replaces
+    std::uint64_t change = 0;          ///< its last one
+    std::vector<std::string> saved{};  ///< client ids whose images it replaces
   };
   struct Taken {
     broker::RowNumber row = 0;
@@ -104,8 +104,8 @@ class JournalStore final : public ControlPart, private StorePort {
   void restore(std::vector<broker::ReplayedSession> sessions, Duration grace);
   void write_head(broker::JournalBatch::Head& head);
   void erase(broker::RowKind kind, broker::RowNumber row);
-  void remember_taken(broker::RowNumber row, std::size_t ids, Now now);
-  void ask_for_receipts(bool on);
+  void remember_dedup_ids(broker::RowNumber row, std::size_t ids, Now now);
+  void enable_worker_acks(bool on);
 
   const Config& config_;
   ControlPorts& ports_;
@@ -114,7 +114,7 @@ class JournalStore final : public ControlPart, private StorePort {
   StoreWriter writer_;
   DiskWatch disk_;
   JournalReads reads_;
-  JournalFeed* feed_ = nullptr;
+  JournalReplication* replication_ = nullptr;
   std::deque<Batch> batches_;
   /// Barriers by number: how many workers have not passed, and who waits.
   std::map<std::uint64_t, std::pair<std::uint16_t, std::function<void(Now)>>> barriers_;
@@ -124,13 +124,13 @@ class JournalStore final : public ControlPart, private StorePort {
   Histogram keeping_times_;
   std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>();
   bool readable_ = true;
-  std::vector<broker::JournalIntake> intakes_;  ///< until the cluster is met
+  std::vector<broker::InboundQos2Record> qos2_records_;  ///< until the cluster is met
   broker::MessageReaders readers_;
   std::deque<Taken> taken_;
   std::size_t taken_ids_ = 0;
   TimePoint incomplete_at_{};       ///< when a member was last out of reach
   std::vector<std::size_t> sizes_;  ///< durable sessions of each worker
-  bool receipts_ = false;
+  bool worker_acks_ = false;
   std::size_t unaware_workers_ = 0;  ///< that do not ask for receipts yet
 };
 

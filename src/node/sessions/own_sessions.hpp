@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/packed_map.hpp"
-#include "cluster/client_rows.hpp"
+#include "cluster/replication/client_rows.hpp"
 
 namespace meshmq::node {
 

@@ -40,9 +40,10 @@ void SessionMoves::handle(const std::string& node, const wire::TakeOver& f, Now 
   const bool rests = offered != offered_.end() && offered->second == node;
   if (offered != offered_.end()) offered_.erase(offered);
   // A node that knows no copies takes the original's clean start for the end of the woken session.
-  const std::uint64_t begun = own->stamp.time + (is_woken(own->stamp) && !ports_.knows_lineage(node) ? 1 : 0);
+  const std::uint64_t begun =
+      own->stamp.time + (is_promoted(own->stamp) && !ports_.supports_former_owners(node) ? 1 : 0);
   const bool ends = f.clean_start && (f.void_before == 0 || begun < f.void_before);
-  const auto departure = rests ? broker::Departure::to_rest : broker::Departure::to_client;
+  const auto departure = rests ? broker::Departure::offline : broker::Departure::to_client;
   const Phase phase = !ends && is_behind(f.client_id, now) ? Phase::waiting : Phase::asked;
   exports_[f.client_id] = {node, f.request, departure, phase, now.mono, {}};
   exported_to_[{node, f.request}] = f.client_id;
@@ -73,23 +74,23 @@ void SessionMoves::call_off(Exports::iterator it) {
 void SessionMoves::handle(SessionExported& m, Now now) {
   const auto it = exports_.find(m.client_id);
   if (it == exports_.end() || it->second.has_left()) {
-    if (m.image) take_back(m.client_id);
+    if (m.snapshot) take_back(m.client_id);
     return;
   }
   Export& out = it->second;
   const auto queue = std::exchange(out.queue, {});
-  if (!m.image) unregister_session(m.client_id);
-  if (out.phase == Phase::asked && m.image && send_image(out, *m.image)) {
+  if (!m.snapshot) unregister_session(m.client_id);
+  if (out.phase == Phase::asked && m.snapshot && send_snapshot(out, *m.snapshot)) {
     out.phase = Phase::sent;
-    out.awaits_kept = m.durable && ports_.says_kept(out.node);
+    out.awaits_commit = m.durable && ports_.confirms_commits(out.node);
     out.since = now.mono;
     for (const auto& [node, take_over] : queue) handle(node, take_over, now);
     return;
   }
-  if (out.phase == Phase::asked && !m.image) answer(out.node, out.request, Outcome::none);
+  if (out.phase == Phase::asked && !m.snapshot) answer(out.node, out.request, Outcome::none);
   exported_to_.erase({out.node, out.request});
   exports_.erase(it);
-  if (m.image) take_back(m.client_id);
+  if (m.snapshot) take_back(m.client_id);
   for (const auto& [node, take_over] : queue) handle(node, take_over, now);
   const auto claim = claims_.find(m.client_id);
   if (claim == claims_.end()) return;
@@ -97,14 +98,15 @@ void SessionMoves::handle(SessionExported& m, Now now) {
   if (!claim->second.pending()) go_on(claim, now);
 }
 
-bool SessionMoves::send_image(const Export& out, std::string_view image) {
-  if (!ports_.knows_lineage(out.node)) image = broker::without_lineage(image);
+bool SessionMoves::send_snapshot(const Export& out, std::string_view snapshot) {
+  if (!ports_.supports_former_owners(out.node)) snapshot = broker::without_former_owners(snapshot);
   bool sent = true;
   do {
-    const std::string_view part = image.substr(0, image_part_bytes);
-    image.remove_prefix(part.size());
-    sent = ports_.send_to_peer(out.node, encode(wire::Image{out.request, image.empty(), std::string(part)}));
-  } while (sent && !image.empty());
+    const std::string_view part = snapshot.substr(0, snapshot_part_bytes);
+    snapshot.remove_prefix(part.size());
+    sent =
+        ports_.send_to_peer(out.node, encode(wire::Image{out.request, snapshot.empty(), std::string(part)}));
+  } while (sent && !snapshot.empty());
   return sent;
 }
 
@@ -127,12 +129,12 @@ void SessionMoves::handle(const std::string& node, const wire::Adopted& f, Now n
   if (it == exports_.end() || it->second.phase != Phase::sent) return;
   it->second.phase = Phase::adopted;
   it->second.since = now.mono;
-  unsettled_.emplace_back(ports_.ask_for_fence(), Source{node, f.request});
-  if (it->second.awaits_kept) it->second.fence = unsettled_.back().first;
+  unsettled_.emplace_back(ports_.request_flush_barrier(), Source{node, f.request});
+  if (it->second.awaits_commit) it->second.flush_barrier = unsettled_.back().first;
 }
 
-void SessionMoves::fence_passed(std::uint64_t round) {
-  fence_passed_ = round;
+void SessionMoves::flush_barrier_passed(std::uint64_t round) {
+  passed_barrier_ = round;
   while (!unsettled_.empty() && unsettled_.front().first <= round) {
     const auto [node, request] = unsettled_.front().second;
     unsettled_.pop_front();
@@ -146,10 +148,10 @@ void SessionMoves::settle(Export& out) {
   (void)ports_.send_to_peer(out.node, encode(wire::CaughtUp{out.request}));
 }
 
-void SessionMoves::handle(const std::string& node, const wire::Kept& f, Now) {
+void SessionMoves::handle(const std::string& node, const wire::Committed& f, Now) {
   const auto it = export_of(node, f.request);
-  if (it == exports_.end() || !std::exchange(it->second.awaits_kept, false)) return;
-  ports_.to_home(it->first, SessionKeptElsewhere{it->first});
+  if (it == exports_.end() || !std::exchange(it->second.awaits_commit, false)) return;
+  ports_.to_home(it->first, SessionCommittedElsewhere{it->first});
 }
 
 void SessionMoves::handle(const std::string& node, const wire::Refused& f, Now) {
@@ -170,9 +172,9 @@ void SessionMoves::take_back(const std::string& client_id) {
   ports_.to_home(client_id, SessionTakeBack{client_id, arrivals_.contains(client_id)});
 }
 
-void SessionMoves::end_export(Exports::iterator it, bool tell_new_home) {
+void SessionMoves::end_export(Exports::iterator it, bool tell_new_owner) {
   const std::string client_id = it->first;
-  if (tell_new_home) (void)ports_.send_to_peer(it->second.node, encode(wire::Over{it->second.request}));
+  if (tell_new_owner) (void)ports_.send_to_peer(it->second.node, encode(wire::Over{it->second.request}));
   exported_to_.erase({it->second.node, it->second.request});
   exports_.erase(it);
   ports_.to_home(client_id, SessionLeavingOver{client_id});
@@ -186,7 +188,7 @@ bool SessionMoves::newer_elsewhere(const std::string& client_id) const {
   return !own || (!holders.empty() && holders.front().row.stamp > own->stamp);
 }
 
-void SessionMoves::lost_new_home(const std::string& node) {
+void SessionMoves::lost_new_owner(const std::string& node) {
   std::vector<std::string> affected;
   for (auto it = exported_to_.lower_bound({node, 0}); it != exported_to_.end() && it->first.node == node;
        ++it)
@@ -196,7 +198,7 @@ void SessionMoves::lost_new_home(const std::string& node) {
     const auto it = exports_.find(client_id);
     if (!it->second.has_left()) continue;
     const bool arrived = it->second.phase != Phase::sent || newer_elsewhere(client_id);
-    if (arrived && !it->second.awaits_kept) {
+    if (arrived && !it->second.awaits_commit) {
       unregister_session(client_id);
       end_export(it, false);
       continue;
@@ -216,7 +218,7 @@ void SessionMoves::offer(const std::string& client_id, const std::string& node) 
 void SessionMoves::take_back_all() {
   std::set<std::string> nodes;
   for (const auto& [source, client_id] : exported_to_) nodes.insert(source.node);
-  for (const std::string& node : nodes) lost_new_home(node);
+  for (const std::string& node : nodes) lost_new_owner(node);
 }
 
 void SessionMoves::restore(const std::string& client_id, const ClientRow& row) {
@@ -246,12 +248,12 @@ bool SessionMoves::is_leaving(const std::string& client_id) const {
 }
 
 /// A node that hangs, or is cut off from the new home, still sends here.
-bool SessionMoves::stub_is_needed(Export& out, Now now) {
+bool SessionMoves::forwarder_is_needed(Export& out, Now now) {
   if (closing_) return now.mono - out.since < last_tail_wait;
   if (!ports_.seen_by_all(out.node)) out.since = now.mono;
-  const bool fenced = out.fence <= fence_passed_;
-  if (!fenced) ports_.ask_for_fence();
-  return now.mono - out.since < (fenced ? tail_wait : unfenced_tail_wait);
+  const bool fenced = out.flush_barrier <= passed_barrier_;
+  if (!fenced) ports_.request_flush_barrier();
+  return now.mono - out.since < (fenced ? tail_wait : unflushed_tail_wait);
 }
 
 void SessionMoves::tick_exports(Now now) {
@@ -263,10 +265,10 @@ void SessionMoves::tick_exports(Now now) {
     const Duration age = now.mono - out.since;
     if (out.phase == Phase::sent && age >= adopt_wait) out.phase = Phase::adopted;
     if (out.phase == Phase::adopted && age >= settle_wait) {
-      unfenced = unfenced || out.awaits_kept;
+      unfenced = unfenced || out.awaits_commit;
       settle(out);
     }
-    if (out.phase == Phase::caught_up && !out.awaits_kept && !stub_is_needed(out, now))
+    if (out.phase == Phase::caught_up && !out.awaits_commit && !forwarder_is_needed(out, now))
       over.push_back(client_id);
   }
   if (unfenced) ports_.expect_stragglers();

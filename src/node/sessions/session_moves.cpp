@@ -53,10 +53,10 @@ void SessionMoves::ask_around(const std::string& client_id, Claim& claim) {
 void SessionMoves::ask_holders(const std::string& client_id, Claim& claim) {
   const ClientKey key = key_of(client_id);
   const auto own = own_.find(key);
-  claim.awaits_copy = needs_copy(client_id, claim);
-  claim.left_behind = claim.left_behind || claim.awaits_copy;
+  claim.awaits_replica = needs_replica(client_id, claim);
+  claim.left_behind = claim.left_behind || claim.awaits_replica;
   // Older sessions are asked for together with the woken one: the client knows that one's packet ids.
-  if (claim.awaits_copy && !claim.prolonged) return;
+  if (claim.awaits_replica && !claim.prolonged) return;
   // The session may be at its new home, and a newer one somewhere else: the rows tell.
   if (is_leaving(client_id) && claim.without.empty())
     ask(client_id, claim, exports_.at(client_id).node, claim.clean_start);
@@ -193,20 +193,20 @@ void SessionMoves::handle(const std::string& node, const wire::Image& f, Now now
     return;
   }
   Claim& claim = it->second;
-  claim.asked.at(f.request).image += f.bytes;
+  claim.asked.at(f.request).snapshot += f.bytes;
   if (!f.last) return;
   claim.came.emplace_back(f.request, std::move(claim.asked.extract(f.request).mapped()));
   advance(it, now);
 }
 
 void SessionMoves::advance(Claims::iterator it, Now now) {
-  if (it->second.asked.empty() && !it->second.came.empty()) refuse_outdated_images(it->first, it->second);
-  if (it->second.asked.empty() && !it->second.came.empty()) take_in_images(it->first, it->second, now);
+  if (it->second.asked.empty() && !it->second.came.empty()) refuse_outdated_snapshots(it->first, it->second);
+  if (it->second.asked.empty() && !it->second.came.empty()) merge_snapshots(it->first, it->second, now);
   if (!it->second.pending()) go_on(it, now);
 }
 
 /// The first one is that which the client knows.
-void SessionMoves::take_in_images(const std::string& client_id, Claim& claim, Now now) {
+void SessionMoves::merge_snapshots(const std::string& client_id, Claim& claim, Now now) {
   // It was here before and is back: the worker puts it in the stub's place.
   if (const auto old = exports_.find(client_id); old != exports_.end()) {
     (void)ports_.send_to_peer(old->second.node, encode(wire::Over{old->second.request}));
@@ -229,7 +229,7 @@ void SessionMoves::take_in_images(const std::string& client_id, Claim& claim, No
     arrived_from_[arrival.sources.back()] = client_id;
     const WallMillis ahead = ports_.clock_ahead_of(asked.node);
     ports_.to_home(client_id,
-                   SessionImport{client_id, std::move(asked.image), std::exchange(newer, false), ahead});
+                   SessionImport{client_id, std::move(asked.snapshot), std::exchange(newer, false), ahead});
     for (std::string& bytes : asked.relayed) {
       ports_.to_home(client_id,
                      SessionRelayed{client_id, std::move(bytes), broker::Relayed::in_order, ahead});
@@ -319,15 +319,15 @@ void SessionMoves::handle(const std::string& node, const wire::CaughtUp& f, Now 
   const std::string client_id = arrival_of(node, f.request);
   if (client_id.empty()) return;
   Arrival& arrival = arrivals_.at(client_id);
-  if (ports_.says_kept(node)) ports_.to_home(client_id, SessionKeep{client_id, {node, f.request}});
+  if (ports_.confirms_commits(node)) ports_.to_home(client_id, CommitSession{client_id, {node, f.request}});
   arrival.caught_up.push_back({node, f.request});
   if (arrival.sources.back() != arrival.caught_up.back()) return;
   ports_.to_home(client_id, SessionCaughtUp{client_id});
   move_on(client_id, now);
 }
 
-void SessionMoves::handle(SessionKept& m, Now) {
-  (void)ports_.send_to_peer(m.node, encode(wire::Kept{m.request}));
+void SessionMoves::handle(SessionCommitted& m, Now) {
+  (void)ports_.send_to_peer(m.node, encode(wire::Committed{m.request}));
 }
 
 void SessionMoves::handle(const std::string& node, const wire::Over& f, Now now) {
@@ -381,13 +381,13 @@ void SessionMoves::peer_down(const std::string& node, Now now) {
        ++it)
     ended.emplace_back(*it);
   for (const auto& [source, client_id] : ended) end_source(client_id, source, now);
-  lost_new_home(node);
+  lost_new_owner(node);
   // Clients go on last: a session that is taken back must be there when its CONNECT is handled.
   for (const std::string& client_id : alone) {
     const auto it = claims_.find(client_id);
     if (it == claims_.end()) continue;
     Claim& claim = it->second;
-    if (claim.wanted() && !claim.clean_start && ports_.wake_copy(node)) claim.awaits_copy = true;
+    if (claim.wanted() && !claim.clean_start && ports_.promote_replica(node)) claim.awaits_replica = true;
     advance(it, now);
   }
 }
@@ -406,13 +406,13 @@ void SessionMoves::tick_claims(Now now) {
                    claim.asked.begin()->second.node);
       for (const auto& [request, ask] : claim.asked) claimed_by_.erase(request);
       claim.asked.clear();
-      rivals_.insert(client_id);
+      duplicate_sessions_.insert(client_id);
       claim.left_behind = true;
     }
-    if (!claim.came.empty()) take_in_images(client_id, claim, now);
+    if (!claim.came.empty()) merge_snapshots(client_id, claim, now);
     claim.returning = false;
     claim.adopting = false;
-    claim.awaits_copy = false;
+    claim.awaits_replica = false;
     go_on(it, now);
   }
 }
@@ -420,7 +420,7 @@ void SessionMoves::tick_claims(Now now) {
 void SessionMoves::tick(Now now) {
   tick_claims(now);
   tick_exports(now);
-  if (!suspended_) tick_rivals(now);
+  if (!suspended_) tick_duplicates(now);
   for (const ClientKey key : std::exchange(over_, {})) forget_if_needless(key);
 }
 

@@ -20,7 +20,7 @@
 #include "base/time.hpp"
 #include "broker/session/moving.hpp"
 #include "broker/transfer/session_transfer.hpp"
-#include "cluster/client_rows.hpp"
+#include "cluster/replication/client_rows.hpp"
 #include "node/contract/messages.hpp"
 #include "node/sessions/client_table.hpp"
 #include "node/sessions/own_sessions.hpp"
@@ -40,14 +40,14 @@ class SessionMovesPorts {
   virtual bool running(const std::string& node) const = 0;
   /// How far this node's clock is ahead of that one's.
   virtual WallMillis clock_ahead_of(const std::string&) const { return 0; }
-  /// The node knows wire::Kept.
-  virtual bool says_kept(const std::string&) const { return false; }
-  virtual bool knows_lineage(const std::string&) const { return false; }
+  /// The node knows wire::Committed.
+  virtual bool confirms_commits(const std::string&) const { return false; }
+  virtual bool supports_former_owners(const std::string&) const { return false; }
   /// Every running node has a link to this one, and so gets its routes.
   virtual bool seen_by_all(const std::string&) const { return true; }
   /// A client needs a session of this node, which does not answer; no name: of any that this process has
-  /// not met. True: a copy will wake, and SessionMoves::copies_changed() follows.
-  virtual bool wake_copy(const std::string&) { return false; }
+  /// not met. True: a copy will wake, and SessionMoves::replicas_changed() follows.
+  virtual bool promote_replica(const std::string&) { return false; }
   /// A copy is about to wake whose home has no rows for its sessions, or outdated ones.
   virtual bool rows_are_missing() { return false; }
   /// Durable sessions have left before all had come that was sent here for them.
@@ -63,9 +63,9 @@ class SessionMovesPorts {
   virtual bool connack_waits(ClientKey key) const = 0;
   /// ... until they know the row that has been published last.
   virtual void wait_anew(ClientKey key, Now now) = 0;
-  /// SessionMoves::fence_passed() is called with this number, or a later one, when everything has come that
+  /// SessionMoves::flush_barrier_passed() is called with this number, or a later one, when everything has come that
   /// was sent here before now - if nobody hangs.
-  virtual std::uint64_t ask_for_fence() = 0;
+  virtual std::uint64_t request_flush_barrier() = 0;
 };
 
 /// Every node knows by replicated rows who holds which client id. A CONNECT asks the holder for the session
@@ -84,7 +84,7 @@ class SessionMovesPorts {
 ///                   <-- Relay ... ------------
 ///     ClaimDone, routes known -- Adopted ----> waits for a fence, `settle_wait` at most
 ///     SessionCaughtUp <-- CaughtUp ----------- waits `tail_wait`
-///     on disk -- Kept -----------------------> the stub goes from the disk
+///     on disk -- Committed -----------------------> the stub goes from the disk
 ///     SessionArrivalOver <-- Over ------------ the stub ends
 ///
 /// A session moves on when its old home has caught up, not before: what is still under way must come before
@@ -97,7 +97,7 @@ class SessionMoves final : public cluster::ClientRows {
   /// For a holder's answer; then the client begins anew.
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   /// A client waits so much longer if the session has a copy.
-  static constexpr Duration copy_wait = std::chrono::seconds(7);
+  static constexpr Duration replica_wait = std::chrono::seconds(7);
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// What has arrived moves on after this time, whatever its old home says.
   static constexpr Duration catch_up_wait = broker::SessionTransfer::buffering_max;
@@ -110,8 +110,8 @@ class SessionMoves final : public cluster::ClientRows {
   /// The same at the end of this node: its links are read to their end anyway.
   static constexpr Duration last_tail_wait = std::chrono::seconds(1);
   /// A node that keeps fences from passing is down by then, or only far away.
-  static constexpr Duration unfenced_tail_wait = std::chrono::seconds(15);
-  static constexpr std::size_t image_part_bytes = 256 * 1024;
+  static constexpr Duration unflushed_tail_wait = std::chrono::seconds(15);
+  static constexpr std::size_t snapshot_part_bytes = 256 * 1024;
 
   /// `key_seed` is secret and the same on all nodes of a cluster.
   SessionMoves(SessionMovesPorts& ports, std::uint64_t key_seed, Logger log)
@@ -126,9 +126,9 @@ class SessionMoves final : public cluster::ClientRows {
   void handle(SessionImported& m, Now now);
   void handle(SessionRelay& m, Now now);
   void handle(SessionAdopted& m, Now now);
-  void handle(SessionKept& m, Now now);
-  /// See SessionMovesPorts::ask_for_fence().
-  void fence_passed(std::uint64_t round);
+  void handle(SessionCommitted& m, Now now);
+  /// See SessionMovesPorts::request_flush_barrier().
+  void flush_barrier_passed(std::uint64_t round);
 
   // --- from other nodes
   void message(const std::string& node, std::string_view bytes, Now now);
@@ -137,12 +137,12 @@ class SessionMoves final : public cluster::ClientRows {
   /// Before anything that has come is acknowledged.
   void end_of_turn();
 
-  // --- sessions that wake from a copy: session_rivals.cpp
+  // --- sessions that wake from a copy: session_duplicates.cpp
   /// A session whose namesake here is being exported has to come again later: false.
-  [[nodiscard]] bool wake(const std::string& home, const ClientRow& row, SessionWoken woken, Now now);
+  [[nodiscard]] bool wake(const std::string& home, const ClientRow& row, SessionPromoted promoted, Now now);
   /// The messages that waited for the home of the woken sessions have come.
-  void end_waking(Now now);
-  void copies_changed(Now now);
+  void end_promotion(Now now);
+  void replicas_changed(Now now);
   /// No session leaves or is taken in until resume(): those from the disk may have woken elsewhere.
   void suspend() { suspended_.emplace(); }
   void resume(Now now);
@@ -200,10 +200,10 @@ class SessionMoves final : public cluster::ClientRows {
   /// Calls visit(client id) for each id that is asked to be kicked here.
   std::function<void(const std::string&)> on_kick;
   /// Older sessions of other nodes that have become one with those here.
-  std::uint64_t taken_in() const { return taken_in_; }
+  std::uint64_t merged_count() const { return merged_count_; }
   bool idle() const {
-    return claims_.empty() && arrivals_.empty() && exports_.empty() && rivals_.empty() &&
-           absent_rivals_.empty();
+    return claims_.empty() && arrivals_.empty() && exports_.empty() && duplicate_sessions_.empty() &&
+           absent_duplicates_.empty();
   }
 
  private:
@@ -215,7 +215,7 @@ class SessionMoves final : public cluster::ClientRows {
     std::string node;
     RowStamp stamp;  ///< of the CONNECT
     RowStamp row;    ///< of the session; the greatest if it is not known
-    std::string image;
+    std::string snapshot;
     /// Once the image has come: what followed it, and whether the node is lost since then.
     std::vector<std::string> relayed{};
     bool lost = false;
@@ -232,7 +232,7 @@ class SessionMoves final : public cluster::ClientRows {
     /// A node that may have the session cannot be asked, or did not answer.
     bool left_behind = false;
     bool for_client = false;  ///< which may have given up since
-    bool awaits_copy = false;
+    bool awaits_replica = false;
     bool prolonged = false;  ///< until a holder that hangs is down
     /// Rows of nodes that have answered that they do not have it.
     std::set<std::pair<std::string, RowStamp>> without;
@@ -249,7 +249,7 @@ class SessionMoves final : public cluster::ClientRows {
     /// False: nobody waits (any more); a session that has moved on is the business of its new home.
     bool wanted() const { return !waiters.empty() || !granted.empty(); }
     bool pending() const {
-      return returning || ((adopting || awaits_copy) && wanted()) || !asked.empty() || !came.empty();
+      return returning || ((adopting || awaits_replica) && wanted()) || !asked.empty() || !came.empty();
     }
     bool asks(const std::string& node) const {
       return std::any_of(asked.begin(), asked.end(),
@@ -283,8 +283,8 @@ class SessionMoves final : public cluster::ClientRows {
     /// Came while the worker was asked; it may have to come back.
     std::vector<std::pair<std::string, wire::TakeOver>> queue{};
     /// Only this node's disk has it for certain: it comes back if its new home is lost.
-    bool awaits_kept = false;
-    std::uint64_t fence = 0;  ///< the stub of a durable session stays until this one has passed
+    bool awaits_commit = false;
+    std::uint64_t flush_barrier = 0;  ///< the stub of a durable session stays until this one has passed
 
     bool has_left() const { return phase >= Phase::sent; }
   };
@@ -308,8 +308,8 @@ class SessionMoves final : public cluster::ClientRows {
   // --- new home
   void ask_around(const std::string& client_id, Claim& claim);
   /// The newest instance of the session is in a copy that will wake.
-  bool needs_copy(const std::string& client_id, const Claim& claim);
-  void refuse_outdated_images(const std::string& client_id, Claim& claim);
+  bool needs_replica(const std::string& client_id, const Claim& claim);
+  void refuse_outdated_snapshots(const std::string& client_id, Claim& claim);
   void ask_holders(const std::string& client_id, Claim& claim);
   void ask(const std::string& client_id, Claim& claim, const std::string& node, bool clean_start);
   /// `row`: what that node has.
@@ -325,9 +325,9 @@ class SessionMoves final : public cluster::ClientRows {
   Ask* came_from(const std::string& node, RequestId request);
   /// Another answer has come, or will not come.
   void advance(Claims::iterator it, Now now);
-  void take_in_images(const std::string& client_id, Claim& claim, Now now);
-  bool take_in_rivals(const std::string& client_id, Now now);
-  void tick_rivals(Now now);
+  void merge_snapshots(const std::string& client_id, Claim& claim, Now now);
+  bool merge_duplicates(const std::string& client_id, Now now);
+  void tick_duplicates(Now now);
   bool prolong(const std::string& client_id, Claim& claim, Now now);
   void tick_claims(Now now);
   /// The client id; empty: none.
@@ -343,14 +343,14 @@ class SessionMoves final : public cluster::ClientRows {
   void call_off(Exports::iterator it);
   /// It need not wait any more, if it did.
   void move_on(const std::string& client_id, Now now);
-  bool send_image(const Export& out, std::string_view image);
+  bool send_snapshot(const Export& out, std::string_view snapshot);
   Exports::iterator export_of(const std::string& node, RequestId request);
   void take_back(const std::string& client_id);
-  void end_export(Exports::iterator it, bool tell_new_home);
+  void end_export(Exports::iterator it, bool tell_new_owner);
   bool newer_elsewhere(const std::string& client_id) const;
-  void lost_new_home(const std::string& node);
+  void lost_new_owner(const std::string& node);
   void settle(Export& out);
-  bool stub_is_needed(Export& out, Now now);
+  bool forwarder_is_needed(Export& out, Now now);
   void tick_exports(Now now);
 
   void handle(const std::string& node, const wire::TakeOver& f, Now now);
@@ -364,7 +364,7 @@ class SessionMoves final : public cluster::ClientRows {
   void handle(const std::string& node, const wire::Refused& f, Now now);
   void handle(const std::string& node, const wire::Offer& f, Now now);
   void handle(const std::string& node, const wire::Behind& f, Now now);
-  void handle(const std::string& node, const wire::Kept& f, Now now);
+  void handle(const std::string& node, const wire::Committed& f, Now now);
 
   SessionMovesPorts& ports_;
   std::uint64_t key_seed_;
@@ -379,22 +379,22 @@ class SessionMoves final : public cluster::ClientRows {
   std::map<Source, std::string> exported_to_;  ///< new home and its request
   /// The fences that adopted ones wait for, in order.
   std::deque<std::pair<std::uint64_t, Source>> unsettled_;
-  std::uint64_t fence_passed_ = 0;
+  std::uint64_t passed_barrier_ = 0;
   std::map<Claimant, std::string> claimants_;  ///< those in claims_
   /// Client ids of which an older session may be elsewhere.
-  std::set<std::string> rivals_;
-  std::map<std::string, std::set<std::string>> absent_rivals_;  ///< by node, until it is back
+  std::set<std::string> duplicate_sessions_;
+  std::map<std::string, std::set<std::string>> absent_duplicates_;  ///< by node, until it is back
   /// Keys of which another node has given up a row.
   std::set<ClientKey> over_;
   std::vector<std::pair<std::string, wire::Behind>> behind_;  ///< to be told to these nodes
   std::map<std::string, std::string> offered_;                ///< client id -> to which node
-  std::vector<Source> waking_;
+  std::vector<Source> promotion_;
   std::optional<std::vector<std::pair<std::string, wire::TakeOver>>>
       suspended_;  ///< what was asked meanwhile
   bool closing_ = false;
   bool declines_offers_ = false;
   RequestId last_request_ = 0;
-  std::uint64_t taken_in_ = 0;
+  std::uint64_t merged_count_ = 0;
 };
 
 }  // namespace meshmq::node

@@ -10,7 +10,7 @@
 #include <variant>
 #include <vector>
 
-#include "cluster/owned_rows.hpp"
+#include "cluster/replication/owned_rows.hpp"
 
 namespace meshmq::node {
 namespace {
@@ -23,7 +23,7 @@ class SessionMovesTest : public ::testing::Test, public SessionMovesPorts {
     if (const auto* done = std::get_if<ClaimDone>(&message)) {
       log.push_back(done->superseded ? "superseded" : "goes on");
     } else if (const auto* import = std::get_if<SessionImport>(&message)) {
-      log.push_back("import " + import->image + (import->newer ? ", newer" : ""));
+      log.push_back("import " + import->snapshot + (import->newer ? ", newer" : ""));
     } else if (const auto* relayed = std::get_if<SessionRelayed>(&message)) {
       log.push_back("relayed " + relayed->bytes +
                     (relayed->how == broker::Relayed::own         ? ", own"
@@ -68,7 +68,7 @@ class SessionMovesTest : public ::testing::Test, public SessionMovesPorts {
   bool connack_waits(ClientKey) const override { return waits; }
   void wait_anew(ClientKey, Now) override { log.emplace_back("waits anew"); }
 
-  std::uint64_t ask_for_fence() override { return ++fence; }
+  std::uint64_t request_flush_barrier() override { return ++fence; }
 
   void connect(bool clean_start = false) {
     SessionClaim claim{WorkerIndex(0), ++token, "x", clean_start};
@@ -275,11 +275,11 @@ TEST_F(Hurried, HasNothingToWaitForIfNothingCanBeRelayed) {
 TEST_F(Hurried, TheNextHomeHearsThatItHasCaughtUpWhenAFenceHasPassed) {
   leave_for_c();
   taken();
-  moves.fence_passed(fence);
+  moves.flush_barrier_passed(fence);
   EXPECT_EQ(taken(), Log{}) << "it asks for one when it is adopted";
   moves.message("c@h", wire::encode(wire::Adopted{7}), now);
   EXPECT_EQ(taken(), Log{});
-  moves.fence_passed(fence);
+  moves.flush_barrier_passed(fence);
   EXPECT_EQ(taken(), Log{"c@h: caught up"});
   now.mono += SessionMoves::settle_wait;
   moves.tick(now);

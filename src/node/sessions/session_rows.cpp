@@ -17,7 +17,7 @@ RowStamp SessionMoves::register_session(const std::string& client_id, RowStamp s
   for (const ClientTable::Holder& holder : table_.holders(key)) {
     own.void_before = std::max(own.void_before, holder.row.void_before);
     // The table has this node's own row too.
-    if (!ports_.node_of(holder.slot).empty()) rivals_.insert(client_id);
+    if (!ports_.node_of(holder.slot).empty()) duplicate_sessions_.insert(client_id);
   }
   own_.put(key, own);
   ports_.publish_row(key, {own.stamp, own.void_before});
@@ -73,7 +73,7 @@ std::uint64_t SessionMoves::void_before(ClientKey key) const {
 
 std::uint64_t SessionMoves::void_before(ClientKey key, RowStamp older) const {
   std::uint64_t result = void_before(key);
-  if (is_woken(older)) return result;
+  if (is_promoted(older)) return result;
   const auto ends_it = [&](const ClientRow& row) {
     return row.void_before == row.stamp.time && row.void_before == older.time && older < row.stamp;
   };
@@ -88,13 +88,13 @@ std::optional<ClientRow> SessionMoves::set(ClientKey key, Slot slot, const Clien
   if (on_row) on_row(key, ports_.node_of(slot), row.stamp);
   if (ports_.node_of(slot).empty()) return earlier;
   ports_.observe(row.stamp);
-  if (earlier != row && !is_woken(row.stamp) && table_.is_contested(key)) {
+  if (earlier != row && !is_promoted(row.stamp) && table_.is_contested(key)) {
     const ClientTable::Holder newest = table_.holders(key).front();
     if (row.stamp < newest.row.stamp && !ports_.node_of(newest.slot).empty())
       behind_.emplace_back(ports_.node_of(slot), wire::Behind{key, newest.row.stamp});
   }
   const auto own = own_.find(key);
-  if (own && row.stamp < own->stamp) rivals_.insert(own->client_id);
+  if (own && row.stamp < own->stamp) duplicate_sessions_.insert(own->client_id);
   return earlier;
 }
 
@@ -121,7 +121,7 @@ void SessionMoves::handle(const std::string&, const wire::Behind& f, Now now) {
   if (clean_start) own->void_before = own->stamp.time;
   own_.put(f.key, *own);
   ports_.publish_row(f.key, {own->stamp, own->void_before});
-  rivals_.insert(client_id);
+  duplicate_sessions_.insert(client_id);
   ports_.wait_anew(f.key, now);
 }
 

@@ -36,7 +36,7 @@ struct Encoder {
   }
   void operator()(const Adopted& f) const { w.u64(f.request); }
   void operator()(const CaughtUp& f) const { w.u64(f.request); }
-  void operator()(const Kept& f) const { w.u64(f.request); }
+  void operator()(const Committed& f) const { w.u64(f.request); }
   void operator()(const Over& f) const { w.u64(f.request); }
   void operator()(const Kick& f) const { w.bytes16(f.client_id); }
   void operator()(const Refused& f) const { w.u64(f.request); }
@@ -76,7 +76,7 @@ void read(ByteReader& r, Adopted& f) {
 void read(ByteReader& r, CaughtUp& f) {
   f.request = r.u64();
 }
-void read(ByteReader& r, Kept& f) {
+void read(ByteReader& r, Committed& f) {
   f.request = r.u64();
 }
 void read(ByteReader& r, Over& f) {

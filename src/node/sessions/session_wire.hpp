@@ -7,8 +7,8 @@
 #include <variant>
 
 #include "base/result.hpp"
-#include "cluster/client_rows.hpp"
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
+#include "cluster/replication/client_rows.hpp"
 #include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node::wire {
@@ -39,7 +39,7 @@ struct Answer {
 };
 /// A piece of the session's image.
 struct Image {
-  static constexpr PeerFrame kind = PeerFrame::image;
+  static constexpr PeerFrame kind = PeerFrame::snapshot;
   RequestId request = 0;
   bool last = false;
   std::string bytes;
@@ -92,13 +92,13 @@ struct Behind {
 };
 
 /// New home to old, behind CaughtUp: its disk has the session and all that was relayed.
-struct Kept {
-  static constexpr PeerFrame kind = PeerFrame::kept;
+struct Committed {
+  static constexpr PeerFrame kind = PeerFrame::committed;
   RequestId request = 0;
 };
 
-using Frame =
-    std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer, Behind, Kept>;
+using Frame = std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer,
+                           Behind, Committed>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

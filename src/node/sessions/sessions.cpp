@@ -6,12 +6,12 @@
 
 namespace meshmq::node {
 
-Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Fences& fences,
-                   StoreWriter& store, Logger log)
+Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
+                   FlushBarriers& flush_barriers, StoreWriter& store, Logger log)
     : config_(config),
       ports_(ports),
       cluster_(cluster),
-      fences_(fences),
+      flush_barriers_(flush_barriers),
       moves_(*this, config.client_key_seed, log),
       keeper_(*this, moves_, store),
       connacks_(cluster) {
@@ -19,7 +19,7 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
   moves_.on_kick = [this](const std::string& client_id) {
     tell_workers(ports_, config_.workers, Query{QueryId(), QueryKind::kick, client_id});
   };
-  fences_.on_passed = [this](std::uint64_t round) { moves_.fence_passed(round); };
+  flush_barriers_.on_passed = [this](std::uint64_t round) { moves_.flush_barrier_passed(round); };
 }
 
 bool Sessions::kick_elsewhere(const std::string& client_id) {

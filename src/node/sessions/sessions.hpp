@@ -14,9 +14,9 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
-#include "node/sessions/fences.hpp"
-#include "node/sessions/session_keeper.hpp"
+#include "node/sessions/flush_barriers.hpp"
 #include "node/sessions/session_moves.hpp"
+#include "node/sessions/shutdown_snapshots.hpp"
 #include "node/tables/store_writer.hpp"
 
 namespace meshmq::node {
@@ -26,17 +26,17 @@ namespace meshmq::node {
 class Sessions final : public ControlPart, private SessionMovesPorts {
  public:
   /// Everything must outlive it. `cluster` needs moves(), and is made after it.
-  Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Fences& fences,
-           StoreWriter& store, Logger log);
+  Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
+           FlushBarriers& flush_barriers, StoreWriter& store, Logger log);
 
-  /// See SessionMovesPorts::wake_copy().
-  std::function<bool(const std::string& node)> on_copy_wanted;
+  /// See SessionMovesPorts::promote_replica().
+  std::function<bool(const std::string& node)> on_replica_wanted;
   /// See SessionMovesPorts::rows_are_missing().
   std::function<bool()> lacks_rows;
 
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
-  SessionKeeper& keeper() { return keeper_; }
+  ShutdownSnapshots& keeper() { return keeper_; }
   /// Ends a client that another node has. False: none has it.
   bool kick_elsewhere(const std::string& client_id);
 
@@ -65,14 +65,16 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   WallMillis clock_ahead_of(const std::string& node) const override {
     return cluster_.clocks().ahead_of(node);
   }
-  bool says_kept(const std::string& node) const override {
+  bool confirms_commits(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_kept);
   }
-  bool knows_lineage(const std::string& node) const override {
+  bool supports_former_owners(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_copies);
   }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
-  bool wake_copy(const std::string& node) override { return on_copy_wanted && on_copy_wanted(node); }
+  bool promote_replica(const std::string& node) override {
+    return on_replica_wanted && on_replica_wanted(node);
+  }
   bool rows_are_missing() override { return lacks_rows && lacks_rows(); }
   void expect_stragglers() override { tell_workers(ports_, config_.workers, ExpectStragglers{}); }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
@@ -84,7 +86,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void withdraw_row(cluster::ClientKey key) override { cluster_.replicator().erase_client(key); }
   bool connack_waits(cluster::ClientKey key) const override;
   void wait_anew(cluster::ClientKey key, Now now) override;
-  std::uint64_t ask_for_fence() override { return fences_.ask(); }
+  std::uint64_t request_flush_barrier() override { return flush_barriers_.ask(); }
 
   /// Whose CONNACK waits.
   struct Client {
@@ -96,9 +98,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
-  Fences& fences_;
+  FlushBarriers& flush_barriers_;
   SessionMoves moves_;
-  SessionKeeper keeper_;
+  ShutdownSnapshots keeper_;
   PeerGate<Client> connacks_;
 };
 

@@ -8,13 +8,13 @@
 #include "broker/channel/connecting.hpp"
 #include "broker/clients.hpp"
 #include "broker/journal/journal_replay.hpp"
-#include "broker/transfer/session_image.hpp"
+#include "broker/transfer/session_snapshot.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::node {
 
 bool WorkerSessions::claim(broker::SessionToken token, std::string_view client_id, bool clean_start) {
-  if (alone_ && !copy_may_wake_) return true;
+  if (alone_ && !failover_pending_) return true;
   worker_.ports.to_control(SessionClaim{worker_.self, token.value, std::string(client_id), clean_start});
   return false;
 }
@@ -69,25 +69,25 @@ void WorkerSessions::handle(const SessionKnown& m, Now) {
 
 void WorkerSessions::handle(SessionExport& m, Now now) {
   broker::SessionTransfer& transfer = worker_.broker.transfer();
-  if (!m.discard && !put_off_.contains(m.client_id) && !transfer.cancel_intakes(m.client_id, now)) {
+  if (!m.discard && !put_off_.contains(m.client_id) && !transfer.cancel_inbound_qos2(m.client_id, now)) {
     put_off_.try_emplace(m.client_id);
     cancelling_.push_back(m.client_id);
     worker_.broker.journal().wait([this, id = m.client_id](Now at) { resume(id, at); });
   }
   if (is_put_off(m, !m.discard)) return;
-  std::optional<std::string> image;
+  std::optional<std::string> snapshot;
   if (m.discard) {
     transfer.discard(m.client_id, now);
   } else {
-    image = transfer.export_image(m.client_id, now, m.departure);
+    snapshot = transfer.export_snapshot(m.client_id, now, m.departure);
   }
   const bool durable = transfer.is_durable(m.client_id);
-  worker_.ports.to_control(SessionExported{std::move(m.client_id), std::move(image), durable});
+  worker_.ports.to_control(SessionExported{std::move(m.client_id), std::move(snapshot), durable});
 }
 
 void WorkerSessions::handle(SessionImport& m, Now now) {
   if (is_put_off(m, m.newer)) return;
-  const auto imported = worker_.broker.transfer().import(m.image, now, m.newer, m.clock_ahead);
+  const auto imported = worker_.broker.transfer().import(m.snapshot, now, m.newer, m.clock_ahead);
   if (imported) return worker_.ports.to_control(SessionImported{std::move(m.client_id), *imported});
   worker_.log.error("Session of client '{}' is lost on its way here: {}", m.client_id,
                     imported.error().message);
@@ -137,16 +137,16 @@ void WorkerSessions::say_goodbye() {
   worker_.ports.to_control(ClientsGone{worker_.self});
 }
 
-void WorkerSessions::handle(const SessionsRest& m, Now now) {
-  at_rest_ = true;
-  SessionsRested rested{worker_.self, worker_.broker.transfer().rest(m.count, now)};
+void WorkerSessions::handle(const SnapshotSessions& m, Now now) {
+  frozen_ = true;
+  SessionsSnapshotted rested{worker_.self, worker_.broker.transfer().snapshot_for_shutdown(m.count, now)};
   if (rested.sessions.empty() && worker_.broker.journal().begun())
     send_batch(worker_.broker.journal().take_last_batch(now));
   worker_.ports.to_control(std::move(rested));
 }
 
 void WorkerSessions::handle(const SessionRestore& m, Now now) {
-  const auto restored = worker_.broker.transfer().restore(m.image, m.grace, now);
+  const auto restored = worker_.broker.transfer().restore(m.snapshot, m.grace, now);
   if (restored) return;
   worker_.log.error("The session of client '{}' on disk is of no use: {}", m.client_id,
                     restored.error().message);
@@ -169,15 +169,15 @@ void WorkerSessions::handle(const SessionsReplayed& m, Now now) {
   worker_.broker.transfer().restore(*m.sessions, m.grace, now);
 }
 
-void WorkerSessions::handle(const ResumeIntake& m, Now now) {
-  if (!at_rest_) worker_.broker.publishing().resume_intake(m.intake, now);
+void WorkerSessions::handle(const ResumeInboundQos2& m, Now now) {
+  if (!frozen_) worker_.broker.publishing().resume_inbound_qos2(m.qos2_record, now);
 }
 
 void WorkerSessions::handle(const JournalWritten& m, Now now) {
   worker_.broker.life().journal_written(m.batch, now);
 }
 
-void WorkerSessions::handle(SessionKeep& m, Now) {
+void WorkerSessions::handle(CommitSession& m, Now) {
   if (is_put_off(m)) return;
   if (!worker_.broker.transfer().is_durable(m.client_id))
     return worker_.ports.to_control(std::move(m.answer));
@@ -185,8 +185,8 @@ void WorkerSessions::handle(SessionKeep& m, Now) {
       [this, answer = std::move(m.answer)](Now) { worker_.ports.to_control(answer); });
 }
 
-void WorkerSessions::handle(const SessionKeptElsewhere& m, Now) {
-  worker_.broker.transfer().kept_elsewhere(m.client_id);
+void WorkerSessions::handle(const SessionCommittedElsewhere& m, Now) {
+  worker_.broker.transfer().committed_elsewhere(m.client_id);
 }
 
 void WorkerSessions::handle(const PageTurn& m, Now now) {
@@ -201,7 +201,7 @@ void WorkerSessions::tick(Now now) {
 /// A message that still has to wait is put off again.
 void WorkerSessions::resume(const std::string& client_id, Now now) {
   const auto waiting = put_off_.extract(client_id);
-  if (!waiting || at_rest_) return;
+  if (!waiting || frozen_) return;
   for (const auto& go_on : waiting.mapped()) go_on(now);
   for (const JournalBarrier barrier : std::exchange(barriers_, {})) handle(barrier, now);
 }
@@ -219,20 +219,20 @@ void WorkerSessions::handle(const FullQueues& m, Now) {
   worker_.broker.publishing().set_full_queues(m.filters, m.here);
 }
 
-void WorkerSessions::handle(SessionWoken& m, Now now) {
-  if (at_rest_ || is_put_off(m, m.newer)) return;
-  for (const broker::JournalIntake& intake : m.session->intakes)
-    worker_.broker.publishing().inherit_intake(intake);
-  worker_.broker.transfer().wake_copy(*m.session, m.newer, now);
+void WorkerSessions::handle(SessionPromoted& m, Now now) {
+  if (frozen_ || is_put_off(m, m.newer)) return;
+  for (const broker::InboundQos2Record& qos2_record : m.session->qos2_records)
+    worker_.broker.publishing().inherit_inbound_qos2(qos2_record);
+  worker_.broker.transfer().promote_replica(*m.session, m.newer, now);
   worker_.ports.to_control(SessionImported{std::move(m.client_id), true});
 }
 
-void WorkerSessions::handle(const GiveUpRestored&, Now now) {
-  if (!at_rest_) worker_.broker.transfer().give_up_restored(first_row_, now);
+void WorkerSessions::handle(const DiscardRestored&, Now now) {
+  if (!frozen_) worker_.broker.transfer().discard_restored(first_row_, now);
 }
 
-void WorkerSessions::handle(const ExpectTwice& m, Now) {
-  worker_.broker.dispatcher().expect_twice(m.ids);
+void WorkerSessions::handle(const ExpectDuplicates& m, Now) {
+  worker_.broker.dispatcher().expect_duplicates(m.ids);
 }
 
 void WorkerSessions::end_of_turn(Now now) {

@@ -26,7 +26,7 @@ class WorkerSessions final : public broker::SessionPort {
 
   // --- from SessionMoves
   void handle(const MembersChanged& m, Now now);
-  void handle(const WhereaboutsChanged& m, Now) { copy_may_wake_ = m.now->any_durable && !m.now->complete; }
+  void handle(const PlacementChanged& m, Now) { failover_pending_ = m.now->any_durable && !m.now->complete; }
   void handle(const ClaimDone& m, Now now);
   void handle(const SessionKnown& m, Now now);
   void handle(SessionExport& m, Now now);
@@ -36,28 +36,28 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const SessionArrivalOver& m, Now now);
   void handle(const SessionLeavingOver& m, Now now);
   void handle(const SessionTakeBack& m, Now now);
-  // --- from Evacuation, CleanStop and SessionKeeper
+  // --- from Evacuation, CleanStop and ShutdownSnapshots
   void handle(const SendAway& m, Now now);
   void handle(const ShutDown& m, Now now);
-  void handle(const SessionsRest& m, Now now);
+  void handle(const SnapshotSessions& m, Now now);
   void handle(const SessionRestore& m, Now now);
   void handle(const RestoreEnd& m, Now now);
   // --- from JournalStore
   void handle(const JournalOpened& m, Now now);
   void handle(const SessionsReplayed& m, Now now);
   void handle(const RoutesRestored&, Now) { restoring_ = false; }
-  void handle(const ResumeIntake& m, Now now);
+  void handle(const ResumeInboundQos2& m, Now now);
   void handle(const JournalWritten& m, Now now);
-  void handle(SessionKeep& m, Now now);
-  void handle(const SessionKeptElsewhere& m, Now now);
+  void handle(CommitSession& m, Now now);
+  void handle(const SessionCommittedElsewhere& m, Now now);
   void handle(const PageTurn& m, Now now);
   void handle(const JournalBarrier& m, Now now);
   void handle(const ListLongQueues& m, Now now);
   void handle(const FullQueues& m, Now now);
-  // --- from SessionCopies
-  void handle(SessionWoken& m, Now now);
-  void handle(const GiveUpRestored& m, Now now);
-  void handle(const ExpectTwice& m, Now now);
+  // --- from SessionReplication
+  void handle(SessionPromoted& m, Now now);
+  void handle(const DiscardRestored& m, Now now);
+  void handle(const ExpectDuplicates& m, Now now);
   /// Hands the journal's next batch over, if one is due.
   void end_of_turn(Now now);
   void tick(Now now);
@@ -65,7 +65,7 @@ class WorkerSessions final : public broker::SessionPort {
   /// The routes of sessions that come from the disk are missing: a message would pass them by.
   bool restoring() const { return restoring_; }
   /// The sessions are being written down: nothing may change them any more.
-  bool at_rest() const { return at_rest_; }
+  bool frozen() const { return frozen_; }
   /// All clients were sent away, and their wills are under way: the node may end when these have arrived.
   bool owes_goodbye() const { return owes_goodbye_; }
   void say_goodbye();
@@ -80,12 +80,12 @@ class WorkerSessions final : public broker::SessionPort {
   const WorkerContext worker_;
   std::map<std::string, std::vector<std::function<void(Now)>>> put_off_;  ///< by client id
   std::vector<JournalBarrier> barriers_;                                  ///< behind those
-  std::vector<std::string> cancelling_;  ///< put off by SessionTransfer::cancel_intakes()
+  std::vector<std::string> cancelling_;  ///< put off by SessionTransfer::cancel_inbound_qos2()
   broker::RowNumber first_row_ = 0;
-  bool alone_ = true;           ///< there are no other nodes: nobody else can have a session
-  bool copy_may_wake_ = false;  ///< that of the last other node, too
+  bool alone_ = true;              ///< there are no other nodes: nobody else can have a session
+  bool failover_pending_ = false;  ///< that of the last other node, too
   bool owes_goodbye_ = false;
-  bool at_rest_ = false;
+  bool frozen_ = false;
   bool restoring_ = false;
 };
 

@@ -10,7 +10,7 @@
 #include "base/random.hpp"
 #include "broker/contract/shared_pick.hpp"
 #include "broker/delivery/sticky_table.hpp"
-#include "cluster/route_match.hpp"
+#include "cluster/routing/route_match.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::node {

@@ -11,7 +11,7 @@ using broker::Token;
 using cluster::Slot;
 
 SharedRouting::SharedRouting(const Config& config, Slot self, const cluster::RouteReader& routes,
-                             ParcelPort& port, std::uint64_t seed)
+                             EnvelopePort& port, std::uint64_t seed)
     : config_(config),
       self_(self),
       routes_(routes),
@@ -26,16 +26,16 @@ void SharedRouting::pick(const cluster::RouteMatch& match, const mqtt::Message& 
   }
 }
 
-void SharedRouting::resolve(const Parcel& parcel, Now now) {
+void SharedRouting::resolve(const Envelope& envelope, Now now) {
   choices_.clear();
   const auto own = [this](Slot slot) { return slot.value < config_.workers; };
-  for (const SharedPick& pick : parcel.picks->picks()) {
+  for (const SharedPick& pick : envelope.picks->picks()) {
     group_match_.clear();
     routes_.match_group(pick.group, group_match_);
     std::optional<SharedChoice> choice;
     if (group_match_.has_groups()) choice = chooser_.resolve(group_match_.group(0), pick, own);
     if (!choice) {
-      pass_on(parcel.message, pick, false, now);
+      pass_on(envelope.message, pick, false, now);
       continue;
     }
     // Only who has seen the whole cluster may say that nobody is there.
@@ -95,14 +95,14 @@ bool SharedRouting::redispatch(const mqtt::MessagePtr& message, std::string_view
   return false;
 }
 
-std::vector<Slot> SharedRouting::concerned_by(StrandedWord word, std::string_view group) {
+std::vector<Slot> SharedRouting::concerned_by(StrandedSignal word, std::string_view group) {
   group_match_.clear();
   routes_.match_group(group, group_match_);
   std::vector<Slot> slots;
   if (!group_match_.has_groups()) return slots;
   for (const cluster::GroupSlot& one : group_match_.group(0).slots) {
     const std::uint32_t away = one.weight.total - one.weight.online;
-    if ((word == StrandedWord::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
+    if ((word == StrandedSignal::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
   }
   return slots;
 }

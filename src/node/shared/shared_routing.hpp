@@ -10,21 +10,21 @@
 
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
-#include "cluster/routes.hpp"
+#include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
-#include "node/contract/parcel.hpp"
+#include "node/contract/envelope.hpp"
 #include "node/shared/shared_choice.hpp"
-#include "node/shared/stranded_word.hpp"
+#include "node/shared/stranded_signal.hpp"
 
 namespace meshmq::node {
 
 /// How parcels leave; implemented by the worker.
-class ParcelPort {
+class EnvelopePort {
  public:
-  virtual ~ParcelPort() = default;
+  virtual ~EnvelopePort() = default;
   /// To another worker, a node, or, later in this turn, to the worker's own clients. Returns whether somebody
   /// will confirm the token.
-  virtual bool send(cluster::Slot slot, Parcel parcel, broker::Token token) = 0;
+  virtual bool send(cluster::Slot slot, Envelope envelope, broker::Token token) = 0;
   /// False: a node that cannot be reached, although the route table does not say so yet.
   virtual bool usable(cluster::Slot slot) const = 0;
 };
@@ -43,12 +43,12 @@ class SharedRouting {
   static constexpr Duration unknown_wait = std::chrono::seconds(1);
 
   SharedRouting(const Config& config, cluster::Slot self, const cluster::RouteReader& routes,
-                ParcelPort& port, std::uint64_t seed);
+                EnvelopePort& port, std::uint64_t seed);
 
   /// Chooses for every group of the match; forgets what was chosen before.
   void pick(const cluster::RouteMatch& match, const mqtt::Message& message);
   /// Chooses among this node's workers what another node has picked this node for.
-  void resolve(const Parcel& parcel, Now now);
+  void resolve(const Envelope& envelope, Now now);
   /// Adds the destinations that were chosen.
   void add_slots(cluster::SlotSet& slots) const;
   /// What was chosen for one destination; borrowed until the next call.
@@ -60,7 +60,7 @@ class SharedRouting {
   /// confirm the token.
   bool redispatch(const mqtt::MessagePtr& message, std::string_view group, broker::Token token, Now now);
   /// The workers and nodes that the word is for, this one included.
-  std::vector<cluster::Slot> concerned_by(StrandedWord word, std::string_view group);
+  std::vector<cluster::Slot> concerned_by(StrandedSignal word, std::string_view group);
   /// Tries again what has waited. `complete`: no member of the cluster is out of reach.
   void tick(bool complete, Now now);
 
@@ -80,7 +80,7 @@ class SharedRouting {
   const Config& config_;
   cluster::Slot self_;
   const cluster::RouteReader& routes_;
-  ParcelPort& port_;
+  EnvelopePort& port_;
   SharedChooser chooser_;
   std::vector<SharedChoice> choices_;
   std::vector<broker::SharedPick> picks_;  ///< scratch of picks_for()

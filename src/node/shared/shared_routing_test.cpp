@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/route_table.hpp"
+#include "cluster/routing/route_table.hpp"
 
 namespace meshmq::node {
 namespace {
@@ -19,15 +19,15 @@ constexpr const char* group = "$share/g/t";
 /// Worker 0 of a node with two workers that knows two other nodes, slots 2 and 3.
 class SharedRoutingTest : public ::testing::Test {
  protected:
-  class Port final : public ParcelPort {
+  class Port final : public EnvelopePort {
    public:
-    bool send(Slot slot, Parcel parcel, broker::Token) override {
+    bool send(Slot slot, Envelope parcel, broker::Token) override {
       sent.push_back({slot, std::move(parcel)});
       return slot.value >= 2;
     }
     bool usable(Slot slot) const override { return !broken.contains(slot); }
 
-    std::vector<std::pair<Slot, Parcel>> sent;
+    std::vector<std::pair<Slot, Envelope>> sent;
     std::set<Slot> broken;
   };
 
@@ -60,7 +60,7 @@ class SharedRoutingTest : public ::testing::Test {
   Port port;
   Now now{TimePoint(Duration(1000)), 0};
   SharedRouting routing{config, Slot(0), routes, port, 1};
-  Parcel last;
+  Envelope last;
 };
 
 TEST_F(SharedRoutingTest, WhatHasNoMemberHereIsPassedOnToWhoHasOne) {
@@ -140,7 +140,7 @@ TEST_F(SharedRoutingTest, APickOfAnotherNodeIsForThisNodesWorkers) {
   members(1, 2, 2);
   members(2, 5, 5);
   const SharedPick pick{.group = group, .number = 2, .attempts = 1};
-  const Parcel parcel{message(), std::make_shared<const broker::PickList>(true, std::span(&pick, 1))};
+  const Envelope parcel{message(), std::make_shared<const broker::PickList>(true, std::span(&pick, 1))};
   routing.resolve(parcel, now);
   EXPECT_TRUE(routing.picks_for(Slot(0)).empty());
   ASSERT_EQ(routing.picks_for(Slot(1)).size(), 1U);

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
 
 namespace meshmq::node {
 

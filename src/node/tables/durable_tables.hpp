@@ -8,7 +8,7 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
 #include "node/tables/shared_tables.hpp"
 #include "node/tables/store_writer.hpp"
 

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/time.hpp"
-#include "cluster/shared_rows.hpp"
+#include "cluster/contract/shared_rows.hpp"
 #include "node/tables/deletion_marks.hpp"
 
 namespace meshmq::node {

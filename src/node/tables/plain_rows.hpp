@@ -9,7 +9,7 @@
 #include <unordered_map>
 
 #include "base/hash.hpp"
-#include "cluster/owned_rows.hpp"
+#include "cluster/replication/owned_rows.hpp"
 
 namespace meshmq::node {
 

@@ -10,7 +10,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/cluster.hpp"
-#include "cluster/verify_report.hpp"
+#include "cluster/contract/verify_report.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/tables/store_writer.hpp"

@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/shared_rows.hpp"
-#include "cluster/tables.hpp"
+#include "cluster/contract/shared_rows.hpp"
+#include "cluster/contract/tables.hpp"
 #include "node/tables/lww_rows.hpp"
 
 namespace meshmq::node {

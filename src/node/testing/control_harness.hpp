@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/route_table.hpp"
-#include "cluster/wire.hpp"
+#include "cluster/contract/wire.hpp"
+#include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::node {

@@ -15,9 +15,9 @@
 #include "base/bytes.hpp"
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "cluster/client_rows.hpp"
-#include "cluster/link_error.hpp"
-#include "cluster/membership.hpp"
+#include "cluster/contract/link_error.hpp"
+#include "cluster/contract/membership.hpp"
+#include "cluster/replication/client_rows.hpp"
 #include "node/wills/will_rows.hpp"
 
 namespace meshmq::node {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/owned_rows.hpp"
+#include "cluster/replication/owned_rows.hpp"
 
 namespace meshmq::node {
 namespace {

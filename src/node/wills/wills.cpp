@@ -32,7 +32,7 @@ void Wills::hear_row(ClientKey key, std::string_view node, RowStamp row) {
 
 bool Wills::is_restored(ClientKey key, RowStamp row) const {
   const auto it = restored_.find(key);
-  return is_woken(row) || (it != restored_.end() && row < it->second);
+  return is_promoted(row) || (it != restored_.end() && row < it->second);
 }
 
 bool Wills::lives(std::string_view client_id) const {

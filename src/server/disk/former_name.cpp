@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "cluster/membership.hpp"
+#include "cluster/contract/membership.hpp"
 
 namespace meshmq::server {
 

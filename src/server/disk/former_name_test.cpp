@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/membership.hpp"
+#include "cluster/contract/membership.hpp"
 
 namespace meshmq::server {
 namespace {

@@ -1,6 +1,6 @@
 #include "server/disk/membership_file.hpp"
 
-#include "cluster/membership.hpp"
+#include "cluster/contract/membership.hpp"
 #include "net/io/clock.hpp"
 #include "server/disk/former_name.hpp"
 

@@ -26,7 +26,7 @@ Result<void> SessionDatabase::read(node::Control& control, std::string& last) {
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
   database_ = std::move(*opened);
   // Copies are not read again until they wake, and then their home cannot give another.
-  auto copies = database_->for_each(node::StoreArea::copies, [](std::string_view, std::string_view) {});
+  auto copies = database_->for_each(node::StoreArea::replicas, [](std::string_view, std::string_view) {});
   if (!copies) return copies;
   const auto visit = [&](std::string_view key, std::string_view value) {
     last = key;

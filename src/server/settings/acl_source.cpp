@@ -23,7 +23,7 @@ Result<std::size_t> AclSource::load() {
     return fail(Errc::invalid_argument, lines);
   }
   had_rules_ = !file.rules->empty();
-  admin_->set_file_rules(file.rules);
+  admin_->set_file_acl(file.rules);
   return file.rules->size();
 }
 

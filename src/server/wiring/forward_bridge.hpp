@@ -10,7 +10,7 @@
 
 #include "base/log.hpp"
 #include "base/time.hpp"
-#include "cluster/link_error.hpp"
+#include "cluster/contract/link_error.hpp"
 #include "mesh/forward_socket.hpp"
 #include "mesh/mesh.hpp"
 #include "net/loop/forward_transport.hpp"

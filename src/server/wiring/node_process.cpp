@@ -19,7 +19,7 @@
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
 #include "base/assert.hpp"
-#include "cluster/routine_frame.hpp"
+#include "cluster/contract/routine_frame.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
 #include "net/io/clock.hpp"

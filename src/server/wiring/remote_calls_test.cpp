@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "admin/context/context_harness.hpp"
-#include "cluster/route_table.hpp"
+#include "cluster/routing/route_table.hpp"
 
 namespace meshmq::server {
 namespace {

@@ -1,0 +1,68 @@
+// The ids by which durable sessions know a message that comes again.
+
+#include "broker/journal/session_journal.hpp"
+
+namespace meshmq::broker {
+
+namespace {
+
+constexpr std::size_t session_ids_max = 65'536;
+constexpr std::size_t worker_ids_max = 500'000;
+constexpr Duration forgetting_interval = std::chrono::seconds(5);
+
+}  // namespace
+
+bool SessionJournal::is_repetition(const Session& session, const Outgoing& outgoing) {
+  const DedupWindow* taken = session.journal ? session.journal->taken.get() : nullptr;
+  if (taken == nullptr || outgoing.group || !taken->contains(copy_id(outgoing))) return false;
+  wait_for_original_commit();
+  return true;
+}
+
+bool SessionJournal::remember(JournalState& state, DedupId taken) {
+  if (!state.taken) {
+    state.taken = std::make_unique<DedupWindow>();
+    remembering_.push_back(state.number);
+  }
+  if (!state.taken->insert(taken)) return false;
+  // A session below its share goes on remembering, whatever the busy ones have used up.
+  const std::size_t share = std::max<std::size_t>(worker_ids_max / remembering_.size(), 1);
+  if (state.taken->size() > (remembered_ < worker_ids_max ? session_ids_max : share)) {
+    state.taken->forget_oldest();
+  } else {
+    ++remembered_;
+  }
+  return true;
+}
+
+void SessionJournal::write_dedup_id(const JournalState& state, std::uint64_t id) {
+  ByteWriter w(taken_);
+  w.varint(state.number);
+  w.u64(id);
+  ++next_.dedup_count;
+  urgent_ = true;
+}
+
+void SessionJournal::inherit(Session& session) {
+  if (!session.arrival) return;
+  for (const DedupId taken : std::exchange(session.arrival->inherited, {})) {
+    if (session.journal && remember(*session.journal, taken)) write_dedup_id(*session.journal, taken.id);
+  }
+}
+
+void SessionJournal::expire_dedup_ids(Now now) {
+  if (!all_members_run_ || stuck_) forgets_at_ = now.mono + dedup_retention;
+  if (now.mono < forgets_at_) return;
+  forgets_at_ = now.mono + forgetting_interval;
+  std::erase_if(remembering_, [&](RowNumber number) {
+    Session* session = find(number);
+    if (session == nullptr) return true;
+    std::unique_ptr<DedupWindow>& taken = session->journal->taken;
+    for (; taken->size() != 0 && taken->oldest() < now.wall - dedup_retention.count(); --remembered_)
+      taken->forget_oldest();
+    if (taken->size() == 0) taken.reset();
+    return !taken;
+  });
+}
+
+}  // namespace meshmq::broker

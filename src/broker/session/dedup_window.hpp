@@ -1,0 +1,40 @@
+#pragma once
+// The messages that a durable session has taken lately.
+
+#include <cstdint>
+#include <unordered_set>
+
+#include "base/time.hpp"
+#include "broker/contract/ring.hpp"
+
+namespace meshmq::broker {
+
+struct DedupId {
+  std::uint64_t id = 0;  ///< copy_id()
+  WallMillis at = 0;
+};
+
+/// Ids are forgotten in the order in which they came. Owned by one session.
+class DedupWindow {
+ public:
+  std::size_t size() const { return order_.size(); }
+  bool contains(std::uint64_t id) const { return ids_.contains(id); }
+  /// An id that is known already is left alone: false.
+  bool insert(DedupId taken) {
+    const bool is_new = ids_.insert(taken.id).second;
+    if (is_new) order_.push_back(taken);
+    return is_new;
+  }
+  WallMillis oldest() const { return order_[0].at; }
+  void forget_oldest() { ids_.erase(order_.pop_front().id); }
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    order_.for_each(visit);
+  }
+
+ private:
+  std::unordered_set<std::uint64_t> ids_;
+  Ring<DedupId> order_;
+};
+
+}  // namespace meshmq::broker

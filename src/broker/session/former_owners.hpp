@@ -1,0 +1,64 @@
+#pragma once
+// Where a durable session comes from.
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "base/bytes.hpp"
+#include "base/hash.hpp"
+
+namespace meshmq::broker {
+
+/// Messages that wait for a former home are meant for the session too: see node::HintReplay.
+class FormerOwners {
+ public:
+  bool empty() const { return owners_.empty(); }
+  bool was_at(std::string_view node) const {
+    return std::find(owners_.begin(), owners_.end(), hash_bytes(node)) != owners_.end();
+  }
+  /// The session has woken from a copy, which may be older than what its client knows.
+  bool is_promoted() const { return promoted_; }
+  /// No client has come since it woke: its original knows better, if that has gone on.
+  bool is_dormant() const { return dormant_; }
+  void client_connected() { dormant_ = false; }
+
+  void leave(std::string_view node) { add(hash_bytes(node)); }
+  void promote_from(std::string_view node) {
+    leave(node);
+    promoted_ = dormant_ = true;
+  }
+  void unite(const FormerOwners& other) {
+    for (const std::uint64_t home : other.owners_) add(home);
+    promoted_ = promoted_ || other.promoted_;
+    dormant_ = dormant_ && other.dormant_;
+  }
+
+  void write(ByteWriter& w) const {
+    w.u8((promoted_ ? 1 : 0) | (dormant_ ? 2 : 0));
+    w.varint(owners_.size());
+    for (const std::uint64_t home : owners_) w.u64(home);
+  }
+  void read(ByteReader& r) {
+    const unsigned flags = r.u8();
+    promoted_ = (flags & 1) != 0;
+    dormant_ = (flags & 2) != 0;
+    for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) add(r.u64());
+  }
+
+ private:
+  static constexpr std::size_t owners_max = 16;
+
+  void add(std::uint64_t home) {
+    std::erase(owners_, home);
+    if (owners_.size() == owners_max) owners_.erase(owners_.begin());
+    owners_.push_back(home);
+  }
+
+  std::vector<std::uint64_t> owners_;  ///< hashes of their names, the latest last
+  bool promoted_ = false;
+  bool dormant_ = false;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,97 @@
+// Sessions that wake from the copy of another node's journal, and queues that come back from the disk.
+
+#include <utility>
+
+#include "broker/journal/journal_replay.hpp"
+#include "broker/transfer/session_transfer.hpp"
+
+namespace meshmq::broker {
+
+void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now) {
+  replayed.session->zone = &world_.zones.zone(replayed.state->zone);
+  replayed.session->inflight.diverge(world_.random.next());
+  // No stub catches what was accepted earlier.
+  arrive(std::move(replayed.session), subscriptions_of(replayed), newer, now).arrived_at = 0;
+}
+
+void SessionTransfer::strip_if_same_session(Session& session, Session& other,
+                                            std::vector<SavedSubscription>& of_other) {
+  // Times of creation travel by the clocks of the nodes on their way.
+  constexpr WallMillis same_moment = 50;
+  const bool same_origin = other.created_at >= session.created_at - same_moment &&
+                           other.created_at <= session.created_at + same_moment;
+  const bool has_gone_on = !session.arrival || !session.arrival->former_owners.is_dormant();
+  if (!same_origin || !has_gone_on || !other.arrival->former_owners.is_dormant()) return;
+  of_other.clear();
+  MessageIds dispatched;
+  // A session that has woken here does not know since when it gets what this worker dispatches.
+  const bool promoted =
+      session.arrival && session.arrival->former_owners.is_promoted() && session.arrived_at == 0;
+  // One that takes the twin's place has got none of it.
+  const bool is_new_here = promoted || leaving_.contains(session.client_id);
+  world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : session.arrived_at + 1,
+                                   session.arrived_at,
+                                   [&](std::uint64_t id, mqtt::QoS) { dispatched.insert(id); });
+  const auto is_needless = [&](Outgoing outgoing) {
+    if (outgoing.group) return false;
+    if (outgoing.qos == mqtt::QoS::at_most_once || dispatched.contains(outgoing.message->id())) return true;
+    return !world_.dispatcher.reconsider(session, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
+  };
+  if (other.queue) (void)other.queue->take_if(is_needless);
+  // What the twin has taken was never sent, and must not count as got.
+  const FormerOwners former_owners = std::exchange(*other.arrival, {}).former_owners;
+  if (!session.arrival) session.arrival = std::make_unique<Arrival>();
+  // A session that has moved may be the older one, and lack what waits for the twin's homes.
+  if (!session.arrival->former_owners.empty()) other.arrival->former_owners = former_owners;
+  // The twin's stub may relay more; take_in() knows only what came since the last SUBSCRIBE.
+  world_.dispatcher.recent().since(session.subscribed_at, 0,
+                                   [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
+  session.arrival->seen.merge(dispatched);
+}
+
+void SessionTransfer::follow(const JournalHint& late, Now now) {
+  const bool for_all = late.for_residents && late.node == world_.config.node_name;
+  world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
+    const bool meant =
+        (for_all && session.journal) || (session.arrival && session.arrival->former_owners.was_at(late.node));
+    if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
+    if (late.message->created_at() < session.created_at - transit_max_ms) return;
+    if (session.arrival && session.arrival->seen.contains(downgraded_id(*late.message))) return;
+    if (session.moving == Moving::leaving) {
+      world_.node.sessions.relay(session.client_id, outgoing);
+      keep(session, std::move(outgoing));
+    } else if (session.journal) {
+      world_.delivery.deliver_late(session, std::move(outgoing), now);
+    }
+  });
+}
+
+void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
+  for (const Session* listed : world_.sessions.sorted()) {
+    if (!listed->journal || listed->journal->number >= first_row || listed->connected_at != 0) continue;
+    Session& session = *world_.sessions.find(listed->client_id);
+    life_.drop_will(session);
+    // Groups get back only what the copy lacks.
+    for (InflightEntry* entry : session.inflight.in_order()) entry->outgoing.group = {};
+    if (session.queue)
+      (void)session.queue->take_if(
+          [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
+    life_.end(session, SessionEnd::discarded, now);
+  }
+}
+
+bool SessionTransfer::load_queue(std::string_view client_id) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !session->journal) return true;
+  session->journal->pinned = session->has_paged();
+  if (!session->journal->pinned) return true;
+  world_.journal.want_page(*session);
+  return false;
+}
+
+void SessionTransfer::page_in(const QueuePage& page, Now now) {
+  Session* session = world_.journal.page_in(page);
+  if (session != nullptr && session->online) world_.delivery.pump(*session, now);
+}
+
+}  // namespace meshmq::broker

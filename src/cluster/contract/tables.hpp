@@ -1,0 +1,89 @@
+#pragma once
+// All replicated tables. The numbers stand on the wire and on disk: none is ever given to another table.
+// docs/wire/README.md lists them for people; tools/check_wire_doc.py compares.
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+namespace meshmq::cluster {
+
+/// Rows that belong to one node: no other one writes them, and they end with it.
+enum class OwnedTable : std::uint8_t {
+  routes = 1,
+  shared = 2,  ///< no table of its own: the rows of shared tables that this node has written
+  clients = 3,
+  groups = 4,
+  wills = 5,
+  exclusive = 6,
+};
+
+/// Rows that any node may write: the later stamp wins.
+enum class SharedTable : std::uint8_t {
+  retained = 1,
+  users = 2,
+  scram_users = 3,
+  acl = 4,
+  bans = 5,
+  delayed = 8,
+  applications = 9,
+  administrators = 10,
+  settings = 11,
+  traces = 14,
+  topic_metrics = 15,
+  viewer_applications = 16,
+  viewers = 17,
+};
+
+/// What people are told of a table.
+template <class Table>
+struct TableRow {
+  Table table;
+  std::string_view name;
+  bool guards = false;  ///< says who may come in: a node that has lost some of it lets nobody in
+};
+
+inline constexpr auto owned_tables = std::to_array<TableRow<OwnedTable>>({
+    {OwnedTable::routes, "routes"},
+    {OwnedTable::shared, "rows of shared tables"},
+    {OwnedTable::clients, "sessions"},
+    {OwnedTable::groups, "shared groups"},
+    {OwnedTable::wills, "wills"},
+    {OwnedTable::exclusive, "exclusive subscriptions"},
+});
+
+inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
+    {SharedTable::retained, "retained messages"},
+    {SharedTable::users, "users", true},
+    {SharedTable::scram_users, "users of SCRAM", true},
+    {SharedTable::acl, "rules", true},
+    {SharedTable::bans, "bans", true},
+    {SharedTable::delayed, "delayed messages"},
+    {SharedTable::applications, "applications", true},
+    {SharedTable::administrators, "administrators", true},
+    {SharedTable::settings, "settings", true},
+    {SharedTable::traces, "traces"},
+    {SharedTable::topic_metrics, "counted topics"},
+    {SharedTable::viewer_applications, "applications that only look", true},
+    {SharedTable::viewers, "viewers", true},
+});
+
+/// nullptr: a later version has it.
+template <class Table, std::size_t Size>
+constexpr const TableRow<Table>* find_table(const std::array<TableRow<Table>, Size>& tables, Table table) {
+  const auto it =
+      std::find_if(tables.begin(), tables.end(), [&](const auto& row) { return row.table == table; });
+  return it == tables.end() ? nullptr : &*it;
+}
+constexpr std::string_view name_of(OwnedTable table) {
+  const auto* row = find_table(owned_tables, table);
+  return row == nullptr ? std::string_view() : row->name;
+}
+constexpr std::string_view name_of(SharedTable table) {
+  const auto* row = find_table(shared_tables, table);
+  return row == nullptr ? std::string_view() : row->name;
+}
+
+}  // namespace meshmq::cluster

@@ -1,0 +1,118 @@
+#pragma once
+// The hop between nodes: messages from one worker to one node, numbered, acknowledged and resent after a
+// reconnect.
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/time.hpp"
+#include "cluster/forwarding/forward_wire.hpp"
+
+namespace meshmq::cluster {
+
+/// Names a publish that waits for an acknowledgement; 0 = nobody waits.
+using ForwardToken = std::uint64_t;
+
+/// Sending side. Numbered messages stay until acknowledged; a fresh link resends those that the receiver does
+/// not have. Thread rule: one owner. Limit: the owner asks queued_bytes() and stops feeding above its high
+/// watermark; numbered messages older than `keep` are dropped while the link is down.
+class ForwardSender {
+ public:
+  ForwardSender(ForwardHello hello, Duration keep) : hello_(std::move(hello)), keep_(keep) {}
+
+  /// A message that waits for its acknowledgement, or for a link.
+  struct Kept {
+    mqtt::MessagePtr message;  ///< none: withdrawn, only its number is sent
+    std::string picks;
+    ForwardToken token = 0;
+    TimePoint since{};
+
+    std::size_t size() const { return ForwardBatch::size_of(message.get(), picks); }
+  };
+
+  /// Appends a message that may be lost with the link. `picks`: for shared groups, encoded.
+  void push_unnumbered(const mqtt::MessagePtr& message, std::string_view picks = {});
+  /// Appends a message that must arrive.
+  void push_numbered(ForwardToken token, Now now, const mqtt::MessagePtr& message, std::string picks = {});
+
+  /// The link is open: returns the frame to send first. Nothing else may be sent before welcome().
+  std::string link_up(WallMillis sent_at = 0);
+  void link_down();
+  /// The receiver said how far it has come; returns the tokens of what turned out to have arrived.
+  /// Afterwards take_frame() returns what must be resent.
+  std::vector<ForwardToken> welcome(std::uint64_t last_received);
+  /// The receiver has everything up to `seq`; returns the tokens that this settles.
+  std::vector<ForwardToken> acknowledge(std::uint64_t seq);
+
+  /// What waits to be sent, as one frame of about `frame_bytes` at most: call it until it is empty, which it
+  /// is if nothing waits or the link is not ready. `sent_at` tells the receiver how our clock differs from
+  /// its own. The frame is borrowed until the next call.
+  Gathered take_frame(WallMillis sent_at = 0, bool patient = false);
+  static constexpr std::size_t frame_bytes = 1024 * 1024;
+
+  /// Drops what has waited longer than `keep` for a link. Returns the tokens, 0 for messages without one: the
+  /// size is the number of messages dropped, those withdrawn not counted.
+  std::vector<ForwardToken> expire(Now now);
+  /// Drops everything (the node is no member any more).
+  std::vector<ForwardToken> clear();
+
+  /// Takes the link for down. `change(Kept&, bool sent)` may take picks, message and token out of each
+  /// numbered message for groups; `sent`: the receiver may have it.
+  template <class Change>
+  void withdraw_shared(Change&& change) {
+    link_down();
+    std::uint64_t number = first_unacknowledged();
+    for (Kept& kept : unacknowledged_) {
+      const bool sent = number++ <= sent_until_;
+      if (kept.picks.empty()) continue;
+      queued_bytes_ -= kept.size();
+      change(kept, sent);
+      queued_bytes_ += kept.size();
+    }
+  }
+
+  bool ready() const { return ready_; }
+  /// Since when the one that waits longest has waited.
+  std::optional<TimePoint> oldest_unacknowledged() const {
+    return unacknowledged_.empty() ? std::nullopt : std::optional(unacknowledged_.front().since);
+  }
+  /// Messages waiting in the batch or for an acknowledgement, in bytes.
+  std::size_t queued_bytes() const { return queued_bytes_ + batch_.size(); }
+  std::size_t unacknowledged() const { return unacknowledged_.size(); }
+  std::uint64_t last_number() const { return next_seq_ - 1; }
+  /// Messages before this one are acknowledged, or dropped.
+  std::uint64_t first_unacknowledged() const { return next_seq_ - unacknowledged_.size(); }
+  /// Calls visit(number, Kept) for those behind `after`.
+  template <class Visit>
+  void for_each_unacknowledged(std::uint64_t after, Visit&& visit) const {
+    const std::uint64_t first = first_unacknowledged();
+    for (std::uint64_t number = std::max(after + 1, first); number < next_seq_; ++number) {
+      visit(number, unacknowledged_[number - first]);
+    }
+  }
+
+ private:
+  void add_to_batch(bool numbered, const mqtt::MessagePtr& message, std::string_view picks);
+  void pop_oldest();
+
+  ForwardHello hello_;
+  Duration keep_;
+  bool ready_ = false;
+  std::deque<ForwardBatch> full_batches_;
+  ForwardBatch batch_;                 ///< the one that grows; batches are made for a ready link alone
+  ForwardBatch lent_;                  ///< by take_frame()
+  std::uint64_t next_seq_ = 1;         ///< number of the next numbered message
+  std::uint64_t batch_first_seq_ = 1;  ///< number of the first numbered message in the batches
+  std::uint64_t sent_until_ = 0;       ///< number of the last numbered message that was in a frame
+  std::deque<Kept> unacknowledged_;
+  std::vector<Kept> unnumbered_;  ///< until the link is ready
+  std::size_t queued_bytes_ = 0;  ///< of these two, and of the full batches
+};
+
+}  // namespace meshmq::cluster

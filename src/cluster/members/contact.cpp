@@ -1,0 +1,107 @@
+#include "cluster/members/contact.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace meshmq::cluster {
+
+bool Obstacle::may_be_stopped() const {
+  return !messages_only && (failure.error == LinkError::unreachable ||
+                            failure.error == LinkError::not_registered || failure.error == LinkError::closed);
+}
+
+std::string explain(const Obstacle& obstacle) {
+  return (obstacle.messages_only ? "messages do not pass: " : "") + explain(obstacle.failure);
+}
+
+// ---------------------------------------------------------------- links for messages
+
+void Contact::forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {
+  Peer& p = world_.peer(node);
+  if (!failure) {
+    p.called = true;
+    p.forward_trouble.reset();
+  } else if (p.is_up()) {
+    const TimePoint since = p.forward_trouble ? p.forward_trouble->since : now.mono;
+    p.forward_trouble = Trouble{*failure, since};
+  }
+}
+
+bool Contact::is_proven(const std::string& node) const {
+  const Peer* p = world_.find(node);
+  return p != nullptr && p->is_up() && p->called && p->calls_here;
+}
+
+// ---------------------------------------------------------------- a start
+
+std::vector<std::string> Contact::awaited(Now now) const {
+  std::vector<std::string> result;
+  for (const std::string& node : world_.membership.others()) {
+    if (is_awaited(node, true, now)) result.push_back(node);
+  }
+  for (const std::string& node : world_.membership.cleaned()) {
+    if (is_awaited(node, false, now)) result.push_back(node);
+  }
+  std::sort(result.begin(), result.end());
+  return result;
+}
+
+bool Contact::is_awaited(const std::string& node, bool member, Now now) const {
+  const bool early = now.mono - began_ < start_settle;
+  const Peer* p = world_.find(node);
+  if (p == nullptr) return early;
+  if (p->is_up()) {
+    const bool in_sync = world_.replicator.in_sync_with(node) && world_.shared_sync.in_sync_with(node);
+    return !in_sync || !(p->called || p->forward_trouble);
+  }
+  if (early) return true;
+  if (p->is_linked()) return !p->hanging_up;
+  if (p->trouble || !member) return false;
+  // It is silent. Whoever is met already knows whether it runs.
+  return world_.running_nodes().size() == 1 || members_.seen_by_somebody(node);
+}
+
+// ---------------------------------------------------------------- what stands in the way
+
+const Trouble* Contact::trouble_with(const std::string& node) const {
+  const Peer* p = world_.find(node);
+  return p == nullptr || p->is_up() || !p->trouble ? nullptr : &*p->trouble;
+}
+
+bool Contact::is_impostor() const {
+  if (world_.running_nodes().size() > 1) return false;
+  return std::any_of(world_.peers.begin(), world_.peers.end(), [](const auto& item) {
+    return item.second.trouble && item.second.trouble->failure.error == LinkError::duplicate_name;
+  });
+}
+
+std::optional<Obstacle> Contact::look_at(const std::string& node, Now now) const {
+  const Peer* p = world_.find(node);
+  if (p == nullptr) return std::nullopt;
+  const std::optional<Trouble>& trouble = p->is_up() ? p->forward_trouble : p->trouble;
+  if (!trouble || now.mono - trouble->since < obstacle_settle) return std::nullopt;
+  Obstacle obstacle{node, p->is_up(), trouble->failure};
+  // It was here, and has stopped: everybody sees that.
+  const bool has_stopped = p->said_goodbye || (p->incarnation != 0 && obstacle.may_be_stopped());
+  if (!p->is_up() && has_stopped) return std::nullopt;
+  return obstacle;
+}
+
+void Contact::tick(Now now) {
+  if (now.mono < next_look_ || world_.shutting_down) return;
+  next_look_ = now.mono + look_interval;
+  std::vector<Obstacle> found;
+  std::set<std::string> names;
+  for (const std::string& node : world_.membership.others()) {
+    auto obstacle = look_at(node, now);
+    if (!obstacle) continue;
+    if (told_.emplace(node, obstacle->messages_only, obstacle->failure.error).second)
+      world_.log.warning("Member {} is out of reach: {}", node, explain(*obstacle));
+    names.insert(node);
+    found.push_back(*std::move(obstacle));
+  }
+  std::erase_if(told_, [&](const auto& told) { return !names.contains(std::get<0>(told)); });
+  obstacles_ = std::move(found);
+}
+
+}  // namespace meshmq::cluster

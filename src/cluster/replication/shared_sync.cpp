@@ -1,0 +1,341 @@
+#include "cluster/replication/shared_sync.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/hash.hpp"
+
+namespace meshmq::cluster {
+
+namespace {
+
+/// The writer of marks that are no deletion of their own, but say of one row that it had been deleted:
+/// later than that row, earlier than whatever came next.
+constexpr std::uint64_t nobody = UINT64_MAX;
+
+BucketSet differences(const BucketDigests& a, const BucketDigests& b) {
+  BucketSet result;
+  for (std::size_t i = 0; i < shared_buckets; ++i) result[i] = a[i] != b[i];
+  return result;
+}
+
+}  // namespace
+
+// ---------------------------------------------------------------- peers
+
+void SharedSync::belong_to(ClusterId cluster) {
+  if (cluster == cluster_) return;
+  cluster_ = cluster;
+  heard_ = {};
+  forgotten_until_ = 0;
+  writer_ = hash_mix(writer_, cluster.value);
+  known_.clear();
+  early_settled_ = false;
+}
+
+void SharedSync::peer_up(const std::string& node, bool hears, ClusterId cluster) {
+  belong_to(cluster);
+  peers_[node] = {};
+  peers_[node].hears = hears;
+  if (hears) {
+    early_.erase(node);
+  } else {
+    early_.insert(node);
+    early_settled_ = false;
+  }
+}
+
+void SharedSync::peer_down(const std::string& node) {
+  peers_.erase(node);
+  if (pulling_from_ == node) pulling_from_.clear();
+}
+
+bool SharedSync::in_sync_with(const std::string& node) const {
+  const auto it = peers_.find(node);
+  return it != peers_.end() && it->second.met && pulling_from_ != node;
+}
+
+std::uint64_t SharedSync::early_marks_since() const {
+  const WallMillis since = clocks_.wall() - early_mark_keep.count();
+  return since <= 0 ? 0 : static_cast<std::uint64_t>(since) << 16;
+}
+
+BucketDigests SharedSync::sums_for(const Peer& peer) const {
+  BucketDigests sums = rows_.digests();
+  if (!peer.hears) rows_.add_marks(sums, early_marks_since());
+  return sums;
+}
+
+void SharedSync::announce(const std::string& node, const Peer& peer) {
+  wire::SharedDigest frame{.digests = sums_for(peer)};
+  if (peer.hears) {
+    frame.heard = heard_;
+    frame.sent_at = clocks_.wall();
+  }
+  ports_.send(node, wire::encode(frame));
+}
+
+void SharedSync::log_begins(const std::string& node) {
+  const auto it = peers_.find(node);
+  if (it == peers_.end()) return;
+  it->second.log_begun = true;
+  announce(node, it->second);
+}
+
+// ---------------------------------------------------------------- what has been heard of
+
+void SharedSync::logged(const std::string& node, const std::vector<LogEntry>& entries) {
+  const auto it = peers_.find(node);
+  if (it == peers_.end() || !it->second.hears) return;
+  Peer& peer = it->second;
+  for (const LogEntry& entry : entries) {
+    if (entry.table != LogEntry::Table::shared) continue;
+    ByteReader r(entry.value);
+    const RowStamp stamp = wire::read_row_stamp(r);
+    if (!r.ok()) continue;
+    peer.log_heard.raise(stamp.writer, stamp.time);
+    if (peer.caught_up) heard_.raise(stamp.writer, stamp.time);
+  }
+}
+
+void SharedSync::log_broke(const std::string& node) {
+  const auto it = peers_.find(node);
+  if (it == peers_.end()) return;
+  it->second.caught_up = false;
+  it->second.log_heard = {};
+  it->second.goal.reset();
+}
+
+void SharedSync::listen(const std::string& node, Peer& peer, const wire::SharedDigest& frame,
+                        const BucketDigests& ours) {
+  const BucketSet equal = ~differences(frame.digests, ours);
+  if (!frame.heard) {
+    if (equal.all()) known_[node] = heard_;
+    return;
+  }
+  clocks_.told(node, frame.sent_at);
+  known_[node] = *frame.heard;
+  if (!peer.goal) {
+    peer.goal = frame.heard;
+    peer.agreed.reset();
+  }
+  agree(peer, equal);
+}
+
+void SharedSync::agree(Peer& peer, const BucketSet& buckets) {
+  if (!peer.goal) return;
+  peer.agreed |= buckets;
+  if (!peer.agreed.all()) return;
+  heard_.merge(*peer.goal);
+  heard_.merge(peer.log_heard);
+  peer.goal.reset();
+  peer.caught_up = true;
+  peer.agrees = true;
+}
+
+bool SharedSync::was_deleted(const std::string& node, const wire::SharedRow& row) const {
+  const bool heard = heard_.covers(row.stamp) || row.stamp.time <= forgotten_until_;
+  if (!heard || rows_.holds(row.key)) return false;
+  if (row.value.empty()) return true;
+  const RowLife life = rows_.life_of(row.key, row.value);
+  return life == RowLife::lasting || (life == RowLife::ending && !clocks_.is_apart_from(node));
+}
+
+// ---------------------------------------------------------------- marks of deletion
+
+void SharedSync::set_members(const MemberRecords& records, const std::string& self, std::uint64_t time) {
+  settle_early_rows(records, self, time);
+  if (const std::uint64_t silent = heard_.trim(); silent != 0) forget_until(silent);
+  common_.reset();
+  for (const auto& [node, record] : records) {
+    // Who was cleaned away comes back unasked, and has to hear of it too.
+    if (node == self || record.standing == MemberStatus::removed) continue;
+    if (!common_) common_ = heard_;
+    const auto known = known_.find(node);
+    common_->narrow(known == known_.end() ? VersionVector() : known->second);
+  }
+}
+
+void SharedSync::settle_early_rows(const MemberRecords& records, const std::string& self,
+                                   std::uint64_t time) {
+  if (early_settled_) return;
+  bool alone = true;
+  bool all_agree = true;
+  for (const auto& [node, record] : records) {
+    if (node == self || !record.is_member()) continue;
+    alone = false;
+    const auto peer = peers_.find(node);
+    if (peer == peers_.end() || !peer->second.hears) {
+      settling_early_ = false;
+      return;
+    }
+    all_agree = all_agree && peer->second.agrees;
+  }
+  if (alone) return;
+  if (!std::exchange(settling_early_, true)) {
+    for (auto& [node, peer] : peers_) {
+      peer.agrees = false;
+      peer.goal.reset();
+    }
+  } else if (all_agree) {
+    // They wrote under the hash of their names.
+    for (const auto& [node, record] : records) heard_.raise(hash_bytes(node), time);
+    early_settled_ = true;
+  }
+}
+
+bool SharedSync::known_to_all(RowStamp mark) const {
+  if (!early_.empty() && mark.time > early_marks_since()) return false;
+  return !common_ || mark.writer == nobody || mark.time <= forgotten_until_ || common_->covers(mark);
+}
+
+void SharedSync::forget_until(std::uint64_t time) {
+  if (time <= forgotten_until_) return;
+  if (forgotten_until_ == 0)
+    log_.warning(
+        "More was deleted than this node remembers for members that are away: rows from before the oldest "
+        "deletion that it knows count as deleted when somebody brings them");
+  forgotten_until_ = time;
+}
+
+std::string SharedSync::image() const {
+  std::string bytes;
+  ByteWriter w(bytes);
+  w.u64(cluster_.value);
+  w.u64(forgotten_until_);
+  wire::write_heard(w, heard_);
+  return bytes;
+}
+
+void SharedSync::restore(std::string_view image) {
+  ByteReader r(image);
+  const ClusterId cluster(r.u64());
+  const std::uint64_t forgotten_until = r.u64();
+  const VersionVector heard = wire::read_heard(r);
+  if (!r.ok() || cluster != cluster_) return;
+  forgotten_until_ = forgotten_until;
+  heard_.merge(heard);
+}
+
+// ---------------------------------------------------------------- comparing
+
+void SharedSync::request(const std::string& node, const BucketSet& wanted, Now now) {
+  pulling_from_ = node;
+  pulling_ = wanted;
+  pull_deadline_ = now.mono + pull_wait;
+  ports_.send(node, wire::encode(wire::SharedRequest{wanted}));
+}
+
+void SharedSync::handle(const std::string& node, const wire::SharedDigest& frame, Now now) {
+  const auto it = peers_.find(node);
+  if (it == peers_.end()) return;
+  Peer& peer = it->second;
+  const BucketDigests ours = sums_for(peer);
+  listen(node, peer, frame, ours);
+  if (!peer.met) {
+    peer.theirs = frame.digests;
+    return pull_next(now);
+  }
+  BucketSet wanted = differences(frame.digests, ours);
+  if (peer.theirs && !peer.suspect)
+    wanted &= ~differences(frame.digests, *peer.theirs) & ~differences(ours, peer.ours);
+  const bool counts = peer.theirs.has_value() || peer.suspect;
+  peer.theirs = frame.digests;
+  peer.ours = ours;
+  if (!counts || !pulling_from_.empty()) return;
+  peer.suspect = false;
+  if (wanted.any()) request(node, wanted, now);
+}
+
+void SharedSync::pull_next(Now now) {
+  if (!pulling_from_.empty()) return;
+  for (auto& [node, peer] : peers_) {
+    if (peer.met || !peer.theirs) continue;
+    peer.met = true;
+    const BucketSet wanted = differences(*peer.theirs, sums_for(peer));
+    peer.theirs.reset();
+    if (wanted.any()) return request(node, wanted, now);
+  }
+}
+
+void SharedSync::handle(const std::string& node, const wire::SharedRequest& frame) {
+  if (!peers_.contains(node)) return;
+  wire::SharedPart part;
+  std::size_t bytes = 0;
+  rows_.for_each(frame.buckets, [&](std::string_view key, RowStamp stamp, std::string_view value) {
+    part.rows.push_back({std::string(key), stamp, std::string(value)});
+    bytes += key.size() + value.size();
+    if (bytes < part_bytes_max) return;
+    ports_.send(node, wire::encode(part));
+    part.rows.clear();
+    bytes = 0;
+  });
+  part.last = true;
+  ports_.send(node, wire::encode(part));
+}
+
+void SharedSync::handle(const std::string& node, const wire::SharedPart& frame, Now now) {
+  const auto it = peers_.find(node);
+  if (it == peers_.end()) return;
+  Peer& peer = it->second;
+  wire::SharedPart deleted;
+  for (const wire::SharedRow& row : frame.rows) {
+    if (row.value.empty() && row.stamp.writer == nobody && !rows_.holds(row.key)) continue;
+    if (!was_deleted(node, row)) {
+      if (take_row(rows_, row.key, row.stamp, row.value, clocks_.ahead_of(node))) ++rows_changed_;
+    } else if (!row.value.empty()) {
+      deleted.rows.push_back({row.key, {row.stamp.time, nobody}, {}});
+    }
+  }
+  if (!deleted.rows.empty()) {
+    peer.refused += deleted.rows.size();
+    ports_.send(node, wire::encode(deleted));
+  }
+  if (node != pulling_from_) return;
+  pull_deadline_ = now.mono + pull_wait;
+  if (!frame.last) return;
+  if (const std::uint64_t refused = std::exchange(peer.refused, 0); refused != 0)
+    log_.warning("{} rows that {} still had were deleted while it was away: they stay deleted", refused,
+                 node);
+  pulling_from_.clear();
+  if (!peer.late_parts) agree(peer, pulling_);
+  pull_next(now);
+}
+
+void SharedSync::compare_anew() {
+  for (auto& [node, peer] : peers_) {
+    peer.suspect = true;
+    if (peer.log_begun) announce(node, peer);
+  }
+}
+
+void SharedSync::count(wire::VerifyReply& reply) const {
+  const std::uint64_t early_marks = early_marks_since();
+  auto& rows = reply.rows.emplace();
+  const auto add = [](wire::TableSum& sum, std::uint64_t digest) {
+    ++sum.rows;
+    sum.digest ^= digest;
+  };
+  rows_.for_each(BucketSet().set(), [&](std::string_view key, RowStamp stamp, std::string_view value) {
+    if (key.empty()) return;
+    const auto table = static_cast<std::uint8_t>(key[0]);
+    const std::uint64_t digest = row_digest(key, stamp);
+    if (!value.empty()) add(rows[table], digest);
+    if (!value.empty() || stamp.time > early_marks) add(reply.shared[table], digest);
+  });
+}
+
+void SharedSync::tick(Now now) {
+  if (!pulling_from_.empty() && pull_deadline_ <= now.mono) {
+    if (const auto peer = peers_.find(pulling_from_); peer != peers_.end()) peer->second.late_parts = true;
+    pulling_from_.clear();
+    pull_next(now);
+  }
+  if (now.mono < next_round_) return;
+  next_round_ = now.mono + interval;
+  for (const auto& [node, peer] : peers_) {
+    if (peer.log_begun) announce(node, peer);
+  }
+}
+
+}  // namespace meshmq::cluster

@@ -1,0 +1,109 @@
+#include "node/forwarding/hint_replay.hpp"
+
+#include <algorithm>
+
+#include "broker/journal/session_journal.hpp"
+#include "broker/transfer/session_transfer.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+constexpr std::size_t offer_bytes = 256 * 1024;
+
+bool is_among(const std::string& node, const std::vector<std::string>& nodes) {
+  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+}
+
+}  // namespace
+
+void HintReplay::add(broker::JournalHint envelope) {
+  Box& box = boxes_[envelope.node];
+  if (envelope.row == 0)
+    envelope.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(envelope));
+  box.ids.insert(envelope.message->id());
+  box.bytes += envelope.message->footprint();
+  box.envelopes.push_back(std::move(envelope));
+}
+
+void HintReplay::restore(std::vector<broker::JournalHint> envelopes) {
+  for (broker::JournalHint& envelope : envelopes) add(std::move(envelope));
+}
+
+bool HintReplay::keep(const std::string& node, const mqtt::MessagePtr& message) {
+  const SessionPlacement& known = *placement_;
+  if (!known.any_durable || (known.complete && is_among(node, known.promoted))) return false;
+  const Box& box = boxes_[node];
+  if (box.bytes >= worker_.config.forward_keep_bytes) return false;
+  if (!box.ids.contains(message->id())) add({0, node, message});
+  return true;
+}
+
+void HintReplay::erase_first(Box& box) {
+  const broker::JournalHint& first = box.envelopes.front();
+  worker_.broker.journal().erase(broker::RowKind::hint, first.row);
+  box.ids.erase(first.message->id());
+  box.bytes -= first.message->footprint();
+  box.offered -= box.offered == 0 ? 0 : 1;
+  box.envelopes.pop_front();
+}
+
+void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
+  placement_ = std::move(placement);
+  last_offers_.clear();
+  for (auto& [node, box] : boxes_) box.offered = 0;
+}
+
+bool HintReplay::all_have_committed() const {
+  return uncommitted_here_ == 0 &&
+         std::all_of(last_offers_.begin(), last_offers_.end(), [this](const auto& last) {
+           return links_.usable(last.first) && last.second < links_.sender(last.first).first_unacknowledged();
+         });
+}
+
+void HintReplay::advance(const std::function<bool(const std::string&)>& has_all, Now now) {
+  if (boxes_.empty()) return;
+  const SessionPlacement& known = *placement_;
+  const bool done = known.complete && all_have_committed();
+  const WallMillis oldest = now.wall - worker_.config.forward_keep.count();
+  for (auto& [node, box] : boxes_) {
+    while (done && box.offered != 0) erase_first(box);
+    while (!box.envelopes.empty() && box.envelopes.front().message->created_at() < oldest) erase_first(box);
+    const bool sessions_run =
+        is_among(node, known.promoted) || (!is_among(node, known.missing) && has_all(node));
+    while (sessions_run && box.offered < box.envelopes.size()) offer(box, now);
+  }
+  std::erase_if(boxes_, [](const auto& item) { return item.second.envelopes.empty(); });
+}
+
+void HintReplay::offer(Box& box, Now now) {
+  std::string payload;
+  ByteWriter w(payload);
+  w.u64(static_cast<std::uint64_t>(now.wall));
+  for (; box.offered < box.envelopes.size() && payload.size() < offer_bytes; ++box.offered)
+    w.bytes32(hint_value(box.envelopes[box.offered]));
+  const Envelope envelope{mqtt::Message::make(
+      {.topic = hints_topic, .payload = payload, .qos = mqtt::QoS::at_least_once, .created_at = now.wall})};
+  for (const Slot slot : placement_->replay_targets) {
+    last_offers_[slot] = UINT64_MAX;
+    if (!links_.usable(slot)) continue;
+    links_.forward(slot, envelope, 0, now);
+    last_offers_[slot] = links_.sender(slot).last_number();
+  }
+  if (deliver_here_(envelope)) ++uncommitted_here_;
+}
+
+void HintReplay::take(const mqtt::Message& wrapped, Now now) {
+  ByteReader all(wrapped.payload());
+  const WallMillis clock_ahead = wrapped.created_at() - all.time();
+  while (all.ok() && !all.at_end()) {
+    ByteReader r(all.bytes32());
+    if (r.u8() != broker::journal_row_version) return;
+    const std::string_view node = r.bytes16();
+    const bool for_residents = r.u8() != 0;
+    if (const auto message = mqtt::Message::decode(r.rest(), clock_ahead))
+      worker_.broker.transfer().follow({0, std::string(node), *message, for_residents}, now);
+  }
+}
+
+}  // namespace meshmq::node

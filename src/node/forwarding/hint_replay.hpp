@@ -1,0 +1,83 @@
+#pragma once
+// Messages that wait for a node, on their way to the sessions that have left it.
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <unordered_set>
+#include <vector>
+
+#include "node/contract/worker_context.hpp"
+#include "node/forwarding/forward_links.hpp"
+
+namespace meshmq::node {
+
+/// A session may wake or move while a message waits for its node. So the message is also offered to all
+/// nodes, once that node's sessions run somewhere; sessions take it by their FormerOwners. It stays on disk until
+/// all have kept it while every session was in reach. The limits are those of HintedHandoff. Thread rule: one owner.
+class HintReplay {
+ public:
+  /// `deliver_here` gives a parcel to this node's workers; true: committed_here() follows.
+  HintReplay(const WorkerContext& worker, ForwardLinks& links,
+             std::function<bool(const Envelope&)> deliver_here)
+      : worker_(worker), links_(links), deliver_here_(std::move(deliver_here)) {}
+
+  /// Parcels without a row are written.
+  void restore(std::vector<broker::JournalHint> envelopes);
+  void set_placement(std::shared_ptr<const SessionPlacement> placement);
+  bool complete() const { return placement_->complete; }
+  const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
+  const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
+  const std::vector<std::string>& partitioned() const { return placement_->partitioned; }
+  /// A message that is written has to be waited for: true.
+  bool keep(const std::string& node, const mqtt::MessagePtr& message);
+  /// Sessions have left this node's disk while a link stood still. What is held up there now is late when it
+  /// comes: their stubs relay from memory only.
+  void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
+  bool keep_if_straggler(const mqtt::MessagePtr& message) {
+    return message->created_at() < stragglers_before_ && !are_in(*message) &&
+           keep(worker_.config.name, message);
+  }
+  /// `has_all(node)`: nothing waits for that node itself any more.
+  void advance(const std::function<bool(const std::string&)>& has_all, Now now);
+  void committed_here() { --uncommitted_here_; }
+
+  static bool are_in(const mqtt::Message& message) {
+    return message.topic() == hints_topic && message.publisher().empty();
+  }
+  /// Hands them to this worker's sessions.
+  void take(const mqtt::Message& wrapped, Now now);
+
+ private:
+  /// No client can publish to it [MQTT-1.5.4-2].
+  static constexpr std::string_view hints_topic{"$\0late", 6};
+  /// Half of SessionMoves::settle_wait; the other half is for the error of clocks.
+  static constexpr WallMillis held_up_min = 100;
+
+  struct Box {
+    std::deque<broker::JournalHint> envelopes;
+    std::unordered_set<std::uint64_t> ids;
+    std::size_t bytes = 0;
+    std::size_t offered = 0;  ///< the first of them, since the whereabouts are as they are
+  };
+
+  void add(broker::JournalHint envelope);
+  void erase_first(Box& box);
+  void offer(Box& box, Now now);
+  bool all_have_committed() const;
+
+  const WorkerContext worker_;
+  ForwardLinks& links_;
+  std::function<bool(const Envelope&)> deliver_here_;
+  std::shared_ptr<const SessionPlacement> placement_ =
+      std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
+  std::map<std::string, Box> boxes_;
+  std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
+  std::size_t uncommitted_here_ = 0;
+  WallMillis stragglers_before_ = 0;
+};
+
+}  // namespace meshmq::node

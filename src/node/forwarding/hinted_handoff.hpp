@@ -1,0 +1,72 @@
+#pragma once
+// Messages for nodes that do not answer, on this node's disk.
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/routing/route_match.hpp"
+#include "node/contract/worker_context.hpp"
+#include "node/forwarding/forward_links.hpp"
+#include "node/forwarding/hint_replay.hpp"
+
+namespace meshmq::node {
+
+/// A publisher may be answered for a node that is away once its own node's journal has the message. The rows
+/// mirror what ForwardLinks keeps, and have its limits. A process does not know the routes of a member it
+/// has not met: that one is kept everything. Functions that return true have written what is to be waited
+/// for. Thread rule: one owner.
+class HintedHandoff {
+ public:
+  HintedHandoff(const WorkerContext& worker, ForwardLinks& links, HintReplay& late)
+      : worker_(worker), links_(links), hint_replay_(late) {}
+
+  void restore(std::vector<broker::JournalHint> envelopes, Now now);
+  void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
+  bool has_unmet() const { return !unmet_.empty() || !hint_replay_.stale_routes().empty(); }
+  /// Behind ForwardLinks::peer_up().
+  void peer_up(const PeerUp& peer, Now now);
+  void peer_gone(Slot slot);
+
+  /// Writes what this node has not acknowledged.
+  bool save(Slot slot);
+  /// As save(), for each node that has let cluster.forward_ack_wait pass.
+  bool save_overdue(Now now);
+  /// Routes change before a worker hears why: what it has sent since may go to a node that is back empty.
+  void save_for_stale_routes(const std::vector<std::string>& stale_before);
+  bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
+  /// Erases what is acknowledged, or too old, and offers what is late.
+  void tick(Now now);
+  std::uint64_t dropped() const { return dropped_; }
+
+ private:
+  struct Box {
+    std::optional<Slot> slot;                                           ///< once the node has been up
+    std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until then
+    std::size_t unsent_bytes = 0;
+    std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by their numbers on the link
+    std::uint64_t saved_until = 0;
+  };
+
+  bool enabled() const;
+  bool save(const std::string& node, Box& box);
+  bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
+                     const cluster::RouteMatch& match, Now now);
+  bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);
+  broker::RowNumber write(const std::string& node, const mqtt::Message& message);
+  void erase(broker::RowNumber row);
+
+  const WorkerContext worker_;
+  ForwardLinks& links_;
+  HintReplay& hint_replay_;
+  std::map<std::string, Box> boxes_;  ///< by node
+  std::vector<std::string> unmet_;
+  std::uint64_t dropped_ = 0;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,93 @@
+#pragma once
+// When a message is kept by all durable sessions of this node that have taken it.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "broker/journal/session_journal.hpp"
+#include "node/contract/envelope.hpp"
+#include "node/contract/worker_context.hpp"
+
+namespace meshmq::node {
+
+/// A message is handed out between begin() and end(): to this worker's sessions, whose journal is waited for,
+/// and to other workers, which send a receipt. A node without durable sessions asks for none. Thread rule:
+/// one owner.
+class WorkerAcks {
+ public:
+  /// Who waits for a message.
+  struct Sender {
+    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late };
+    Kind kind = Kind::nobody;
+    std::uint64_t id = 0;  ///< token, frame or receipt
+    std::uint16_t worker = 0;
+  };
+
+  /// `kept` hears of publishers and links; workers are answered from here.
+  WorkerAcks(const WorkerContext& worker, std::function<void(Sender)> committed)
+      : worker_(worker), committed_(std::move(committed)) {}
+
+  void set_asking(bool on) { asking_ = on; }
+  void begin(Sender sender) {
+    sender_ = sender;
+    current_ = 0;
+    if (journal_ == nullptr) journal_ = &worker_.broker.journal();
+    journal_->begin_message();
+  }
+  /// For a parcel of the message that is handed out now.
+  WorkerAck ask() {
+    if (!asking_ || sender_.kind == Sender::Kind::nobody) return {};
+    return {expect(), worker_.self.value};
+  }
+  /// Senders have to wait if this is true.
+  bool end() {
+    const bool nobody_waits =
+        current_ == 0 && sender_.kind != Sender::Kind::worker && !journal_->owes_message();
+    if (!nobody_waits) return end_slowly();
+    sender_.kind = Sender::Kind::nobody;
+    return false;
+  }
+
+  static bool are_in(const Envelope& envelope) {
+    return envelope.message->topic() == worker_acks_topic && envelope.message->publisher().empty();
+  }
+  void take(const Envelope& receipts);
+  /// Calls send(worker, parcel) for each worker that has receipts to get.
+  template <class Send>
+  void flush(Send&& send) {
+    if (unsent_.empty()) return;
+    for (const auto& [worker, ids] : std::exchange(unsent_, {}))
+      send(worker, Envelope{mqtt::Message::make({.topic = worker_acks_topic, .payload = ids})});
+  }
+
+ private:
+  /// No client can publish to it [MQTT-1.5.4-2].
+  static constexpr std::string_view worker_acks_topic{"$\0receipts", 10};
+
+  struct Open {
+    Sender sender;
+    std::uint32_t missing = 0;
+  };
+
+  bool end_slowly();
+  std::uint64_t expect();
+  void confirm(std::uint64_t id);
+  void answer(Sender sender);
+
+  const WorkerContext worker_;
+  std::function<void(Sender)> committed_;
+  broker::SessionJournal* journal_ = nullptr;  ///< of the broker, which is made after this
+  bool asking_ = false;
+  Sender sender_;
+  std::uint64_t current_ = 0;  ///< 0: nothing is missing for the message that is handed out
+  std::uint64_t last_id_ = 0;
+  std::unordered_map<std::uint64_t, Open> open_;
+  std::map<std::uint16_t, std::string> unsent_;
+};
+
+}  // namespace meshmq::node

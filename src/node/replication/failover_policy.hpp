@@ -1,0 +1,84 @@
+#pragma once
+// When a node has been away long enough, or surely enough, for its copy to wake.
+
+#include <map>
+#include <string>
+
+#include "node/contract/peer_event.hpp"
+#include "node/replication/replication_context.hpp"
+
+namespace meshmq::node {
+
+/// Thread rule: one owner.
+class FailoverPolicy {
+ public:
+  /// A client's wish for a session counts for so long.
+  static constexpr Duration request_lifetime = std::chrono::seconds(15);
+
+  explicit FailoverPolicy(ReplicationContext& context) : context_(context) {}
+
+  void peer(const PeerEvent& event, Now now) {
+    Node& node = of(event.node, now);
+    if (const auto* came = std::get_if<PeerCame>(&event.what)) node = {came->incarnation, now.mono, now.mono};
+    if (const auto* went = std::get_if<PeerWent>(&event.what)) {
+      node.since = node.seen = now.mono;
+      node.lost = went->lost;
+    }
+    if (std::holds_alternative<PeerForgotten>(event.what) && !std::exchange(node.forgotten, true))
+      node.since = now.mono;
+    if (const auto* missed = std::get_if<PeerMissed>(&event.what)) {
+      node.closed = node.closed || (node.lost && missed->error == LinkError::closed);
+      const bool nobody_there =
+          missed->error == LinkError::unreachable || missed->error == LinkError::not_registered;
+      node.dead = node.closed && nobody_there;
+    }
+  }
+  /// A client wants one of its sessions. A wish that still counts is not renewed: false.
+  bool request(const std::string& name, Now now) {
+    TimePoint& until = of(name, now).requested_until;
+    if (now.mono + request_lifetime - std::chrono::seconds(1) < until) return false;
+    until = now.mono + request_lifetime;
+    return true;
+  }
+  /// A copy that is not `current` does not wake for a crash alone: its home may be back soon, and know more.
+  bool allows_promotion(const std::string& name, bool current, Now now) {
+    Node& node = of(name, now);
+    if (context_.cluster.running(name) || context_.cluster.seen_by_others(name)) {
+      node.seen = now.mono;
+      return false;
+    }
+    const Duration silence = context_.config.dead_node_wills;
+    const bool silent =
+        silence > Duration(0) && node.seen + silence <= now.mono && !context_.cluster.said_goodbye(name);
+    return (node.dead && current) || silent || now.mono < node.requested_until ||
+           !context_.cluster.membership().is_member(name);
+  }
+  /// The incarnation that was last met; 0: this process has not met the node.
+  std::uint64_t incarnation_of(const std::string& name) const {
+    const auto it = nodes_.find(name);
+    return it == nodes_.end() ? 0 : it->second.incarnation;
+  }
+  /// How long the node has been there, away, or no member.
+  Duration age_of(const std::string& name, Now now) { return now.mono - of(name, now).since; }
+
+ private:
+  struct Node {
+    std::uint64_t incarnation = 0;
+    TimePoint since{};
+    TimePoint seen{};  ///< by anybody
+    TimePoint requested_until{};
+    bool lost = false;
+    bool closed = false;
+    bool dead = false;
+    bool forgotten = false;
+  };
+
+  Node& of(const std::string& name, Now now) {
+    return nodes_.try_emplace(name, Node{0, now.mono, now.mono}).first->second;
+  }
+
+  ReplicationContext& context_;
+  std::map<std::string, Node> nodes_;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,45 @@
+#pragma once
+// A keeper compares a page of a copy with the sums that its home has sent.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+
+#include "node/replication/replication_context.hpp"
+
+namespace meshmq::node {
+
+/// The disk is read when it has all that came before the sums. Rows that have come since may be there
+/// already, so they do not count. Thread rule: one owner.
+class PageChecks {
+ public:
+  /// The home has given up by then.
+  static constexpr Duration lifetime = std::chrono::seconds(5);
+
+  explicit PageChecks(ReplicationContext& context) : context_(context) {}
+
+  /// `prefix`: of the copy's keys on this disk.
+  void begin(const std::string& primary, replica_wire::Sums sums, std::string prefix, Now now);
+  void note_change(ReplicaId replica, const std::string& key);
+  void advance(Now now);
+
+ private:
+  struct Check {
+    std::string primary;
+    replica_wire::Sums sums;  ///< its rows: those that were not found yet
+    std::string prefix;
+    TimePoint ends_at{};
+    std::uint64_t after_change = 0;  ///< as StoreWriter counts
+    std::set<std::string> unequal{};
+    std::set<std::string> changed{};
+  };
+
+  void read(const Check& check, const std::string& from);
+  void compare(Check& check, const StorePage& page);
+
+  ReplicationContext& context_;
+  std::map<std::uint64_t, Check> checks_;  ///< by the number of the page
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,55 @@
+#include "node/replication/partial_partitions.hpp"
+
+#include <utility>
+
+namespace meshmq::node {
+
+BrokenLinks PartialPartitions::own_broken(Now now) {
+  BrokenLinks broken_links;
+  cluster::Cluster& cluster = context_.cluster;
+  for (const std::string& node : cluster.replicator().late_peers())
+    broken_links.emplace(context_.config.name, node);
+  for (const auto& [node, record] : cluster.membership().records()) {
+    if (record.is_member() && !cluster.running(node) && cluster.seen_by_others(node) &&
+        failover_.age_of(node, now) >= agreement_wait)
+      broken_links.emplace(context_.config.name, node);
+  }
+  return broken_links;
+}
+
+bool PartialPartitions::may_wake(const std::string& node) const {
+  return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+    return replica.primary == node && replica.state != ReplicaInfo::State::streaming;
+  });
+}
+
+void PartialPartitions::review(Now now) {
+  if (!replica_reports_.any_durable()) return;
+  const std::string& self = context_.config.name;
+  BrokenLinks broken_links = own_broken(now);
+  for (const auto& [reporter, report] : replica_reports_.reports()) {
+    for (const auto& cut : report.broken_links) {
+      if (cut.first == reporter && reporter != self) broken_links.insert(cut);
+      // Routes come before the report that misses their acknowledgement.
+      const replica_wire::Report* direct = replica_reports_.report_of(cut.first);
+      if (cut.second == self && reporter != self &&
+          (direct == nullptr || !direct->broken_links.contains(cut)))
+        unheard_[cut.first] = now.mono + echo_wait;
+    }
+  }
+  std::erase_if(unheard_, [&](const auto& item) {
+    return !context_.cluster.membership().is_member(item.first) ||
+           (item.second <= now.mono && !may_wake(item.first));
+  });
+  if (broken_links != known_) context_.changed = true;
+  known_ = std::move(broken_links);
+}
+
+std::vector<std::string> PartialPartitions::partitioned() const {
+  std::vector<std::string> nodes;
+  nodes.reserve(unheard_.size());
+  for (const auto& [node, until] : unheard_) nodes.push_back(node);
+  return nodes;
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,138 @@
+#include "node/replication/promotion.hpp"
+
+#include "broker/contract/home_worker.hpp"
+
+namespace meshmq::node {
+
+void Promotion::begin(ReplicaId id) {
+  id_ = id;
+  replica().state = ReplicaInfo::State::promoting;
+  context_.changed = true;
+  readable_ = true;
+  promoted_before_ = sessions_promoted_;
+  slices_ = {{.clock_ahead = context_.cluster.clocks().ahead_of(replica().primary)}};
+  begin_slice();
+}
+
+// ---------------------------------------------------------------- from the disk to the workers
+
+void Promotion::begin_slice() {
+  stage_ = Stage::waiting;
+  replay_ = std::make_unique<broker::JournalReplay>(slices_.back());
+  ++slices_begun_;
+  read(ReplicaStore::rows_of(id_));
+}
+
+void Promotion::read(StoreQuery query) {
+  context_.journal.reads().read(std::move(query),
+                                [this, slice = slices_begun_](const StorePage& page, Now now) {
+                                  if (slice == slices_begun_) take_page(page, now);
+                                });
+}
+
+void Promotion::take_page(const StorePage& page, Now now) {
+  // The disk reads the next page meanwhile.
+  if (page.more) read({StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to});
+  for (const StoreChange& row : page.rows) {
+    if (!replay_->load(std::string_view(row.key).substr(sizeof(ReplicaId)), *row.value)) readable_ = false;
+    if (replay_->queued_bytes() <= slice_bytes_max || replay_->sessions() <= 1) continue;
+    const broker::ReplicaSlice whole = slices_.back();
+    slices_.back().parts *= 2;
+    slices_.push_back({2 * whole.parts, whole.part + whole.parts, whole.clock_ahead});
+    return begin_slice();
+  }
+  if (!page.more) end_slice(now);
+}
+
+void Promotion::end_slice(Now now) {
+  broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+  slices_.pop_back();
+  for (broker::ReplayedSession& promoted : replayed.sessions) {
+    // Wills are the business of DeadWills, or of a home that comes back from a clean stop.
+    promoted.session->will.reset();
+    promoted.session->arrival->former_owners.promote_from(replica().primary);
+    unoffered_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
+  }
+  sessions_promoted_ += unoffered_.size();
+  if (slices_.empty()) inherit_hints(replayed);
+  stage_ = Stage::handing;
+}
+
+void Promotion::inherit_hints(broker::Replayed& replayed) {
+  qos2_records_ = std::move(replayed.qos2_records);
+  HintsInherited inherited{std::move(replayed.late)};
+  for (broker::JournalHint& envelope : replayed.handoff) {
+    envelope.for_residents = true;
+    if (!replica_reports_.is_promoted(envelope.node)) inherited.envelopes.push_back(std::move(envelope));
+  }
+  for (broker::JournalHint& envelope : inherited.envelopes) envelope.row = 0;
+  context_.ports.to_worker(WorkerIndex(0), std::move(inherited));
+}
+
+void Promotion::hand_over(Now now) {
+  for (std::size_t i = 0; i < portion_sessions && !unoffered_.empty(); ++i, unoffered_.pop_front())
+    sessions_.push_back(std::move(unoffered_.front()));
+  std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& promoted) {
+    ClientRow row = client_row_of(*promoted);
+    row.stamp = promoted_stamp(row.stamp, context_.random.next());
+    return moves_.wake(replica().primary, row, {promoted->session->client_id.str(), promoted}, now);
+  });
+  if (!sessions_.empty() || !unoffered_.empty()) return;
+  stage_ = Stage::waiting;
+  context_.journal.await_workers([this](Now committed_at) {
+    if (!slices_.empty()) return begin_slice();
+    routes_.wait(id_, context_.config.suback_wait, committed_at);
+    stage_ = Stage::routes;
+  });
+}
+
+// ---------------------------------------------------------------- what was on its way
+
+void Promotion::advance(Now now) {
+  if (stage_ == Stage::handing) hand_over(now);
+  if (stage_ == Stage::routes) routes_.open(now, [&](ReplicaId) { announce_routes(now); });
+  if (stage_ != Stage::late) return;
+  if (flush_barriers_.has_passed(flush_barrier_) || hints_until_ <= now.mono) route_qos2_records(now);
+}
+
+/// The report leaves before the fence, so each node's late messages come before its answer.
+void Promotion::announce_routes(Now now) {
+  replica().state = ReplicaInfo::State::routes_published;
+  context_.changed = true;
+  replica_wire::Duplicates duplicates;
+  for (const broker::InboundQos2Record& qos2_record : qos2_records_)
+    duplicates.ids.push_back(qos2_record.message->id());
+  if (!duplicates.ids.empty()) on_duplicates(duplicates, now);
+  flush_barrier_ = flush_barriers_.ask();
+  hints_until_ = now.mono + hints_wait;
+  stage_ = Stage::late;
+}
+
+void Promotion::route_qos2_records(Now now) {
+  for (broker::InboundQos2Record& qos2_record : std::exchange(qos2_records_, {})) {
+    qos2_record.row = 0;
+    context_.ports.to_worker(broker::home_worker(qos2_record.message->publisher(), context_.config.workers),
+                             ResumeInboundQos2{qos2_record});
+  }
+  moves_.end_promotion(now);
+  stage_ = Stage::waiting;
+  context_.journal.await_workers([this](Now) { finish(); });
+}
+
+void Promotion::finish() {
+  const StoredReplica& promoted = replica();
+  if (sessions_promoted_ != promoted_before_)
+    context_.log.warning("{} sessions of {} go on here, from their copy",
+                         sessions_promoted_ - promoted_before_, promoted.primary);
+  if (readable_) {
+    replica_reports_.note(
+        {{promoted.position.log, {promoted.primary, promoted.position.term, promoted.reach()}}}, false);
+  } else {
+    context_.log.critical("The copy of {} has rows that cannot be read; they stay on that node's disk only",
+                          promoted.primary);
+  }
+  held_.erase(id_);
+  stage_ = Stage::idle;
+}
+
+}  // namespace meshmq::node

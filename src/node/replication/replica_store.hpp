@@ -1,0 +1,68 @@
+#pragma once
+// A keeper's half of copies: other nodes' journals on this node's disk.
+
+#include <deque>
+#include <map>
+#include <string>
+
+#include "node/replication/page_checks.hpp"
+#include "node/replication/replication_context.hpp"
+
+namespace meshmq::node {
+
+struct StoredReplica : ReplicaInfo {
+  bool complete = false;
+  cluster::ClusterId cluster{};
+  std::uint64_t last_change = 0;  ///< as StoreWriter counts
+  std::string pieces{};           ///< of a batch whose end has not come
+  std::uint64_t received = 0;
+  std::uint64_t answered = 0;
+};
+
+/// Rows are answered from memory, because their home's disk has them; this one follows. Thread rule: one
+/// owner.
+class ReplicaStore {
+ public:
+  /// Answers stop while so much waits for the disk.
+  static constexpr std::size_t unwritten_bytes_max = 32 * 1024 * 1024;
+
+  explicit ReplicaStore(ReplicationContext& context) : context_(context) {}
+
+  bool load(ReplicaId id, ByteReader& r);
+  /// `damaged`: copies may have holes, and stand for nothing that their homes have.
+  void loaded(bool damaged);
+  void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Rows& f);
+  void handle(const std::string& node, replica_wire::Sums sums, Now now);
+  /// Nothing more comes from this node, for one copy or (0) for any.
+  void detach(const std::string& node, ReplicaId id = 0);
+  void erase(ReplicaId id);
+  void advance(Now now);
+
+  std::map<ReplicaId, StoredReplica>& all() { return replicas_; }
+  const std::map<ReplicaId, StoredReplica>& all() const { return replicas_; }
+  bool is_on_disk(const StoredReplica& replica) const {
+    return replica.last_change <= context_.journal.writer().durable();
+  }
+  /// The rows of a copy. Their keys are those of its home behind the copy's id.
+  static StoreQuery rows_of(ReplicaId id);
+
+ private:
+  void write_head(ReplicaId id, StoredReplica& replica);
+  void answer(ReplicaId id, StoredReplica& replica);
+  void erase_page();
+
+  struct Erasing {
+    ReplicaId id = 0;
+    StoreQuery rest;
+    std::uint64_t after_change = 0;
+  };
+
+  ReplicationContext& context_;
+  std::map<ReplicaId, StoredReplica> replicas_;
+  PageChecks checks_{context_};
+  std::deque<Erasing> erasing_;
+  std::deque<std::pair<std::uint64_t, std::size_t>> unwritten_;  ///< change and bytes
+  std::size_t unwritten_bytes_ = 0;
+};
+
+}  // namespace meshmq::node

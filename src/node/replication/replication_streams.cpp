@@ -1,0 +1,211 @@
+#include "node/replication/replication_streams.hpp"
+
+#include <algorithm>
+
+namespace meshmq::node {
+
+namespace {
+
+constexpr std::size_t piece_bytes = 256 * 1024;
+constexpr Duration slow_replica_pause = std::chrono::seconds(30);
+
+std::string position_key() {
+  return row_key(broker::RowKind::position, 0);
+}
+
+bool is_replicated(const StoreChange& change) {
+  return change.area == StoreArea::journal &&
+         static_cast<broker::RowKind>(change.key.front()) < broker::RowKind::position;
+}
+
+}  // namespace
+
+// ---------------------------------------------------------------- terms
+
+bool ReplicationStreams::load(ByteReader& r) {
+  start_ = replica_wire::read_position(r);
+  owner_ = r.bytes16();
+  return r.ok();
+}
+
+void ReplicationStreams::begin(Now now) {
+  next_ = start_;
+  // A directory that was cloned for another node must not share the fate of its original.
+  if (owner_ != context_.config.name) next_.log = context_.random.next();
+  begin_term(now);
+  first_term_change_ = term_change_;
+}
+
+void ReplicationStreams::begin_term(Now now) {
+  next_.term = std::max(next_.term + 1, context_.cluster.row_stamp(now).time);
+  // The value is that of writing().
+  term_change_ = context_.journal.writer().write(StoreArea::journal, position_key(), {});
+  context_.changed = true;
+}
+
+// ---------------------------------------------------------------- keepers
+
+void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
+  if (!begun()) return;
+  std::erase_if(candidates, [this](const std::string& node) { return slow_.contains(node); });
+  const Config& config = context_.config;
+  const std::size_t wanted = std::max(config.session_copies, config.session_copies_min);
+  candidates.resize(std::min(candidates.size(), wanted));
+  const bool lacks_replicas = replica_nodes().size() < wanted;
+  bool all_complete = true;
+  for (const std::string& node : candidates) {
+    if (!streams_.contains(node)) {
+      read_page(node, streams_[node] = {
+                          .replica = context_.random.next(), .began = now.mono, .in_sync = lacks_replicas});
+      context_.changed = true;
+    }
+    all_complete = all_complete && streams_[node].stage == Stage::complete;
+  }
+  for (auto it = streams_.begin(); it != streams_.end();) {
+    const auto& [node, stream] = *it++;
+    const bool chosen = std::find(candidates.begin(), candidates.end(), node) != candidates.end();
+    if (!chosen && (all_complete || stream.stage == Stage::syncing)) release(node, now);
+  }
+}
+
+void ReplicationStreams::release(const std::string& node, Now now) {
+  const auto stream = streams_.extract(node);
+  if (!stream) return;
+  context_.send(node, replica_wire::Released{stream.mapped().replica});
+  begin_term(now);
+}
+
+void ReplicationStreams::peer_down(const std::string& node, Now now) {
+  slow_.erase(node);
+  release(node, now);
+}
+
+void ReplicationStreams::advance(Now now) {
+  lag_ = Duration(0);
+  for (auto it = streams_.begin(); it != streams_.end();) {
+    auto& [node, stream] = *it++;
+    if (stream.stage == Stage::syncing && stream.began + snapshot_wait <= now.mono) stream.in_sync = false;
+    if (stream.unanswered.empty()) continue;
+    const Duration waited = now.mono - stream.unanswered.front().at;
+    lag_ = std::max(lag_, waited);
+    if (waited < replica_timeout) continue;
+    context_.log.warning("{} does not answer for its copy of this node's sessions, and is replaced", node);
+    slow_[node] = now.mono + slow_replica_pause;
+    release(node, now);
+  }
+  if (std::erase_if(slow_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
+    context_.changed = true;
+  if (!settled_ && begun() && !context_.changed && first_term_change_ <= committed())
+    settled_ = context_.changed = true;
+}
+
+std::vector<std::string> ReplicationStreams::replica_nodes() const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, stream] : streams_) {
+    if (stream.stage == Stage::complete) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+std::vector<std::string> ReplicationStreams::chosen() const {
+  std::vector<std::string> nodes;
+  nodes.reserve(streams_.size());
+  for (const auto& [node, stream] : streams_) nodes.push_back(node);
+  return nodes;
+}
+
+ReplicaId ReplicationStreams::complete_replica(const std::string& node) const {
+  const auto it = streams_.find(node);
+  return it != streams_.end() && it->second.stage == Stage::complete ? it->second.replica : 0;
+}
+
+// ---------------------------------------------------------------- rows
+
+std::string ReplicationStreams::end_of_replicated() {
+  return position_key();
+}
+
+void ReplicationStreams::read_page(const std::string& node, const Stream& stream) {
+  const auto has_come = [this, node, replica = stream.replica](const StorePage& page, Now now) {
+    const auto it = streams_.find(node);
+    if (it != streams_.end() && it->second.replica == replica) send_page(node, it->second, page, now);
+  };
+  context_.journal.reads().read({.from = stream.next_key, .to = end_of_replicated()}, has_come);
+}
+
+void ReplicationStreams::send_page(const std::string& node, Stream& stream, const StorePage& page, Now now) {
+  std::string rows;
+  for (const StoreChange& row : page.rows) replica_wire::write_row(rows, row);
+  if (page.more) {
+    stream.next_key = page.next_key();
+  } else {
+    stream.stage = Stage::sent;
+    stream.in_sync = true;
+  }
+  send(node, stream, rows, now);
+  stream.page_number = stream.last_number;
+}
+
+void ReplicationStreams::send(const std::string& node, Stream& stream, std::string_view rows, Now now) {
+  for (; rows.size() > piece_bytes; rows.remove_prefix(piece_bytes))
+    context_.send(node, replica_wire::Rows{.replica = stream.replica, .rows = rows.substr(0, piece_bytes)});
+  // A copy has no position before the disk has one of this process.
+  const bool complete = stream.stage != Stage::syncing && written_.term != 0;
+  context_.send(node, replica_wire::Rows{stream.replica, ++stream.last_number, complete, written_, rows});
+  stream.unanswered.push_back(
+      {stream.last_number, complete ? context_.journal.writer().durable() : 0, now.mono});
+}
+
+void ReplicationStreams::handle(const std::string& node, const replica_wire::Replicated& f) {
+  if (slow_.erase(node) != 0) context_.changed = true;
+  const auto it = streams_.find(node);
+  if (it == streams_.end() || it->second.replica != f.replica) return;
+  Stream& stream = it->second;
+  for (; !stream.unanswered.empty() && stream.unanswered.front().number <= f.number;
+       stream.unanswered.pop_front()) {
+    stream.replicated = stream.unanswered.front().change;
+    if (stream.stage == Stage::syncing && stream.unanswered.front().number == stream.page_number)
+      read_page(node, stream);
+  }
+  if (stream.replicated != 0 && std::exchange(stream.stage, Stage::complete) != Stage::complete)
+    context_.changed = true;
+}
+
+void ReplicationStreams::writing(StoreBatch& batch) {
+  if (!begun() || (next_ == written_ && std::none_of(batch.begin(), batch.end(), is_replicated))) return;
+  ++next_.batch;
+  writing_ = next_;
+  rows_.clear();
+  for (const StoreChange& change : batch) {
+    if (!streams_.empty() && is_replicated(change)) replica_wire::write_row(rows_, change);
+  }
+  StoreChange position{StoreArea::journal, position_key(), broker::new_row_value()};
+  ByteWriter w(*position.value);
+  replica_wire::write_position(w, writing_);
+  w.bytes16(context_.config.name);
+  std::erase_if(batch, [&](const StoreChange& change) { return change.key == position.key; });
+  batch.push_back(std::move(position));
+}
+
+void ReplicationStreams::written(Now now) {
+  if (written_ == writing_) return;
+  if (written_.term != writing_.term) context_.changed = true;
+  written_ = writing_;
+  const std::string rows = std::exchange(rows_, {});
+  for (auto& [node, stream] : streams_) send(node, stream, rows, now);
+}
+
+std::uint64_t ReplicationStreams::committed() const {
+  std::uint64_t committed = context_.journal.writer().durable();
+  if (!begun()) return committed;
+  if (committed < term_change_) return 0;
+  std::size_t complete = 0;
+  for (const auto& [node, stream] : streams_) {
+    complete += stream.stage == Stage::complete ? 1 : 0;
+    if (stream.in_sync && (stream.stage != Stage::complete || !stream.unanswered.empty()))
+      committed = std::min(committed, stream.replicated);
+  }
+  return complete < context_.config.session_copies_min ? 0 : committed;
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,56 @@
+// Where the cluster's durable sessions are, as the workers' HintReplay need to know it.
+
+#include "node/replication/session_replication.hpp"
+
+namespace meshmq::node {
+
+SessionPlacement SessionReplication::placement(Now now) {
+  SessionPlacement found{.any_durable = replica_reports_.any_durable(),
+                         .replica_nodes = streams_.replica_nodes()};
+  found.stale_routes = found.partitioned = partitions_.partitioned();
+  for (const auto& [node, record] : context_.cluster.membership().records())
+    context_.cluster.running(node) ? locate_running(node, found, now) : locate_absent(node, found);
+  for (const auto& [replica_node, report] : replica_reports_.reports()) {
+    for (const ReplicaInfo& replica : report.replicas) {
+      if (replica.state >= ReplicaInfo::State::promoting) found.complete = false;
+      if (replica.state == ReplicaInfo::State::routes_published) found.promoted.push_back(replica.primary);
+      // A node may be removed right after its crash, and its routes go before the workers hear of that.
+      const bool is_lost =
+          !context_.cluster.running(replica.primary) && !context_.cluster.said_goodbye(replica.primary);
+      if (is_lost && failover_.age_of(replica.primary, now) < std::chrono::seconds(1))
+        found.stale_routes.push_back(replica.primary);
+    }
+  }
+  found.complete = found.complete && found.missing.empty();
+  return found;
+}
+
+void SessionReplication::locate_running(const std::string& node, SessionPlacement& found, Now now) {
+  const bool is_self = node == context_.config.name;
+  if (!is_self && !context_.supports_replicas(node)) return;
+  if (!is_self) found.replay_targets.push_back(*context_.cluster.slot_of(node));
+  const replica_wire::Report* report = replica_reports_.report_of(node);
+  if (report != nullptr && report->settled && !replica_reports_.is_contested(node) &&
+      (is_self || context_.cluster.replicator().in_sync_with(node)))
+    return;
+  found.missing.push_back(node);
+  // Every message is written for a node that is unsure, so that must not last.
+  if (failover_.age_of(node, now) < 2 * context_.config.start_wait) found.stale_routes.push_back(node);
+}
+
+void SessionReplication::locate_absent(const std::string& node, SessionPlacement& found) const {
+  const bool has_replica =
+      replica_reports_.any_replica([&](const ReplicaInfo& replica) { return replica.primary == node; });
+  const bool is_member = context_.cluster.membership().is_member(node);
+  if (!has_replica && !is_member) return;
+  const bool promoted =
+      !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);
+  (promoted ? found.promoted : found.missing).push_back(node);
+  // Routes go with a node's membership, and those of a node that came back with less were never whole.
+  const bool had_less = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+    return replica.primary == node && replica.included_by != failover_.incarnation_of(node);
+  });
+  if (!is_member || had_less) found.stale_routes.push_back(node);
+}
+
+}  // namespace meshmq::node

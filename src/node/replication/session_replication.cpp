@@ -1,0 +1,320 @@
+#include "node/replication/session_replication.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace meshmq::node {
+
+SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
+                                       Sessions& sessions, FlushBarriers& flush_barriers, Alarms& alarms)
+    : context_(context),
+      incarnation_(incarnation),
+      moves_(sessions.moves()),
+      alarms_(alarms),
+      promotion_(context_, held_, replica_reports_, moves_, flush_barriers) {
+  context_.journal.set_replication(streams_);
+  sessions.on_replica_wanted = [this](const std::string& primary) { return promote_replica(primary); };
+  sessions.lacks_rows = [this] { return rows_are_missing(); };
+  promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
+    context_.broadcast(duplicates);
+    receive({}, duplicates, now);
+  };
+}
+
+// ---------------------------------------------------------------- the beginning and the end
+
+bool SessionReplication::owns(std::string_view key) {
+  const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
+  return kind >= broker::RowKind::position && kind <= broker::RowKind::replica;
+}
+
+bool SessionReplication::load(std::string_view key, std::string_view value) {
+  ByteReader name(key);
+  const auto kind = static_cast<broker::RowKind>(name.u8());
+  ByteReader r(value);
+  if (r.u8() != broker::journal_row_version) return false;
+  if (kind == broker::RowKind::replica) return held_.load(name.u64(), r);
+  return kind == broker::RowKind::position ? streams_.load(r) : replica_reports_.load(r);
+}
+
+void SessionReplication::loaded(bool damaged, Now now) {
+  if (context_.ports.journal_disk() == nullptr) return;
+  held_.loaded(damaged);
+  if (damaged) streams_.distrust_disk();
+  damaged_ = damaged;
+  replicated_at_ = now.mono;
+  stage_ = Stage::asking;
+  moves_.suspend();
+  if (context_.cluster.contact().awaited(now).empty()) serve(now);
+  report();
+  review(now);
+}
+
+void SessionReplication::settle(Now now) {
+  if (!asking_since_) return;
+  const Duration waited = now.mono - *asking_since_;
+  const Duration timeout = context_.config.start_wait;
+  if (stage_ == Stage::giving_up) {
+    if (waited >= timeout + broker::SessionJournal::disk_timeout) serve(now);
+    return;
+  }
+  const bool all_known = context_.cluster.contact().awaited(now).empty() &&
+                         replica_reports_.all_have_reported() &&
+                         !replica_reports_.is_contested(context_.config.name);
+  if (!all_known && waited < timeout) return;
+  LogPosition start = streams_.start();
+  // A damaged disk may still have what an inexact copy lacks.
+  if (damaged_) start.batch = UINT64_MAX;
+  if (!replica_reports_.is_promoted(start)) return serve(now);
+  // The node that has them now may have been alone: this disk is their second place until it has a copy.
+  const bool syncing =
+      std::ranges::any_of(replica_reports_.reports(), [](const auto& item) { return item.second.syncing; });
+  if (syncing && waited < ReplicationStreams::replica_timeout) return;
+  context_.log.info("{} sessions on this disk have gone on elsewhere", context_.journal.size());
+  stage_ = Stage::giving_up;
+  context_.journal.discard_restored();
+  context_.journal.await_workers([this](Now at) { serve(at); });
+}
+
+void SessionReplication::serve(Now now) {
+  if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
+  streams_.begin(now);
+  moves_.resume(now);
+}
+
+bool SessionReplication::wind_up() {
+  ending_ = true;
+  const std::vector<std::string> lasting = context_.cluster.lasting();
+  return promotion_.busy() || std::ranges::any_of(held_.all(), [&](const auto& item) {
+           return item.second.state == ReplicaInfo::State::streaming &&
+                  std::ranges::count(lasting, item.second.primary) != 0;
+         });
+}
+
+// ---------------------------------------------------------------- other nodes
+
+void SessionReplication::frame(const std::string& node, std::string_view bytes, Now now) {
+  if (stage_ == Stage::off) return;
+  auto frame = replica_wire::decode(bytes);
+  if (!frame) return context_.log.warning("From {}: {}", node, frame.error().message);
+  std::visit([&](auto& f) { receive(node, f, now); }, *frame);
+}
+
+void SessionReplication::receive(const std::string& node, replica_wire::Report& f, Now now) {
+  const bool precedes_barrier = std::ranges::any_of(f.replicas, [](const ReplicaInfo& replica) {
+    return replica.state == ReplicaInfo::State::routes_published;
+  });
+  replica_reports_.receive(node, std::move(f));
+  review_due_ = true;
+  if (precedes_barrier) review(now);
+}
+
+void SessionReplication::receive(const std::string& node, const replica_wire::Rows& f, Now) {
+  held_.handle(node, failover_.incarnation_of(node), f);
+}
+
+void SessionReplication::receive(const std::string&, const replica_wire::Promote& f, Now now) {
+  failover_.request(f.primary, now);
+  review_due_ = true;
+}
+
+void SessionReplication::receive(const std::string&, const replica_wire::Duplicates& f, Now now) {
+  for (const std::uint64_t id : f.ids) duplicates_.try_emplace(id, now.mono + context_.config.forward_keep);
+  tell_workers(context_.ports, context_.config.workers, ExpectDuplicates{duplicate_ids()});
+}
+
+void SessionReplication::receive(const std::string& node, const replica_wire::Verify& f, Now now) {
+  const auto answer = [this, node](const replica_wire::Verified& found, Now at) {
+    node == context_.config.name ? receive(node, found, at) : context_.send(node, found);
+  };
+  comparisons_.begin(f, answer, now);
+}
+
+void SessionReplication::verify(OperationId operation, const cluster::VerifyReport& tables, Now now) {
+  receive(context_.config.name, verification_.begin(operation, tables, now), now);
+  verification_.advance(now);
+}
+
+std::vector<std::uint64_t> SessionReplication::duplicate_ids() const {
+  std::vector<std::uint64_t> ids;
+  ids.reserve(duplicates_.size());
+  for (const auto& [id, until] : duplicates_) ids.push_back(id);
+  return ids;
+}
+
+void SessionReplication::peer(const PeerEvent& event, Now now) {
+  if (stage_ == Stage::off) return;
+  failover_.peer(event, now);
+  review_due_ = true;
+  if (std::holds_alternative<PeerCame>(event.what)) {
+    context_.changed = true;
+    if (!duplicates_.empty()) context_.send(event.node, replica_wire::Duplicates{duplicate_ids()});
+  }
+  if (!std::holds_alternative<PeerWent>(event.what)) return;
+  replica_reports_.peer_down(event.node);
+  streams_.peer_down(event.node, now);
+  held_.detach(event.node);
+  // A node that leaves takes its sessions along. One that another has removed may be dead, unnoticed here.
+  const cluster::MemberRecords& records = context_.cluster.membership().records();
+  const auto record = records.find(event.node);
+  if (record != records.end() && (record->second.is_member() || record->second.stamp.writer != event.node))
+    return;
+  for (auto it = held_.all().begin(); it != held_.all().end();) {
+    const auto& [id, replica] = *it++;
+    if (replica.primary == event.node && replica.state == ReplicaInfo::State::detached) held_.erase(id);
+  }
+}
+
+bool SessionReplication::promote_replica(const std::string& primary) {
+  if (!replica_reports_.any_durable() || !told_ || (primary.empty() && told_->complete)) return false;
+  const cluster::Cluster& cluster = context_.cluster;
+  return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+    const bool meant =
+        primary.empty() ? failover_.incarnation_of(replica.primary) == 0 && !cluster.running(replica.primary)
+                        : replica.primary == primary;
+    // A home that is back with less has no row for what it lacks.
+    if (!meant)
+      return primary.empty() && (replica.state >= ReplicaInfo::State::promoting ||
+                                 std::ranges::count(told_->stale_routes, replica.primary) != 0);
+    const bool runs_elsewhere = !cluster.running(replica.primary) &&
+                                cluster.seen_by_others(replica.primary) &&
+                                failover_.age_of(replica.primary, now_) > SessionMoves::answer_wait;
+    if (runs_elsewhere) return false;
+    if (failover_.request(replica.primary, now_)) {
+      context_.broadcast(replica_wire::Promote{replica.primary});
+      review_due_ = true;
+    }
+    return true;
+  });
+}
+
+bool SessionReplication::rows_are_missing() {
+  if (!replica_reports_.any_durable() || !told_ || (told_->complete && !review_due_)) return false;
+  return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+    const replica_wire::Report* primary = replica_reports_.report_of(replica.primary);
+    const bool is_back = primary != nullptr ? replica.included_by != primary->incarnation
+                                            : context_.supports_replicas(replica.primary);
+    // A copy that cannot wake must not hold up all clients.
+    return (is_back || !context_.cluster.membership().is_member(replica.primary)) &&
+           failover_.age_of(replica.primary, now_) < SessionMoves::answer_wait;
+  });
+}
+
+// ---------------------------------------------------------------- standing checks
+
+void SessionReplication::write_rows(Now now) {
+  if (stage_ == Stage::off) return;
+  now_ = now;
+  if (context_.journal.size() != 0 && !replica_reports_.any_durable()) context_.changed = true;
+  if (stage_ != Stage::serving) settle(now);
+  streams_.advance(now);
+  promotion_.advance(now);
+  comparisons_.advance(now);
+  verification_.advance(now);
+  if (review_due_ || context_.changed) review(now);
+  held_.advance(now);
+}
+
+void SessionReplication::review(Now now) {
+  review_due_ = false;
+  reviewed_at_ = now.mono;
+  streams_.choose(candidates(), now);
+  partitions_.review(now);
+  if (context_.changed) report();
+  for (auto it = held_.all().begin(); it != held_.all().end();) {
+    auto& [id, replica] = *it++;
+    if (replica.state == ReplicaInfo::State::detached) judge(id, replica, now);
+  }
+  if (context_.changed) report();
+  if (SessionPlacement found = placement(now); found != told_) {
+    told_ = std::move(found);
+    tell_workers(context_.ports, context_.config.workers,
+                 PlacementChanged{std::make_shared<const SessionPlacement>(*told_)});
+  }
+  moves_.replicas_changed(now);
+}
+
+/// The names form a ring, so that every node keeps as many copies as it has.
+std::vector<std::string> SessionReplication::candidates() const {
+  std::vector<std::string> nodes = context_.cluster.lasting();
+  std::erase_if(nodes, [this](const std::string& node) {
+    const replica_wire::Report* report = replica_reports_.report_of(node);
+    return !context_.supports_replicas(node) || (report != nullptr && !report->has_room);
+  });
+  std::rotate(nodes.begin(), std::upper_bound(nodes.begin(), nodes.end(), context_.config.name), nodes.end());
+  return nodes;
+}
+
+void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
+  if (replica_reports_.is_promoted(replica.position) || replica.cluster != context_.cluster.membership().id())
+    return held_.erase(id);
+  const replica_wire::Report* primary = replica_reports_.primary_of(replica);
+  if (primary != nullptr &&
+      (replica.included_by == primary->incarnation || primary->start.includes(replica.position))) {
+    if (std::exchange(replica.included_by, primary->incarnation) != primary->incarnation) {
+      // The home goes on from its last batch, which nobody had been promised and the copy may lack.
+      replica.exact = replica.exact && primary->start == replica.position;
+      context_.changed = true;
+    }
+    if (primary->settled && !primary->syncing) held_.erase(id);
+    return;
+  }
+  // A home that runs has less on its disk than the copy.
+  const bool due = primary != nullptr ||
+                   failover_.allows_promotion(replica.primary,
+                                              replica.exact && !replica_reports_.is_outdated(replica), now);
+  const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && held_.is_on_disk(replica);
+  if (due && able && replica_reports_.all_have_reported() && replica_reports_.is_best(replica))
+    promotion_.begin(id);
+}
+
+void SessionReplication::report() {
+  context_.changed = false;
+  const LogPosition& own = streams_.position();
+  JournalStatuses own_status;
+  if (own.term != 0) own_status[own.log] = {context_.config.name, own.term, {own.log}};
+  replica_reports_.note(own_status, context_.journal.size() != 0);
+  replica_wire::Report report{incarnation_,       streams_.start(), streams_.settled(),
+                              streams_.syncing(), has_room_,        replica_reports_.any_durable()};
+  // A damaged disk may lack rows of any term, so it makes no copy needless.
+  if (damaged_) report.start.term = 0;
+  for (const auto& [id, replica] : held_.all()) {
+    if (replica.complete) report.replicas.push_back(replica);
+  }
+  report.broken_links = partitions_.known();
+  replica_reports_.receive(context_.config.name, report);
+  report.statuses = replica_reports_.statuses();
+  context_.broadcast(report);
+}
+
+void SessionReplication::tick(Now now) {
+  if (stage_ == Stage::off) return;
+  if (!told_->complete || reviewed_at_ + std::chrono::seconds(1) <= now.mono) review_due_ = true;
+  if (!partitions_.known().empty() || !context_.cluster.replicator().late_peers().empty()) review_due_ = true;
+  const bool has_room = !ending_ && context_.journal.disk().complaint().empty();
+  if (std::exchange(has_room_, has_room) != has_room) context_.changed = true;
+  if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
+    receive({}, replica_wire::Duplicates{}, now);
+  watch_replicas(now);
+}
+
+void SessionReplication::watch_replicas(Now now) {
+  const Config& config = context_.config;
+  const cluster::Membership& membership = context_.cluster.membership();
+  const std::size_t there = told_->replica_nodes.size();
+  std::size_t wanted = std::max(config.session_copies, config.session_copies_min);
+  if (there < wanted)
+    wanted = std::clamp(membership.others().size() + membership.cleaned().size(), config.session_copies_min,
+                        wanted);
+  if (there >= wanted || context_.journal.size() == 0 || ending_) replicated_at_ = now.mono;
+  std::string text;
+  if (replicated_at_ + alarm_wait <= now.mono) {
+    text = fmt::format("durable sessions have {} of {} copies on other nodes (cluster.session_copies)", there,
+                       wanted);
+    if (there < config.session_copies_min) text += "; their publishers wait (cluster.session_copies_min)";
+  }
+  alarms_.set("session_copies_missing", text, now);
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,116 @@
+#pragma once
+// Durable sessions outlive their node: copies of journals, and when they wake. Why: ADR 17.
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "node/replication/failover_policy.hpp"
+#include "node/replication/partial_partitions.hpp"
+#include "node/replication/promotion.hpp"
+#include "node/replication/replica_comparisons.hpp"
+#include "node/replication/replica_reports.hpp"
+#include "node/replication/replica_store.hpp"
+#include "node/replication/replica_verification.hpp"
+#include "node/replication/replication_streams.hpp"
+
+namespace meshmq::node {
+
+/// Every decision is a standing check of the reports, not the answer to an event. A node that starts asks
+/// first whether its sessions have woken elsewhere, and gives them up if so. Thread rule: one owner.
+class SessionReplication final : public ControlPart {
+ public:
+  /// A copy may be missing for so long without an alarm.
+  static constexpr Duration alarm_wait = std::chrono::seconds(2);
+
+  SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
+                     FlushBarriers& flush_barriers, Alarms& alarms);
+
+  // --- the beginning and the end
+  static bool owns(std::string_view key);
+  [[nodiscard]] bool load(std::string_view key, std::string_view value);
+  void loaded(bool damaged, Now now);
+  /// The node can meet others: the wait for their word begins.
+  void restored(Now now) { asking_since_ = now.mono; }
+  /// The node knows which sessions are its own.
+  bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
+  /// The node is about to end, and wakes nothing more. True while others are replacing it as their keeper.
+  bool wind_up();
+
+  FrameOwner frames() const override { return FrameOwner::replicas; }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
+  void peer(const PeerEvent& event, Now now) override;
+  void tick(Now now) override;
+  void write_rows(Now now) override;
+  bool answer_waiting(Now) override { return promotion_.has_work(); }
+
+  /// Goes on with `cluster verify` behind the tables. Ends in ControlPorts::verified().
+  void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
+
+  const ReplicationStreams& streams() const { return streams_; }
+  std::uint64_t sessions_woken() const { return promotion_.sessions_woken(); }
+
+ private:
+  enum class Stage : std::uint8_t { off, asking, giving_up, serving };
+
+  void receive(const std::string& node, replica_wire::Report& f, Now now);
+  void receive(const std::string& node, const replica_wire::Rows& f, Now now);
+  void receive(const std::string& node, const replica_wire::Replicated& f, Now) { streams_.handle(node, f); }
+  void receive(const std::string& node, const replica_wire::Released& f, Now) {
+    held_.detach(node, f.replica);
+  }
+  void receive(const std::string& node, const replica_wire::Promote& f, Now now);
+  void receive(const std::string& node, const replica_wire::Duplicates& f, Now now);
+  void receive(const std::string& node, const replica_wire::Verify& f, Now now);
+  void receive(const std::string& node, const replica_wire::Verified& f, Now now) {
+    verification_.handle(node, f, now);
+  }
+  void receive(const std::string& node, replica_wire::Sums& f, Now now) {
+    held_.handle(node, std::move(f), now);
+  }
+  void receive(const std::string& node, const replica_wire::Unequal& f, Now now) {
+    comparisons_.handle(node, f, now);
+  }
+
+  void review(Now now);
+  void settle(Now now);
+  void serve(Now now);
+  std::vector<std::string> candidates() const;
+  void judge(ReplicaId id, StoredReplica& replica, Now now);
+  void report();
+  bool promote_replica(const std::string& primary);
+  bool rows_are_missing();
+  std::vector<std::uint64_t> duplicate_ids() const;
+  void watch_replicas(Now now);
+
+  // --- session_placement.cpp
+  SessionPlacement placement(Now now);
+  void locate_running(const std::string& node, SessionPlacement& found, Now now);
+  void locate_absent(const std::string& node, SessionPlacement& found) const;
+
+  ReplicationContext context_;
+  const std::uint64_t incarnation_;
+  SessionMoves& moves_;
+  Alarms& alarms_;
+  ReplicationStreams streams_{context_};
+  ReplicaStore held_{context_};
+  ReplicaReports replica_reports_{context_};
+  FailoverPolicy failover_{context_};
+  PartialPartitions partitions_{context_, replica_reports_, failover_};
+  Promotion promotion_;
+  ReplicaVerification verification_{context_, replica_reports_};
+  ReplicaComparisons comparisons_{context_, streams_};
+  Stage stage_ = Stage::off;
+  std::optional<TimePoint> asking_since_;
+  bool damaged_ = false;
+  bool ending_ = false;
+  bool has_room_ = true;
+  bool review_due_ = true;
+  TimePoint reviewed_at_{};
+  Now now_;  ///< of the last turn
+  std::optional<SessionPlacement> told_;
+  TimePoint replicated_at_{};                      ///< when no copy was missing, for the last time
+  std::map<std::uint64_t, TimePoint> duplicates_;  ///< message ids, until when
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,112 @@
+#include "node/retained_and_delayed.hpp"
+
+#include <string>
+
+#include "node/cluster_status.hpp"
+
+namespace meshmq::node {
+
+using broker::PublishRefusal;
+
+namespace {
+
+/// Those of the nodes that took delayed messages.
+TakersClocks takers_clocks(const cluster::Cluster& cluster) {
+  return {[&cluster](const std::string& node) { return cluster.clocks().ahead_of(node); },
+          [&cluster] { return cluster.clocks().behind(); }};
+}
+
+}  // namespace
+
+RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
+                                       SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
+                                       const MemoryGuard& memory, Logger log, Now now)
+    : config_(config),
+      ports_(ports),
+      cluster_(cluster),
+      store_(store),
+      memory_(memory),
+      log_(log),
+      retained_(config.retained_lifetime),
+      retainer_(config, retained_, writer, log),
+      delayed_(
+          config,
+          [this, &writer](std::string_view key, std::string_view value, Now at) {
+            writer.write(SharedTable::delayed, delayed_.rows(), key, value, at);
+          },
+          log, now, takers_clocks(cluster)),
+      delaying_(cluster),
+      delayed_here_(store),
+      retaining_(store) {
+  tables.add(SharedTable::retained, retained_);
+  tables.add(SharedTable::delayed, delayed_.rows());
+}
+
+// ---------------------------------------------------------------- delayed messages
+
+void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
+  const bool taken = delayed_.add(m.message, m.due, now);
+  if (m.token == 0) return;
+  if (!taken) return ports_.to_worker(m.worker, DelayDone{m.token, PublishRefusal::delayed_full});
+  const Duration patience = config_.forward_ack_wait;
+  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + patience},
+                 config_.forward_ack ? patience : Duration(0), now);
+}
+
+void RetainedAndDelayed::tick(Now now) {
+  if (!delayed_.any_due(now)) return;
+  delayed_.tick(
+      cluster_status(config_.name, cluster_).running_nodes, cluster_.membership().alone(),
+      [this](const mqtt::MessagePtr& message) { publish(message); }, now);
+}
+
+bool RetainedAndDelayed::answer_waiting(Now now) {
+  delaying_.open(
+      now, [this](const Delaying& one) { delayed_here_.wait(one.publisher, one.change, one.deadline); });
+  delayed_here_.open(now, [this](const Publisher& publisher, bool durable) {
+    const PublishRefusal refusal = durable ? PublishRefusal::none : PublishRefusal::disk;
+    ports_.to_worker(publisher.worker, DelayDone{publisher.token, refusal});
+  });
+  return false;
+}
+
+// ---------------------------------------------------------------- retained messages
+
+void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
+  if (lacks_memory(*m.message)) {
+    log_.info("Retained message on '{}' not stored: memory is short (node.memory_mark)", m.message->topic());
+    if (m.token != 0) ports_.to_worker(m.worker, Retained{m.token, PublishRefusal::memory});
+    return;
+  }
+  const std::uint64_t change = retainer_.retain(m.message, now);
+  if (m.token == 0) return;
+  if (change == 0) return ports_.to_worker(m.worker, Retained{m.token});
+  retaining_.wait({m.worker, m.token}, change);
+}
+
+void RetainedAndDelayed::stored(Now now) {
+  retaining_.open(now, [this](const Publisher& publisher, bool) {
+    ports_.to_worker(publisher.worker, Retained{publisher.token});
+  });
+}
+
+bool RetainedAndDelayed::lacks_memory(const mqtt::Message& message) const {
+  return memory_.use() != broker::MemoryUse::normal &&
+         retainer_.growth(message) > memory_.retained_growth_max();
+}
+
+// ---------------------------------------------------------------- messages of the node
+
+void RetainedAndDelayed::publish(const mqtt::MessagePtr& message) {
+  ports_.to_worker(WorkerIndex(0), PublishRequest{message});
+}
+
+void RetainedAndDelayed::publish_system(const mqtt::MessagePtr& message, Now now) {
+  if (message->retain()) {
+    const mqtt::MessagePtr stored = retained_.find(message->topic());
+    if (!stored || stored->payload() != message->payload()) retainer_.retain(message, now);
+  }
+  ports_.to_worker(WorkerIndex(0), PublishRequest{message, true});
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,30 @@
+#pragma once
+// What workers say to each other about broker::StrandedMessages.
+
+#include <string>
+#include <string_view>
+
+#include "mqtt/message.hpp"
+#include "node/contract/envelope.hpp"
+
+namespace meshmq::node {
+
+enum class StrandedSignal : char {
+  offer = 'o',  ///< to those with connected members
+  want = 'w',   ///< to those with members that are away
+};
+
+/// No client can publish to it [MQTT-1.5.4-2], and no wildcard matches it [MQTT-4.7.2-1].
+inline constexpr std::string_view stranded_topic{"$\0stranded", 10};
+
+inline bool is_stranded_signal(const Envelope& envelope) {
+  return envelope.message->topic() == stranded_topic && !envelope.message->payload().empty();
+}
+
+/// The payload is the word, then the group.
+inline Envelope make_stranded_signal(StrandedSignal word, std::string_view group) {
+  const std::string payload = static_cast<char>(word) + std::string(group);
+  return {mqtt::Message::make({.topic = stranded_topic, .payload = payload})};
+}
+
+}  // namespace meshmq::node
