@@ -51,7 +51,7 @@ function(meshmq_use_precompiled directory)
 endfunction()
 
 # The debug tree goes without, so that a missing include shows.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (MESHMQ_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Release"))
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_UNITY_BUILD)
   meshmq_precompiled(product OFF fmt::fmt)
   meshmq_precompiled(tests ON fmt::fmt GTest::gtest)
   meshmq_use_precompiled(${CMAKE_SOURCE_DIR})
