@@ -44,7 +44,9 @@ package-test: deps
 	@packaging/test/test_archive.py $$(tools/package_portable.sh | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
 	@packaging/test/test_package.py $$(tools/package.sh | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
 
-run: build
+run: node-deps
+	@cmake --preset release >/dev/null
+	@cmake --build --preset release --target meshmq meshmq_ctl dashboard
 	@$(BIN)/meshmq foreground --data-dir data
 
 cluster: build

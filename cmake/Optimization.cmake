@@ -1,0 +1,56 @@
+# How the release preset divides the compiler's time. Code between a PUBLISH and its delivery has instruction budgets
+# (bench/instructions.py) and keeps -O2. Everything else is one unit per target at a lower level: most of a unit's
+# cost is parsing and instantiating the headers that its files share.
+
+# meshmq_optimize_less(LEVEL TARGETS...): one unit each, at -O<LEVEL>.
+function(meshmq_optimize_less level)
+  foreach(target ${ARGN})
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0 MESHMQ_OPTIMIZE ${level})
+    target_compile_options(${target} PRIVATE -O${level})
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+      # Below -O2, g++ cannot tell that an empty std::optional is never read.
+      target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
+    endif()
+  endforeach()
+endfunction()
+
+# meshmq_split_hot(MODULE REGEX): sources that match REGEX keep -O2, the others get -O1. The archive has both.
+function(meshmq_split_hot module regex)
+  set(target meshmq_${module})
+  get_target_property(directory ${target} SOURCE_DIR)
+  get_target_property(libraries ${target} LINK_LIBRARIES)
+  get_target_property(hot ${target} SOURCES)
+  set(rest ${hot})
+  list(FILTER hot INCLUDE REGEX "${regex}")
+  list(FILTER rest EXCLUDE REGEX "${regex}")
+  list(TRANSFORM rest PREPEND ${directory}/)
+  add_library(${target}_control OBJECT ${rest})
+  target_include_directories(${target}_control PRIVATE ${CMAKE_SOURCE_DIR}/src)
+  target_link_libraries(${target}_control PRIVATE ${libraries})
+  meshmq_optimize_less(1 ${target}_control)
+  set_target_properties(${target} PROPERTIES SOURCES "${hot};$<TARGET_OBJECTS:${target}_control>"
+                                             UNITY_BUILD_BATCH_SIZE 0)
+endfunction()
+
+# meshmq_link_first(PROGRAM MODULES...): the linker keeps the first copy of a template or inline function that it
+# meets. For the hot path that must be a copy compiled with -O2.
+function(meshmq_link_first program)
+  list(TRANSFORM ARGN REPLACE "(.+)" "$<TARGET_OBJECTS:meshmq_\\1>" OUTPUT_VARIABLE objects)
+  get_target_property(libraries ${program} LINK_LIBRARIES)
+  set_target_properties(${program} PROPERTIES LINK_LIBRARIES "${objects};${libraries}")
+endfunction()
+
+if(CMAKE_BUILD_TYPE STREQUAL "Release")
+  meshmq_split_hot(node "(^|/)worker[^/]*$|^(forwarding|quotas|shared)/|^contract/envelope")
+  meshmq_split_hot(cluster "^(forwarding|routing)/")
+  meshmq_optimize_less(1 meshmq_access meshmq_admin meshmq_boost_json meshmq_server meshmq_tls)
+  # These run once, or wait for an operator or the network.
+  meshmq_optimize_less(g meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery meshmq_http meshmq_manual
+                       meshmq_rest)
+  set_target_properties(meshmq_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+  foreach(program meshmq meshmq_portable)
+    if(TARGET ${program})
+      meshmq_link_first(${program} broker mqtt topic net node cluster)
+    endif()
+  endforeach()
+endif()
