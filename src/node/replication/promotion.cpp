@@ -75,7 +75,7 @@ void Promotion::hand_over(Now now) {
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& promoted) {
     ClientRow row = client_row_of(*promoted);
     row.stamp = promoted_stamp(row.stamp, context_.random.next());
-    return moves_.wake(replica().primary, row, {promoted->session->client_id.str(), promoted}, now);
+    return moves_.promote(replica().primary, row, {promoted->session->client_id.str(), promoted}, now);
   });
   if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;

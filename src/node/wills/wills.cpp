@@ -20,7 +20,9 @@ Wills::Wills(const Config& config, std::uint64_t incarnation, ControlPorts& port
       log_(log),
       dead_(config.name, incarnation, config.dead_node_wills, rows_, *this, log) {
   cluster_.replicator().add_table(cluster::LogEntry::Table::wills, rows_);
-  moves_.on_row = [this](ClientKey key, std::string_view node, RowStamp row) { hear_row(key, node, row); };
+  moves_.directory().on_row = [this](ClientKey key, std::string_view node, RowStamp row) {
+    hear_row(key, node, row);
+  };
 }
 
 void Wills::hear_row(ClientKey key, std::string_view node, RowStamp row) {
