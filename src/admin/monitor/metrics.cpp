@@ -46,6 +46,7 @@ constexpr Named table[] = {
     {"messages.dropped", &M::messages_dropped},
     {"messages.dropped.expired", &M::messages_dropped_expired},
     {"messages.dropped.no_subscribers", &M::messages_dropped_no_subscribers},
+    {"messages.evicted.acknowledged", &M::messages_evicted_acknowledged},
     {"messages.forward", &M::messages_forward},
     {"messages.forward.dropped", &M::messages_forward_dropped},
     {"messages.forward.received", &M::messages_forward_received},

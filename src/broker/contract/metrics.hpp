@@ -57,9 +57,10 @@ struct Metrics {
   std::uint64_t messages_dropped = 0;
   std::uint64_t messages_dropped_no_subscribers = 0;
   std::uint64_t messages_dropped_expired = 0;
-  std::uint64_t messages_forward = 0;           ///< copies sent to other nodes
-  std::uint64_t messages_forward_received = 0;  ///< copies that came from other nodes
-  std::uint64_t messages_forward_dropped = 0;   ///< copies that could not be kept for a node that is away
+  std::uint64_t messages_evicted_acknowledged = 0;  ///< QoS 1 and 2 messages evicted from full queues
+  std::uint64_t messages_forward = 0;               ///< copies sent to other nodes
+  std::uint64_t messages_forward_received = 0;      ///< copies that came from other nodes
+  std::uint64_t messages_forward_dropped = 0;       ///< copies that could not be kept for a node that is away
   std::uint64_t messages_delayed = 0;
   std::uint64_t messages_delivered = 0;
   std::uint64_t messages_acked = 0;

@@ -166,6 +166,8 @@ class Delivery {
   enum class Drop : std::uint8_t { too_large, qos0, queue_full, queue_bytes, expired };
   void drop(Session& session, const mqtt::Message& message, Drop why);
   void drop(Session& session, const Outgoing& outgoing, Drop why) {
+    const bool evicted = why == Drop::queue_full || why == Drop::queue_bytes;
+    if (evicted && outgoing.qos != mqtt::QoS::at_most_once) ++metrics_.messages_evicted_acknowledged;
     journal_.drop(session, outgoing);
     drop(session, *outgoing.message, why);
   }

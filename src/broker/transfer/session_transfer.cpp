@@ -99,7 +99,9 @@ void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
   world_.journal.queue(forwarder, outgoing);
   const Outgoing dropped =
       forwarder.queue->push(std::move(outgoing), forwarder.zone->queue_messages_max, priority);
-  if (dropped.message) world_.journal.drop(forwarder, dropped);
+  if (!dropped.message) return;
+  if (dropped.qos != mqtt::QoS::at_most_once) ++world_.metrics.messages_evicted_acknowledged;
+  world_.journal.drop(forwarder, dropped);
 }
 
 bool SessionTransfer::is_durable(std::string_view client_id) const {
