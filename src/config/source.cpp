@@ -17,6 +17,7 @@
 #include "base/text.hpp"
 #include "config/emqx_settings.hpp"
 #include "config/schema.hpp"
+#include "config/spelling.hpp"
 
 namespace meshmq::config {
 
@@ -81,7 +82,7 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
           fmt::format("{}: {} has no value; put a # before the line to have the default", origin, key));
       continue;
     }
-    source.settings.push_back({std::string(key), std::string(value), origin});
+    source.settings.push_back({std::string(key), std::string(canonical_spelling(key, value)), origin});
   }
 }
 
@@ -168,7 +169,8 @@ Source read_environment(std::span<const std::pair<std::string, std::string>> var
   for (const auto& [name, value] : variables) {
     std::string key = key_of_variable(name);
     if (key.empty()) continue;
-    source.settings.push_back({std::move(key), value, "environment " + name, true});
+    std::string text(canonical_spelling(key, value));
+    source.settings.push_back({std::move(key), std::move(text), "environment " + name, true});
   }
   // The order of the environment means nothing.
   std::stable_sort(source.settings.begin(), source.settings.end(),
@@ -189,7 +191,7 @@ Source read_arguments(std::span<const std::string> arguments) {
       continue;
     }
     const std::string_view value = trim(std::string_view(argument).substr(equals + 1));
-    source.settings.push_back({std::string(key), std::string(value), "--set", true});
+    source.settings.push_back({std::string(key), std::string(canonical_spelling(key, value)), "--set", true});
   }
   return source;
 }
