@@ -4,7 +4,7 @@
 usage: lint.py --build DIR [--jobs N] [FILE...]
 
 Without FILEs many files are looked at as one, which reads what they all include once. What was clean is tidied again
-only if it, a header of ours or .clang-tidy changed since (DIR/lint/). New is what the last release does not have.
+only if it, a header of ours or .clang-tidy changed since (DIR/lint/). New is what version 0.1-pre does not have.
 """
 
 import argparse
@@ -21,9 +21,11 @@ import subprocess
 import sys
 import time
 
+from releases import commit_of
 from sources import ROOT, files
 
-RELEASED = "bbfccc8"
+# Tests and scripts that this version already had are exempt.
+RELEASED = commit_of("0.1-pre")
 FILES_AT_ONCE = 100
 ALONE = re.compile(r"set_source_files_properties\(([^)]*) PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON\)")
 Piece = list[pathlib.Path]
@@ -39,7 +41,7 @@ def new_files(suffix: str) -> list[pathlib.Path]:
     command = ["git", "diff", "--name-only", "--diff-filter=A", "-M30%", "-l0", RELEASED, "--", f"*{suffix}"]
     listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     if listed.returncode != 0:
-        print(f"New {suffix} files are not told from old ones: the history lacks {RELEASED} (git fetch --unshallow)")
+        print(f"Cannot tell which {suffix} files are new: the history lacks {RELEASED} (git fetch --unshallow)")
     return [pathlib.Path(line) for line in listed.stdout.splitlines()]
 
 
@@ -136,7 +138,7 @@ def tidy(batch: list[Piece], build: pathlib.Path, commands: dict[str, str]) -> s
     flags = dict.fromkeys(flag for piece in batch for flag in flags_of(piece, commands))
     outcome = subprocess.run(["clang-tidy", "-quiet", source, "--", *flags], cwd=ROOT, capture_output=True, text=True)
     if len(batch) > 1 and "[clang-diagnostic-error]" in outcome.stdout:
-        print(f"Rooms are looked at one by one, which is slower: {outcome.stdout.splitlines()[0]}", flush=True)
+        print(f"Modules are checked one by one, which is slower: {outcome.stdout.splitlines()[0]}", flush=True)
         return "".join(tidy([piece], build, commands) for piece in batch)
     if outcome.returncode != 0:
         return outcome.stdout if "error:" in outcome.stdout else f"{source}: {outcome.stdout}{outcome.stderr}"
@@ -166,7 +168,7 @@ def main():
             if complaints:
                 clean = False
                 print(complaints, end="", flush=True)
-    print(f"{sum(map(len, parts))} files {'are clean' if clean else 'looked at'}, {time.monotonic() - start:.0f} s")
+    print(f"{sum(map(len, parts))} files {'are clean' if clean else 'checked'}, {time.monotonic() - start:.0f} s")
     return 0 if clean else 1
 
 

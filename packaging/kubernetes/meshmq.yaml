@@ -10,9 +10,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 data:
   meshmq.conf: |
     ## node.name and node.cookie come from the environment of each pod.
@@ -40,9 +40,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 spec:
   maxUnavailable: 1
   selector:
@@ -58,9 +58,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 rules:
   # Where the other nodes are; nothing else.
   - apiGroups: [discovery.k8s.io]
@@ -78,9 +78,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -98,9 +98,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 type: Opaque
 stringData:
   cookie: "CHANGE-ME"
@@ -114,9 +114,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -137,9 +137,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 spec:
   type: ClusterIP
   selector:
@@ -158,9 +158,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -170,9 +170,9 @@ metadata:
   labels:
     app.kubernetes.io/name: meshmq
     app.kubernetes.io/instance: meshmq
-    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/version: "0.2.0"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: meshmq-0.1.0
+    helm.sh/chart: meshmq-0.2.0
 spec:
   serviceName: meshmq-headless
   replicas: 3
@@ -201,7 +201,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: meshmq
-          image: "meshmq/meshmq:0.1.0"
+          image: "meshmq/meshmq:0.2.0"
           imagePullPolicy: IfNotPresent
           command: [meshmq, foreground, --config, /etc/meshmq/meshmq.conf]
           env:
