@@ -1,5 +1,5 @@
 # The simulator: the same node::Control and node::Worker that the server runs, on a virtual network.
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 add_executable(meshmq_sim ${sources})
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(meshmq_sim PRIVATE meshmq_node)

@@ -14,11 +14,21 @@ constexpr std::size_t payload_bytes = 40;  ///< large enough to be paged
 
 }  // namespace
 
+std::string Device::payload_of(MessageId message) {
+  return fmt::format("{:<{}}", message, payload_bytes);
+}
+
 void Device::connect(const std::shared_ptr<Process>& process) {
   process_ = process;
-  connection_ = process->connect(shared_from_this());
-  send(mqtt::Connect{
-      .version = version_, .clean_start = false, .client_id = id_, .session_expiry_s = long_expiry_s});
+  connection_ = process->connect(shared_from_this(), settings.zone);
+  mqtt::Connect packet{.version = version_,
+                       .clean_start = settings.clean_start,
+                       .client_id = id_,
+                       .session_expiry_s = settings.persistent ? long_expiry_s : 0};
+  const std::string will = payload_of(settings.will.value_or(0));
+  if (settings.will)
+    packet.will = {.topic = settings.will_topic, .payload = will, .qos = mqtt::QoS::at_least_once};
+  send(packet);
 }
 
 void Device::vanish() {
@@ -31,6 +41,10 @@ void Device::vanish() {
 void Device::closed() {
   connection_.reset();
   ready_ = false;
+  if (settings.persistent) return;
+  subscribed_ = false;
+  sent_.clear();
+  unreleased_.clear();
 }
 
 std::list<Device::Sent>::iterator Device::find(mqtt::PacketId packet_id) {
@@ -39,17 +53,21 @@ std::list<Device::Sent>::iterator Device::find(mqtt::PacketId packet_id) {
 }
 
 /// Ids are used again as soon as they are free: a node that remembers one for too long loses a message.
-void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos) {
+void Device::publish(MessageId message, const std::string& topic, mqtt::QoS qos, bool retain,
+                     std::uint32_t expiry_s) {
+  if (qos == mqtt::QoS::at_most_once) return transmit({0, message, topic, qos, retain, expiry_s}, false);
   mqtt::PacketId packet_id = 1;
   while (find(packet_id) != sent_.end()) ++packet_id;
-  transmit(sent_.emplace_back(Sent{packet_id, message, topic, qos}), false);
+  transmit(sent_.emplace_back(Sent{packet_id, message, topic, qos, retain, expiry_s}), false);
 }
 
 void Device::transmit(const Sent& sent, bool again) {
   if (sent.released) return send(mqtt::Ack{.type = mqtt::PacketType::pubrel, .packet_id = sent.packet_id});
-  const std::string payload = fmt::format("{:<{}}", sent.message, payload_bytes);
+  const std::string payload = payload_of(sent.message);
   mqtt::Publish packet{.topic = sent.topic, .payload = payload, .qos = sent.qos};
   packet.packet_id = sent.packet_id;
+  packet.retain = sent.retain;
+  packet.expiry_s = sent.expiry_s;
   packet.dup = again;
   send(packet);
 }
@@ -67,12 +85,13 @@ void Device::bytes(const std::string& data) {
 void Device::handle(const mqtt::Connack& packet) {
   if (packet.reason != mqtt::ReasonCode::success) return vanish();
   ready_ = true;
+  listener_.connected();
   if (!packet.session_present) {
     if (std::exchange(subscribed_, false)) listener_.lost_session();
     unreleased_.clear();
   }
   for (const Sent& sent : sent_) transmit(sent, true);
-  const mqtt::Subscription subscription{.filter = filter_, .qos = mqtt::QoS::exactly_once};
+  const mqtt::Subscription subscription{.filter = filter_, .qos = settings.subscription_qos};
   if (!subscribed_) send(mqtt::Subscribe{.packet_id = 0xFFFF, .subscriptions = {&subscription, 1}});
 }
 
@@ -83,6 +102,7 @@ void Device::handle(const mqtt::Suback& packet) {
 void Device::handle(const mqtt::Publish& packet) {
   if (packet.payload.size() != payload_bytes) return listener_.violated("gets a wrong payload");
   const MessageId message = std::stoull(std::string(packet.payload));
+  if (packet.qos == mqtt::QoS::at_most_once) return listener_.received(message);
   const bool once = packet.qos == mqtt::QoS::exactly_once;
   send(mqtt::Ack{.type = once ? mqtt::PacketType::pubrec : mqtt::PacketType::puback,
                  .packet_id = packet.packet_id});

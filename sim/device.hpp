@@ -5,6 +5,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "sim/client.hpp"
@@ -18,15 +19,29 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
     std::function<void(MessageId)> acknowledged;
     std::function<void()> lost_session;  ///< although it had its SUBACK
     std::function<void(const std::string&)> violated;
+    std::function<void()> connected = [] {};
   };
+  /// What the next CONNECT and SUBSCRIBE ask for.
+  struct Settings {
+    std::uint16_t zone = 0;
+    bool clean_start = false;
+    bool persistent = true;
+    mqtt::QoS subscription_qos = mqtt::QoS::exactly_once;
+    std::optional<MessageId> will{};
+    std::string will_topic{};
+  };
+  Settings settings;
+
+  static std::string payload_of(MessageId message);
 
   Device(std::string id, mqtt::Version version, std::string filter, Listener listener)
       : id_(std::move(id)), version_(version), filter_(std::move(filter)), listener_(std::move(listener)) {}
 
-  /// The device subscribes at QoS 2, unless its session has that already.
+  /// The device subscribes, unless its session has that already.
   void connect(const std::shared_ptr<Process>& process);
   void vanish();
-  void publish(MessageId message, const std::string& topic, mqtt::QoS qos);
+  void publish(MessageId message, const std::string& topic, mqtt::QoS qos, bool retain = false,
+               std::uint32_t expiry_s = mqtt::no_message_expiry);
 
   const std::string& id() const { return id_; }
   const std::string& filter() const { return filter_; }
@@ -46,6 +61,8 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
     MessageId message = 0;
     std::string topic;
     mqtt::QoS qos{};
+    bool retain = false;
+    std::uint32_t expiry_s = 0;
     bool released = false;
   };
 

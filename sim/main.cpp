@@ -9,6 +9,8 @@
 
 #include "sim/backends.hpp"
 #include "sim/balance.hpp"
+#include "sim/combined/combined.hpp"
+#include "sim/combined/regressions.hpp"
 #include "sim/crashes.hpp"
 #include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
@@ -38,11 +40,16 @@ struct Scenarios {
   bool crashes = false;
   bool losses = false;
   bool verifying = false;
+  bool combined = false;
+  meshmq::sim::PlanRequest plan;
+  std::string regression;
 };
 using Options = meshmq::sim::Simulation::Options;
 
 meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const Options& options) {
   using namespace meshmq::sim;
+  if (!scenarios.regression.empty()) return run_regression(scenarios.regression, seed, options.verbose);
+  if (scenarios.combined) return Combined(seed, scenarios.plan, options.verbose).run();
   if (scenarios.race) return Race(seed, options.verbose).run();
   if (scenarios.restarts) return Restarts(seed, options.verbose).run();
   if (scenarios.mourning) return NodeDeaths(seed, options.verbose).run();
@@ -71,6 +78,14 @@ int main(int argc, char** argv) {
   app.add_option("--first", first, "first seed");
   app.add_option("--seed", chosen, "run only this seed (or these)");
   app.add_option("--nodes", options.nodes, "number of nodes, instead of a few");
+  app.add_flag("--combined", scenarios.combined, "a random subset of all features, under all faults");
+  app.add_option("--features", scenarios.plan.features, "with --combined: exactly these features")
+      ->delimiter(',')
+      ->check(CLI::IsMember(meshmq::sim::feature_names()));
+  app.add_option("--faults", scenarios.plan.faults, "with --combined: only this kind of faults")
+      ->check(CLI::IsMember(meshmq::sim::fault_kind_names()));
+  app.add_option("--regression", scenarios.regression, "a written scenario; the seed varies its timing")
+      ->check(CLI::IsMember(meshmq::sim::regression_names()));
   app.add_flag("--discovery", options.discovery, "nodes start at the same moment and find each other");
   app.add_flag("--clocks", options.clocks, "all clocks are wrong, ways are cut, and sessions begin anew");
   app.add_flag("--race", scenarios.race, "connections of one client id race instead");
@@ -89,6 +104,7 @@ int main(int argc, char** argv) {
                "with --crashes or --losses: `cluster verify` runs meanwhile");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
+  scenarios.plan.nodes = options.nodes;
   if (chosen.empty()) {
     chosen.resize(seeds);
     std::iota(chosen.begin(), chosen.end(), first);
@@ -99,11 +115,7 @@ int main(int argc, char** argv) {
   const auto start = std::chrono::steady_clock::now();
   for (const std::uint64_t seed : chosen) {
     const meshmq::sim::Outcome outcome = run(scenarios, seed, options);
-    total.events += outcome.events;
-    total.published += outcome.published;
-    total.delivered += outcome.delivered;
-    total.promises += outcome.promises;
-    total.faults += outcome.faults;
+    total.add_counts(outcome);
     if (outcome.violations.empty()) continue;
     ++failed;
     std::printf("seed %llu: %zu violations\n", static_cast<unsigned long long>(seed),

@@ -121,7 +121,9 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     c->id = broker::ConnId(++last_connection_);
     c->open = true;
     connections_[c->id] = c;
-    run([&](node::Worker& w, Now now) { w.broker().open(c->id, "127.0.0.1:1", now); });
+    run([&](node::Worker& w, Now now) {
+      w.broker().open(c->id, broker::Peer{.name = "127.0.0.1:1", .zone = c->zone}, now);
+    });
     feed(c);
   }
 
@@ -277,9 +279,11 @@ void Process::tick() {
 
 // ---------------------------------------------------------------- clients
 
-std::shared_ptr<Connection> Process::connect(const std::shared_ptr<ConnectionEvents>& client) {
+std::shared_ptr<Connection> Process::connect(const std::shared_ptr<ConnectionEvents>& client,
+                                             std::uint16_t zone) {
   auto connection = std::make_shared<Connection>();
   connection->client = client;
+  connection->zone = zone;
   shells_[random_.below(config_.workers)]->adopt(connection);
   return connection;
 }

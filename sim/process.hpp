@@ -33,6 +33,7 @@ class ConnectionEvents {
 struct Connection {
   std::weak_ptr<ConnectionEvents> client;
   std::uint16_t worker = 0;
+  std::uint16_t zone = 0;
   broker::ConnId id;
   std::string input;   ///< arrived, not taken yet
   std::string output;  ///< of this turn
@@ -85,7 +86,8 @@ class Process final : public LinkEnd,
   const std::optional<cluster::VerifyReport>& verified() const { return verified_; }
 
   // --- clients
-  std::shared_ptr<Connection> connect(const std::shared_ptr<ConnectionEvents>& client);
+  std::shared_ptr<Connection> connect(const std::shared_ptr<ConnectionEvents>& client,
+                                      std::uint16_t zone = 0);
   void send(const std::shared_ptr<Connection>& connection, std::string bytes);
   /// The client closes its socket.
   void close(const std::shared_ptr<Connection>& connection);

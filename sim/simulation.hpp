@@ -26,6 +26,14 @@ struct Outcome {
   std::uint64_t delivered = 0;
   std::uint64_t promises = 0;  ///< deliveries that were demanded and checked
   std::uint64_t faults = 0;
+
+  void add_counts(const Outcome& other) {
+    events += other.events;
+    published += other.published;
+    delivered += other.delivered;
+    promises += other.promises;
+    faults += other.faults;
+  }
 };
 
 /// A promised message must have arrived by then.

@@ -1,0 +1,93 @@
+#include "sim/combined/combined.hpp"
+
+#include <algorithm>
+
+namespace meshmq::sim {
+
+namespace {
+
+/// Longer than cluster.dead_node_wills, after which a silent node fails over.
+constexpr Micros settling_time_max = 100_s;
+
+}  // namespace
+
+Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
+    : Scenario(seed, verbose), plan_(draw_plan(request, random_)) {
+  for (std::size_t i = 0; i < plan_.nodes; ++i) {
+    const node::Config named = next_node(3);
+    node::Config& config = configs_[named.name] = plan_.config;
+    config.name = named.name;
+    config.broker.worker_count = config.workers = named.workers;
+  }
+  for (const ClientPlan& client : plan_.clients) add_client(client);
+}
+
+Combined::~Combined() {
+  processes_.clear();
+}
+
+std::shared_ptr<Process> Combined::serving(const std::string& node) {
+  const auto process = find(node);
+  const bool serves = process != nullptr && !process->paused() && process->control().ready();
+  return serves && !stopping_.contains(node) ? process : nullptr;
+}
+
+void Combined::form_cluster() {
+  for (const std::string& node : names_) start(node);
+  for (std::size_t i = 1; i < names_.size(); ++i) {
+    find(names_[i])->with_control([&](node::Control& control, Now now) {
+      control.join(node::OperationId(++last_operation_), names_[0], now);
+    });
+  }
+  const auto sees_all = [this](const auto& item) {
+    return item.second->control().status().running_nodes.size() == names_.size();
+  };
+  while (!std::ranges::all_of(processes_, sees_all) && scheduler.now_us() < warm_up) wait(100_ms);
+  for (Client& client : clients_) client.offline_until = scheduler.now_us();
+  act();
+  const auto has_subscribed = [](const Client& client) { return client.device->subscribed(); };
+  while (!std::ranges::all_of(clients_, has_subscribed) && scheduler.now_us() < warm_up) wait(100_ms);
+  publishing_ = true;
+}
+
+void Combined::come_to_rest() {
+  over_ = true;
+  const bool with_ids = random_.percent(2);
+  scheduler.run_until(std::max(scheduler.now_us(), calm_at_));
+  Violations found;
+  for (const Micros end = scheduler.now_us() + settling_time_max; scheduler.now_us() < end;) {
+    wait(1_s);
+    found.assign(processes_.size() < names_.size() || !stopping_.empty() ? 1 : 0, "a node is down");
+    if (found.empty()) check_clients(found);
+    if (found.empty()) check_retained(found);
+    if (found.empty()) check_disks(with_ids, found);
+    if (found.empty()) check_replicas(found);
+    if (found.empty()) return;
+  }
+  for (const std::string& violation : found) violated(violation);
+}
+
+Outcome Combined::run(const std::function<void(Combined&)>& script) {
+  note(plan_.describe());
+  form_cluster();
+  if (plan_.verifying) keep_verifying();
+  wait(300_ms);
+  script(*this);
+  come_to_rest();
+  if (plan_.verifying && outcome_.violations.empty()) check_that_verify_repairs();
+  if (!outcome_.violations.empty()) outcome_.violations.front() += " [" + plan_.describe() + "]";
+  outcome_.events = scheduler.executed();
+  return outcome_;
+}
+
+Outcome Combined::run() {
+  return run([this](Combined&) {
+    faults_until_ = scheduler.now_us() + (plan_.faults == FaultKind::crashes ? 6_s : 4_s);
+    if (plan_.faults == FaultKind::none) bound_acknowledgements(latency_max);
+    if (plan_.faults == FaultKind::crashes) next_overlapping_fault();
+    if (plan_.faults == FaultKind::losses) next_single_fault();
+    while (scheduler.now_us() < faults_until_) scheduler.run_until(faults_until_);
+  });
+}
+
+}  // namespace meshmq::sim

@@ -1,0 +1,132 @@
+#pragma once
+// The combined mode: a random subset of all features under all faults, checked against one ledger.
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/combined/ledger.hpp"
+#include "sim/combined/plan.hpp"
+#include "sim/device.hpp"
+#include "sim/scenario.hpp"
+
+namespace meshmq::sim {
+
+/// Must hold, besides the Ledger:
+/// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
+/// - A client finds its session and receives QoS 2 once, unless a running node was unreachable or a session
+///   and its replicas could fail together.
+/// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
+class Combined final : public Scenario {
+ public:
+  /// Below every time-out of the broker, so a wait that only a time-out ends is found.
+  static constexpr Micros latency_max = 2_s;
+
+  Combined(std::uint64_t seed, const PlanRequest& request, bool verbose);
+  ~Combined() override;
+
+  /// With random faults.
+  Outcome run();
+  /// With the faults of a written scenario, which calls the steps below.
+  Outcome run(const std::function<void(Combined&)>& script);
+
+  // --- steps: faults.cpp
+  void wait(Micros time) { scheduler.run_until(scheduler.now_us() + time); }
+  void start(const std::string& node);
+  /// The process dies; the disk keeps what it had confirmed.
+  void crash(const std::string& node);
+  void stop(
+      const std::string& node, std::function<void()> stopped = [] {});
+  /// The node never returns, and an operator removes it after this time.
+  void lose(const std::string& node, Micros until_removed);
+  /// No packet passes between the node and the others.
+  void isolate(const std::string& node, Micros time);
+  /// The client disconnects, and stays offline for this time.
+  void take_offline(std::size_t client, Micros time);
+  /// Clients of features come first, in the order of the features' list.
+  const std::string& node_of(std::size_t client) const { return clients_[client].node; }
+  const std::vector<std::string>& nodes() const { return names_; }
+  /// From now on a PUBACK must come within this time, whatever fails.
+  void bound_acknowledgements(Micros time) { acknowledgement_max_ = time; }
+
+ private:
+  struct Client {
+    ClientPlan plan;
+    std::string node;
+    std::shared_ptr<Device> device{};
+    Ledger::Subscriptions subscription = 0;
+    Micros offline_until = 0;
+    Micros connecting_since = 0;
+    bool gone = false;  ///< a client with a will, after its only connection
+  };
+  using Violations = std::vector<std::string>;
+
+  // --- combined.cpp
+  void form_cluster();
+  void come_to_rest();
+  const std::string& any_node() { return names_[random_.below(names_.size())]; }
+  Micros up_to(Micros time) { return static_cast<Micros>(random_.below(static_cast<std::uint64_t>(time))); }
+  /// Null unless the node accepts clients.
+  std::shared_ptr<Process> serving(const std::string& node);
+
+  // --- workload.cpp
+  void add_client(const ClientPlan& plan);
+  void act();
+  void connect(Client& client);
+  void disconnect(Client& client);
+  void owe_will(Client& client);
+  void publish(Client& client);
+  void submit(MessageId message, const std::string& topic);
+  Ledger::Subscriptions existing_subscriptions() const;
+  void acknowledged(const Client& client, MessageId message);
+  void received(const Client& client, MessageId message);
+  void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);
+
+  // --- faults.cpp
+  void next_overlapping_fault();
+  void next_single_fault();
+  void crash_and_restart(const std::string& node);
+  void stop_and_restart(const std::string& node);
+  void return_with(const std::string& node, const Disk::Rows& rows);
+  void make_unreachable(const std::string& node, Micros time);
+  void partition(const std::string& a, const std::string& b, Micros time);
+  void remove(const std::string& node);
+  bool all_are_replicated();
+
+  // --- checks.cpp
+  static void add_counted(Process& process, CountedLosses& sum);
+  void check_clients(Violations& found);
+  void check_retained(Violations& found);
+  /// Deduplication ids stay for half a minute, which only some runs wait for.
+  void check_disks(bool with_ids, Violations& found);
+  void check_replicas(Violations& found);
+
+  // --- verification.cpp
+  void begin_verify(Process& process);
+  void keep_verifying();
+  void damage_replica();
+  void expect_unequal_replicas(std::size_t count);
+  void check_that_verify_repairs();
+
+  const Plan plan_;
+  std::map<std::string, node::Config> configs_;
+  std::deque<Client> clients_;
+  Ledger ledger_;
+  CountedLosses counted_;  ///< by processes that have ended
+  std::set<std::string> stopping_;
+  bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once
+  bool disks_survive_ = true;
+  Micros acknowledgement_max_ = 0;  ///< 0: no bound
+  Micros faults_until_ = 0;
+  Micros calm_at_ = 0;
+  std::uint64_t starts_ = 0;
+  bool publishing_ = false;
+  bool over_ = false;
+};
+
+}  // namespace meshmq::sim

@@ -1,0 +1,173 @@
+// The faults of the combined mode.
+
+#include <algorithm>
+
+#include "sim/combined/combined.hpp"
+
+namespace meshmq::sim {
+
+// ---------------------------------------------------------------- steps
+
+void Combined::start(const std::string& node) {
+  note("start " + node);
+  node::Config& config = configs_[node];
+  if (names_.size() == 1)
+    config.broker.worker_count = config.workers = static_cast<std::uint16_t>(1 + random_.below(3));
+  launch(config, ++starts_);
+}
+
+void Combined::crash(const std::string& node) {
+  note("crash " + node);
+  ++outcome_.faults;
+  add_counted(*find(node), counted_);
+  stopping_.erase(node);
+  kill(node);
+  for (Client& client : clients_) {
+    if (client.node == node && !client.device->ready()) client.device->vanish();
+  }
+}
+
+void Combined::stop(const std::string& node, std::function<void()> stopped) {
+  note("stop " + node);
+  ++outcome_.faults;
+  stopping_.insert(node);
+  find(node)->stop([this, node, stopped = std::move(stopped)] {
+    crash(node);
+    stopped();
+  });
+}
+
+void Combined::lose(const std::string& node, Micros until_removed) {
+  note(node + " is lost for good");
+  disks_survive_ = false;
+  crash(node);
+  std::erase(names_, node);
+  scheduler.after(until_removed, [this, node] { remove(node); });
+}
+
+/// The operator tries until no member lists the node any more.
+void Combined::remove(const std::string& node) {
+  bool removed = true;
+  for (const auto& [name, process] : processes_) {
+    const node::ClusterStatus status = process->control().status();
+    removed = removed && std::ranges::count(status.running_nodes, node) == 0;
+    if (std::ranges::count(status.stopped_nodes, node) == 0 || !std::exchange(removed, false) ||
+        process->paused())
+      continue;
+    process->with_control([&](node::Control& control, Now now) {
+      control.force_leave(node::OperationId(++last_operation_), node, now);
+    });
+  }
+  if (!removed) scheduler.after(1_s, [this, node] { remove(node); });
+}
+
+void Combined::partition(const std::string& a, const std::string& b, Micros time) {
+  if (a == b || network_.is_cut(a, b)) return;
+  note("partition between " + a + " and " + b);
+  ++outcome_.faults;
+  exact_ = false;
+  calm_at_ = std::max(calm_at_, scheduler.now_us() + time);
+  network_.cut(a, b);
+  scheduler.after(time, [this, a, b] {
+    note("end of the partition between " + a + " and " + b);
+    network_.mend(a, b);
+  });
+}
+
+void Combined::isolate(const std::string& node, Micros time) {
+  for (const std::string& other : names_) partition(node, other, time);
+}
+
+/// In one of three ways: paused, isolated, or cut off from the node that has its replica.
+void Combined::make_unreachable(const std::string& node, Micros time) {
+  const std::uint64_t way = random_.below(3);
+  if (way == 0) return isolate(node, time);
+  const auto next = std::upper_bound(names_.begin(), names_.end(), node);
+  if (way == 1) return partition(node, next == names_.end() ? names_.front() : *next, time);
+  note("pause " + node);
+  ++outcome_.faults;
+  exact_ = exact_ && names_.size() == 1;
+  find(node)->pause(time);
+}
+
+// ---------------------------------------------------------------- overlapping faults
+
+void Combined::crash_and_restart(const std::string& node) {
+  if (find(node) == nullptr) return;
+  exact_ = exact_ && (names_.size() == 1 || (plan_.config.session_copies == 0 && !plan_.wandering));
+  crash(node);
+  scheduler.after(up_to(random_.percent(70) ? 500_ms : 8_s), [this, node] {
+    start(node);
+    if (!over_ && random_.percent(20))
+      scheduler.after(up_to(20_ms), [this, node] { crash_and_restart(node); });
+  });
+}
+
+void Combined::stop_and_restart(const std::string& node) {
+  if (serving(node) == nullptr) return;
+  stop(node, [this, node] { scheduler.after(up_to(1500_ms), [this, node] { start(node); }); });
+}
+
+void Combined::next_overlapping_fault() {
+  if (over_) return;
+  scheduler.after(up_to(2_s), [this] { next_overlapping_fault(); });
+  const std::uint64_t dice = random_.below(100);
+  const std::string& node = any_node();
+  if (dice < 45) return crash_and_restart(node);
+  if (dice < 52) {
+    for (const std::string& each : names_) crash_and_restart(each);
+    return;
+  }
+  if (dice < 62) {
+    exact_ = exact_ && names_.size() == 1;
+    return stop_and_restart(node);
+  }
+  if (dice < 72) return serving(node) != nullptr ? make_unreachable(node, up_to(12_s)) : void();
+  ++outcome_.faults;
+  if (dice < 77) return disk(node).hang(up_to(12_s));
+  if (dice < 94) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
+  note("the disk of " + node + " is full");
+  disk(node).set_full(true);
+  scheduler.after(up_to(12_s), [this, node] { disk(node).set_full(false); });
+}
+
+// ---------------------------------------------------------------- one fault at a time
+
+bool Combined::all_are_replicated() {
+  return std::ranges::all_of(names_, [this](const std::string& node) {
+    const auto process = serving(node);
+    return process != nullptr && process->control().stats().session_copies != 0;
+  });
+}
+
+void Combined::return_with(const std::string& node, const Disk::Rows& rows) {
+  note(node + " will return with " + std::to_string(rows.size()) + " rows");
+  disks_survive_ = false;
+  crash(node);
+  disk(node).restore(rows);
+  const Micros away = up_to(random_.percent(50) ? 100_ms : 1500_ms);
+  calm_at_ = scheduler.now_us() + away + 1_s;
+  scheduler.after(away, [this, node] { start(node); });
+}
+
+void Combined::next_single_fault() {
+  if (over_) return;
+  scheduler.after(up_to(1_s), [this] { next_single_fault(); });
+  if (scheduler.now_us() < calm_at_ || names_.size() < 2 || !all_are_replicated()) return;
+  const std::string node = clients_[random_.below(clients_.size())].node;
+  if (find(node) == nullptr) return;
+  const std::uint64_t dice = random_.below(100);
+  calm_at_ = scheduler.now_us() + 1500_ms;
+  if (dice < 28) return lose(node, up_to(random_.percent(20) ? 300_ms : 6_s));
+  if (dice < 42) return return_with(node, Disk::Rows(disk(node).rows()));
+  if (dice < 55) return return_with(node, {});
+  if (dice < 70)
+    return scheduler.after(300_ms, [this, node, old = disk(node).rows()] { return_with(node, old); });
+  if (dice < 82) return stop_and_restart(node);
+  const Micros time = up_to(random_.percent(95) ? 12_s : 70_s);
+  calm_at_ += time;
+  faults_until_ = std::max(faults_until_, std::min(calm_at_, scheduler.now_us() + 10_s));
+  make_unreachable(node, time);
+}
+
+}  // namespace meshmq::sim

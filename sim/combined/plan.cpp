@@ -1,0 +1,150 @@
+#include "sim/combined/plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace meshmq::sim {
+
+namespace {
+
+using ClientRole = ClientPlan::Role;
+
+constexpr std::uint16_t large_zone = 1;
+constexpr std::uint16_t small_zone = 2;
+
+std::string any_topic(Random& random) {
+  return fmt::format("t/{}", random.below(2));
+}
+
+void add_groups(Plan& plan, Random& random) {
+  for (std::uint64_t left = 1 + random.below(3); left > 0; --left) plan.clients.push_back({"$share/g/t/+"});
+  if (random.percent(40)) plan.clients.push_back({"$share/h/t/0"});
+  plan.config.broker.shared_strategy = static_cast<broker::SharedStrategy>(random.below(7));
+}
+
+void add_exclusive(Plan& plan, Random&) {
+  plan.config.broker.exclusive_subscription = true;
+  plan.clients.push_back({"$exclusive/t/1"});
+}
+
+void add_wills(Plan& plan, Random& random) {
+  for (std::uint64_t left = 1 + random.below(3); left > 0; --left)
+    plan.clients.push_back({"unused", ClientRole::will, false, random.percent(50)});
+}
+
+void shrink_hint_limits(Plan& plan, Random& random) {
+  plan.config.forward_keep_bytes = 500 + random.below(4000);
+  if (random.percent(50)) plan.config.forward_keep = std::chrono::seconds(6);
+}
+
+/// A new feature is one more entry here.
+constexpr Feature all_features[] = {
+    {"qos0", 40, nullptr,
+     [](Publication& p, Random& r) { p.qos = r.percent(25) ? mqtt::QoS::at_most_once : p.qos; }},
+    {"qos2", 60, nullptr,
+     [](Publication& p, Random& r) { p.qos = r.percent(40) ? mqtt::QoS::exactly_once : p.qos; }},
+    {"shared", 50, add_groups, nullptr},
+    {"exclusive", 30, add_exclusive, nullptr},
+    {"zones", 40, [](Plan& p, Random&) { p.restricted_zone = true; }, nullptr},
+    {"small_queues", 30,
+     [](Plan& p, Random& r) {
+       p.clients.push_back({any_topic(r), ClientRole::persistent, true});
+     },
+     nullptr},
+    {"small_hints", 25, shrink_hint_limits, nullptr},
+    {"delayed", 35, nullptr,
+     [](Publication& p, Random& r) { p.delay_s = r.percent(25) ? 1 + r.percent(50) : 0; }},
+    {"retained", 30, nullptr, [](Publication& p, Random& r) { p.retain = r.percent(15); }},
+    {"expiry", 30, nullptr,
+     [](Publication& p, Random& r) { p.expiry_s = r.percent(20) ? 1 + r.percent(50) : p.expiry_s; }},
+    {"api", 35, nullptr, [](Publication& p, Random& r) { p.through_api = r.percent(25); }},
+    {"wills", 30, add_wills, nullptr},
+    {"clean", 40,
+     [](Plan& p, Random& r) {
+       p.clients.push_back({any_topic(r), ClientRole::clean});
+     },
+     nullptr},
+    {"transient", 25,
+     [](Plan& p, Random&) {
+       p.clients.push_back({"unused", ClientRole::transient});
+     },
+     nullptr},
+    {"wandering", 60, [](Plan& p, Random&) { p.wandering = true; }, nullptr},
+    {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
+};
+
+FaultKind draw_faults(const std::string& wanted, Random& random) {
+  const std::vector<std::string> names = fault_kind_names();
+  if (!wanted.empty()) return static_cast<FaultKind>(std::ranges::find(names, wanted) - names.begin());
+  if (random.percent(10)) return FaultKind::none;
+  return random.percent(45) ? FaultKind::crashes : FaultKind::losses;
+}
+
+std::size_t draw_nodes(FaultKind faults, Random& random) {
+  if (faults != FaultKind::losses) return 1 + random.below(4);
+  return 3 + (random.percent(70) ? 0 : random.below(random.percent(85) ? 3 : 7));
+}
+
+/// Comes after the features, because a zone is a whole copy of the broker's settings.
+void add_zones(Plan& plan, Random& random) {
+  broker::Config& first = plan.config.broker;
+  first.queue_messages_max = 100'000;
+  first.more_zones = std::vector<broker::Config>(2, first);
+  first.more_zones[small_zone - 1].queue_messages_max = 5;
+  if (!plan.restricted_zone) return;
+  first.queue_messages_max = 2;
+  first.durable_sessions = random.percent(50);
+}
+
+}  // namespace
+
+std::vector<std::string> feature_names() {
+  std::vector<std::string> names;
+  for (const Feature& feature : all_features) names.emplace_back(feature.name);
+  return names;
+}
+
+std::vector<std::string> fault_kind_names() {
+  return {"none", "crashes", "losses"};
+}
+
+Plan draw_plan(const PlanRequest& request, Random& random) {
+  Plan plan;
+  plan.faults = draw_faults(request.faults, random);
+  plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
+  plan.config.session_copies = plan.faults == FaultKind::losses ? 1 + random.percent(20) : random.below(3);
+  for (const Feature& feature : all_features) {
+    const bool chosen = request.features.empty() ? random.percent(feature.percent)
+                                                 : std::ranges::count(request.features, feature.name) != 0;
+    if (!chosen) continue;
+    plan.features.push_back(&feature);
+    if (feature.prepare != nullptr) feature.prepare(plan, random);
+  }
+  for (std::uint64_t left = 2 + random.below(2); left > 0; --left)
+    plan.clients.push_back({any_topic(random)});
+  add_zones(plan, random);
+  return plan;
+}
+
+std::uint16_t Plan::zone_of(const ClientPlan& client) const {
+  if (client.small_queue) return small_zone;
+  return restricted_zone ? large_zone : 0;
+}
+
+Publication Plan::next_publication(Random& random) const {
+  Publication publication{any_topic(random)};
+  for (const Feature* feature : features) {
+    if (feature->decorate != nullptr) feature->decorate(publication, random);
+  }
+  return publication;
+}
+
+std::string Plan::describe() const {
+  std::string text = fmt::format("{} nodes, {} replicas, faults: {}, features:", nodes, config.session_copies,
+                                 fault_kind_names()[static_cast<std::size_t>(faults)]);
+  for (const Feature* feature : features) text.append(" ").append(feature->name);
+  return text;
+}
+
+}  // namespace meshmq::sim

@@ -1,0 +1,81 @@
+#pragma once
+// What one seed of the combined mode consists of: features, clients, settings and a kind of faults.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/random.hpp"
+#include "mqtt/message.hpp"
+#include "node/contract/config.hpp"
+
+namespace meshmq::sim {
+
+enum class FaultKind : std::uint8_t {
+  none,     ///< latency is bounded
+  crashes,  ///< overlapping crashes, stops, partitions and disk trouble; every disk survives
+  losses,   ///< one fault at a time, while all journals are replicated; nodes and disks are lost too
+};
+
+struct ClientPlan {
+  enum class Role : std::uint8_t {
+    persistent,  ///< subscribes and publishes with one session for the whole run
+    clean,       ///< subscribes and publishes with a new session for each connection
+    will,        ///< connects once; its will is owed when the connection ends
+    transient,   ///< its session moves, and sometimes ends with a connection
+  };
+
+  std::string filter;
+  Role role = Role::persistent;
+  bool small_queue = false;  ///< is in the zone whose queues overflow
+  bool persistent_will = false;
+};
+
+struct Publication {
+  std::string topic;
+  mqtt::QoS qos = mqtt::QoS::at_least_once;
+  bool retain = false;
+  std::uint32_t expiry_s = mqtt::no_message_expiry;
+  std::uint32_t delay_s = 0;
+  bool through_api = false;
+};
+
+struct Plan;
+
+struct Feature {
+  std::string_view name;
+  unsigned percent;  ///< of all seeds
+  /// Adds clients and settings; may be null.
+  void (*prepare)(Plan&, Random&);
+  /// Is applied to every message; may be null.
+  void (*decorate)(Publication&, Random&);
+};
+
+struct Plan {
+  std::vector<const Feature*> features;
+  FaultKind faults = FaultKind::none;
+  std::size_t nodes = 1;
+  node::Config config;  ///< of every node, but for its name and workers
+  std::vector<ClientPlan> clients;
+  bool wandering = false;        ///< clients reconnect to any node
+  bool verifying = false;        ///< `cluster verify` runs all the time
+  bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
+
+  std::uint16_t zone_of(const ClientPlan& client) const;
+  Publication next_publication(Random& random) const;
+  std::string describe() const;
+};
+
+/// What the command line or a written scenario fixes; the seed decides the rest.
+struct PlanRequest {
+  std::vector<std::string> features{};
+  std::string faults{};
+  std::size_t nodes = 0;
+};
+
+Plan draw_plan(const PlanRequest& request, Random& random);
+std::vector<std::string> feature_names();
+std::vector<std::string> fault_kind_names();
+
+}  // namespace meshmq::sim

@@ -1,0 +1,96 @@
+#include "sim/combined/regressions.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/combined/combined.hpp"
+
+namespace meshmq::sim {
+
+namespace {
+
+struct Regression {
+  std::string name;
+  PlanRequest plan;
+  void (*script)(Combined&);
+};
+
+/// In all scripts client 0 is the first client of the feature under test.
+void lose_subscribers_node(Combined& run) {
+  run.lose(std::string(run.node_of(0)), 3_s);
+  run.wait(4_s);
+}
+
+void isolate_subscribers_node(Combined& run) {
+  run.isolate(run.node_of(0), 12_s);
+  run.wait(13_s);
+}
+
+/// The publishers' nodes start again while they do not know the routes of the subscriber's node.
+void start_without_subscribers_node(Combined& run) {
+  const std::string last = run.node_of(0);
+  for (const std::string& node : run.nodes()) run.stop(node);
+  run.wait(25_s);
+  for (const std::string& node : run.nodes()) {
+    if (node != last) run.start(node);
+  }
+  run.wait(13_s);
+  run.start(last);
+  run.wait(1_s);
+}
+
+void hand_over_long_queue(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.take_offline(0, 10_s);
+  run.wait(1_s);
+  run.stop(node, [&run, node] { run.start(node); });
+  run.wait(4_s);
+}
+
+void crash_repeatedly(Combined& run) {
+  for (Micros uptime = 1000_ms; uptime < 1020_ms; uptime += 2_ms) {
+    run.wait(uptime);
+    run.crash(run.nodes()[0]);
+    run.start(run.nodes()[0]);
+  }
+}
+
+void lose_node_promptly(Combined& run) {
+  run.bound_acknowledgements(Combined::latency_max);
+  lose_subscribers_node(run);
+}
+
+std::vector<Regression> regressions() {
+  return {
+      {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
+      {"exclusive_on_lost_node", {{"exclusive", "qos2"}, "losses", 3}, lose_subscribers_node},
+      {"group_behind_partition", {{"shared", "qos2"}, "losses", 3}, isolate_subscribers_node},
+      {"group_on_unmet_node", {{"shared"}, "losses", 3}, start_without_subscribers_node},
+      {"zone_after_handover", {{"zones"}, "losses", 3}, hand_over_long_queue},
+      {"delayed_at_crash", {{"delayed"}, "crashes", 1}, crash_repeatedly},
+      {"api_at_crash", {{"api"}, "crashes", 1}, crash_repeatedly},
+      {"hints_at_their_limit", {{"small_hints", "shared"}, "losses", 3}, isolate_subscribers_node},
+      {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
+  };
+}
+
+}  // namespace
+
+std::vector<std::string> regression_names() {
+  std::vector<std::string> names{"all"};
+  for (const Regression& regression : regressions()) names.push_back(regression.name);
+  return names;
+}
+
+Outcome run_regression(const std::string& name, std::uint64_t seed, bool verbose) {
+  Outcome total;
+  for (const Regression& regression : regressions()) {
+    if (name != "all" && name != regression.name) continue;
+    const Outcome outcome = Combined(seed, regression.plan, verbose).run(regression.script);
+    total.add_counts(outcome);
+    for (const std::string& violation : outcome.violations)
+      total.violations.push_back(fmt::format("{}: {}", regression.name, violation));
+  }
+  return total;
+}
+
+}  // namespace meshmq::sim

@@ -1,0 +1,182 @@
+// What the clients of the combined mode do.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "sim/combined/combined.hpp"
+#include "topic/shared_filter.hpp"
+
+namespace meshmq::sim {
+
+namespace {
+
+constexpr std::size_t publish_window = 8;
+
+bool has_durable_session(const ClientPlan& client) {
+  return client.role == ClientPlan::Role::persistent || client.persistent_will;
+}
+
+}  // namespace
+
+void Combined::add_client(const ClientPlan& plan) {
+  const std::string id = fmt::format("d{}", clients_.size());
+  Client& client = clients_.emplace_back(Client{plan, any_node()});
+  const Device::Listener listener{
+      [this, &client](MessageId message) { received(client, message); },
+      [this, &client](MessageId message) { acknowledged(client, message); },
+      [this, id] { exact_ ? violated(id + " lost its session") : note(id + " begins a new session"); },
+      [this, id](const std::string& what) { violated(id + " " + what); },
+      [this, &client] {
+        if (outcome_.faults == 0) bound_latency(client, "CONNACK", client.connecting_since, latency_max);
+      }};
+  const bool v5 = plan.role == ClientPlan::Role::transient || random_.percent(50);
+  client.device =
+      std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
+  client.subscription =
+      ledger_.subscription(topic::is_shared(plan.filter) ? plan.filter : id, plan.filter, plan.small_queue);
+  Device::Settings& settings = client.device->settings;
+  settings.zone = plan_.zone_of(plan);
+  settings.persistent = has_durable_session(plan);
+  settings.clean_start = !settings.persistent && plan.role != ClientPlan::Role::transient;
+  if (plan.role == ClientPlan::Role::clean) settings.subscription_qos = mqtt::QoS::at_least_once;
+  if (plan.role != ClientPlan::Role::will) return;
+  settings.will_topic = fmt::format("t/{}", random_.below(2));
+  settings.will = ledger_.add({settings.will_topic});
+}
+
+void Combined::act() {
+  scheduler.after(over_ ? 40_ms : up_to(30_ms), [this] { act(); });
+  Client& client = clients_[random_.below(clients_.size())];
+  if (client.gone) return;
+  if (client.device->idle()) return connect(client);
+  if (over_ || !publishing_ || !client.device->ready()) return;
+  const bool transient = client.plan.role == ClientPlan::Role::transient;
+  if (random_.percent(transient ? 30 : 4)) return disconnect(client);
+  const bool publishes = !transient && client.plan.role != ClientPlan::Role::will;
+  if (publishes && client.device->in_flight() < publish_window) publish(client);
+}
+
+void Combined::connect(Client& client) {
+  if (client.plan.role == ClientPlan::Role::will && publishing_) return owe_will(client);
+  if (!over_ && publishing_ && (random_.percent(50) || scheduler.now_us() < client.offline_until)) return;
+  if (plan_.wandering || std::ranges::count(names_, client.node) == 0) client.node = any_node();
+  const auto process = serving(client.node);
+  if (process == nullptr) return;
+  if (client.plan.role == ClientPlan::Role::clean) ledger_.cancel(client.subscription);
+  if (client.plan.role == ClientPlan::Role::transient)
+    client.device->settings.persistent = random_.percent(60);
+  note(client.device->id() + " connects to " + client.node);
+  client.connecting_since = scheduler.now_us();
+  client.device->connect(process);
+}
+
+void Combined::disconnect(Client& client) {
+  note(client.device->id() + " disconnects");
+  if (random_.percent(client.plan.small_queue ? 50 : 15))
+    client.offline_until = scheduler.now_us() + up_to(6_s);
+  client.device->vanish();
+}
+
+void Combined::take_offline(std::size_t client, Micros time) {
+  clients_[client].device->vanish();
+  clients_[client].offline_until = scheduler.now_us() + time;
+}
+
+void Combined::owe_will(Client& client) {
+  client.gone = true;
+  // The will of a clean session is in memory only, and all nodes may crash together.
+  if (plan_.faults == FaultKind::crashes && !client.plan.persistent_will) return;
+  const MessageId will = *client.device->settings.will;
+  note(fmt::format("{} is gone; its will is {}", client.device->id(), will));
+  // The will may have been published already, so only subscriptions that have existed all along are owed it.
+  Ledger::Subscriptions lasting = 0;
+  for (const Client& other : clients_) {
+    if (other.plan.role == ClientPlan::Role::persistent) lasting |= other.subscription;
+  }
+  ledger_.publish(will, lasting, scheduler.now_us());
+  ledger_.acknowledge(will, scheduler.now_us());
+}
+
+Ledger::Subscriptions Combined::existing_subscriptions() const {
+  Ledger::Subscriptions existing = 0;
+  for (const Client& client : clients_) {
+    const bool promised = has_durable_session(client.plan) || plan_.faults == FaultKind::none;
+    if (promised && client.device->subscribed()) existing |= client.subscription;
+  }
+  return existing;
+}
+
+void Combined::publish(Client& client) {
+  const Publication publication = plan_.next_publication(random_);
+  const MessageId message = ledger_.add(publication);
+  ledger_.publish(message, existing_subscriptions(), scheduler.now_us());
+  ++outcome_.published;
+  const std::string topic = publication.delay_s == 0
+                                ? publication.topic
+                                : fmt::format("$delayed/{}/{}", publication.delay_s, publication.topic);
+  if (publication.through_api) return submit(message, topic);
+  if (verbose_)
+    note(fmt::format("{}@{} publishes {} to {} at QoS {}", client.device->id(), client.node, message, topic,
+                     static_cast<int>(publication.qos)));
+  client.device->publish(message, topic, publication.qos, publication.retain, publication.expiry_s);
+}
+
+void Combined::submit(MessageId message, const std::string& topic) {
+  const auto process = serving(any_node());
+  if (process == nullptr) return;
+  const Publication publication = ledger_.entries()[message].publication;
+  note(fmt::format("the API of {} publishes {} to {}", process->name(), message, topic));
+  const auto done = [this, message, qos = publication.qos](broker::PublishRefusal refusal, Now) {
+    if (refusal != broker::PublishRefusal::none || qos == mqtt::QoS::at_most_once) return;
+    note(fmt::format("{} is acknowledged", message));
+    ledger_.acknowledge(message, scheduler.now_us());
+  };
+  process->with_control([&](node::Control& control, Now now) {
+    const std::string payload = Device::payload_of(message);
+    const mqtt::MessagePtr made = mqtt::Message::make({.topic = topic,
+                                                       .payload = payload,
+                                                       .qos = publication.qos,
+                                                       .retain = publication.retain,
+                                                       .expiry_s = publication.expiry_s,
+                                                       .created_at = now.wall});
+    control.messages().publish(made);
+    done(broker::PublishRefusal::none, now);
+  });
+}
+
+void Combined::bound_latency(const Client& client, std::string_view what, Micros since, Micros limit) {
+  const Micros waited = scheduler.now_us() - std::max(since, client.connecting_since);
+  if (waited > limit)
+    violated(fmt::format("{} waits {} ms for {}", client.device->id(), waited / 1000, what));
+}
+
+void Combined::acknowledged(const Client& client, MessageId message) {
+  if (verbose_) note(fmt::format("{} is acknowledged", message));
+  ledger_.acknowledge(message, scheduler.now_us());
+  if (acknowledgement_max_ != 0)
+    bound_latency(client, "an acknowledgement", ledger_.entries()[message].published_at,
+                  acknowledgement_max_);
+}
+
+void Combined::received(const Client& client, MessageId message) {
+  ++outcome_.delivered;
+  if (verbose_) note(fmt::format("{}@{} receives {}", client.device->id(), client.node, message));
+  if (!ledger_.matches(message, client.subscription))
+    return violated(fmt::format("{} receives {} without a subscription", client.device->id(), message));
+  const bool first = ledger_.receive(message, client.subscription);
+  const Ledger::Entry& entry = ledger_.entries()[message];
+  const Publication& publication = entry.publication;
+  // A retained message is delivered again with every new subscription.
+  if (publication.retain) return;
+  const bool healthy = outcome_.faults == 0;
+  const bool shared = topic::is_shared(client.plan.filter);
+  const bool once =
+      publication.qos == mqtt::QoS::exactly_once && client.plan.role == ClientPlan::Role::persistent;
+  if (!first && once && (shared ? healthy : exact_))
+    violated(fmt::format("{} receives {} twice at QoS 2", client.device->id(), message));
+  if (first && healthy && !shared && publication.delay_s == 0 && entry.acknowledged_at >= 0)
+    bound_latency(client, "a message", entry.acknowledged_at, latency_max);
+}
+
+}  // namespace meshmq::sim
