@@ -331,6 +331,9 @@ export const zhSettings: Record<string, string> = {
   "URL of the key set of who signs tokens": "令牌签发方密钥集（JWKS）的 URL",
   "How often the key set is fetched": "获取密钥集的间隔",
   "Field of CONNECT that holds the token": "CONNECT 中携带令牌的字段",
+  "HTTP proxy for the backend's requests, as `http://[user:password@]host:port`; not set: none":
+    "后端请求使用的 HTTP 代理，格式为 `http://[user:password@]host:port`；未设置则不使用代理",
+  "Clock skew that is tolerated in the claims `exp` and `nbf`": "校验 `exp` 和 `nbf` 声明时允许的时钟偏差",
   "Whether auth.jwt.verify_claims.* count": "auth.jwt.verify_claims.* 是否生效",
   "Value that this claim must have; `%u`: the user name, `%c`: the client id":
     "该声明必须具有的值；`%u`：用户名，`%c`：客户端 ID",

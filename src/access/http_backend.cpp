@@ -17,10 +17,10 @@ class HttpBackend final : public node::AuthBackend {
  public:
   using Questions = std::map<node::AuthQuestion::About, HttpQuestion>;
 
-  HttpBackend(const BackendContext& context, Questions questions)
+  HttpBackend(const BackendContext& context, Questions questions, http::ClientOptions options)
       : context_(context),
         questions_(std::move(questions)),
-        client_(context.io, options_of(context.settings)) {}
+        client_(context.io, with_limits(std::move(options), context.settings)) {}
   ~HttpBackend() override {
     for (const auto& [id, end] : open_) end();
   }
@@ -63,16 +63,12 @@ class HttpBackend final : public node::AuthBackend {
   }
 
  private:
-  static http::ClientOptions options_of(const BackendSettings& settings) {
-    const auto pool = static_cast<std::size_t>(settings.number("pool_size"));
-    // The chain keeps the time limit, and counts it as such.
-    return {.tls = settings.tls(),
-            .timeout = settings.duration("timeout") + std::chrono::seconds(1),
-            .connections_max = pool,
-            .kept_max = pool,
-            .connect_timeout = std::min(settings.duration("connect_timeout"), settings.duration("timeout")),
-            .tls_name = settings.other_tls_name(),
-            .repeats_posts = true};
+  static http::ClientOptions with_limits(http::ClientOptions options, const BackendSettings& settings) {
+    // The chain enforces the timeout, and counts it as such.
+    options.timeout = settings.duration("timeout") + std::chrono::seconds(1);
+    options.connect_timeout = std::min(settings.duration("connect_timeout"), options.timeout);
+    options.connections_max = static_cast<std::size_t>(settings.number("pool_size"));
+    return options;
   }
 
   const BackendContext context_;
@@ -95,7 +91,9 @@ Result<std::unique_ptr<node::AuthBackend>> make_http_backend(const BackendContex
     questions.emplace(about, *std::move(question));
   }
   if (questions.empty()) return nullptr;
-  auto backend = std::make_unique<HttpBackend>(context, std::move(questions));
+  auto options = read_client_options(context.settings);
+  if (!options) return tl::unexpected(options.error());
+  auto backend = std::make_unique<HttpBackend>(context, std::move(questions), *std::move(options));
   if (auto read = backend->read_certificates(); !read) return tl::unexpected(read.error());
   return backend;
 }

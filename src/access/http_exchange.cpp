@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "node/access/auth_placeholders.hpp"
 #include "topic/filter.hpp"
+#include "url/url.hpp"
 
 namespace meshmq::access {
 
@@ -25,19 +26,6 @@ constexpr std::string_view form_type = "application/x-www-form-urlencoded";
 std::string in_small_letters(std::string text) {
   for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return text;
-}
-
-std::string form_encoded(std::string_view text) {
-  std::string encoded;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || c == '-' || c == '.' || c == '_') {
-      encoded += c;
-    } else {
-      encoded += c == ' ' ? "+" : fmt::format("%{:02X}", byte);
-    }
-  }
-  return encoded;
 }
 
 /// Services know EMQ X's words for a value that the client lacks.
@@ -121,8 +109,21 @@ AuthAnswer accepted_with(const boost::json::object& body) {
   return answer;
 }
 
+/// A body that is not UTF-8 is read as ISO-8859-1, the default of servlet containers.
+std::string body_as_utf8(const std::string& bytes) {
+  std::string text = meshmq::plain_text(bytes);
+  if (find_no_utf8(text) == std::string::npos) return text;
+  std::string converted;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x80) converted += static_cast<char>(0xC0 | byte >> 6);
+    converted += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
+  }
+  return converted;
+}
+
 AuthAnswer answer_of_body(AuthQuestion::About about, const std::string& bytes) {
-  const std::string text = meshmq::plain_text(bytes);
+  const std::string text = body_as_utf8(bytes);
   if (text == "ignore" || text == "ignore\n") return AuthAnswer::unknown("ignore");
   const auto body = parse_json_object(text);
   // An object that is cut off or misspelt may have been a denial.
@@ -144,7 +145,7 @@ AuthAnswer answer_of_body(AuthQuestion::About about, const std::string& bytes) {
 }  // namespace
 
 Result<HttpQuestion> HttpQuestion::read(const BackendSettings& settings, const std::string& name) {
-  auto address = WebAddress::read(settings, name + ".url");
+  auto address = read_web_address(settings, name + ".url");
   if (!address) return tl::unexpected(address.error());
   HttpQuestion question;
   question.address_ = *std::move(address);
@@ -181,7 +182,7 @@ Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const s
 }
 
 node::AuthTemplate HttpQuestion::described() const {
-  node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + address_.shown(), {}};
+  node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + shown_address(address_), {}};
   for (const auto& [name, value] : params_) {
     if (const auto letter = node::whole_placeholder(value, http_letters)) asked.placeholders += *letter;
   }
@@ -196,14 +197,15 @@ http::Request HttpQuestion::request(const AuthQuestion& question) const {
     if (as_json_) {
       members.emplace_back(name, value);
     } else {
-      form += fmt::format("{}{}={}", form.empty() ? "" : "&", form_encoded(name), form_encoded(value));
+      form +=
+          fmt::format("{}{}={}", form.empty() ? "" : "&", url::encode_form(name), url::encode_form(value));
     }
   }
-  http::Request made{posts_ ? "POST" : "GET", address_.target, headers_, {}, {}};
+  http::Request made{posts_ ? "POST" : "GET", {}, headers_, {}, {}};
   if (posts_) {
     made.body = as_json_ ? Json::object(members).text() : form;
   } else if (!form.empty()) {
-    made.target += (made.target.find('?') == std::string::npos ? "?" : "&") + form;
+    made.target = "?" + form;
   }
   return made;
 }

@@ -16,14 +16,14 @@ class HttpQuestion {
  public:
   static Result<HttpQuestion> read(const BackendSettings& settings, const std::string& name);
 
-  const http::Url& server() const { return address_.server; }
+  const http::Url& server() const { return address_; }
   node::AuthTemplate described() const;
   http::Request request(const node::AuthQuestion& question) const;
 
  private:
   Result<void> read_headers(const BackendSettings& settings, const std::string& name);
 
-  WebAddress address_;
+  http::Url address_;
   bool posts_ = true;
   bool as_json_ = false;
   http::Headers headers_;

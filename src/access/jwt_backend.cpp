@@ -10,6 +10,7 @@
 #include "access/backends.hpp"
 #include "access/jwt_token.hpp"
 #include "access/web_address.hpp"
+#include "base/text.hpp"
 #include "http/client.hpp"
 #include "tls/files.hpp"
 
@@ -21,27 +22,24 @@ namespace {
 class RemoteKeySet {
  public:
   static constexpr Duration fetch_timeout = std::chrono::seconds(5);
+  static constexpr int redirects_max = 5;
 
-  RemoteKeySet(const BackendContext& context, WebAddress address, std::function<void()> fetched)
+  RemoteKeySet(const BackendContext& context, http::Url address, http::ClientOptions options,
+               std::function<void()> fetched)
       : address_(std::move(address)),
         interval_(context.settings.duration("jwks.refresh_interval")),
         fetched_(std::move(fetched)),
-        client_(context.io, {.tls = context.settings.tls(),
-                             .timeout = fetch_timeout,
-                             .tls_name = context.settings.other_tls_name()}),
+        client_(context.io, std::move(options)),
         timer_(context.io) {}
   ~RemoteKeySet() {
     if (request_) request_();
   }
 
-  Result<void> read_certificates() {
-    return address_.server.tls ? client_.read_certificates() : Result<void>();
-  }
+  Result<void> read_certificates() { return address_.tls ? client_.read_certificates() : Result<void>(); }
   void fetch() {
     if (request_) return;
-    request_ =
-        client_.send(address_.server, {"GET", address_.target, {{"accept", "application/json"}}, {}, {}},
-                     [this](const Result<http::Response>& response) { take(response); });
+    request_ = client_.send(address_, {"GET", {}, {{"accept", "application/json"}}, {}, {}},
+                            [this](const Result<http::Response>& response) { take(response); });
   }
   /// Whether newer keys are on their way. Anybody can invent a key id, so that fetches once in ten seconds.
   bool fetch_early() {
@@ -60,7 +58,7 @@ class RemoteKeySet {
  private:
   static Result<std::vector<JwtKey>> keys_of(const http::Response& response) {
     if (response.status != 200) return fail(Errc::refused, fmt::format("status {}", response.status));
-    return read_key_set(response.body);
+    return read_key_set(meshmq::plain_text(response.body));
   }
   void take(const Result<http::Response>& response) {
     request_ = nullptr;
@@ -76,7 +74,7 @@ class RemoteKeySet {
     fetched_();
   }
 
-  const WebAddress address_;
+  const http::Url address_;
   const Duration interval_;
   const std::function<void()> fetched_;
   http::Client client_;
@@ -94,7 +92,8 @@ class JwtBackend final : public node::AuthBackend {
       : context_(context),
         from_username_(context.settings.text("from") == "username"),
         policy_{.rules_claim = context.settings.text("acl_claim_name"),
-                .disconnects = context.settings.flag("disconnect_after_expire")} {
+                .disconnects = context.settings.flag("disconnect_after_expire"),
+                .leeway = context.settings.duration("leeway")} {
     if (context.settings.flag("verify_claims")) policy_.expected = context.settings.below("verify_claims");
   }
 
@@ -113,10 +112,15 @@ class JwtBackend final : public node::AuthBackend {
       sources_.push_back(settings.text("pubkey"));
     }
     if (!settings.has("jwks")) return {};
-    const auto address = WebAddress::read(settings, "jwks");
+    const auto address = read_web_address(settings, "jwks");
     if (!address) return tl::unexpected(address.error());
-    sources_.push_back(settings.describe_server(address->shown(), address->server.tls));
-    return remote_.emplace(context_, *address, [this] { answer_waiting(); }).read_certificates();
+    auto options = read_client_options(settings);
+    if (!options) return tl::unexpected(options.error());
+    options->timeout = RemoteKeySet::fetch_timeout;
+    options->redirects_max = RemoteKeySet::redirects_max;
+    sources_.push_back(settings.describe_server(shown_address(*address), address->tls));
+    return remote_.emplace(context_, *address, *std::move(options), [this] { answer_waiting(); })
+        .read_certificates();
   }
 
   node::AuthTraits traits() const override {

@@ -53,8 +53,10 @@ node::AuthAnswer JwtPolicy::judge(std::string_view claims_json, const node::Auth
     if (!claims->contains(name)) continue;
     const auto time = json_time(claims->at(name));
     if (!time) return bad_claim(name, "expected seconds since 1970");
-    if (name != "exp" && *time > now) return bad_claim(name, "the token is not valid yet");
-    if (name == "exp") answer.until = time;
+    // [RFC 7519 4.1.6] `iat` is no limit.
+    if (name == "nbf" && *time > now + leeway.count())
+      return bad_claim(name, "the token is not valid yet (see auth.jwt.leeway)");
+    if (name == "exp") answer.until = *time + leeway.count();
   }
   if (answer.until && *answer.until <= now) return bad_claim("exp", "the token has expired");
   for (const auto& [name, written] : expected) {

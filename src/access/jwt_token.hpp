@@ -30,6 +30,7 @@ struct JwtPolicy {
   std::map<std::string, std::string> expected{};  ///< auth.jwt.verify_claims.*
   std::string rules_claim = "acl";                ///< auth.jwt.acl_claim_name
   bool disconnects = true;                        ///< auth.jwt.disconnect_after_expire
+  Duration leeway{};                              ///< auth.jwt.leeway
 
   node::AuthAnswer judge(std::string_view claims_json, const node::AuthQuestion& client,
                          WallMillis now) const;

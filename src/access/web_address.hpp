@@ -1,32 +1,38 @@
 #pragma once
-// A URL in the settings of a backend.
+// The settings of a backend that is reached by HTTP.
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 
 #include "access/backend_settings.hpp"
-#include "http/url.hpp"
+#include "http/client.hpp"
 
 namespace meshmq::access {
 
-struct WebAddress {
-  http::Url server;    ///< without path
-  std::string target;  ///< path and query as written, a slash at the end included
+/// The key `last`; a URL without scheme is one of http, as in EMQ X.
+inline Result<http::Url> read_web_address(const BackendSettings& settings, std::string_view last) {
+  std::string text = settings.text(last);
+  if (text.find("://") > text.find('/') || text.find('/') == std::string::npos) text.insert(0, "http://");
+  if (text.find_first_of(" \t\r\n") != std::string::npos)
+    return settings.wrong(last, "expected a URL without spaces");
+  auto address = http::Url::parse(text);
+  if (!address) return settings.wrong(last, address.error().message);
+  return address;
+}
 
-  /// The key `last`; a URL without scheme is one of http, as in EMQ X.
-  static Result<WebAddress> read(const BackendSettings& settings, std::string_view last) {
-    std::string text = settings.text(last);
-    if (text.find("://") > text.find('/') || text.find('/') == std::string::npos) text.insert(0, "http://");
-    const std::size_t end = std::min(text.find_first_of("/?", text.find("://") + 3), text.size());
-    if (text.find('@') < end || text.find_first_of(" \t\r\n") != std::string::npos)
-      return settings.wrong(last, "expected a URL without blanks, user name or password");
-    const auto url = http::Url::parse(text.substr(0, end));
-    if (!url) return settings.wrong(last, url.error().message);
-    return WebAddress{*url, (text[end] == '/' ? "" : "/") + text.substr(end)};
+/// For administrators. The query is left out, because it may hold a key.
+inline std::string shown_address(const http::Url& address) {
+  return address.origin() + (address.path.empty() ? "/" : address.path);
+}
+
+/// The keys `ssl.*` and `proxy`.
+inline Result<http::ClientOptions> read_client_options(const BackendSettings& settings) {
+  if (settings.has("proxy")) {
+    if (const auto checked = http::check_proxy(settings.text("proxy")); !checked)
+      return settings.wrong("proxy", checked.error().message);
   }
-  /// For operators: the query is left out, because it may hold a key.
-  std::string shown() const { return server.origin() + target.substr(0, target.find('?')); }
-};
+  return http::ClientOptions{
+      .tls = settings.tls(), .tls_name = settings.other_tls_name(), .proxy = settings.text("proxy")};
+}
 
 }  // namespace meshmq::access

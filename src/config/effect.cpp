@@ -28,7 +28,7 @@ bool is_secret(std::string_view key) {
   // Headers carry the keys of services.
   if (matches("auth.http.*.headers.*", key)) return last != "content_type" && last != "content-type";
   return last == "cookie" || last == "password" || last == "key_password" || last == "bind_password" ||
-         last == "secret";
+         last == "secret" || matches("auth.*.proxy", key);
 }
 
 std::string_view scope_of(std::string_view key) {

@@ -1,6 +1,6 @@
 # No module of its own: its library would be named like the program.
 add_library(meshmq_ctl_request STATIC broker_url.cpp request.cpp retained_parts.cpp retained_reader.cpp)
-target_link_libraries(meshmq_ctl_request PUBLIC meshmq_config meshmq_mesh)
+target_link_libraries(meshmq_ctl_request PUBLIC meshmq_config meshmq_mesh meshmq_url)
 
 add_executable(meshmq_ctl ask.cpp broker_socket.cpp import_from_broker.cpp main.cpp retained_fetch.cpp)
 target_link_libraries(meshmq_ctl PRIVATE meshmq_ctl_request meshmq_admin meshmq_net)

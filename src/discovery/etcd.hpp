@@ -18,8 +18,8 @@ namespace meshmq::discovery {
 /// because etcd lost its data or its lease is over, is written anew. A server that fails is passed by for the
 /// next one; when all have failed, that is the answer. The API is the one that cluster.etcd.version says, or
 /// the newest that the server knows. Nodes that start together need no lock, as all order clusters in one way
-/// (cluster/discovery/discovery.hpp); with cluster.etcd.lock the first question waits for one, `lock_tries` seconds at
-/// most.
+/// (cluster/discovery/discovery.hpp); with cluster.etcd.lock the first question waits for one,
+/// `lock_tries` seconds at most.
 class Etcd : public std::enable_shared_from_this<Etcd>, private EtcdCaller {
  public:
   static constexpr int lock_tries = 10;

@@ -64,7 +64,5 @@ std::unique_ptr<EtcdApi> make_etcd_v2(const EtcdNames& names, EtcdCaller& caller
 
 /// The text or number at this place of a JSON text; empty if there is none.
 std::string json_text_at(const std::string& body, std::string_view pointer);
-/// As it may stand in a path or a form.
-std::string percent_encoded(std::string_view text);
 
 }  // namespace meshmq::discovery

@@ -5,28 +5,18 @@
 
 #include "discovery/etcd_api.hpp"
 #include "sasl/base64.hpp"
+#include "url/url.hpp"
 
 namespace meshmq::discovery {
 
 namespace json = boost::json;
 using boost::system::error_code;
 
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view plain = "-._~@";
-  std::string result;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool letter = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    if (letter || plain.find(c) != plain.npos) {
-      result += c;
-    } else {
-      result += fmt::format("%{:02X}", byte);
-    }
-  }
-  return result;
-}
-
 namespace {
+
+std::string percent_encoded(std::string_view text) {
+  return url::encode(text, "@");
+}
 
 constexpr unsigned ok = 200;
 constexpr unsigned created = 201;
@@ -91,7 +81,7 @@ class V2 final : public EtcdApi {
   }
 
   std::string key(std::string_view last) const {
-    return fmt::format("/v2/keys/{}/{}", names_.directory, last);
+    return fmt::format("/v2/keys/{}/{}", url::encode(names_.directory, "/@"), last);
   }
   std::string own_key() const { return key("nodes/" + percent_encoded(names_.node)); }
 

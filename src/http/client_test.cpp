@@ -47,6 +47,10 @@ class ClientTest : public ::testing::Test {
       unanswered_ = respond;
       return;
     }
+    if (request.target == "/moved")
+      return respond({.status = 302, .body = {}, .headers = {{"location", location_}}});
+    if (request.target == "/credentials")
+      return respond({.body = std::string(request.header("authorization"))});
     Response response;
     response.status = request.target == "/missing" ? 404 : 200;
     response.body = request.target == "/large" ? std::string(5000, 'x')
@@ -70,6 +74,7 @@ class ClientTest : public ::testing::Test {
   std::unique_ptr<Server> server_;
   Url url_;
   Respond unanswered_;
+  std::string location_;
   int asked_ = 0;
 };
 
@@ -97,9 +102,9 @@ TEST_F(ClientTest, KeepsItsConnectionForTheNextRequest) {
 }
 
 TEST_F(ClientTest, ClosesWhatNobodyNeeds) {
-  Client client(io_, {.kept_for = 20ms});
+  Client client(io_, {.idle_timeout = 20ms});
   ask(client, get("/"));
-  io_.run_for(100ms);
+  for (int i = 0; i < 100 && server_->connections() > 0; ++i) io_.run_for(50ms);
   EXPECT_EQ(server_->connections(), 0U);
 }
 
@@ -113,11 +118,36 @@ TEST_F(ClientTest, LetsRequestsWaitThatAreTooMany) {
 }
 
 TEST_F(ClientTest, HasLimitsOfTimeAndSize) {
-  Client client(io_, {.timeout = 50ms, .body_bytes_max = 1000});
-  EXPECT_EQ(ask(client, get("/never")), url_.origin() + ": receive: Connection timed out");
-  EXPECT_EQ(ask(client, get("/large")), url_.origin() + ": receive: body limit exceeded");
+  Client hasty(io_, {.timeout = 50ms});
+  EXPECT_TRUE(ask(hasty, get("/never")).ends_with(": timed out after 50 ms"));
+  Client client(io_, {.body_bytes_max = 1000});
+  EXPECT_EQ(ask(client, get("/large")), url_.origin() + ": the response body exceeds 1000 bytes");
   url_.port = "1";
   EXPECT_EQ(ask(client, get("/")), url_.origin() + ": connect: Connection refused");
+}
+
+TEST_F(ClientTest, RefusesAHeaderWithALineBreak) {
+  Client client(io_, {});
+  Request request = get("/");
+  request.headers = {{"x-name", "ann\r\nx-role: chief"}};
+  EXPECT_EQ(ask(client, request), url_.origin() + ": a request header contains a line break");
+  EXPECT_EQ(asked_, 0);
+}
+
+TEST_F(ClientTest, FollowsRedirectsOnRequestAndKeepsCredentialsAtTheirOrigin) {
+  Request request = get("/moved");
+  request.headers = {{"authorization", "secret"}};
+  location_ = "/credentials";
+  Client plain(io_, {});
+  EXPECT_EQ(ask(plain, request), "302 ");
+  Client client(io_, {.redirects_max = 2});
+  EXPECT_EQ(ask(client, request), "200 secret");
+  location_ = "http://localhost:" + url_.port + "/credentials";
+  EXPECT_EQ(ask(client, request), "200 ");
+  location_ = "/moved";
+  EXPECT_EQ(ask(client, request), url_.origin() + ": more than 2 redirects");
+  location_ = "ftp://127.0.0.1:" + url_.port + "/";
+  EXPECT_NE(ask(client, request).find("redirect refused"), std::string::npos);
 }
 
 TEST_F(ClientTest, HearsNothingOfWhatItHasCancelled) {
@@ -200,6 +230,16 @@ TEST_F(TlsClientTest, AsksOnlyWhomItTrusts) {
   Client stranger(io_, {.tls = tls::client_options("x", other_.cacert())});
   EXPECT_NE(ask(stranger, get("/")).find("certificate verify failed"), std::string::npos) << "another CA";
   EXPECT_EQ(asked_, 2);
+}
+
+TEST_F(TlsClientTest, FollowsNoRedirectToPlainHttp) {
+  url_.host = "127.0.0.1";
+  Client client(io_,
+                {.tls = tls::client_options("x", ca_.cacert()), .tls_name = "localhost", .redirects_max = 1});
+  location_ = "/new";
+  EXPECT_EQ(ask(client, get("/moved")), "200 GET /new ");
+  location_ = "http://" + url_.authority() + "/new";
+  EXPECT_EQ(ask(client, get("/moved")), url_.origin() + ": redirect refused: it leads from https to http");
 }
 
 TEST_F(TlsClientTest, ReadsItsCertificatesAgainWhenTheyHaveChanged) {

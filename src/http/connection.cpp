@@ -56,10 +56,9 @@ class StreamConnection final : public Connection, public std::enable_shared_from
 void StreamConnection::start() {
   if (!stream_.is_secure()) return read_header();
   limit_time();
-  stream_.shake_hands(boost::beast::role_type::server,
-                      Continuation([this, self = shared_from_this()](error_code error) {
-                        if (!error) read_header();
-                      }));
+  stream_.shake_hands(Continuation([this, self = shared_from_this()](error_code error) {
+    if (!error) read_header();
+  }));
 }
 
 void StreamConnection::read_header() {

@@ -33,10 +33,8 @@ void Stream::write_some(const std::vector<boost::asio::const_buffer>& buffers, C
   tcp_.async_write_some(buffers, std::move(done));
 }
 
-void Stream::shake_hands(boost::beast::role_type role, Continuation done) {
-  using Side = boost::asio::ssl::stream_base;
-  const bool is_client = role == boost::beast::role_type::client;
-  tls_->stream.async_handshake(is_client ? Side::client : Side::server, std::move(done));
+void Stream::shake_hands(Continuation done) {
+  tls_->stream.async_handshake(boost::asio::ssl::stream_base::server, std::move(done));
 }
 
 void Stream::say_goodbye(Continuation done) {

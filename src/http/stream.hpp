@@ -75,8 +75,8 @@ class Stream {
   }
 
   bool is_secure() const { return tls_ != nullptr; }
-  /// This side of a TLS handshake.
-  void shake_hands(boost::beast::role_type role, Continuation done);
+  /// The server's side of a TLS handshake.
+  void shake_hands(Continuation done);
   /// Nothing more is sent.
   void say_goodbye(Continuation done);
   /// After the last frame of a WebSocket.

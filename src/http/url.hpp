@@ -1,5 +1,5 @@
 #pragma once
-// Where a server is, for those who ask it.
+// The URL of an HTTP server.
 
 #include <string>
 #include <string_view>
@@ -12,14 +12,17 @@ struct Url {
   bool tls = false;
   std::string host;  ///< an address without brackets, or a name
   std::string port;
-  std::string path;  ///< stands before the target of each request: /api; empty: nothing does
+  std::string path;     ///< encoded
+  std::string query{};  ///< encoded, without `?`
 
-  /// `http://host:port`, `https://[::1]/path`.
+  /// `http://host:port`, `https://[::1]/path?query`. Errors do not repeat the text, which may hold a secret.
   static Result<Url> parse(std::string_view text);
   /// host:port
   std::string authority() const;
-  /// Without the path.
+  /// Without path and query.
   std::string origin() const;
+  /// Path and query, with `suffix` (a path, a query or both) appended to them.
+  std::string target(std::string_view suffix = {}) const;
 };
 
 }  // namespace meshmq::http

@@ -19,14 +19,15 @@ TEST(UrlTest, HasAHostAndAPort) {
 
 TEST(UrlTest, MayHaveAPath) {
   EXPECT_EQ(parsed("https://auth.example/mqtt/"), "https://auth.example:443");
-  EXPECT_EQ(Url::parse("https://auth.example/mqtt/")->path, "/mqtt");
-  EXPECT_EQ(Url::parse("https://auth.example/")->path, "");
+  EXPECT_EQ(Url::parse("https://auth.example/mqtt/")->target("/x"), "/mqtt/x");
+  EXPECT_EQ(Url::parse("https://auth.example/mqtt/")->target(), "/mqtt/");
+  EXPECT_EQ(Url::parse("https://auth.example?key=1")->target("?user=ann"), "/?key=1&user=ann");
 }
 
 TEST(UrlTest, MistakesAreNamed) {
-  EXPECT_EQ(parsed("127.0.0.1:2379"), "'127.0.0.1:2379' begins neither with http:// nor with https://");
-  EXPECT_EQ(parsed("http://:2379"), "'http://:2379' is no address of a server");
-  EXPECT_EQ(parsed("http://a:b"), "'http://a:b' is no address of a server");
+  for (const char* text : {"127.0.0.1:2379", "http://:2379", "http://a:b", "http://a:99999", "ftp://a/"})
+    EXPECT_TRUE(parsed(text).starts_with("expected http://HOST")) << text;
+  EXPECT_EQ(parsed("http://ann:secret@a/"), "expected a URL without user name or password");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "topic/filter.hpp"
+#include "url/url.hpp"
 
 namespace meshmq::rest {
 
@@ -15,28 +16,10 @@ constexpr auto route_groups = {
     cluster_endpoints, access_endpoints,   chain_endpoints,   account_endpoints,      config_endpoints,
     data_endpoints,    trace_endpoints,    watch_endpoints,   module_endpoints,       limit_endpoints};
 
-int hex(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 /// Nothing if a `%` is not followed by two digits, or if it is no UTF-8: it may come back in an answer.
 std::optional<std::string> decode(std::string_view text, bool plus_is_blank) {
-  std::string result;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '+' && plus_is_blank) {
-      result += ' ';
-    } else if (text[i] != '%') {
-      result += text[i];
-    } else {
-      if (i + 2 >= text.size() || hex(text[i + 1]) < 0 || hex(text[i + 2]) < 0) return std::nullopt;
-      result += static_cast<char>(hex(text[i + 1]) * 16 + hex(text[i + 2]));
-      i += 2;
-    }
-  }
-  if (!topic::is_valid_utf8(result)) return std::nullopt;
+  auto result = url::decode(text, plus_is_blank);
+  if (result && !topic::is_valid_utf8(*result)) return std::nullopt;
   return result;
 }
 

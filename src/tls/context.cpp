@@ -314,6 +314,23 @@ SslPtr Context::make_ssl(const std::string& host) const {
   return ssl;
 }
 
+bool Context::share_trust(SSL_CTX* other) const {
+  SSL_CTX* own = main_->context.get();
+  SSL_CTX_set_verify_depth(other, options_.depth);
+  return set_versions(other) && SSL_CTX_set1_verify_cert_store(other, SSL_CTX_get_cert_store(own)) == 1;
+}
+
+bool Context::share_certificate(SSL_CTX* other) const {
+  SSL_CTX* own = main_->context.get();
+  X509* leaf = SSL_CTX_get0_certificate(own);
+  if (leaf == nullptr) return true;
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(own, &chain);
+  // Without a chain in the file, OpenSSL builds one from the trusted authorities.
+  return SSL_CTX_use_cert_and_key(other, leaf, SSL_CTX_get0_privatekey(own), chain, 1) == 1 &&
+         SSL_CTX_set1_chain_cert_store(other, SSL_CTX_get_cert_store(own)) == 1;
+}
+
 int Context::choose_host(SSL* ssl, int*, void* self) {
   const char* name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
   if (name == nullptr) return SSL_TLSEXT_ERR_NOACK;

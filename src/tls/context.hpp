@@ -27,6 +27,10 @@ class Context {
   /// For a new connection. The SSL must not outlive this. `host`: whom a client calls, a name or an address:
   /// the server's certificate must be for it.
   SslPtr make_ssl(const std::string& host = {}) const;
+  /// For a client library that makes its own SSL_CTX: gives it the trusted authorities and protocol versions.
+  bool share_trust(SSL_CTX* other) const;
+  /// Likewise the client certificate, if there is one.
+  bool share_certificate(SSL_CTX* other) const;
   const Options& options() const { return options_; }
   /// Whose pre-shared key the handshake used; empty: none.
   static std::string psk_identity(const SSL* ssl);
