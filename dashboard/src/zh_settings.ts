@@ -2,526 +2,556 @@
 // text again, other words in braces are names and numbers. `tidy.dashboard_texts` holds this beside the schema.
 
 export const zhSettings: Record<string, string> = {
-  "Name of the node. The other nodes reach it by the host behind the @":
-    "节点名。其他节点通过 @ 后面的主机访问它",
-  "Secret that all nodes of a cluster share; checked, never sent":
+  "Node name, as name@host; other nodes connect to the host part": "节点名。其他节点通过 @ 后面的主机访问它",
+  "Shared secret that authenticates the nodes of a cluster; it is never sent over the network":
     "集群所有节点共用的密钥；只做校验，从不发送",
-  "Directory of what must survive a restart": "存放重启后仍需保留的数据的目录",
-  "When what is written there has to survive a loss of power: on: before anybody is told that it is kept; interval, off: later; a crash of the process alone loses nothing in any case":
+  "Directory for the node's persistent data": "存放重启后仍需保留的数据的目录",
+  "When writes are fsynced. on: before they are acknowledged; interval: every node.store_sync_interval; off: when the kernel decides. A process crash without power loss loses nothing in any mode":
     "写入该目录的数据何时能经受断电：on：在答复已保存之前；interval、off：稍后。仅进程崩溃时，任何设置都不会丢失数据",
-  "How much later, with interval": "使用 interval 时延后多久写盘",
-  "Worker threads; 0: one for each core": "工作线程数；0：每个 CPU 核一个",
-  "Many small reads and writes share a system call, where the kernel allows io_uring":
+  "Interval between fsyncs with node.store_sync = interval": "使用 interval 时延后多久写盘",
+  "Number of worker threads; 0: one per CPU core": "工作线程数；0：每个 CPU 核一个",
+  "Batch socket reads and writes with io_uring, if the kernel allows it":
     "内核允许 io_uring 时，多个小的读写共用一次系统调用",
-  "Busy clients share wakes of a worker: less CPU time, up to 0.2 ms more delay, and PUBACKs are read later":
+  "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency and defers reading PUBACKs":
     "繁忙的客户端共用工作线程的唤醒：CPU 时间更少，延迟最多增加 0.2 毫秒，PUBACK 稍后读取",
-  "Messages waiting for one worker before publishers are slowed":
+  "Messages queued for one worker before backpressure is applied to publishers":
     "等待同一个工作线程处理的消息数，超过后发布者会被减速",
-  "The same in bytes": "等待同一个工作线程处理的字节数，超过后发布者会被减速",
-  "Memory in use at which clients that take most are refused and slowed; 0: 70% of what the machine or the control group has":
+  "Bytes queued for one worker before backpressure is applied to publishers":
+    "等待同一个工作线程处理的字节数，超过后发布者会被减速",
+  "Memory usage at which overload protection rejects and throttles the heaviest clients; 0: 70% of the machine's or cgroup's memory":
     "内存用量达到此值时，占用最多的客户端会被拒绝和减速；0：机器或控制组内存的 70%",
-  "First port to try for links from other nodes; 0: any free one":
+  "First port of the range for inter-node connections; 0: any free port":
     "节点间连接尝试的第一个端口；0：任意空闲端口",
-  "Last port to try": "节点间连接尝试的最后一个端口",
-  "A node that is silent for so long is taken for down": "节点静默超过此时间即视为已停止",
-  "Time for connecting to a node, handshake included": "连接其他节点的时限，包括握手",
-  "What TLS between nodes needs, as an Erlang term: certificates, whom to trust":
+  "Last port of the range for inter-node connections": "节点间连接尝试的最后一个端口",
+  "Failure detection timeout: a node that sends nothing for this long is considered down":
+    "节点静默超过此时间即视为已停止",
+  "Timeout for connecting to another node, including the handshake": "连接其他节点的时限，包括握手",
+  "File with the TLS options for inter-node connections (certificates and trusted CAs), as an Erlang term":
     "节点间 TLS 的配置文件，写成 Erlang 项：证书以及信任哪些 CA",
-  "Register with the EPMD of the host, or serve EPMD if there is none. off: nodes find each other by node.dist_listen_min alone":
+  "Register with the host's EPMD, or run a built-in EPMD if there is none; off: all nodes must listen on node.dist_listen_min":
     "在主机的 EPMD 注册，没有 EPMD 时由本节点提供。off：节点仅凭 node.dist_listen_min 互相找到",
-  "IPv4 or IPv6 between nodes, and whether they speak TLS; all nodes of a cluster alike":
+  "Transport between nodes: IPv4 or IPv6, with or without TLS; must be the same on all nodes":
     "节点间使用 IPv4 还是 IPv6，以及是否使用 TLS；集群中所有节点必须一致",
-  "How long `cluster join` tries": "`cluster join` 尝试加入的最长时间",
-  "A node that starts serves clients when it has met the members that can be reached and has their routes, but waits no longer than this":
+  "Timeout of `meshmq_ctl cluster join`": "`cluster join` 尝试加入的最长时间",
+  "Maximum time that a starting node waits for the routes of the reachable members before it accepts clients":
     "节点启动后，先与可达的成员会合并取得它们的路由，再接受客户端；最多等待此时间",
-  "Parts of a cluster that was split become one by themselves when they meet; off: by `cluster heal`":
+  "Heal a network partition automatically when connectivity returns; off: run `meshmq_ctl cluster heal`":
     "集群分裂后的各部分重新相遇时自动合并；off：需执行 `cluster heal`",
-  "A member that is out of reach for so long is forgotten until it comes back; 0: never":
+  "Remove a member that has been unreachable for this long; it rejoins when it returns; 0: never":
     "成员失联超过此时间后会被移除，直到它回来；0：从不",
-  "CONNACK waits at most so long for all nodes to know where the session is":
+  "Maximum time that CONNACK waits for all nodes to learn the session's location":
     "CONNACK 最多等待多久，直到所有节点都知道会话在哪里",
-  "SUBACK and UNSUBACK wait at most so long for all nodes to know the routes, and an operator for them to have what was written":
+  "Maximum time that SUBACK and UNSUBACK wait for routes to reach all nodes; also limits the wait for administrative changes to replicate":
     "SUBACK 和 UNSUBACK 最多等待多久，直到所有节点都知道路由的变化；管理操作最多等待多久，直到所有节点都有了写入的内容",
-  "PUBACK and PUBREC wait until the other nodes have the message":
+  "Send PUBACK and PUBREC only after the other nodes have received the forwarded message":
     "PUBACK 和 PUBREC 等到其他节点收到消息后才发送",
-  "But at most so long": "上述时间的上限",
-  "Other nodes that keep a copy of this node's durable sessions; it wakes when this node is lost":
-    "保存本节点持久会话副本的其他节点数；本节点丢失时副本被唤醒",
-  "Publishers to durable sessions wait while there are fewer copies than this":
+  "Maximum time that PUBACK and PUBREC wait for other nodes to confirm a forwarded message":
+    "PUBACK 和 PUBREC 等待其他节点确认转发消息的最长时间",
+  "Maximum duration of a trace": "跟踪的最长运行时间",
+  "PEM file with the server certificate for this SNI host name": "PEM 文件：该 SNI 主机名的服务器证书",
+  "PEM file with the private key for this SNI host name": "PEM 文件：该 SNI 主机名的私钥",
+  "Password of the private key file for this SNI host name": "该 SNI 主机名的私钥文件的密码",
+  "DER file with the OCSP response for this SNI host name": "DER 文件：该 SNI 主机名的 OCSP 响应",
+  "Topic prefix for the clients of this listener; see zone.*.mountpoint":
+    "该监听器客户端的主题前缀；参见 zone.*.mountpoint",
+  "Number of other nodes that hold a replica of this node's durable sessions, for failover":
+    "保存本节点持久会话副本的其他节点数；用于故障转移",
+  "Minimum number of session replicas; with fewer, publishes to durable sessions are not acknowledged until a replica is available":
     "副本数少于此值时，向持久会话发布消息的客户端等待",
-  "Bytes of messages that durable sessions of this node may have waiting; from 90 % on publishers to the longest queues are refused; 0: no limit":
+  "Maximum size of the messages queued on disk for this node's durable sessions; above 90%, publishes to the longest queues are rejected; 0: unlimited":
     "本节点持久会话中等待的消息的最大字节数；达到 90% 后拒绝向最长队列发布的消息；0：不限",
-  "QoS 1 and 2 messages for a node that is away are kept so long": "为离线节点保留 QoS 1 和 QoS 2 消息的时间",
-  "But at most so many bytes by each worker for each such node; what comes then is dropped":
+  "How long QoS 1 and 2 messages are buffered for an unreachable node":
+    "为离线节点保留 QoS 1 和 QoS 2 消息的时间",
+  "Maximum bytes that each worker buffers for one unreachable node; further messages are dropped":
     "每个工作线程为每个离线节点最多保留的字节数；超出的消息被丢弃",
-  "A node that ends hands its sessions over to running nodes for at most so long; it keeps the others on disk":
+  "Maximum time that a stopping node spends handing its sessions over to other nodes; the remaining sessions stay on its disk":
     "节点停止时向运行中的节点移交会话的最长时间；其余会话保存在磁盘上",
-  "Sessions handed over in a second, at most": "每秒最多移交的会话数",
-  "Clients per second that `cluster evacuate` and `cluster rebalance` send away from a node, unless the command says otherwise":
+  "Maximum number of sessions handed over per second": "每秒最多移交的会话数",
+  "Default number of clients per second that `cluster evacuate` and `cluster rebalance` disconnect from a node":
     "`cluster evacuate` 和 `cluster rebalance` 每秒从一个节点送走的客户端数，命令中另有指定时除外",
-  "Percent by which a node may have more clients than the mean of all nodes before `cluster rebalance` sends some away":
+  "Percentage by which a node's client count may exceed the cluster average before `cluster rebalance` moves clients":
     "节点的客户端数超过所有节点平均值的百分比达到此值时，`cluster rebalance` 才会送走一部分",
-  "Server Reference for MQTT 5 clients that are sent to other nodes, such as `a.example.com:1883 b.example.com:1883`":
+  "Server Reference sent to MQTT 5 clients that are redirected to other nodes, such as `a.example.com:1883 b.example.com:1883`":
     "送往其他节点的 MQTT 5 客户端收到的 Server Reference，例如 `a.example.com:1883 b.example.com:1883`",
-  "A node that is silent for so long is taken for dead, and the wills of its clients are published; 0: only if it is certain that it is dead":
+  "How long a node must be unreachable before its clients' will messages are published; 0: only when the node is known to be down":
     "节点静默超过此时间即视为已死亡，其客户端的遗嘱消息将被发布；0：仅在确定它已死亡时发布",
-  "Wills of a node's clients that the other nodes keep in case it dies, at most":
+  "Maximum size of a node's will messages replicated to the other nodes":
     "其他节点为一个节点的客户端保存的遗嘱消息的总大小上限，以备该节点死亡",
-  "Bytes waiting for one node before publishers are slowed": "等待发往一个节点的字节数，超过后发布者会被减速",
-  "First pause before a member that is away is dialled again": "成员失联后首次重新连接前的等待时间",
-  "Longest such pause": "重新连接失联成员前的最长等待时间",
-  "Changes kept for nodes that reconnect; one that missed more gets a snapshot":
+  "Bytes queued for another node before backpressure is applied to publishers":
+    "等待发往一个节点的字节数，超过后发布者会被减速",
+  "Initial delay before reconnecting to an unreachable node": "成员失联后首次重新连接前的等待时间",
+  "Maximum delay before reconnecting to an unreachable node": "重新连接失联成员前的最长等待时间",
+  "Number of replication log entries kept for reconnecting nodes; a node that missed more receives a snapshot":
     "为重新连接的节点保留的变更条数；错过更多变更的节点会得到快照",
-  "Where the log goes; syslog: to syslogd or journald; `foreground` and `console` log to the console":
+  "Log destination; syslog writes to syslogd or journald. `meshmq foreground` and `meshmq console` log to the console":
     "日志输出到哪里；syslog：输出到 syslogd 或 journald；`foreground` 和 `console` 方式运行时输出到控制台",
-  "The least important lines that are kept": "所保留日志的最低级别",
-  "The same before lines are given to console, file or syslog; missing: log.level":
+  "Minimum severity of logged messages": "所保留日志的最低级别",
+  "Minimum severity applied before messages reach the console, file or syslog handler; if unset, log.level":
     "日志交给控制台、文件或 syslog 之前的最低级别；未设置时同 log.level",
-  "How lines look; json: one object each, with client, peer and topic":
+  "Log format; json writes one object per line, with client, peer and topic fields":
     "日志行的格式；json：每行一个对象，包含客户端、对端地址和主题",
-  "Directory of log files, within node.data_dir unless absolute":
+  "Directory of the log files, relative to node.data_dir unless absolute":
     "日志文件目录；相对路径以 node.data_dir 为起点",
   "Name of the log file": "日志文件名",
-  "Begin a new file when one is full": "日志文件写满后另起新文件",
-  "Full means this": "日志文件达到此大小即为写满",
-  "Files kept, the current one included": "保留的日志文件个数，包括当前文件",
-  "Which member of a shared subscription gets a message; hash is hash_clientid":
+  "Rotate the log file when it reaches log.rotation.size": "日志文件写满后另起新文件",
+  "Size at which the log file is rotated": "日志文件达到此大小即为写满",
+  "Number of log files to keep, including the current one": "保留的日志文件个数，包括当前文件",
+  "Load balancing strategy for shared subscriptions; hash is an alias of hash_clientid":
     "共享订阅中由哪个成员接收消息；hash 即 hash_clientid",
-  "QoS 1 and 2 messages go to a member that can take them at once, if there is one, not into a queue":
+  "Prefer members of a shared subscription that can receive a QoS 1 or 2 message immediately to members that would queue it":
     "QoS 1 和 QoS 2 消息优先发给能立即接收的成员，而不是放入队列",
-  "Retained messages; 0: no limit": "保留消息的最大数量；0：不限",
-  "Largest payload that is retained": "可以保留的消息的最大载荷",
-  "How long retained messages live whose publisher has not said it; 0: until they are replaced or deleted":
+  "Maximum number of retained messages; 0: unlimited": "保留消息的最大数量；0：不限",
+  "Maximum payload size of a retained message": "可以保留的消息的最大载荷",
+  "Lifetime of retained messages published without a Message Expiry Interval; 0: they never expire":
     "发布者未指定时保留消息的有效期；0：直到被替换或删除",
-  "Whether the empty message that deletes a retained one goes to nobody, against the specification":
+  "Do not deliver the empty message that deletes a retained message to subscribers (deviates from the MQTT specification)":
     "用于删除保留消息的空消息是否不再投递给订阅者；true 不符合规范",
-  "Whether retained messages survive a restart of the node: ram: no; disc and disc_only: yes (4.3 ships ram)":
+  "Storage of retained messages: disc and disc_only survive a restart, ram (EMQ X 4.3's default) does not":
     "保留消息在节点重启后是否仍在：ram：否；disc 和 disc_only：是（EMQ X 4.3 默认为 ram）",
-  "Whether clients that come and go are told of below $SYS/brokers/<node>/clients":
+  "Publish client connect and disconnect events under $SYS/brokers/<node>/clients":
     "是否在 $SYS/brokers/<node>/clients 下发布客户端上线和下线事件",
-  "The QoS of that": "上下线事件消息的 QoS",
-  "Whether what is published to $delayed/<seconds>/<topic> is published there later":
+  "QoS of the client connect and disconnect events under $SYS": "上下线事件消息的 QoS",
+  "Enable delayed publishing through $delayed/<seconds>/<topic>":
     "发布到 $delayed/<秒数>/<主题> 的消息是否延迟后再发布到该主题",
-  "Delayed messages in the cluster; 0: no limit": "集群中延迟消息的最大数量；0：不限",
-  "Topics and filters that others are put in place of: <filter> <regular expression> <target>":
+  "Maximum number of delayed messages in the cluster; 0: unlimited": "集群中延迟消息的最大数量；0：不限",
+  "Topic rewrite rule for publish and subscribe: <filter> <regular expression> <target>":
     "主题重写规则，对发布和订阅都生效：<主题过滤器> <正则表达式> <目标主题>",
-  "The same, only of what is published": "主题重写规则，仅对发布生效：<主题过滤器> <正则表达式> <目标主题>",
-  "The same, only of subscriptions": "主题重写规则，仅对订阅生效：<主题过滤器> <正则表达式> <目标主题>",
-  "A filter that every client is subscribed to; %c is its id, %u its user name":
+  "Topic rewrite rule for publish only: <filter> <regular expression> <target>":
+    "主题重写规则，仅对发布生效：<主题过滤器> <正则表达式> <目标主题>",
+  "Topic rewrite rule for subscribe only: <filter> <regular expression> <target>":
+    "主题重写规则，仅对订阅生效：<主题过滤器> <正则表达式> <目标主题>",
+  "Topic filter that every client is subscribed to automatically; %c is the client ID, %u the username":
     "为每个客户端自动订阅的主题过滤器；%c 为客户端 ID，%u 为用户名",
-  "Its QoS, 0 if not set": "自动订阅的 QoS，未设置时为 0",
-  "1: not for what the client itself publishes": "1：不接收客户端自己发布的消息",
-  "1: retain flags stay as they were published": "1：保持消息发布时的保留标志",
-  "Retained messages: 0 at every connection, 1 only for a new subscription, 2 never":
+  "QoS of this automatic subscription; 0 if unset": "自动订阅的 QoS，未设置时为 0",
+  "No Local option of this automatic subscription; 1: the client does not receive its own messages":
+    "1：不接收客户端自己发布的消息",
+  "Retain As Published option of this automatic subscription; 1: the retain flag is preserved":
+    "1：保持消息发布时的保留标志",
+  "Retain Handling option of this automatic subscription: send retained messages 0 on every connect, 1 only for a new subscription, 2 never":
     "何时发送保留消息：0 每次连接时，1 仅新订阅时，2 从不",
-  "How often version, nodes, statistics and metrics are published below $SYS":
+  "Interval for publishing version, nodes, statistics and metrics under $SYS":
     "在 $SYS 下发布版本、节点、统计和指标的间隔",
-  "The same of uptime and time": "在 $SYS 下发布运行时间和当前时间的间隔",
-  "What happens when an alarm begins or ends": "告警开始或结束时执行的动作",
-  "Alarms kept that are over; 0: no limit": "保留的已结束告警数；0：不限",
-  "How long they are kept": "已结束告警的保留时间",
-  "How often the processors are looked at": "检查 CPU 使用率的间隔",
-  "Above this the alarm high_cpu_usage is raised": "CPU 使用率超过此值时产生告警 high_cpu_usage",
-  "Below this it ends": "CPU 使用率低于此值时该告警结束",
-  "How often the memory is looked at": "检查内存使用率的间隔",
-  "Above this the alarm high_system_memory_usage is raised":
+  "Interval for publishing uptime and the current time under $SYS": "在 $SYS 下发布运行时间和当前时间的间隔",
+  "Actions when an alarm is activated or deactivated: log it, publish it under $SYS, both or none":
+    "告警开始或结束时执行的动作",
+  "Maximum number of deactivated alarms in the history; 0: unlimited": "保留的已结束告警数；0：不限",
+  "How long deactivated alarms stay in the history": "已结束告警的保留时间",
+  "Interval between CPU usage checks": "检查 CPU 使用率的间隔",
+  "CPU usage above which the alarm high_cpu_usage is activated":
+    "CPU 使用率超过此值时产生告警 high_cpu_usage",
+  "CPU usage below which the alarm high_cpu_usage is deactivated":
+    "CPU 使用率低于此值时解除告警 high_cpu_usage",
+  "Interval between memory usage checks": "检查内存使用率的间隔",
+  "System memory usage above which the alarm high_system_memory_usage is activated":
     "系统内存使用率超过此值时产生告警 high_system_memory_usage",
-  "Above this share of the machine's memory the alarm high_process_memory_usage is raised":
+  "Share of system memory used by the process above which the alarm high_process_memory_usage is activated":
     "本进程占系统内存的比例超过此值时产生告警 high_process_memory_usage",
-  "Above this share of the descriptors that the process may have the alarm too_many_descriptors is raised":
+  "Share of the file descriptor limit above which the alarm too_many_descriptors is activated":
     "本进程使用的文件描述符占上限的比例超过此值时产生告警 too_many_descriptors",
-  "Above this share of its max_connections the alarm listener_full/<id> is raised":
+  "Share of a listener's max_connections above which the alarm listener_full/<id> is activated":
     "监听器的连接数占 max_connections 的比例超过此值时产生告警 listener_full/<id>",
-  "Whether the slowest subscribers are listed": "是否列出最慢的订阅者",
-  "A delivery that takes so long is a slow one": "投递耗时达到此值即为慢订阅",
-  "How long a subscriber stays in the list": "订阅者在慢订阅列表中保留的时间",
-  "How many each worker lists, and the API of the cluster": "每个工作线程列出的条数，也是集群 API 列出的条数",
-  "What counts: whole: from the publish to the acknowledgement (at QoS 0 to the sending); internal: from the publish to the sending; response: from the sending to the acknowledgement":
+  "Track the slowest subscribers": "是否列出最慢的订阅者",
+  "Delivery latency at which a subscriber is listed as slow": "投递耗时达到此值即为慢订阅",
+  "How long an entry stays in the list of slow subscribers": "订阅者在慢订阅列表中保留的时间",
+  "Number of slow subscribers listed per worker, and by the API for the cluster":
+    "每个工作线程列出的条数，也是集群 API 列出的条数",
+  "Latency measured for slow subscribers. whole: from publish to acknowledgement (to sending at QoS 0); internal: from publish to sending; response: from sending to acknowledgement":
     "统计哪段耗时：whole：从发布到确认（QoS 0 到发送为止）；internal：从发布到发送；response：从发送到确认",
-  "Traces that there may be at a time": "同时存在的跟踪的最大数量",
-  "How long a trace runs if nobody says otherwise": "未指定时一个跟踪的运行时间",
-  "What a node writes of a trace at most": "一个节点为一个跟踪最多写入的字节数",
-  "Topics that may be counted one by one": "可以单独统计的主题的最大数量",
-  "Whether it is written down what operators do": "是否记录管理操作的审计日志",
-  "Where, within log.dir; rotated as the log": "审计日志的文件，位于 log.dir 下；与日志一样滚动",
-  "What a node lists of it; the file has more": "节点列出的审计记录条数；文件中更多",
-  "Where StatsD takes metrics, by UDP; missing: they are not pushed":
+  "Maximum number of traces": "同时存在的跟踪的最大数量",
+  "Default duration of a trace": "未指定时一个跟踪的运行时间",
+  "Maximum size of a trace's file on each node": "一个节点为一个跟踪最多写入的字节数",
+  "Maximum number of topics with per-topic metrics": "可以单独统计的主题的最大数量",
+  "Record administrative actions in the audit log": "是否记录管理操作的审计日志",
+  "Name of the audit log file in log.dir; it is rotated like the main log":
+    "审计日志的文件，位于 log.dir 下；与日志一样滚动",
+  "Number of recent audit log entries that a node lists; older ones are only in the file":
+    "节点列出的审计记录条数；文件中更多",
+  "UDP address of the StatsD server; if unset, metrics are not pushed":
     "接收指标的 StatsD 地址，使用 UDP；未设置：不推送",
-  "How often they are pushed": "推送指标的间隔",
-  "What their names begin with": "指标名的前缀",
-  "Added to each, as DogStatsD has it: `env:prod,site:1`":
+  "Interval for pushing metrics to StatsD": "推送指标的间隔",
+  "Prefix of the StatsD metric names": "指标名的前缀",
+  "DogStatsD tags added to every metric, such as `env:prod,site:1`":
     "附加到每个指标的标签，DogStatsD 格式：`env:prod,site:1`",
-  "Where the management API, `/metrics` and `/status` are; 127.0.0.1:18083 unless the line is commented out":
+  "HTTP address of the dashboard, the management API, `/metrics` and `/status`; the bundled configuration sets 127.0.0.1:18083":
     "管理 API、`/metrics` 和 `/status` 的监听地址；默认为 127.0.0.1:18083，注释掉该行则关闭",
-  "Connections at a time": "最大并发连接数",
-  "The same in another place; 8081 is EMQ X 4.3's": "管理 API 的另一个监听地址；EMQ X 4.3 使用 8081",
-  "The same with TLS; EMQ X 4.3's are 18084 and 8081": "使用 TLS 的监听地址；EMQ X 4.3 使用 18084 和 8081",
-  "PEM file: the listener's certificate, then the intermediate ones":
+  "Maximum number of concurrent connections on this listener": "最大并发连接数",
+  "Additional HTTP address of the management API, `/metrics` and `/status`; EMQ X 4.3 uses 8081":
+    "管理 API 的另一个监听地址；EMQ X 4.3 使用 8081",
+  "HTTPS address of this dashboard or management listener; EMQ X 4.3 uses 18084 and 8081":
+    "使用 TLS 的监听地址；EMQ X 4.3 使用 18084 和 8081",
+  "PEM file with the server certificate, followed by any intermediate certificates":
     "PEM 文件：监听器的证书，其后是中间证书",
-  "PEM file: the private key of that certificate": "PEM 文件：该证书的私钥",
-  "Password of the key file, if it is encrypted": "私钥文件的密码（如已加密）",
-  "PEM file: the authorities whose client certificates are trusted": "PEM 文件：签发客户端证书的可信 CA",
-  "PEM file, or a folder made by `openssl rehash`: the authorities whose client certificates are trusted":
+  "PEM file with the private key of the server certificate": "PEM 文件：该证书的私钥",
+  "Password of the private key file, if it is encrypted": "私钥文件的密码（如已加密）",
+  "PEM file with the CA certificates for verifying client certificates": "PEM 文件：签发客户端证书的可信 CA",
+  "CA certificates for verifying client certificates: a PEM file, or a directory prepared by `openssl rehash`":
     "PEM 文件，或由 `openssl rehash` 处理过的目录：签发客户端证书的可信 CA",
-  "Whether browsers are asked for a certificate": "是否要求浏览器提供证书",
-  "Whether those without certificate are refused; with verify_peer":
-    "是否拒绝没有证书的浏览器；与 verify_peer 一起使用",
-  "Most intermediate certificates between a browser's and its authority's":
-    "浏览器证书与其 CA 之间最多的中间证书数",
-  "Versions that are spoken": "支持的 TLS 版本",
-  "Ciphers in OpenSSL's names, the preferred one first; by default OpenSSL's choice":
+  "verify_peer requests and verifies a client certificate (mutual TLS); verify_none does not request one":
+    "是否请求并验证客户端证书（双向 TLS）",
+  "With verify_peer: reject clients that present no certificate":
+    "是否拒绝没有证书的客户端；与 verify_peer 一起使用",
+  "Maximum number of intermediate certificates in a client's certificate chain":
+    "客户端证书与其 CA 之间最多的中间证书数",
+  "Enabled TLS versions": "支持的 TLS 版本",
+  "Cipher suites in OpenSSL notation, in order of preference; if unset, OpenSSL's defaults":
     "密码套件，使用 OpenSSL 的名称，优先的在前；默认由 OpenSSL 选择",
-  "Whether the listener's order of ciphers counts, not the browser's":
-    "是否以监听器的密码套件顺序为准，而不是浏览器的",
-  "PEM file: Diffie-Hellman parameters; by default those that fit the certificate":
+  "Prefer the server's cipher order to the client's": "是否以监听器的密码套件顺序为准，而不是客户端的",
+  "PEM file with Diffie-Hellman parameters; if unset, they are chosen to match the certificate":
     "PEM 文件：Diffie-Hellman 参数；默认选用与证书相称的参数",
-  "Whether browsers can resume a session with a short handshake": "浏览器是否可以用简短握手恢复 TLS 会话",
-  "No effect: nobody may renegotiate, securely or not": "无作用：任何重新协商都不允许",
-  "Whether the dashboard's listeners serve its pages; off: the API, `/metrics` and `/status` alone":
+  "Enable TLS session resumption": "客户端是否可以用简短握手恢复 TLS 会话",
+  "Accepted for compatibility; TLS renegotiation is always disabled": "无作用：任何重新协商都不允许",
+  "Serve the web dashboard on the dashboard listeners; off: only the API, `/metrics` and `/status`":
     "dashboard 监听器是否提供控制台页面；off：只有 API、`/metrics` 和 `/status`",
-  "Where the files of those pages are; by default share/meshmq/dashboard beside the program's bin":
+  "Directory of the dashboard's static files; if unset, share/meshmq/dashboard in the installation prefix":
     "控制台页面文件的目录；默认为程序 bin 目录旁的 share/meshmq/dashboard",
-  "Who may use the API: user name of HTTP's Basic authentication":
+  "ID of the default API application (the username for HTTP Basic authentication)":
     "可以使用 API 的应用：HTTP Basic 认证的用户名",
-  "Its password": "对应的密码",
-  "Who may log in as long as nobody of this name has another password: POST /api/v4/auth":
-    "默认管理员：在该用户另设密码之前可以登录，见 POST /api/v4/auth",
-  "File with that password, unless the key above has one; made and printed at the first start if it is not there; relative to node.data_dir":
+  "Secret of the default API application (the password for HTTP Basic authentication)": "对应的密码",
+  "Username of the default dashboard user": "默认管理员：在该用户另设密码之前可以登录，见 POST /api/v4/auth",
+  "File with the secret of the default API application, relative to node.data_dir; generated and printed at first start if missing. management.default_application.secret overrides it":
     "保存该密码的文件（上一项未设置密码时使用）；若文件不存在，则在首次启动时生成并打印；相对于 node.data_dir",
-  "Further names by which browsers may ask for dashboard and API, with commas: mqtt.example.com, *.example.com, or * for all":
+  "Additional host names accepted in requests to the dashboard and API, comma-separated: mqtt.example.com, *.example.com, or * for any":
     "浏览器访问控制台和 API 时可以使用的其他主机名，以逗号分隔：mqtt.example.com、*.example.com，或用 * 表示全部",
-  "His password; with `public` he can do nothing but choose another one":
+  "Initial password of the default dashboard user; the password `public` must be changed at first login":
     "默认管理员的密码；若为 `public`，则登录后只能先修改密码",
-  "How long a login lasts": "登录的有效时间",
-  "Rows that a page of a list has at most": "列表每页的最大行数",
-  "Largest body of a request": "请求正文的最大字节数",
-  "Whether /metrics has EMQ X's names, for dashboards made for them":
+  "Lifetime of a dashboard login token": "登录的有效时间",
+  "Maximum number of rows per page in API responses": "列表每页的最大行数",
+  "Maximum size of an API request body": "请求正文的最大字节数",
+  "Use EMQ X's metric names in /metrics, for existing Grafana dashboards":
     "/metrics 是否使用 EMQ X 的指标名，以便沿用已有的仪表盘",
-  "Whether /metrics wants the credentials of the API": "/metrics 是否需要 API 的认证",
-  "Name of the cluster, where several share a network or a directory of names":
+  "Require API credentials for /metrics": "/metrics 是否需要 API 的认证",
+  "Cluster name; separates clusters that share a network or a discovery service":
     "集群名，用于区分同一网络或同一目录中的多个集群",
-  "How nodes find each other: manual is `meshmq_ctl cluster join`":
+  "Node discovery method; with manual, nodes are added by `meshmq_ctl cluster join`":
     "节点互相发现的方式：manual 即手动执行 `meshmq_ctl cluster join`",
-  "Pause between two questions where to find others": "两次查询其他节点位置之间的间隔",
-  "Names of nodes, with commas": "节点名列表，以逗号分隔",
-  "Multicast group, IPv4 or IPv6": "组播地址，IPv4 或 IPv6",
-  "UDP ports: the first free one is taken, all are called": "UDP 端口：使用第一个空闲的端口，向所有端口发送",
-  "Where to: an IPv4 address of this host, or for an IPv6 group the name of an interface":
+  "Interval between discovery queries": "两次查询其他节点位置之间的间隔",
+  "Comma-separated names of the seed nodes for static discovery": "节点名列表，以逗号分隔",
+  "Multicast group for discovery, IPv4 or IPv6": "组播地址，IPv4 或 IPv6",
+  "UDP ports for multicast discovery; the node binds the first free one and sends to all":
+    "UDP 端口：使用第一个空闲的端口，向所有端口发送",
+  "Interface for multicast discovery: a local IPv4 address, or an interface name for an IPv6 group":
     "组播使用的网络接口：本机的 IPv4 地址；IPv6 组播则为接口名",
-  "Routers that a datagram may pass": "数据报可以经过的路由器数",
-  "Also to other nodes on this host": "是否也发给本机上的其他节点",
-  "Send buffer": "发送缓冲区",
-  "Receive buffer": "接收缓冲区",
-  "Name whose records are the nodes": "其 DNS 记录即为各节点的域名",
-  "What stands before the @ of nodes' names; not set: as in node.name":
+  "TTL (hop limit) of multicast discovery datagrams": "数据报可以经过的路由器数",
+  "Deliver multicast discovery datagrams to nodes on the same host too": "是否也发给本机上的其他节点",
+  "Send buffer size of the multicast discovery socket": "发送缓冲区",
+  "Receive buffer size of the multicast discovery socket": "接收缓冲区",
+  "DNS name whose records list the nodes": "其 DNS 记录即为各节点的域名",
+  "Part before the @ in the names of nodes discovered by DNS; if unset, taken from node.name":
     "节点名中 @ 之前的部分；未设置：同 node.name",
-  "Records: IPv4 addresses, IPv6 addresses, targets of services":
+  "DNS record type for discovery: a (IPv4), aaaa (IPv6) or srv":
     "DNS 记录类型：IPv4 地址、IPv6 地址或服务目标",
-  "Servers to ask, with commas: address:port; not set: the system's":
+  "DNS servers for discovery, as a comma-separated list of address:port; if unset, the system resolvers":
     "要查询的 DNS 服务器，以逗号分隔：地址:端口；未设置：使用系统的服务器",
-  "URLs of etcd, with commas": "etcd 的 URL，以逗号分隔",
-  "Its API; auto: v3 from etcd 3.4 on, v2 before": "etcd 的 API 版本；auto：etcd 3.4 及以上用 v3，更早用 v2",
-  "Nodes that start together go one after the other; they need not, since all join in one order":
+  "Comma-separated URLs of the etcd servers": "etcd 的 URL，以逗号分隔",
+  "etcd API version; auto uses v3 with etcd 3.4 or later, otherwise v2":
+    "etcd 的 API 版本；auto：etcd 3.4 及以上用 v3，更早用 v2",
+  "Use an etcd lock so that nodes starting together join one at a time; not required for correctness":
     "同时启动的节点依次加入；并非必需，因为所有节点都按同一顺序加入",
-  "What keys begin with; cluster.name follows": "键的前缀；其后是 cluster.name",
-  "A node that does not renew its key for so long is forgotten": "节点超过此时间未续约其键即被移除",
-  "User of etcd": "etcd 的用户名",
-  "Who signs the certificates of https servers; not set: whom the system trusts":
+  "Prefix of the etcd keys, followed by cluster.name": "键的前缀；其后是 cluster.name",
+  "TTL of a node's registration in etcd; a node that does not renew it is removed":
+    "节点超过此时间未续约其键即被移除",
+  "Username for etcd": "etcd 的用户名",
+  "CA certificates (PEM) for verifying https etcd servers; if unset, the system trust store is used":
     "签发 https 服务器证书的 CA；未设置：系统信任的 CA",
-  "This node's certificate": "本节点的证书",
-  "Its key": "该证书的私钥",
-  "URLs of Kubernetes' API servers, with commas; not set: where a pod finds it":
+  "Client certificate (PEM) that the node presents to etcd": "本节点的证书",
+  "Private key (PEM) of the client certificate for etcd": "该证书的私钥",
+  "Comma-separated URLs of the Kubernetes API servers; if unset, taken from the pod's environment":
     "Kubernetes API 服务器的 URL，以逗号分隔；未设置：Pod 内的默认位置",
-  "Service whose pods are the nodes": "其 Pod 即为各节点的 Service",
-  "Its namespace": "该 Service 所在的命名空间",
-  "What nodes are called after the @: address, address with dashes and suffix, host name and suffix":
+  "Kubernetes service whose pods are the cluster's nodes": "其 Pod 即为各节点的 Service",
+  "Kubernetes namespace of the service": "该 Service 所在的命名空间",
+  "Host part of the node names on Kubernetes. ip: the pod's address; dns: the address with dashes, plus suffix; hostname: the pod's host name, plus suffix":
     "节点名中 @ 之后的部分：地址、带连字符的地址加后缀，或主机名加后缀",
-  "What stands before the @; not set: as in node.name": "节点名中 @ 之前的部分；未设置时同 node.name",
-  "What follows service and namespace, or the namespace alone: pod.cluster.local, svc.cluster.local":
+  "Part before the @ in the names of nodes discovered on Kubernetes; if unset, taken from node.name":
+    "节点名中 @ 之前的部分；未设置时同 node.name",
+  "DNS suffix of the node names on Kubernetes, after the namespace: pod.cluster.local or svc.cluster.local":
     "服务名和命名空间之后（或仅命名空间之后）的后缀：pod.cluster.local、svc.cluster.local",
-  "Who this node is for the API server": "本节点访问 API 服务器所用的令牌文件",
-  "Who signs the API servers' certificates; no such file: whom the system trusts":
+  "File with the service account token for the Kubernetes API": "本节点访问 API 服务器所用的令牌文件",
+  "CA certificates (PEM) for verifying the Kubernetes API server; if the file does not exist, the system trust store is used":
     "签发 API 服务器证书的 CA；文件不存在：系统信任的 CA",
-  "Largest MQTT packet accepted": "允许的最大 MQTT 报文",
-  "Longest client id, in bytes": "客户端 ID 的最大长度，以字节计",
-  "Most levels of a topic or filter; 0: no limit": "主题或主题过滤器的最大层级数；0：不限",
-  "Highest QoS of a PUBLISH": "PUBLISH 允许的最高 QoS",
-  "MQTT 5 topic aliases that a client may use; 0: none": "客户端可以使用的 MQTT 5 主题别名数；0：不允许",
-  "Whether messages can be retained": "是否支持保留消息",
-  "Whether filters may hold + and #": "主题过滤器是否可以包含 + 和 #",
-  "Whether $share/<group>/<filter> and $queue/<filter> may be subscribed to":
+  "Maximum size of an MQTT packet from a client": "允许的最大 MQTT 报文",
+  "Maximum length of a client ID, in bytes": "客户端 ID 的最大长度，以字节计",
+  "Maximum number of levels in a topic or topic filter; 0: unlimited":
+    "主题或主题过滤器的最大层级数；0：不限",
+  "Maximum QoS that clients may publish with": "PUBLISH 允许的最高 QoS",
+  "Maximum number of topic aliases that an MQTT 5 client may use; 0: disabled":
+    "客户端可以使用的 MQTT 5 主题别名数；0：不允许",
+  "Allow retained messages": "是否支持保留消息",
+  "Allow subscriptions with the wildcards + and #": "主题过滤器是否可以包含 + 和 #",
+  "Allow shared subscriptions: $share/<group>/<filter> and $queue/<filter>":
     "是否可以订阅 $share/<group>/<filter> 和 $queue/<filter>",
-  "Whether $exclusive/<filter> may be subscribed to, by one client at a time":
+  "Allow exclusive subscriptions, $exclusive/<filter>, which only one client can hold at a time":
     "是否可以订阅 $exclusive/<filter>，同一时间仅一个客户端",
-  "Topic aliases used towards an MQTT 5 client that takes some; 0: none":
+  "Maximum number of topic aliases that the broker uses when sending to an MQTT 5 client; 0: disabled":
     "向支持主题别名的 MQTT 5 客户端发送时使用的别名数；0：不使用",
-  "Whether MQTT 5 clients may give their subscriptions identifiers": "MQTT 5 客户端是否可以使用订阅标识符",
-  "Whether every deviation from the specification ends the connection. false lets pass what harms nobody; see docs/mqtt.md":
+  "Allow MQTT 5 subscription identifiers": "MQTT 5 客户端是否可以使用订阅标识符",
+  "Close the connection on any violation of the MQTT specification; false tolerates harmless violations":
     "任何违反规范的行为是否都会断开连接。false：放过无害的行为；参见 docs/mqtt.md",
-  "Whether clients of MQTT 3 do not get what they publish themselves, as No Local in MQTT 5":
+  "Do not deliver an MQTT 3 client's own messages back to it, like No Local in MQTT 5":
     "MQTT 3 客户端是否不接收自己发布的消息，相当于 MQTT 5 的 No Local",
-  "Whether payloads that their sender calls UTF-8 are checked": "是否检查发送者声明为 UTF-8 的载荷",
-  "What MQTT 5 clients that ask for response information are told":
+  "Reject payloads that are declared as UTF-8 (Payload Format Indicator) but are not valid UTF-8":
+    "是否检查发送者声明为 UTF-8 的载荷",
+  "Response Information returned in CONNACK to MQTT 5 clients that request it":
     "回复给请求响应信息的 MQTT 5 客户端的内容",
-  "Time from connection to CONNECT": "从建立连接到收到 CONNECT 的时限",
-  "Keep-alive in seconds that MQTT 5 clients are told to use": "要求 MQTT 5 客户端使用的保活时间，以秒计",
-  "A client is closed after twice this part of its keep-alive without a packet":
+  "Timeout for receiving CONNECT on a new connection": "从建立连接到收到 CONNECT 的时限",
+  "Server Keep Alive in seconds; overrides the keepalive of MQTT 5 clients":
+    "要求 MQTT 5 客户端使用的保活时间，以秒计",
+  "Keepalive tolerance: a client is disconnected after keepalive * backoff * 2 without a packet":
     "客户端在保活时间乘以此系数再乘以 2 的时间内没有任何报文，即被断开",
-  "Subscriptions of one client; 0: no limit": "单个客户端的最大订阅数；0：不限",
-  "QoS 1 and 2 messages on their way to one client":
+  "Maximum number of subscriptions per client; 0: unlimited": "单个客户端的最大订阅数；0：不限",
+  "Maximum number of unacknowledged QoS 1 and 2 messages in flight to one client":
     "飞行窗口：正在发往一个客户端且未确认的 QoS 1 和 QoS 2 消息数",
-  "MQTT 3: unacknowledged messages are sent again after this; 0: only when a client comes back":
+  "Interval for retransmitting unacknowledged messages to MQTT 3 clients; 0: only on reconnect":
     "MQTT 3：未确认的消息经过此时间后重发；0：仅在客户端重新连接时重发",
-  "QoS 2 messages of one client that wait for its PUBREL": "一个客户端等待 PUBREL 的 QoS 2 消息数",
-  "How long they wait": "等待 PUBREL 的最长时间",
-  "Life of a persistent session without connection (MQTT 3; MQTT 5 clients say it themselves)":
+  "Maximum number of QoS 2 messages from one client that are awaiting PUBREL":
+    "一个客户端等待 PUBREL 的 QoS 2 消息数",
+  "Timeout for receiving the PUBREL of a QoS 2 message": "等待 PUBREL 的最长时间",
+  "How long the persistent session of an offline MQTT 3 client is kept; MQTT 5 clients set their own interval":
     "持久会话在断开连接后的保留时间（MQTT 3；MQTT 5 客户端自行指定）",
-  "The longest that an MQTT 5 client may ask for; it is told. Unset: no limit":
+  "Maximum Session Expiry Interval granted to MQTT 5 clients; if unset, unlimited":
     "MQTT 5 客户端可以要求的最长会话过期时间，并会告知客户端。未设置：不限",
-  "Whether a subscription with a higher QoS than the message's raises it, against the specification":
+  "Deliver messages at the subscription's QoS even if they were published with a lower one (deviates from the MQTT specification)":
     "订阅的 QoS 高于消息的 QoS 时是否提升消息的 QoS；true 不符合规范",
-  "Whether a client's user name, if it has one, is its client id":
-    "客户端有用户名时是否以用户名作为客户端 ID",
-  "Messages waiting in one session while its client is away; 0: no limit, of bytes neither":
+  "Use the username, if there is one, as the client ID": "客户端有用户名时是否以用户名作为客户端 ID",
+  "Maximum number of messages queued for an offline client; 0: unlimited, which also disables max_mqueue_bytes":
     "客户端离线时一个会话的消息队列的最大长度；0：不限，字节数也不限",
-  "Bytes waiting in one session; publishers wait for a client that is connected and has more":
+  "Maximum bytes queued in one session; above it, backpressure is applied to publishers while the client is connected":
     "一个会话的消息队列的最大字节数；在线客户端超过时，发布者会等待它",
-  "How long they wait; then that client is disconnected, and its session kept":
+  "Maximum time that a slow subscriber may hold up publishers; it is then disconnected and its session is kept":
     "发布者最多等待多久；之后断开该客户端，并保留其会话",
-  "Topics whose messages leave the queue before others, the highest first":
+  "Topic priorities in the session queue; messages with a higher priority are delivered first":
     "消息优先离开队列的主题，优先级最高的在前",
-  "Where all other topics stand if there are such": "设置了优先级时其他主题的位置",
-  "What stands before all topics and filters of a client, unseen by it; %c: its id, %u: its user name":
+  "Queue priority of the topics that are not listed in mqueue_priorities": "设置了优先级时其他主题的位置",
+  "Prefix added transparently to all topics and filters of a client; %c is the client ID, %u the username":
     "挂载点：加在客户端所有主题和主题过滤器之前的前缀，客户端不可见；%c：客户端 ID，%u：用户名",
-  "Where sessions with an expiry are kept: disk: they outlive a crash; memory: only a clean stop":
+  "Storage of persistent sessions. disk: they survive a crash; memory: they survive only a graceful shutdown":
     "有过期时间的会话保存在哪里：disk：崩溃后仍在；memory：仅在正常停止后仍在",
-  "The older name of zone.*.rate_limit.conn_messages_in, which overrides it":
+  "Legacy alias of zone.*.rate_limit.conn_messages_in, which overrides it":
     "zone.*.rate_limit.conn_messages_in 的旧名称；两者都设置时以新名称为准",
-  "Messages that one client may publish in a time; a faster one is slowed":
+  "Publish rate limit per client, as count,period; faster clients are throttled":
     "单个客户端在一段时间内可发布的消息数；超出则被减速",
-  "Bytes that one client may send in a time; a faster one is slowed":
+  "Inbound byte rate limit per client, as size,period; faster clients are throttled":
     "单个客户端在一段时间内可发送的字节数；超出则被减速",
-  "One client's messages and their copies for subscribers, in a time":
+  "Routing quota per client, as count,period; counts published messages and their deliveries to subscribers":
     "一段时间内单个客户端的消息及其发给订阅者的副本数",
-  "Messages and copies of all the zone's clients on one node, in a time":
+  "Routing quota for all clients of the zone on one node, as count,period; counts published messages and their deliveries to subscribers":
     "一段时间内该区域在单个节点上所有客户端的消息及副本数",
-  "Bytes that each of its clients may send in a time, unless their zone has such a limit":
+  "Inbound byte rate limit per client, as size,period; applies unless the zone sets one":
     "其每个客户端在一段时间内可发送的字节数；区域设有此限制时以区域为准",
-  "Whether QoS 0 messages wait too": "QoS 0 消息是否也进入消息队列",
-  "Whether clients come in that no other way of authentication knows":
+  "Queue QoS 0 messages for offline clients too": "QoS 0 消息是否也进入消息队列",
+  "Accept clients that no authentication backend recognizes (anonymous access)":
     "是否允许匿名登录：其他认证方式都不认识的客户端能否接入",
-  "What holds where no rule speaks": "没有规则匹配时允许还是拒绝",
-  "What becomes of a client that does what it may not: only a refusal, or the end of its connection":
+  "Whether to allow or deny a publish or subscribe that matches no ACL rule": "没有规则匹配时允许还是拒绝",
+  "What happens when the ACL denies an operation. ignore: only the operation is rejected; disconnect: the client is also disconnected":
     "客户端进行未授权操作时：仅拒绝该操作，还是断开连接",
-  "File of rules, also as mosquitto has them; not set: those of the shipped etc/acl.conf":
+  "ACL file, in EMQ X or mosquitto format; if unset, the rules of the bundled etc/acl.conf apply":
     "访问控制规则文件，也可使用 mosquitto 的格式；未设置：使用自带的 etc/acl.conf 中的规则",
-  "User name of a client that comes in with auth.user.*.password":
+  "Username of a static user, who authenticates with auth.user.*.password":
     "使用 auth.user.*.password 接入的客户端的用户名",
-  "What holds while the backend fails: clients are told to try again, or the next in the chain is asked":
+  "What happens while the backend is unavailable. deny: clients are refused and can retry; ignore: the next backend in the chain is queried":
     "后端故障期间的处理方式：让客户端稍后重试，或询问认证链中的下一个后端",
-  "Authorities that vouch for the backend's server; not set: those that this machine trusts":
+  "CA certificates (PEM) for verifying the backend's server; if unset, the system trust store is used":
     "用于校验后端服务器的 CA；未设置：使用本机信任的 CA",
-  "Certificate that the node shows to the backend": "节点向后端出示的证书",
-  "Private key of the certificate for the backend": "向后端出示的证书的私钥",
-  "Whether the certificate of the backend's server is verified": "是否校验后端服务器的证书",
-  "Name that the server's certificate must have instead of its host; `disable`: any name":
+  "Client certificate (PEM) that the node presents to the backend": "节点向后端出示的证书",
+  "Private key (PEM) of the client certificate for the backend": "向后端出示的证书的私钥",
+  "Verify the TLS certificate of the backend's server": "是否校验后端服务器的证书",
+  "Host name that the backend's certificate must match, if it differs from the server address; `disable` accepts any name":
     "服务器证书必须包含的名称，用于代替主机名；`disable`：不校验名称",
-  "Key of tokens that are signed with HMAC": "HMAC 签名令牌的密钥",
-  "PEM file with the public key or certificate of who signs tokens": "包含令牌签发方公钥或证书的 PEM 文件",
-  "URL of the key set of who signs tokens": "令牌签发方密钥集（JWKS）的 URL",
-  "How often the key set is fetched": "获取密钥集的间隔",
-  "Field of CONNECT that holds the token": "CONNECT 中携带令牌的字段",
+  "Secret for verifying JWTs signed with HMAC": "HMAC 签名令牌的密钥",
+  "PEM file with the public key or certificate for verifying JWTs": "包含令牌签发方公钥或证书的 PEM 文件",
+  "URL of the JSON Web Key Set (JWKS) for verifying JWTs": "令牌签发方密钥集（JWKS）的 URL",
+  "Interval between downloads of the JWKS": "获取密钥集的间隔",
+  "Field of the CONNECT packet that carries the JWT": "CONNECT 中携带令牌的字段",
   "HTTP proxy for the backend's requests, as `http://[user:password@]host:port`; not set: none":
     "后端请求使用的 HTTP 代理，格式为 `http://[user:password@]host:port`；未设置则不使用代理",
   "Clock skew that is tolerated in the claims `exp` and `nbf`": "校验 `exp` 和 `nbf` 声明时允许的时钟偏差",
-  "Whether auth.jwt.verify_claims.* count": "auth.jwt.verify_claims.* 是否生效",
-  "Value that this claim must have; `%u`: the user name, `%c`: the client id":
+  "Enforce the claims configured in auth.jwt.verify_claims.*": "auth.jwt.verify_claims.* 是否生效",
+  "Required value of this JWT claim; `%u` is the username, `%c` the client ID":
     "该声明必须具有的值；`%u`：用户名，`%c`：客户端 ID",
-  "Claim that lists the client's topics": "列出客户端可用主题的声明",
-  "Whether a client is disconnected when its token expires; otherwise it may no longer publish or subscribe":
+  "Name of the JWT claim that contains the client's ACL": "列出客户端可用主题的声明",
+  "Disconnect a client when its JWT expires; if off, it stays connected but cannot publish or subscribe":
     "令牌过期时是否断开客户端；不断开时，客户端不能再发布或订阅",
-  "URL that is asked whether a client may come in": "用于询问客户端能否接入的 URL",
-  "URL that is asked whether an accepted client is a superuser":
+  "URL of the HTTP authentication request": "用于询问客户端能否接入的 URL",
+  "URL of the HTTP request that checks whether an authenticated client is a superuser":
     "用于询问已通过认证的客户端是否为超级用户的 URL",
-  "URL that is asked whether a client may use a topic": "用于询问客户端能否使用某主题的 URL",
-  "Method of the request": "请求方法",
-  "Parameters of the request": "请求参数",
-  "Header of the request; `content_type = application/json` sends JSON instead of a form":
+  "URL of the HTTP authorization (ACL) request": "用于询问客户端能否使用某主题的 URL",
+  "HTTP method of this request to the backend": "请求方法",
+  "Parameters of this request to the HTTP backend, as comma-separated name=value pairs": "请求参数",
+  "HTTP header to send with this request; `content_type = application/json` sends JSON instead of form data":
     "请求头；`content_type = application/json` 时发送 JSON 而非表单",
-  "Longest time for one request": "单个请求的最长时间",
-  "Longest time for connecting to the service": "连接服务的最长时间",
-  "Connections to the service, each with one request at a time": "到服务的连接数，每个连接同时只处理一个请求",
-  "Backends that are asked first who a client is, such as `jwt, mnesia`; `-http` leaves one out":
+  "Timeout for one request to the HTTP backend": "单个请求的最长时间",
+  "Timeout for connecting to the HTTP backend": "连接服务的最长时间",
+  "Number of connections to the HTTP backend; each carries one request at a time":
+    "到服务的连接数，每个连接同时只处理一个请求",
+  "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend":
     "认证时优先询问的后端，例如 `jwt, mnesia`；`-http` 表示排除该后端",
-  "Backends whose rules come first; `-http` leaves one out. acl_file is always last":
+  "ACL backends to query first; `-http` excludes a backend. acl_file is always evaluated last":
     "规则优先生效的后端；`-http` 表示排除该后端。acl_file 始终排在最后",
-  "How long a backend's answer about a known client is kept; 0: not at all":
+  "How long a successful authentication result from a backend is cached; 0: no caching":
     "后端对已知客户端的应答的缓存时长；0：不缓存",
-  "How long a backend's answer about an unknown or refused client is kept":
+  "How long a backend's result for an unknown or rejected client is cached":
     "后端对未知或被拒绝客户端的应答的缓存时长",
-  "Answers that a node keeps of each backend": "节点为每个后端缓存的应答数",
-  "How long beyond acl_cache_ttl connected clients keep their rules while a backend fails":
+  "Maximum number of cached results per backend on each node": "节点为每个后端缓存的应答数",
+  "How long after acl_cache_ttl connected clients keep their cached ACL while a backend is unavailable":
     "后端故障期间，已连接客户端的规则在 acl_cache_ttl 之后还可沿用多久",
-  "Whether answers of backends about rules and topics are kept": "是否缓存后端关于规则和主题的应答",
-  "How long answers of backends about rules and topics are kept": "后端关于规则和主题的应答的缓存时长",
-  "Answers of auth.http.acl_req that a connection keeps, for publishing and for subscribing":
+  "Cache ACL rules and authorization results from backends": "是否缓存后端关于规则和主题的应答",
+  "How long ACL rules and authorization results from backends are cached":
+    "后端关于规则和主题的应答的缓存时长",
+  "Maximum number of auth.http.acl_req results cached per connection, for publish and for subscribe":
     "每个连接为发布和订阅各自缓存的 auth.http.acl_req 应答数",
-  "Id of a client that comes in with auth.client.*.password":
+  "Client ID of a static client, which authenticates with auth.client.*.password":
     "使用 auth.client.*.password 接入的客户端的客户端 ID",
-  "How new passwords of `user` and `clientid` are kept; EMQ X's plain, md5, sha, sha256 and sha512 are quick to guess":
+  "Hash algorithm for new passwords in the built-in database; plain, md5, sha, sha256 and sha512 exist for EMQ X compatibility and are easy to brute-force":
     "`user` 和 `clientid` 的新密码的保存方式；EMQ X 的 plain、md5、sha、sha256 和 sha512 容易被破解",
-  "Memory that one argon2id takes: what makes guessing dear, and each CONNECT":
+  "Argon2id memory cost; higher values slow down both brute-force attacks and every password check":
     "一次 argon2id 运算所用的内存：既增加破解成本，也增加每次 CONNECT 的开销",
-  "How many times it goes over that memory": "argon2id 的迭代次数",
-  "How slow SCRAM passwords are to guess; for new ones": "SCRAM 的迭代次数，越大越难破解；仅对新密码生效",
-  "Clients whose passwords are checked at a time, and as many in SCRAM; others are told that the server is busy":
+  "Argon2id time cost (number of passes over the memory)": "argon2id 的迭代次数",
+  "Iteration count for new SCRAM credentials": "SCRAM 的迭代次数，越大越难破解；仅对新密码生效",
+  "Maximum number of concurrent password checks, and of concurrent SCRAM exchanges; further clients are refused with Server busy":
     "同时进行密码校验的客户端数，SCRAM 另计同样数量；超出的客户端会被告知服务器繁忙",
-  "Longest time for a check, and for a client to answer in enhanced authentication":
+  "Timeout for authenticating a client, and for each client response in enhanced authentication":
     "一次认证的最长时间，也是增强认证中客户端应答的最长时间",
-  "Servers as host:port, with commas": "服务器（主机:端口），以逗号分隔",
-  "Name with which the node logs in to the database": "节点登录数据库的用户名",
-  "Password with which the node logs in to the database": "节点登录数据库的密码",
-  "Database that holds users and rules": "存放用户和规则的数据库",
-  "Connections to the database, each with one question at a time":
+  "Database servers, as a comma-separated list of host:port": "服务器（主机:端口），以逗号分隔",
+  "Username for connecting to the database": "节点登录数据库的用户名",
+  "Password for connecting to the database": "节点登录数据库的密码",
+  "Database that contains the users and ACL rules": "存放用户和规则的数据库",
+  "Number of connections to the database; each runs one query at a time":
     "到数据库的连接数，每个连接一次处理一个查询",
-  "Longest time for one question, connecting included": "一次查询的最长时间，包括建立连接",
-  "Whether the database is reached by TLS, and never without": "是否只通过 TLS 连接数据库",
-  "Versions of TLS towards the database; not set: tlsv1.3,tlsv1.2":
+  "Timeout for one database query, including the time to connect": "一次查询的最长时间，包括建立连接",
+  "Require TLS for connections to the database": "是否只通过 TLS 连接数据库",
+  "TLS versions for connections to the database; if unset, tlsv1.3,tlsv1.2":
     "连接数据库所用的 TLS 版本；未设置：tlsv1.3,tlsv1.2",
-  "How passwords are stored: plain, md5, sha, sha256, sha512, bcrypt, `salt,sha256`, `sha256,salt`, `pbkdf2,sha256,1000,20`":
+  "Format of the stored password hashes: plain, md5, sha, sha256, sha512, bcrypt, `salt,sha256`, `sha256,salt`, `pbkdf2,sha256,1000,20`":
     "密码的存储方式：plain、md5、sha、sha256、sha512、bcrypt、`salt,sha256`、`sha256,salt`、`pbkdf2,sha256,1000,20`",
-  "Statement that selects a client's password, then its salt": "查询客户端密码及盐值的语句",
-  "Statement that selects whether a client is a superuser": "查询客户端是否为超级用户的语句",
-  "Statement that selects allow, ipaddr, username, clientid, access and topic of rules":
+  "SQL query that returns a client's password hash and, optionally, its salt": "查询客户端密码及盐值的语句",
+  "SQL query that returns whether a client is a superuser": "查询客户端是否为超级用户的语句",
+  "SQL query that returns a client's ACL rules as the columns allow, ipaddr, username, clientid, access and topic":
     "查询规则的 allow、ipaddr、username、clientid、access 和 topic 的语句",
-  "How the servers work together": "服务器的部署方式",
-  "Name of the master; if set, the servers are Sentinels": "主节点的名称；设置后，所列服务器为哨兵",
-  "Command that returns a client's password, then its salt": "返回客户端密码及盐值的命令",
-  "Command that returns 1 for a superuser": "对超级用户返回 1 的命令",
-  "Command that returns a client's topic filters, each with its access":
+  "Deployment topology of the database servers": "服务器的部署方式",
+  "Redis Sentinel master name; if set, auth.redis.server lists the Sentinels":
+    "主节点的名称；设置后，所列服务器为哨兵",
+  "Redis command that returns a client's password hash and, optionally, its salt":
+    "返回客户端密码及盐值的命令",
+  "Redis command that returns 1 for a superuser": "对超级用户返回 1 的命令",
+  "Redis command that returns a client's topic filters, each with its access level":
     "返回客户端的主题过滤器及其权限的命令",
-  "Port of servers that name none": "未指定端口的服务器所用的端口",
-  "Entry as which the node searches": "节点搜索时绑定的条目",
-  "Password of auth.ldap.bind_dn": "auth.ldap.bind_dn 的密码",
-  "Entry below which the users are": "用户所在的上级条目",
-  "Where the search for a user begins": "搜索用户的起点",
-  "Object class of users, if there are no filters": "没有过滤条件时用户的对象类",
-  "Attribute that holds the user name": "存放用户名的属性",
-  "Attribute that holds the password's hash": "存放密码散列的属性",
-  "Whether the directory checks the password, by a bind as the user":
-    "是否以用户身份绑定，由目录服务校验密码",
-  "Attribute that the search compares": "搜索时比较的属性",
-  "Value that the attribute must have": "该属性必须具有的值",
-  "How the next filter is joined to those before it": "下一个过滤条件与之前条件的连接方式",
-  "Name of the replica set": "副本集的名称",
-  "Database that knows the node's login": "保存节点登录账号的数据库",
-  "Whether secondaries are read too": "是否也从从节点读取",
-  "Milliseconds for connecting to one server": "连接一台服务器的毫秒数",
-  "Milliseconds after which the servers are asked for their roles again": "再次询问各服务器角色的间隔毫秒数",
-  "Milliseconds by which a server that is read may be slower than the fastest":
+  "Port for LDAP servers listed without one": "未指定端口的服务器所用的端口",
+  "DN that the node binds as to search the LDAP directory": "节点搜索时绑定的条目",
+  "Password for auth.ldap.bind_dn": "auth.ldap.bind_dn 的密码",
+  "DN of the LDAP subtree that contains the users": "用户所在的上级条目",
+  "Base DN of the LDAP search for a user": "搜索用户的起点",
+  "LDAP object class of users; used when no filters are configured": "没有过滤条件时用户的对象类",
+  "LDAP attribute that contains the username": "存放用户名的属性",
+  "LDAP attribute that contains the password hash": "存放密码散列的属性",
+  "Verify passwords by binding to the LDAP server as the user": "是否以用户身份绑定，由目录服务校验密码",
+  "Attribute that this LDAP search filter compares": "搜索时比较的属性",
+  "Value that this LDAP search filter requires": "该属性必须具有的值",
+  "Operator that combines the next LDAP search filter with the preceding ones":
+    "下一个过滤条件与之前条件的连接方式",
+  "Name of the MongoDB replica set": "副本集的名称",
+  "MongoDB authentication database (authSource) of the node's user": "保存节点登录账号的数据库",
+  "MongoDB read mode; slave_ok also reads from secondaries": "是否也从从节点读取",
+  "Timeout for connecting to one MongoDB server, in milliseconds": "连接一台服务器的毫秒数",
+  "Interval between checks of the MongoDB servers' roles, in milliseconds":
+    "再次询问各服务器角色的间隔毫秒数",
+  "Latency window for selecting a MongoDB server to read from, in milliseconds above the fastest":
     "被读取的服务器可比最快的服务器慢的毫秒数",
-  "Collection that is searched": "被查询的集合",
-  "Fields that a document must have, as `username=%u`; not set: no question":
+  "MongoDB collection that this query searches": "被查询的集合",
+  "Selector of this MongoDB query, such as `username=%u`; if unset, the query is not run":
     "文档必须匹配的字段，如 `username=%u`；未设置：不查询",
-  "One more selector, whose documents count too": "另一个选择器，其文档同样有效",
-  "Field of the password, or `password,salt`": "密码字段，或 `password,salt`",
-  "Field that is true for a superuser": "超级用户为 true 的字段",
-  "Older spelling of auth.mongo.username": "auth.mongo.username 的旧写法",
-  "Older spelling of the key below `ssl.`": "`ssl.` 下相应配置项的旧写法",
-  "Whether bans hold for the clients of this zone": "黑名单是否对本区域的客户端生效",
-  "Of zones that detect it: a client whose connections end so often within that time is banned for the other":
+  "Additional selector for the MongoDB ACL query; documents that match it also apply":
+    "另一个选择器，其文档同样有效",
+  "Document field that contains the password hash, or two fields as `password,salt`":
+    "密码字段，或 `password,salt`",
+  "Document field that is true for a superuser": "超级用户为 true 的字段",
+  "Legacy alias of auth.mongo.username": "auth.mongo.username 的旧写法",
+  "Legacy alias of the backend's corresponding `ssl.` key": "`ssl.` 下相应配置项的旧写法",
+  "Enforce bans for the clients of this zone": "黑名单是否对本区域的客户端生效",
+  "Flapping detection as count, window, ban duration: a client that disconnects this many times within the window is banned. Applies to zones with enable_flapping_detect":
     "用于启用了抖动检测的区域：次数、时间窗口、封禁时间；在时间窗口内断开次数达到该值的客户端会被封禁",
-  "Whether clients of this zone that come and go all the time are banned":
+  "Ban clients of this zone that disconnect too often; see flapping_detect_policy":
     "是否封禁本区域中频繁上下线的客户端",
-  "Whether passwords are not looked at in this zone": "本区域是否不检查密码",
-  "Whether rules hold for the clients of this zone": "访问控制规则是否对本区域的客户端生效",
-  "Where clients connect; the name is free": "客户端接入的地址；名称可自定",
-  "Path of a Unix domain socket for clients of this machine": "供本机客户端使用的 Unix 域套接字的路径",
-  "Permissions of its file, as chmod has them": "套接字文件的权限，同 chmod 的写法",
-  "Zone of its clients: the limits of zone.<this name>.*":
+  "Skip password authentication for the clients of this zone": "本区域是否不检查密码",
+  "Enforce ACL rules for the clients of this zone": "访问控制规则是否对本区域的客户端生效",
+  "Address and port of this MQTT listener; the listener name is arbitrary": "客户端接入的地址；名称可自定",
+  "Path of the Unix domain socket for local clients": "供本机客户端使用的 Unix 域套接字的路径",
+  "File permissions of the Unix domain socket, in octal": "套接字文件的权限，同 chmod 的写法",
+  "Zone of this listener's clients; the settings zone.<name>.* apply to them":
     "该监听器的客户端所属的区域：适用 zone.<区域名>.* 的限制",
-  "As zone.*.mountpoint, for the clients of this listener": "同 zone.*.mountpoint，用于该监听器的客户端",
-  "Connections accepted per second; 0: no limit": "每秒接受的最大连接数；0：不限",
-  "Connections waiting to be accepted": "等待接受的连接队列长度",
-  TCP_NODELAY: "TCP_NODELAY",
-  "Send buffer of the system for one connection": "操作系统为每个连接分配的发送缓冲区",
-  "Receive buffer of the system for one connection": "操作系统为每个连接分配的接收缓冲区",
-  "A client that takes nothing for so long is closed": "客户端超过此时间不接收任何数据即被断开",
-  "Bytes waiting for a slow client before its messages queue in the session; the largest of all listeners counts":
+  "Maximum number of connections accepted per second; 0: unlimited": "每秒接受的最大连接数；0：不限",
+  "Listen backlog: maximum number of connections waiting to be accepted": "等待接受的连接队列长度",
+  "Set TCP_NODELAY, which sends small packets without delay": "TCP_NODELAY",
+  "Socket send buffer size (SO_SNDBUF) of each connection": "操作系统为每个连接分配的发送缓冲区",
+  "Socket receive buffer size (SO_RCVBUF) of each connection": "操作系统为每个连接分配的接收缓冲区",
+  "Close a connection when the client has not read any pending data for this long":
+    "客户端超过此时间不接收任何数据即被断开",
+  "Bytes buffered for a slow client before further messages are queued in its session; the largest value of all listeners applies":
     "等待发往慢客户端的字节数，超过后其消息进入会话的消息队列；以所有监听器中的最大值为准",
-  "Who may connect: `allow` or `deny` with `all`, an address or a network such as 10.0.0.0/8; the first that fits decides, by number":
+  "IP access rule: `allow` or `deny`, followed by `all`, an address or a network such as 10.0.0.0/8; rules are evaluated in numeric order and the first match applies":
     "谁可以连接：`allow` 或 `deny`，后跟 `all`、地址或网段（如 10.0.0.0/8）；按编号顺序，第一条匹配的规则生效",
-  "Whether every connection begins with a header of the PROXY protocol (version 1 or 2), which tells who the client is":
+  "Require a PROXY protocol header (version 1 or 2) with the client's address on every connection":
     "每个连接是否以 PROXY 协议（版本 1 或 2）的头部开始，其中给出客户端的真实地址",
-  "Time for that header": "等待 PROXY 协议头部的时限",
-  "With proxy_protocol: the common name of the certificate that the client gave to the proxy becomes its user name":
+  "Timeout for receiving the PROXY protocol header": "等待 PROXY 协议头部的时限",
+  "With proxy_protocol: use the common name of the client certificate reported by the proxy as the username":
     "与 proxy_protocol 一起使用：以客户端提供给代理的证书的通用名作为用户名",
-  "The same, its client id": "与 proxy_protocol 一起使用：以客户端提供给代理的证书的通用名作为客户端 ID",
-  "DER file: an OCSP response for the certificate, given to clients that ask":
+  "With proxy_protocol: use the common name of the client certificate reported by the proxy as the client ID":
+    "与 proxy_protocol 一起使用：以客户端提供给代理的证书的通用名作为客户端 ID",
+  "DER file with the OCSP response to staple to the server certificate":
     "DER 文件：证书的 OCSP 响应，发送给请求它的客户端",
-  "Host name for which clients get another certificate, `*.example.org` too; by default the names in that certificate":
+  "SNI host name that selects this certificate, such as `*.example.org`; if unset, the names in the certificate":
     "为此主机名提供另一张证书，也可以是 `*.example.org`；默认取该证书中的名称",
-  "Whether clients are asked for a certificate": "是否要求客户端提供证书",
-  "Whether clients without certificate are refused; with verify_peer":
-    "是否拒绝没有证书的客户端；与 verify_peer 一起使用",
-  "Most intermediate certificates between a client's and its authority's":
-    "客户端证书与其 CA 之间最多的中间证书数",
-  "PEM file: revocation lists; clients named there are refused":
+  "PEM file with certificate revocation lists (CRLs); revoked client certificates are rejected":
     "PEM 文件：证书吊销列表；列入其中的客户端会被拒绝",
-  "With crlfile: whether only the client's authority must have a list there, or every one of the chain":
+  "Which CAs must have a CRL in crlfile. peer: the issuer of the client certificate; chain: every CA in the chain":
     "与 crlfile 一起使用：只要求客户端的 CA 有吊销列表，还是证书链中的每个 CA 都要有",
-  "Part of the client's certificate that becomes its user name": "取客户端证书的哪一部分作为用户名",
-  "Part of the client's certificate that becomes its client id": "取客户端证书的哪一部分作为客户端 ID",
-  "File of pre-shared keys, lines `identity:key`; no certificate is needed then":
+  "Field of the client certificate to use as the username": "取客户端证书的哪一部分作为用户名",
+  "Field of the client certificate to use as the client ID": "取客户端证书的哪一部分作为客户端 ID",
+  "File with TLS pre-shared keys, one `identity:key` per line; makes a server certificate optional":
     "预共享密钥文件，每行为 `identity:key`；此时不需要证书",
-  "How the keys stand there; text: the bytes as they are, as in EMQ X 4.3's psk.txt":
+  "Encoding of the keys in psk_file: hex, or text for literal bytes as in EMQ X 4.3's psk.txt":
     "文件中密钥的写法；text：按字面字节，同 EMQ X 4.3 的 psk.txt",
-  "Versions that are spoken; tlsv1.1 and tlsv1 are broken and only for devices that know nothing else":
+  "Enabled TLS versions; tlsv1.1 and tlsv1 are insecure and intended only for legacy devices":
     "支持的 TLS 版本；tlsv1.1 和 tlsv1 已不安全，仅用于不支持其他版本的设备",
-  "The same, for a listener with psk_file; instead of ciphers":
+  "Cipher suites for a listener with psk_file; replaces ciphers":
     "用于设置了 psk_file 的监听器的密码套件，代替 ciphers",
-  "Whether the listener's order of ciphers counts, not the client's":
-    "是否以监听器的密码套件顺序为准，而不是客户端的",
-  "Protocols of which clients must offer one if they offer any (ALPN); by default `mqtt` is answered, and other offers are ignored":
+  "Accepted ALPN protocols; a client that uses ALPN must offer one of them. If unset, `mqtt` is selected when offered and other offers are ignored":
     "使用 ALPN 的客户端必须提供其中一个协议；默认以 `mqtt` 应答，并忽略其他协议",
-  "The same; by default `http/1.1` is answered":
+  "Accepted ALPN protocols; a client that uses ALPN must offer one of them. If unset, `http/1.1` is selected when offered":
     "使用 ALPN 的客户端必须提供其中一个协议；默认以 `http/1.1` 应答",
-  "Whether clients can resume a session with a short handshake": "客户端是否可以用简短握手恢复 TLS 会话",
-  "Time from connection to the end of the handshake, TLS and WebSocket":
-    "从建立连接到 TLS 和 WebSocket 握手完成的时限",
-  "Path of the URL; `/[...]`: any, `/mqtt/[...]`: `/mqtt` and all below it":
+  "Timeout for completing the TLS and WebSocket handshakes": "从建立连接到 TLS 和 WebSocket 握手完成的时限",
+  "URL path of the WebSocket endpoint; `/[...]` accepts any path, `/mqtt/[...]` accepts `/mqtt` and its subpaths":
     "URL 的路径；`/[...]`：任意路径，`/mqtt/[...]`：`/mqtt` 及其下所有路径",
-  "How many MQTT packets the node puts into one WebSocket message; clients do as they like":
+  "Whether the node sends a single MQTT packet or multiple packets per WebSocket message; clients may do either":
     "节点在一个 WebSocket 消息中放入多少个 MQTT 报文；客户端可自行决定",
-  "Largest frame or message of a client; 0: no limit but that of MQTT packets":
+  "Maximum size of a WebSocket frame or message from a client; 0: only the MQTT packet size limit applies":
     "客户端的帧或消息的最大长度；0：仅受 MQTT 报文上限的限制",
-  "Names that a client may ask for": "客户端可以请求的子协议名",
-  "Whether clients that ask for none of them are refused": "是否拒绝没有请求其中任何子协议的客户端",
-  "Whether browsers may connect only from pages of check_origins":
+  "Accepted WebSocket subprotocols (Sec-WebSocket-Protocol)": "客户端可以请求的子协议名",
+  "Reject WebSocket clients that request none of the supported subprotocols":
+    "是否拒绝没有请求其中任何子协议的客户端",
+  "Accept WebSocket connections only from the origins in check_origins":
     "浏览器是否只能从 check_origins 中的页面连接",
-  "With it: whether clients that name no page (no browsers) may connect":
+  "With check_origin_enable: accept clients that send no Origin header (non-browser clients)":
     "与之配合：未给出来源页面的客户端（非浏览器）是否可以连接",
-  "Origins of these pages": "允许的页面来源",
-  "Header in which a proxy in front tells the client's address, such as X-Forwarded-For; only where nobody else can connect":
+  "Comma-separated origins that may open WebSocket connections when check_origin_enable is set":
+    "允许的页面来源",
+  "HTTP header with the client's address, set by a reverse proxy, such as X-Forwarded-For; use only if clients cannot bypass the proxy":
     "前置代理用来告知客户端地址的请求头，例如 X-Forwarded-For；仅在只有代理能够连接时使用",
-  "Header in which it tells the client's port, such as X-Forwarded-Port":
+  "HTTP header with the client's port, set by a reverse proxy, such as X-Forwarded-Port":
     "前置代理用来告知客户端端口的请求头，例如 X-Forwarded-Port",
-  "Whether messages are compressed for clients that can (permessage-deflate)":
+  "Enable WebSocket compression (permessage-deflate) for clients that support it":
     "是否为支持压缩的客户端压缩消息（permessage-deflate）",
-  "How hard the node tries": "节点的压缩级别",
-  "Memory for compressing: 1 KB for each connection at 1, 256 KB at 9":
+  "zlib compression level for WebSocket messages": "节点的压缩级别",
+  "zlib memory level for WebSocket compression: from 1 KB per connection at 1 to 256 KB at 9":
     "压缩使用的内存：为 1 时每个连接 1 KB，为 9 时 256 KB",
-  "What the data are like, as zlib has it": "数据的特征，即 zlib 的压缩策略",
-  "Whether a message of the node may refer to earlier ones: smaller messages, more memory":
+  "zlib compression strategy for WebSocket messages": "数据的特征，即 zlib 的压缩策略",
+  "Reuse the compression context between messages sent by the node; compresses better but uses more memory":
     "节点的消息是否可以引用之前的消息：消息更小，内存更多",
-  "The same for the client's messages": "客户端的消息是否可以引用之前的消息：消息更小，内存更多",
-  "How far back a message of the node may refer: 2 to this power bytes":
+  "Let clients reuse the compression context between their messages; compresses better but uses more memory":
+    "客户端的消息是否可以引用之前的消息：消息更小，内存更多",
+  "Compression window for messages sent by the node, as a power of two in bytes":
     "节点的消息可以向前引用的范围：2 的此次幂个字节",
-  "The same for the client's messages, if it can":
+  "Compression window requested for messages sent by clients, as a power of two in bytes":
     "客户端的消息可以向前引用的范围（如果客户端支持）：2 的此次幂个字节",
-  "As {key}, for this zone": "同 {key}，用于本区域",
-  "As {key}, for that host name": "同 {key}，用于该主机名",
-  "As {key}": "同 {key}",
+  "Overrides {key} for this zone": "在本区域内覆盖 {key}",
 
   // --- what a value looks like
   text: "文本",
@@ -546,7 +576,7 @@ export const zhSettings: Record<string, string> = {
   "one of {words}": "以下之一：{words}",
   "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883":
     "端口，或带端口的地址，例如 1883、127.0.0.1:1883 或 [::1]:1883",
-  "name@host; letters, digits, _ and - before the @, an address or host name behind it":
+  "name@host, with letters, digits, _ and - in the name, and an IP address or host name as the host":
     "name@host；@ 之前为字母、数字、_ 和 -，之后为地址或主机名",
   "permissions in octal digits, such as 0660": "八进制权限，例如 0660",
   "allow or deny, then all, an address or a network such as 10.0.0.0/8":
@@ -555,16 +585,15 @@ export const zhSettings: Record<string, string> = {
     "none，或带 0 到 255 优先级的主题，例如 alarms=10,topic/2=8",
   "a topic filter, a regular expression and a target, such as x/# ^x/(.+)$ z/$1":
     "主题过滤器、正则表达式和目标主题，例如 x/# ^x/(.+)$ z/$1",
-  "a topic filter, perhaps shared": "主题过滤器，可以是共享订阅",
+  "a topic filter, optionally shared": "主题过滤器，可以是共享订阅",
   "an amount above 0 and a duration, such as 100,10s or 100KB,10s":
     "大于 0 的数量和一段时长，例如 100,10s 或 100KB,10s",
   "a count and two durations, such as 30, 1m, 5m": "一个次数和两个时长，例如 30, 1m, 5m",
-  "the beginning of a topic, without wildcards, such as devices/%c/":
-    "主题的开头部分，不含通配符，例如 devices/%c/",
+  "a topic prefix without wildcards, such as devices/%c/": "主题的开头部分，不含通配符，例如 devices/%c/",
 
   // --- when a change counts
-  "at once": "立即",
+  immediately: "立即",
   "after a restart": "重启后",
-  "for clients that connect from then on": "对此后连接的客户端",
+  "for new connections": "对此后连接的客户端",
   "after a restart, from the configuration file only": "重启后，且只能写在配置文件中",
 };

@@ -8,7 +8,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
+          summary: "{{ $labels.instance }} is not responding"
           description: "Prometheus cannot read /metrics of this node."
       - alert: MeshmqMemberStopped
         expr: max by (node) (meshmq_cluster_nodes{state="stopped"}) > 0

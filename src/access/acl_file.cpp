@@ -128,8 +128,8 @@ Result<AclWho> RuleReader::name(const Term& term, AclWho::Kind exact, AclWho::Ki
     if (!expression) return expected("a regular expression as text", term.items[1]);
     auto made = make_text_pattern(*expression);
     if (!made) {
-      return fail(Errc::malformed,
-                  fmt::format("{} is no regular expression: {}", shown(term.items[1]), made.error().message));
+      return fail(Errc::malformed, fmt::format("{} is not a valid regular expression: {}",
+                                               shown(term.items[1]), made.error().message));
     }
     return AclWho{.kind = pattern, .pattern = *std::move(made)};
   }

@@ -98,7 +98,7 @@ TEST(AclFile, SaysOfEveryMistakeWhereItIsAndWhatWasExpected) {
   EXPECT_EQ(error_of("{allow, {ipaddr, \"10.0.0.0/33\"}, publish, [\"a\"]}."),
             "acl.conf:1: expected an address such as \"10.0.0.1\" or \"10.0.0.0/8\", not \"10.0.0.0/33\"\n");
   EXPECT_EQ(error_of("{allow, {user, {re, \"(\"}}, publish, [\"a\"]}."),
-            "acl.conf:1: \"(\" is no regular expression: missing ): (\n");
+            "acl.conf:1: \"(\" is not a valid regular expression: missing ): (\n");
   EXPECT_EQ(error_of("{allow, all, publish, [\"a#\"]}."),
             "acl.conf:1: expected a topic filter as text, or {eq, _}, not \"a#\"\n");
   EXPECT_EQ(error_of("{allow, {'and', all}, publish, [\"a\"]}."), "acl.conf:1: expected a list, not all\n");

@@ -70,7 +70,7 @@ class BackendSettings {
   std::string describe_server(const std::string& server, bool with_tls) const {
     if (!with_tls) return server + ", no TLS";
     if (!tls().verify_peer) return server + ", TLS not verified";
-    return server + (tls_name(server).empty() ? ", TLS verified but for the name" : ", TLS verified");
+    return server + (tls_name(server).empty() ? ", TLS verified without host name check" : ", TLS verified");
   }
 
  private:

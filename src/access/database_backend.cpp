@@ -66,7 +66,7 @@ class DatabaseBackend final : public node::AuthBackend {
     const Lookup& lookup = lookups_.at(question.about);
     for (const char letter : lookup.required) {
       if (!node::placeholder_value(letter, question))
-        return node::AuthAnswer::unknown(fmt::format("the client has nothing for %{}", letter));
+        return node::AuthAnswer::unknown(fmt::format("the client has no value for %{}", letter));
     }
     const auto answer = std::make_shared<node::AuthAnswer>();
     const auto work = [&lookup, question, answer](db::Connection& connection) -> Result<void> {

@@ -53,7 +53,8 @@ Result<db::TlsOptions> read_tls(const BackendSettings& settings) {
   if (tls.on && tls.verify && tls.cacertfile.empty()) {
     if (!tls.checks_name())
       return settings.wrong("ssl.cacertfile",
-                            "needed if no name is checked, or any public certificate would do");
+                            "required when the host name is not verified; otherwise any publicly trusted "
+                            "certificate would be accepted");
     tls.cacertfile = system_authorities();
   }
   return tls;
@@ -70,7 +71,7 @@ Result<db::Options> read_database_options(const BackendSettings& settings, std::
     if (auto server = parse_server(text, port)) options.servers.push_back(std::move(*server));
   }
   if (listed.empty() || options.servers.size() != listed.size())
-    return settings.wrong(key, "expected host or host:port, several with commas");
+    return settings.wrong(key, "expected a comma-separated list of host or host:port");
   auto tls = read_tls(settings);
   if (!tls) return db::error_of(tls);
   options.tls = std::move(*tls);

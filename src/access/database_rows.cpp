@@ -33,7 +33,7 @@ std::optional<AclAction> action_in(const db::Cell& cell) {
 class RowRules {
  public:
   void add(std::size_t index, AclRule rule, broker::AclTopic topic) {
-    if (!topic::is_valid_filter(topic.filter)) return skip(topic.filter, "it is no topic filter");
+    if (!topic::is_valid_filter(topic.filter)) return skip(topic.filter, "invalid topic filter");
     rule.row = static_cast<std::uint32_t>(index + 1);
     rule.topics.push_back(std::move(topic));
     rules_.push_back(std::move(rule));
@@ -51,7 +51,7 @@ class RowRules {
   }
 
   void skip(std::string_view filter, std::string_view why) {
-    if (skipped_.empty()) skipped_ = fmt::format("the rule for '{}' is skipped: {}", filter, why);
+    if (skipped_.empty()) skipped_ = fmt::format("skipped the ACL rule for '{}': {}", filter, why);
   }
 
   AuthAnswer answer() {
@@ -84,10 +84,12 @@ Result<AclWho> who_in(const db::Row& row) {
   if (!client_id.empty()) who.parts.push_back({.kind = AclWho::Kind::client_id, .text = client_id});
   if (!address.empty()) {
     const auto range = front::AddressRange::parse(address);
-    if (!range) return fail(Errc::malformed, "ipaddr is no address or range");
+    if (!range) return fail(Errc::malformed, "ipaddr is not an IP address or range");
     who.parts.push_back({.kind = AclWho::Kind::address, .text = address, .range = *range});
   }
-  if (who.parts.empty()) return fail(Errc::not_found, "it names nobody; the username $all means everybody");
+  if (who.parts.empty())
+    return fail(Errc::not_found,
+                "the rule has no ipaddr, username or clientid; use the username $all for all clients");
   return who.parts.size() == 1 ? who.parts.front() : who;
 }
 
@@ -103,7 +105,8 @@ Result<AclRule> rule_in(const db::Row& row, const broker::AclTopic& topic) {
   if (!action) return fail(Errc::malformed, "access is not 1, 2 or 3");
   const auto who = who_in(row);
   if (!who) return db::error_of(who);
-  if (!topic::is_valid_filter(topic.filter)) return fail(Errc::malformed, "topic is no filter");
+  if (!topic::is_valid_filter(topic.filter))
+    return fail(Errc::malformed, "topic is not a valid topic filter");
   return AclRule{.allow = row_allows(row), .who = *who, .action = *action};
 }
 
@@ -121,7 +124,7 @@ AuthAnswer password_answer(std::string_view scheme, const db::Row& row) {
 
 AuthAnswer directory_password_answer(const db::Cell& values) {
   std::vector<sasl::ForeignHash> hashes;
-  std::string problem = "has no password that auth.ldap.bind_dn may read";
+  std::string problem = "has no password that auth.ldap.bind_dn can read";
   for (const std::string& value : values) {
     if (auto hash = sasl::directory_hash(value)) {
       hashes.push_back(std::move(*hash));

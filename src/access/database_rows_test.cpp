@@ -37,7 +37,7 @@ TEST(DatabaseRows, OfSqlThatCannotBeReadAllowNothing) {
         cells({"1", "", "ann", "", "4", "#"}), cells({"1", "", "ann", "", "3", "#/a"})}) {
     const auto answer = sql_rules_answer({row});
     EXPECT_TRUE(answer.rules->empty());
-    EXPECT_NE(answer.why.find("is skipped"), std::string::npos);
+    EXPECT_NE(answer.why.find("skipped the ACL rule"), std::string::npos);
   }
   for (const db::Row& row :
        {cells({"0", "", "ann", "", "4", "#"}), cells({"0", "", "ann", "", "3", "secret/#/"}),

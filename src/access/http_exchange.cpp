@@ -94,12 +94,11 @@ AuthAnswer accepted_with(const boost::json::object& body) {
     answer.mountpoint = json_text(body, "mountpoint");
     if (!value->is_string() || answer.mountpoint->size() > 1024 || answer.mountpoint->starts_with('$') ||
         !topic::is_valid_name(*answer.mountpoint + "t"))
-      return AuthAnswer::unusable(
-          "mountpoint: expected the beginning of a topic, without $ and of at most 1024 bytes");
+      return AuthAnswer::unusable("mountpoint: expected a topic prefix without $, of at most 1024 bytes");
   }
   if (const auto* value = given("expire_at")) {
     answer.until = json_time(*value);
-    if (!answer.until) return AuthAnswer::unusable("expire_at: expected seconds since 1970");
+    if (!answer.until) return AuthAnswer::unusable("expire_at: expected Unix time in seconds");
   }
   if (const auto* value = given("acl")) {
     const auto rules = json_rules(*value);
@@ -128,7 +127,7 @@ AuthAnswer answer_of_body(AuthQuestion::About about, const std::string& bytes) {
   const auto body = parse_json_object(text);
   // An object that is cut off or misspelt may have been a denial.
   if (!body)
-    return trim(text).starts_with('{') ? AuthAnswer::unusable("the body is broken JSON")
+    return trim(text).starts_with('{') ? AuthAnswer::unusable("the body is not valid JSON")
                                        : AuthAnswer::allow();
   const std::string result = in_small_letters(json_text(*body, "result"));
   if (result == "ignore") return AuthAnswer::unknown("result: ignore");
@@ -153,7 +152,7 @@ Result<HttpQuestion> HttpQuestion::read(const BackendSettings& settings, const s
   for (const std::string& pair : split_list(settings.text(name + ".params"))) {
     const std::size_t sign = pair.find('=');
     if (sign == 0 || sign == std::string::npos)
-      return settings.wrong(name + ".params", "expected name=value, with commas between");
+      return settings.wrong(name + ".params", "expected comma-separated name=value pairs");
     question.params_.emplace_back(trim(pair.substr(0, sign)), trim(pair.substr(sign + 1)));
   }
   if (auto headers = question.read_headers(settings, name); !headers) return tl::unexpected(headers.error());

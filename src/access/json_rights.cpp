@@ -43,10 +43,10 @@ Result<broker::AclRules> json_whitelist(const boost::json::object& lists) {
     const std::string_view name = member.key();
     const auto action = json_action(name);
     if (!action || member.value().is_null()) continue;
-    if (!member.value().is_array()) return fail(Errc::malformed, fmt::format("'{}' is no list", name));
+    if (!member.value().is_array()) return fail(Errc::malformed, fmt::format("'{}' must be a list", name));
     for (const boost::json::value& filter : member.value().get_array()) {
       const auto where = json_topic(&filter);
-      if (!where) return fail(Errc::malformed, fmt::format("'{}' holds what is no topic filter", name));
+      if (!where) return fail(Errc::malformed, fmt::format("'{}' contains an invalid topic filter", name));
       rules.push_back({.allow = true, .action = *action, .topics = {*where}});
     }
   }
@@ -69,8 +69,9 @@ Result<broker::AclRules> json_rule_list(const boost::json::array& list) {
   for (const boost::json::value& item : list) {
     auto rule = json_rule(item.if_object());
     if (!rule)
-      return fail(Errc::malformed,
-                  fmt::format("rule {} needs permission, action, topic and nothing else", rules.size() + 1));
+      return fail(
+          Errc::malformed,
+          fmt::format("rule {} must have exactly the fields permission, action and topic", rules.size() + 1));
     rules.push_back(*std::move(rule));
   }
   return rules;

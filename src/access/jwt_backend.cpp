@@ -135,10 +135,12 @@ class JwtBackend final : public node::AuthBackend {
   }
   void start() override {
     if (context_.settings.text("secret") == "emqxsecret")
-      context_.log.warning("auth.jwt.secret is the one that EMQ X ships: everybody can sign tokens with it");
+      context_.log.warning(
+          "auth.jwt.secret is EMQ X's publicly known default: anyone can sign tokens with it");
     if (from_username_)
       context_.log.warning(
-          "auth.jwt.from = username: logs and the API show tokens as user names, also to viewers");
+          "auth.jwt.from = username: tokens appear as usernames in logs and in the API, where viewers can "
+          "read them");
     if (remote_) remote_->fetch();
   }
   std::string trouble() const override { return remote_ ? remote_->error() : std::string(); }
@@ -147,8 +149,8 @@ class JwtBackend final : public node::AuthBackend {
     Checked checked = check(question);
     if (!checked.lacks_key || !remote_->fetch_early()) return uncached(std::move(checked.answer));
     if (waiting_.size() >= waiting_max)
-      return uncached(
-          node::AuthAnswer::deny(mqtt::ReasonCode::server_busy, "too many wait for auth.jwt.jwks"));
+      return uncached(node::AuthAnswer::deny(mqtt::ReasonCode::server_busy,
+                                             "too many clients are waiting for auth.jwt.jwks"));
     waiting_.emplace(id, question);
     return std::nullopt;
   }
@@ -170,7 +172,7 @@ class JwtBackend final : public node::AuthBackend {
 
   Checked check(const node::AuthQuestion& question) const {
     const auto token = JwtToken::parse(from_username_ ? question.username : question.password.value_or(""));
-    if (!token) return {node::AuthAnswer::unknown("it brought no token")};
+    if (!token) return {node::AuthAnswer::unknown("no token provided")};
     std::vector<JwtKey> keys = remote_ ? remote_->keys() : std::vector<JwtKey>();
     std::erase_if(keys, [&](const JwtKey& key) { return !token->key_id.empty() && key.id != token->key_id; });
     const bool lacks_key = remote_ && (keys.empty() || token->key_id.empty());
@@ -181,9 +183,9 @@ class JwtBackend final : public node::AuthBackend {
       return {policy_.judge(token->claims, question, now.count())};
     }
     if (lacks_key && !remote_->error().empty()) return {node::AuthAnswer::unusable(remote_->error())};
-    if (keys.empty()) return {node::AuthAnswer::unknown("auth.jwt.jwks lacks the token's key"), lacks_key};
-    return {node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "the token's signature is wrong"),
-            lacks_key};
+    if (keys.empty())
+      return {node::AuthAnswer::unknown("the token's key is not in auth.jwt.jwks"), lacks_key};
+    return {node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "invalid token signature"), lacks_key};
   }
 
   void answer_waiting() {

@@ -46,13 +46,13 @@ node::AuthAnswer JwtPolicy::judge(std::string_view claims_json, const node::Auth
                                   WallMillis now) const {
   const auto claims = parse_json_object(claims_json);
   if (!claims)
-    return node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "the claims are no JSON object");
+    return node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "the claims are not a JSON object");
   node::AuthAnswer answer = node::AuthAnswer::allow();
   answer.stays_after = !disconnects;
   for (const std::string_view name : {"exp", "nbf", "iat"}) {
     if (!claims->contains(name)) continue;
     const auto time = json_time(claims->at(name));
-    if (!time) return bad_claim(name, "expected seconds since 1970");
+    if (!time) return bad_claim(name, "expected Unix time in seconds");
     // [RFC 7519 4.1.6] `iat` is no limit.
     if (name == "nbf" && *time > now + leeway.count())
       return bad_claim(name, "the token is not valid yet (see auth.jwt.leeway)");
@@ -63,7 +63,7 @@ node::AuthAnswer JwtPolicy::judge(std::string_view claims_json, const node::Auth
     const auto letter = node::whole_placeholder(written, "uc");
     const auto wanted = letter ? node::placeholder_value(*letter, client) : written;
     if (!wanted || !claim_is(*claims, name, *wanted))
-      return bad_claim(name, "not as auth.jwt.verify_claims.* want it");
+      return bad_claim(name, "does not match auth.jwt.verify_claims.*");
   }
   if (const auto* claim = claims->if_contains(rules_claim)) {
     const auto rules = json_rules(*claim);

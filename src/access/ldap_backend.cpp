@@ -85,16 +85,16 @@ Result<node::AuthAnswer> ldap_user_answer(const LdapSearch& search, const std::s
   const auto entries = search.find(connection, question, std::move(attributes));
   if (!entries) return db::error_of(entries);
   if (entries->empty()) return node::AuthAnswer::unknown();
-  if (entries->size() > 1) return node::AuthAnswer::deny(Code::not_authorized, "more than one entry fits");
+  if (entries->size() > 1) return node::AuthAnswer::deny(Code::not_authorized, "more than one entry matches");
   const db::Row& entry = entries->front();
   if (const db::Cell& enabled = entry[1]; !enabled.empty() && ::strcasecmp(enabled[0].c_str(), "true") != 0)
     return node::AuthAnswer::deny(Code::not_authorized, "the user's entry is not enabled");
   if (!password_attribute.empty()) return directory_password_answer(entry[2]);
   const auto accepted = connection.accepts(entry[0][0], question.password.value_or(""));
   if (!accepted) return db::error_of(accepted);
-  return *accepted
-             ? node::AuthAnswer::allow()
-             : node::AuthAnswer::deny(Code::bad_user_name_or_password, "the directory refuses the password");
+  return *accepted ? node::AuthAnswer::allow()
+                   : node::AuthAnswer::deny(Code::bad_user_name_or_password,
+                                            "the LDAP server rejected the password");
 }
 
 Result<node::AuthAnswer> ldap_rules_answer(const LdapSearch& search, db::Connection& connection,
@@ -102,7 +102,7 @@ Result<node::AuthAnswer> ldap_rules_answer(const LdapSearch& search, db::Connect
   const auto entries =
       search.find(connection, question, {"mqttPublishTopic", "mqttSubscriptionTopic", "mqttPubSubTopic"});
   if (!entries) return db::error_of(entries);
-  if (entries->size() > 1) return node::AuthAnswer::unusable("more than one entry fits");
+  if (entries->size() > 1) return node::AuthAnswer::unusable("more than one entry matches");
   return entries->empty() ? node::AuthAnswer::unknown() : directory_rules_answer(entries->front());
 }
 
@@ -120,7 +120,7 @@ Result<std::unique_ptr<node::AuthBackend>> make_ldap_backend(const BackendContex
   if (!filter) return db::error_of(filter);
   const LdapSearch search{ldap_template(settings, "custom_base_dn"), *filter};
   if ((search.base + search.filter).find(user_variable) == std::string::npos)
-    return settings.wrong("custom_base_dn", "needs ${user}, unless a filter has it");
+    return settings.wrong("custom_base_dn", "must contain ${user}, unless a filter does");
   const bool binds = settings.flag("bind_as_user");
   const std::string attribute = binds ? "" : settings.text("password.attributetype");
   Lookups lookups;

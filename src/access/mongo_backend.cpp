@@ -72,7 +72,7 @@ Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuesti
   std::string text;
   for (const auto& [number, selector] : selectors) {
     auto query = with_selector(all, selector);
-    if (!query) return settings.wrong(key, "expected field=value, several with commas, not " + selector);
+    if (!query) return settings.wrong(key, "expected comma-separated field=value pairs, not " + selector);
     queries.push_back(std::move(*query));
     text += fmt::format("{}{}.find({})", text.empty() ? "" : ", ", all.text, selector);
   }
@@ -101,13 +101,14 @@ Result<Lookups> mongo_lookups(const BackendSettings& settings) {
     questions.push_back(
         {About::superuser, "super_query", {settings.text("super_query.super_field")}, read_superuser});
   } else if (settings.has("auth_query.password_hash")) {
-    return settings.wrong("auth_query.selector", "needed with password_hash, for instance username=%u");
+    return settings.wrong("auth_query.selector", "required with password_hash, for example username=%u");
   }
   Lookups lookups;
   for (const MongoQuestion& question : questions) {
     if (const auto added = add_mongo_lookup(settings, question, lookups); !added) return db::error_of(added);
   }
-  if (lookups.empty()) return settings.wrong("auth_query.selector", "needed, or acl_query.selector");
+  if (lookups.empty())
+    return settings.wrong("auth_query.selector", "required unless acl_query.selector is set");
   return lookups;
 }
 

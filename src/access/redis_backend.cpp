@@ -38,9 +38,9 @@ Result<db::Options> redis_options(const BackendSettings& settings) {
   options->group = settings.text("sentinel");
   options->database = std::to_string(settings.number("database"));
   if (options->type == "sentinel" && options->group.empty())
-    return settings.wrong("sentinel", "the master's name is needed for type = sentinel");
+    return settings.wrong("sentinel", "the master name is required for type = sentinel");
   if (options->type == "cluster" && options->database != "0")
-    return settings.wrong("database", "a cluster has only 0");
+    return settings.wrong("database", "must be 0 with Redis Cluster");
   return options;
 }
 
@@ -66,7 +66,7 @@ Result<std::unique_ptr<node::AuthBackend>> make_redis_backend(const BackendConte
   }
   if (settings.has("acl_cmd"))
     lookups[About::rules] = redis_lookup(settings.text("acl_cmd"), redis_rules_answer);
-  if (lookups.empty()) return settings.wrong("auth_cmd", "needed, or acl_cmd");
+  if (lookups.empty()) return settings.wrong("auth_cmd", "required unless acl_cmd is set");
   return make_database_backend(context, std::move(*options), std::move(lookups));
 }
 

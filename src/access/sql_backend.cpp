@@ -44,7 +44,7 @@ Lookup sql_lookup(const BackendContext& context, std::string_view key, const Sql
   const SqlStatement statement = parse_statement(text, dialect);
   for (const char letter : node::placeholders_in(statement.text, "ucaCdP"))
     context.log.warning(
-        "{}: %{} stays as it is: placeholders are '%u', '%c', '%a', '%C' and '%d', each alone between its "
+        "{}: %{} is not substituted: the placeholders are '%u', '%c', '%a', '%C' and '%d', each alone in its "
         "quotes",
         context.settings.key(key), letter);
   const auto run = [statement, read](db::Connection& connection, const node::AuthQuestion& question) {
@@ -59,7 +59,7 @@ Lookup sql_lookup(const BackendContext& context, std::string_view key, const Sql
 node::AuthAnswer sql_user_answer(const std::string& scheme, const db::Rows& rows) {
   if (rows.empty()) return node::AuthAnswer::unknown();
   if (rows.size() > 1)
-    return node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "auth_query finds more than one row");
+    return node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "auth_query returned more than one row");
   return password_answer(scheme, rows.front());
 }
 
@@ -86,7 +86,7 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
     // Rows for $all and for its address hold for a client without a name too.
     lookups[About::rules].required.clear();
   }
-  if (lookups.empty()) return settings.wrong("auth_query", "needed, or acl_query");
+  if (lookups.empty()) return settings.wrong("auth_query", "required unless acl_query is set");
   return make_database_backend(context, std::move(*options), std::move(lookups));
 }
 

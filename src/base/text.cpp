@@ -91,8 +91,8 @@ void replace_invisible(std::string& text) {
 /// Why it is no text as people write it; empty: it is. None of ours begins with a quote.
 std::string_view disguise_of(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
-  if (text.starts_with('"')) return "lines are in quotes, as a spreadsheet writes them";
-  return text.starts_with("{\\rtf") ? "a word processor has written it (RTF)" : "";
+  if (text.starts_with('"')) return "the lines are quoted, as in a spreadsheet export";
+  return text.starts_with("{\\rtf") ? "the file is in RTF format" : "";
 }
 
 }  // namespace
@@ -141,7 +141,7 @@ Result<std::string> checked_text(std::string_view bytes, std::string_view path, 
   std::string text = plain_text(bytes);
   if (comment != 0) replace_invisible(text);
   if (const auto disguise = disguise_of(text); comment != 0 && !disguise.empty())
-    return fail(Errc::malformed, fmt::format("{}: {}: save plain text", path, disguise));
+    return fail(Errc::malformed, fmt::format("{}: {}: save it as plain text", path, disguise));
   std::size_t number = 0;
   for (std::string_view rest = text; !rest.empty();) {
     ++number;
@@ -151,8 +151,8 @@ Result<std::string> checked_text(std::string_view bytes, std::string_view path, 
     const std::size_t at = find_no_utf8(line);
     if (at == std::string_view::npos) continue;
     return fail(Errc::malformed,
-                fmt::format("{}:{}: byte {} is {:#04x}, which is not UTF-8: save the file with this encoding",
-                            path, number, at + 1, byte_at(line, at)));
+                fmt::format("{}:{}: byte {} is {:#04x}, which is not UTF-8: save the file as UTF-8", path,
+                            number, at + 1, byte_at(line, at)));
   }
   return text;
 }

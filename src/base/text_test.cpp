@@ -40,8 +40,7 @@ TEST(Text, ThatIsNotUtf8IsNamedByItsLine) {
   EXPECT_EQ(*checked_text("a = kü\r\n", "x.conf", '#'), "a = kü\n");
   const auto latin = checked_text("# gr\xFC\xDF\na = 1 # \xFC\nb = k\xFC\n", "x.conf", '#');
   ASSERT_FALSE(latin);
-  EXPECT_EQ(latin.error().message,
-            "x.conf:3: byte 6 is 0xfc, which is not UTF-8: save the file with this encoding");
+  EXPECT_EQ(latin.error().message, "x.conf:3: byte 6 is 0xfc, which is not UTF-8: save the file as UTF-8");
   EXPECT_FALSE(checked_text("{\"a\": \"# \xFC\"}", "x.json", 0)) << "there are no comments";
   EXPECT_FALSE(checked_text("ab\0c"s, "x", '#'));
 }
@@ -52,7 +51,7 @@ TEST(Text, HasNothingThatNobodySees) {
   const auto sheet = checked_text("\n\"{allow, {user, \"\"a\"\"}, pubsub}.\"\n", "x.conf", '%');
   ASSERT_FALSE(sheet);
   EXPECT_EQ(sheet.error().message,
-            "x.conf: lines are in quotes, as a spreadsheet writes them: save plain text");
+            "x.conf: the lines are quoted, as in a spreadsheet export: save it as plain text");
   EXPECT_FALSE(checked_text("{\\rtf1\\ansi\na = 1\\\n}", "x.conf", '#'));
 }
 

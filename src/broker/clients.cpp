@@ -126,8 +126,8 @@ void Clients::review(std::string_view client_id, const Review& judge, Now now) {
                .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
     if (reason == ReasonCode::success) return;
     const LogContext whom = about(session);
-    world_.log.about(whom, LogLevel::info, "client '{}' ({}) may not stay: {}", whom.client_id, whom.peer,
-                     mqtt::to_string(reason));
+    world_.log.about(whom, LogLevel::info, "client '{}' ({}) is being disconnected: {}", whom.client_id,
+                     whom.peer, mqtt::to_string(reason));
     closing_.close(channel, CloseReason::not_authorized, reason, now);
   };
   if (client_id.empty()) return world_.channels.for_each(look_at);

@@ -39,7 +39,7 @@ void Explaining::add(std::string_view step, bool ok, std::string text) {
 std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, Now now) {
   // The decoder takes no other.
   if (!topic::is_valid_name(question.topic)) {
-    add("topic", false, fmt::format("'{}' is no topic name", question.topic));
+    add("topic", false, fmt::format("'{}' is not a valid topic name", question.topic));
     return std::move(steps_);
   }
   const Session* session = question.publisher.empty() ? nullptr : world_.sessions.find(question.publisher);
@@ -81,18 +81,19 @@ void Explaining::say_session(const Session& session, Now now) {
                     : session.version == mqtt::Version::v3_1 ? "3.1"
                                                              : "3.1.1"));
   } else if (session.expiry_s == expiry_never) {
-    add("session", true, "away; its session does not expire");
+    add("session", true, "offline; its session does not expire");
   } else {
     const auto left = std::chrono::duration_cast<std::chrono::seconds>(session.expires_at() - now.mono);
     add("session", true,
-        fmt::format(
-            "away; its session expires in {} s (zone.*.session_expiry_interval, or what the client said)",
-            std::max<std::int64_t>(left.count(), 0)));
+        fmt::format("offline; its session expires in {} s (zone.*.session_expiry_interval, or the client's "
+                    "Session Expiry Interval)",
+                    std::max<std::int64_t>(left.count(), 0)));
   }
   if (session.moving == Moving::leaving)
-    add("move", true, "on its way to another node: what comes for it is sent after it");
+    add("move", true, "the session is moving to another node; new messages are forwarded to it");
   if (session.moving == Moving::arriving)
-    add("move", true, "has just come from another node: what is under way there comes first");
+    add("move", true,
+        "the session has just moved here; messages in transit from the previous node are delivered first");
 }
 
 Explaining::Matched Explaining::match(Session& session, const ExplainQuestion& question) const {
@@ -125,14 +126,14 @@ bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& ques
     std::string text = fmt::format("none of its {} subscriptions matches '{}'", session.subscription_count(),
                                    question.topic);
     if (session.view && !session.view->mountpoint.empty())
-      text += fmt::format("; they lie below '{}' (zone.*.mountpoint)", session.view->mountpoint);
+      text += fmt::format("; they are prefixed with '{}' (zone.*.mountpoint)", session.view->mountpoint);
     add("subscription", false, std::move(text));
     return false;
   }
   add("subscription", true, joined(matched.filters) + (matched.filters.size() == 1 ? " matches" : " match"));
   if (!matched.own || !matched.groups.empty()) return true;
   add("no local", false,
-      "it is the publisher, and has said that it wants nothing of its own (No Local; a bridge, or "
+      "the client is the publisher and does not receive its own messages (No Local, bridge mode or "
       "mqtt.ignore_loop_deliver)");
   return false;
 }
@@ -140,8 +141,8 @@ bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& ques
 void Explaining::say_groups(const Matched& matched) {
   for (const SharedGroup* group : matched.groups) {
     add("group", true,
-        fmt::format("one member of '{}' gets it, perhaps another one: {} of {} on this worker are online "
-                    "(broker.shared_subscription_strategy)",
+        fmt::format("one member of '{}' receives it, not necessarily this client: {} of {} members on this "
+                    "worker are online (broker.shared_subscription_strategy)",
                     group->name->text(), group->online, group->members.size()));
   }
 }
@@ -159,8 +160,9 @@ void Explaining::say_access(Session& session, const Matched& matched, Now now) {
     if (allowed) continue;
     // [MQTT5 3.8.4] Rules are asked when a client subscribes, not for every message.
     add("access", true,
-        fmt::format("it might not subscribe to '{}' today, but has ({}): the subscription stands", filter,
-                    why.empty() ? "acl_file, acl rules" : why));
+        fmt::format(
+            "the ACL now denies subscribing to '{}' ({}), but the existing subscription stays in effect",
+            filter, why.empty() ? "acl_file, built-in ACL database" : why));
   }
 }
 
@@ -169,7 +171,7 @@ void Explaining::say_way_out(const Session& session, std::string_view topic, mqt
   if (session.packet_bytes_max < mqtt::packet_bytes_max) {
     add("size", true,
         fmt::format(
-            "the client takes packets of up to {} bytes: larger ones are dropped (Maximum Packet Size)",
+            "the client accepts packets of up to {} bytes; larger ones are dropped (Maximum Packet Size)",
             session.packet_bytes_max));
   }
   const std::size_t waiting = session.queue ? session.queue->size(zone.queue_priorities.of(topic)) : 0;
@@ -179,29 +181,30 @@ void Explaining::say_way_out(const Session& session, std::string_view topic, mqt
   if (qos == mqtt::QoS::at_most_once && !world_.delivery.has_place(session, topic, qos, false) && !full) {
     add("queue", false,
         session.online
-            ? fmt::format("it does not read fast enough: more than {} bytes wait for its connection, "
-                          "and messages of QoS 0 are dropped (listener.*.high_watermark)",
+            ? fmt::format("the client reads too slowly: more than {} bytes are buffered, so QoS 0 messages "
+                          "are dropped (listener.*.high_watermark)",
                           world_.config.output_bytes_max)
-            : "it is away, and messages of QoS 0 are not kept (zone.*.mqueue_store_qos0 = false)");
+            : "the client is offline, and QoS 0 messages are not queued (zone.*.mqueue_store_qos0 = false)");
     return;
   }
   const std::size_t inflight = session.inflight.size();
   if (session.online && qos != mqtt::QoS::at_most_once) {
     add("window", true,
-        fmt::format("{} of {} messages wait for an acknowledgement (zone.*.max_inflight, Receive Maximum)",
-                    inflight, session.inflight.window()));
+        fmt::format("{} of {} in-flight slots are in use (zone.*.max_inflight, Receive Maximum)", inflight,
+                    session.inflight.window()));
   }
-  if (at_once && session.online) return add("queue", true, "sent at once");
+  if (at_once && session.online) return add("queue", true, "sent immediately");
   if (session.online && limit != 0) {
     add("queue", true,
-        fmt::format("waits behind {} messages, {} bytes; publishers wait for it from {} bytes on "
-                    "(zone.*.max_mqueue_bytes)",
-                    waiting, session.queue ? session.queue->bytes() : 0, zone.queue_bytes_max));
+        fmt::format(
+            "queued behind {} messages, {} bytes; backpressure begins at {} bytes (zone.*.max_mqueue_bytes)",
+            waiting, session.queue ? session.queue->bytes() : 0, zone.queue_bytes_max));
     return;
   }
   add("queue", true,
-      fmt::format("waits behind {} messages; {} (zone.*.max_mqueue_len = {})", waiting,
-                  full ? "the queue is full: the oldest is dropped for it" : "there is room", limit));
+      fmt::format("queued behind {} messages; {} (zone.*.max_mqueue_len = {})", waiting,
+                  full ? "the queue is full, so the oldest message is dropped" : "the queue is not full",
+                  limit));
 }
 
 }  // namespace meshmq::broker

@@ -43,11 +43,9 @@ TEST_F(ExplainingTest, AMessageThatArrives) {
   auto& a = h.connect("a").subscribes("x/#", 1).ignores();
   const std::uint64_t checked = h.metrics().client_check_acl;
   EXPECT_EQ(delivery("x/1", 2),
-            "+ session: connected from 10.0.0.1:40000, MQTT 5.0\n"
-            "+ subscription: 'x/#' matches\n"
-            "+ qos: published at QoS 2, subscribed at QoS 1: delivered at QoS 1\n"
-            "+ window: 0 of 32 messages wait for an acknowledgement (zone.*.max_inflight, Receive Maximum)\n"
-            "+ queue: sent at once\n");
+            "+ session: connected from 10.0.0.1:40000, MQTT 5.0\n+ subscription: 'x/#' matches\n+ qos: "
+            "published at QoS 2, subscribed at QoS 1: delivered at QoS 1\n+ window: 0 of 32 in-flight slots "
+            "are in use (zone.*.max_inflight, Receive Maximum)\n+ queue: sent immediately\n");
   EXPECT_EQ(h.metrics().client_check_acl, checked) << "a question is no check";
   EXPECT_EQ(a.receives(), "");
 }
@@ -68,9 +66,10 @@ TEST_F(ExplainingTest, ThePublisherWantsNothingOfItsOwn) {
 TEST_F(ExplainingTest, AClientThatIsAwayGetsItFromTheQueue) {
   h.connect(lasting()).subscribes("x", 1).vanishes();
   const std::string text = delivery("x", 1);
-  EXPECT_NE(text.find("+ session: away; its session expires in 1000 s"), std::string::npos) << text;
-  EXPECT_NE(text.find("+ queue: waits behind 0 messages; there is room (zone.*.max_mqueue_len = 1000)"),
-            std::string::npos)
+  EXPECT_NE(text.find("+ session: offline; its session expires in 1000 s"), std::string::npos) << text;
+  EXPECT_NE(
+      text.find("+ queue: queued behind 0 messages; the queue is not full (zone.*.max_mqueue_len = 1000)"),
+      std::string::npos)
       << text;
 }
 
@@ -81,9 +80,9 @@ TEST_F(ExplainingTest, QosZeroIsNotKeptIfTheZoneSaysSo) {
   other.connect(lasting()).subscribes("x", 1).vanishes();
   const std::string text =
       text_of(other.broker.explaining().delivery({"a", "x", mqtt::QoS::at_most_once, ""}, other.now));
-  EXPECT_NE(
-      text.find("- queue: it is away, and messages of QoS 0 are not kept (zone.*.mqueue_store_qos0 = false)"),
-      std::string::npos)
+  EXPECT_NE(text.find("- queue: the client is offline, and QoS 0 messages are not queued "
+                      "(zone.*.mqueue_store_qos0 = false)"),
+            std::string::npos)
       << text;
 }
 
@@ -98,9 +97,8 @@ TEST_F(ExplainingTest, AFullWindowAndAFullQueue) {
   const std::string text =
       text_of(other.broker.explaining().delivery({"a", "x", mqtt::QoS::at_least_once, ""}, other.now));
   EXPECT_NE(text.find("+ window: 1 of 1 messages wait"), std::string::npos) << text;
-  EXPECT_NE(text.find("waits behind 1 messages, "), std::string::npos) << text;
-  EXPECT_NE(text.find("publishers wait for it from 33554432 bytes on (zone.*.max_mqueue_bytes)"),
-            std::string::npos)
+  EXPECT_NE(text.find("queued behind 1 messages, "), std::string::npos) << text;
+  EXPECT_NE(text.find("backpressure begins at 33554432 bytes (zone.*.max_mqueue_bytes)"), std::string::npos)
       << text;
 }
 
@@ -108,16 +106,16 @@ TEST_F(ExplainingTest, MembersOfAGroupShare) {
   h.connect("a").subscribes("$share/g/x").ignores();
   const std::string text = delivery("x");
   EXPECT_NE(text.find("+ subscription: '$share/g/x' matches\n"), std::string::npos) << text;
-  EXPECT_NE(text.find("+ group: one member of '$share/g/x' gets it, perhaps another one: 1 of 1"),
+  EXPECT_NE(text.find("+ group: one member of '$share/g/x' receives it, not necessarily this client: 1 of 1"),
             std::string::npos)
       << text;
 }
 
 TEST_F(ExplainingTest, WhatIsPublishedIsCheckedAndRewritten) {
-  EXPECT_EQ(publish("x/#"), "- topic: 'x/#' is no topic name\n");
-  EXPECT_EQ(publish("$delayed/60/x"), "+ delay: waits 60 s (module.delayed)\n+ topic: x\n");
+  EXPECT_EQ(publish("x/#"), "- topic: 'x/#' is not a valid topic name\n");
+  EXPECT_EQ(publish("$delayed/60/x"), "+ delay: delayed by 60 s (module.delayed)\n+ topic: x\n");
   EXPECT_EQ(publish("$delayed/soon/x"),
-            "- topic: '$delayed/soon/x' does not say when and where (module.delayed)\n");
+            "- topic: '$delayed/soon/x' is not $delayed/<seconds>/<topic> (module.delayed)\n");
   Config config;
   config.qos_max = mqtt::QoS::at_least_once;
   Harness other(config);
@@ -134,10 +132,11 @@ TEST_F(ExplainingTest, ThePublishersRulesAreAsked) {
   policy.everybody = std::make_shared<const AclRules>(rules);
   h.broker.access().set(policy);
   auto& b = h.connect("b");
-  EXPECT_EQ(publish("secret", 0, "b"),
-            "- access: 'b' may not publish to 'secret' (acl_file, acl rules, zone.*.acl_nomatch)\n");
+  EXPECT_EQ(
+      publish("secret", 0, "b"),
+      "- access: 'b' may not publish to 'secret' (acl_file, built-in ACL database, zone.*.acl_nomatch)\n");
   EXPECT_NE(publish("open", 0, "b").find("+ access: 'b' may publish to 'open'"), std::string::npos);
-  EXPECT_NE(publish("open", 0, "gone").find("its rules are not asked"), std::string::npos);
+  EXPECT_NE(publish("open", 0, "gone").find("its ACL is not checked"), std::string::npos);
   b.publishes("secret", "x", 1);
   EXPECT_EQ(b.receives(), lines("PUBACK id=1 reason=87"));
 }

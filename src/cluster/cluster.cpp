@@ -16,7 +16,7 @@ Membership restore_or_found(std::string_view image, const std::string& self, std
   if (!image.empty()) {
     auto restored = Membership::restore(image, self);
     if (restored) return std::move(*restored);
-    log.error("Cannot restore the membership, starting as a node of its own: {}", restored.error().message);
+    log.error("Cannot restore the membership, starting as a standalone node: {}", restored.error().message);
   }
   return Membership(self, ClusterId(seed));
 }
@@ -114,7 +114,7 @@ void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now)
 }
 
 void Cluster::refuse_version(const std::string& node, const wire::Hello& hello) {
-  const std::string reason = "it speaks control protocol versions " + std::to_string(hello.version_min) +
+  const std::string reason = "it supports control protocol versions " + std::to_string(hello.version_min) +
                              ".." + std::to_string(hello.version_max) + ", this node " +
                              std::to_string(wire::version_min) + ".." + std::to_string(wire::version_max);
   world_.log.error("Refusing node {}: {}", node, reason);

@@ -186,7 +186,7 @@ TEST_F(ClusterTest, RefusalsAreDistinct) {
   EXPECT_EQ(world.join("a", "a"), "a node cannot join itself");
   EXPECT_EQ(world.join("a", "b"), "{already_in_cluster,'b'}");
   EXPECT_EQ(world.join("a", "z"), "{node_down,'z'}: unreachable (refused)");
-  EXPECT_EQ(world.force_leave("a", "a"), "a node leaves by `cluster leave`, not by force");
+  EXPECT_EQ(world.force_leave("a", "a"), "a node cannot force-leave itself: use `cluster leave`");
   EXPECT_EQ(world.force_leave("a", "z"), "node_not_in_cluster");
   EXPECT_EQ(world.leave("a"), "ok");
   EXPECT_EQ(world.leave("a"), "node_not_in_cluster");

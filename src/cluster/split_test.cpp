@@ -119,7 +119,7 @@ TEST_F(SplitTest, NobodyIsCleanedAwayWhomSomebodySees) {
   world.cut("a", "c");
   world.settle(seconds(120));
   for (const std::string& node : nodes) EXPECT_EQ(world[node].members(), "a,b,c");
-  EXPECT_EQ(world["a"].alarm, "nodes see different members: [a,b,c] [a,b]; no word from c");
+  EXPECT_EQ(world["a"].alarm, "nodes see different members: [a,b,c] [a,b]; no heartbeat from c");
 }
 
 TEST_F(SplitTest, ARemovedNodeIsNotBroughtBackByThoseWhoSeeIt) {
@@ -170,7 +170,7 @@ TEST_F(SplitTest, TwoPartsHealAndEverybodyRemembers) {
   world["c"].subscribe("y");
   world["b"].write("k", "v");
   world.settle(seconds(5));
-  EXPECT_EQ(world["a"].alarm, "no word from b, c");
+  EXPECT_EQ(world["a"].alarm, "no heartbeat from b, c");
   mend_all();
   world.settle(seconds(15));
   expect_whole();
@@ -274,7 +274,8 @@ TEST_F(SplitTest, WithoutAutohealAnOperatorHeals) {
   world.settle(seconds(30));
   EXPECT_EQ(world["a"].running(), "a");
   EXPECT_EQ(world["a"].machine->partition().apart, (std::vector<std::string>{"b", "c"}));
-  EXPECT_EQ(world["a"].alarm, "kept apart because cluster.autoheal is off: b, c; no word from b, c");
+  EXPECT_EQ(world["a"].alarm,
+            "awaiting `cluster heal` because cluster.autoheal is off: b, c; no heartbeat from b, c");
   EXPECT_EQ(world["c"].table(), "");
   EXPECT_EQ(world["a"].machine->heal(world.now).size(), 2U);
   world.settle(seconds(15));
@@ -352,8 +353,8 @@ TEST_F(SplitTest, VerifyTakesNothingThatGoesOnForADifference) {
   EXPECT_EQ(report.nodes, nodes);
   EXPECT_EQ(report.differences, std::vector<std::string>());
   ASSERT_EQ(report.busy.size(), 2U);
-  EXPECT_EQ(report.busy[0], "shared table 107: 1 rows at a, 0 at b, and changing");
-  EXPECT_TRUE(report.busy[1].starts_with("b has the rows of a up to change ")) << report.busy[1];
+  EXPECT_EQ(report.busy[0], "shared table 107: 1 rows at a, 0 at b, and still changing");
+  EXPECT_TRUE(report.busy[1].starts_with("b has replicated the rows of a up to change ")) << report.busy[1];
   EXPECT_EQ(world["b"].shared(), "") << "nothing is fetched because of it";
 }
 

@@ -32,9 +32,8 @@ std::string anonymous_access(const Config& config) {
   }
   if (listeners.empty()) return {};
   return fmt::format(
-      "anonymous clients come in from other machines ({}): whoever reaches this node can publish and "
-      "subscribe. "
-      "Set allow_anonymous = false, or let it listen on 127.0.0.1 only.",
+      "anonymous clients can connect from other hosts ({}): anyone who can reach this node can publish and "
+      "subscribe. Set allow_anonymous = false, or listen on 127.0.0.1 only.",
       listeners);
 }
 

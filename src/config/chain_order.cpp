@@ -35,7 +35,7 @@ std::string chain_order_error(std::string_view key, std::string_view text) {
   }
   for (const std::string& name : parse_chain_order(text)) {
     if (std::find(known.begin(), known.end(), name) == known.end())
-      return fmt::format("'{}' is none of {}", name, fmt::join(known, ", "));
+      return fmt::format("unknown backend '{}'; expected one of {}", name, fmt::join(known, ", "));
   }
   return {};
 }

@@ -7,9 +7,9 @@ namespace meshmq::config {
 std::string_view to_string(Effect effect) {
   switch (effect) {
     case Effect::at_once:
-      return "at once";
+      return "immediately";
     case Effect::new_clients:
-      return "for clients that connect from then on";
+      return "for new connections";
     case Effect::restart:
       return "after a restart";
     case Effect::file_only:

@@ -121,7 +121,7 @@ class Taking {
   }
 
  private:
-  static constexpr std::string_view nothing_here = "means nothing here";
+  static constexpr std::string_view nothing_here = "does not apply to MeshMQ";
 
   void take(const Setting& setting) {
     if (const std::string_view backend = backend_of_key(setting.key); !backend.empty())
@@ -133,11 +133,11 @@ class Taking {
                                      [&](const auto& one) { return setting.key.starts_with(one.first); });
     if (plugin == std::end(keys_of_plugins)) {
       if (may_decide(setting.key)) deciding_.emplace(setting.key);
-      return left_out(setting, "is no key of EMQ X 4.3 that MeshMQ knows");
+      return left_out(setting, "is not a known EMQ X 4.3 key");
     }
     if (plugin->second == "emqx_psk_file") return;
     if (plugin->second == "emqx_exhook") deciding_.emplace(plugin->second);
-    left_out(setting, fmt::format("belongs to the plugin {}, which has no counterpart", plugin->second));
+    left_out(setting, fmt::format("belongs to the plugin {}, which is not supported", plugin->second));
   }
 
   void take(const Key& key, Setting setting) {
@@ -146,24 +146,25 @@ class Taking {
     if (!backend_of_key(setting.key).empty()) return keep_wrong(std::move(setting), value.error().message);
     const auto* const door = row_of(guarding_keys, setting.key);
     if (door == std::end(guarding_keys))
-      return left_out(setting, "is left out: expected " + value.error().message);
+      return left_out(setting, "is omitted: expected " + value.error().message);
     const std::string expected = fmt::format("{}: {} = {}: expected {}", setting.origin, setting.key,
                                              setting.value, value.error().message);
     if (!door->shut.empty()) {
-      result_.shut.push_back(fmt::format("{}; {} shuts the door until then", expected, door->shut));
+      result_.shut.push_back(fmt::format("{}; until this is fixed, {} denies access", expected, door->shut));
       setting.value = door->shut;
       return result_.taken.push_back(std::move(setting));
     }
     result_.shut.push_back(
-        fmt::format("{}; nobody comes in by {} until then", expected, owner_of(setting.key)));
+        fmt::format("{}; until this is fixed, {} refuses all clients", expected, owner_of(setting.key)));
     (setting.key.starts_with("zone.") ? zones_to_shut_ : listeners_to_shut_).insert(owner_of(setting.key));
   }
 
   /// Without the key a backend might be asked less, or without TLS.
   void keep_wrong(Setting setting, std::string_view expected) {
     if (setting.value.empty()) return;
-    result_.shut.push_back(fmt::format("{}: {} = {}: expected {}; the node does not start until then",
-                                       setting.origin, setting.key, setting.value, expected));
+    result_.shut.push_back(
+        fmt::format("{}: {} = {}: expected {}; the node does not start until this is fixed", setting.origin,
+                    setting.key, setting.value, expected));
     result_.taken.push_back(std::move(setting));
   }
 
@@ -171,11 +172,11 @@ class Taking {
     if (!key.same.empty() && setting.value == key.same) return;
     if (!key.refuse_others)
       return left_out(setting,
-                      key.reason == ForeignKey::Reason::not_here ? nothing_here : "has no counterpart yet");
-    result_.shut.push_back(fmt::format(
-        "{}: {} = {} has no counterpart, and what it shuts out would be let in: shut it out otherwise, "
-        "for instance by a firewall",
-        setting.origin, setting.key, setting.value));
+                      key.reason == ForeignKey::Reason::not_here ? nothing_here : "is not supported yet");
+    result_.shut.push_back(
+        fmt::format("{}: {} = {} is not supported, so the clients that it blocks would be accepted: block "
+                    "them by other means, such as a firewall",
+                    setting.origin, setting.key, setting.value));
   }
 
   void left_out(const Setting& setting, std::string_view why) {
@@ -193,9 +194,8 @@ class Taking {
     std::string names;
     for (const std::string& plugin : deciding_) names += (names.empty() ? "" : ", ") + plugin;
     const std::string why = fmt::format(
-        "{} decided who comes in and what he may do, and cannot do so here: allow_anonymous = false lets in "
-        "only "
-        "whom `meshmq_ctl user add` or auth.user.1.username names, or nobody",
+        "{} controlled authentication or authorization and cannot be carried over: allow_anonymous = false "
+        "accepts only the users defined by `meshmq_ctl user add` or auth.user.1.username",
         names);
     result_.shut.insert(result_.shut.begin(), why);
     for (Setting& setting : result_.taken) {
@@ -216,7 +216,7 @@ class Taking {
       if (there_.contains(listener + ".psk_file")) continue;
       if (path.empty()) {
         result_.shut.push_back(
-            fmt::format("{}: {} needs keys: nobody comes in by {} until {}.psk_file names them",
+            fmt::format("{}: {} requires pre-shared keys: {} refuses all clients until {}.psk_file is set",
                         setting->origin, key, listener, listener));
         listeners_to_shut_.insert(listener);
         continue;
@@ -226,7 +226,7 @@ class Taking {
       result_.taken.push_back({listener + ".psk_keys", "text", origin, setting->explicit_one});
       used = true;
     }
-    if (!used) left_out(*there_.at("psk.file.path"), "means nothing without a listener that has psk_ciphers");
+    if (!used) left_out(*there_.at("psk.file.path"), "has no effect without a listener that has psk_ciphers");
   }
 
   void shut_zone(const std::string& zone) {
@@ -343,7 +343,7 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
         std::string_view(one.setting.origin).substr(std::string_view("environment ").size());
     names.append(names.empty() ? "" : ", ").append(name);
   }
-  if (!names.empty()) source.warnings.push_back("environment: no effect here: " + names);
+  if (!names.empty()) source.warnings.push_back("environment: ignored variables: " + names);
   return source;
 }
 

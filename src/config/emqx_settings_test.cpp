@@ -56,8 +56,10 @@ TEST(EmqxEnvironmentTest, WhatHasNoEffectIsOneLine) {
                                    {"EMQX_LOADED_PLUGINS", "emqx_management,emqx_recon"},
                                    {"EMQX_WEB__HOOK__URL", "http://h"}});
   EXPECT_EQ(loaded.errors, std::vector<std::string>());
-  EXPECT_EQ(loaded.warnings, std::vector<std::string>({"environment: no effect here: EMQX_WEB__HOOK__URL, "
-                                                       "EMQX_RPC__MODE, EMQX_NODE__PROCESS_LIMIT"}));
+  EXPECT_EQ(
+      loaded.warnings,
+      std::vector<std::string>(
+          {"environment: ignored variables: EMQX_WEB__HOOK__URL, EMQX_RPC__MODE, EMQX_NODE__PROCESS_LIMIT"}));
   EXPECT_TRUE(anonymous_comes_in(loaded));
 }
 

@@ -45,7 +45,7 @@ bool before(std::string_view a, std::string_view b) {
 }
 
 std::string_view why(ForeignKey::Reason reason) {
-  return reason == ForeignKey::Reason::not_yet ? "no effect yet" : "no effect, MeshMQ has nothing like it";
+  return reason == ForeignKey::Reason::not_yet ? "no effect yet" : "no effect, does not apply to MeshMQ";
 }
 
 class Loader {
@@ -201,7 +201,7 @@ class Loader {
     config.rewrite_subscribe = make_rewrites(modules.subscribe_rules);
     for (const auto& [number, subscription] : modules.subscriptions) {
       if (subscription.filter.empty()) {
-        error_at(fmt::format("module.subscription.{}.topic", number), "missing or wrong");
+        error_at(fmt::format("module.subscription.{}.topic", number), "missing or invalid");
       } else {
         config.auto_subscriptions.push_back(subscription);
       }
@@ -224,7 +224,8 @@ class Loader {
     for (auto& [whose, user] : users_) {
       for (const auto& [word, value] : {std::pair(user.by_client_id ? "clientid" : "username", user.name),
                                         std::pair("password", user.password)}) {
-        if (value.empty()) error_at(fmt::format("{}.{}", whose, word), "needed, as the rest of it is there");
+        if (value.empty())
+          error_at(fmt::format("{}.{}", whose, word), "required, because other keys of this entry are set");
       }
       result_.config.node.users.push_back(std::move(user));
     }
@@ -326,7 +327,7 @@ class Loader {
       if ((value.size() > 1 && value.starts_with('"') && value.ends_with('"')) ||
           (value.starts_with("\xE2\x80\x9C") && value.ends_with("\xE2\x80\x9D")))
         result_.warnings.push_back(
-            fmt::format("{}: {}: the quotes are part of the value here", setting.origin, key));
+            fmt::format("{}: {}: the quotes are treated as part of the value", setting.origin, key));
     }
   }
 
@@ -337,7 +338,7 @@ class Loader {
     const std::string group = setting.key.substr(0, setting.key.find('.', name));
     if (!warned_groups_.insert(group).second) return;
     result_.warnings.push_back(
-        zone ? fmt::format("{}: {}: no effect, no listener names this zone", setting.origin, group)
+        zone ? fmt::format("{}: {}: no effect, no listener uses this zone", setting.origin, group)
              : fmt::format("{}: {}: no effect, {} itself is not set", setting.origin, setting.key, group));
   }
 
@@ -346,7 +347,7 @@ class Loader {
     if (foreign.refuse_others) {
       result_.errors.push_back(fmt::format(
           "{}: {} = {}: not supported yet{}", setting.origin, setting.key, setting.value,
-          foreign.same.empty() ? ", remove the line" : fmt::format(", only {} is", foreign.same)));
+          foreign.same.empty() ? ", remove the line" : fmt::format(", only {} is supported", foreign.same)));
     } else if (foreign.key.ends_with("**")) {
       Family& family = families_[std::string(foreign.key)];
       if (family.count++ == 0) {
@@ -372,7 +373,7 @@ class Loader {
           std::pair("peer_cert_as_clientid", listener.tls.peer_cert_as_clientid)}) {
       if (value == tls::PeerCertAs::nothing) continue;
       error_at(fmt::format("listener.{}.{}.{}", listener.kind, listener.name, last),
-               "without proxy_protocol nobody tells of a certificate");
+               "requires proxy_protocol: without it this listener receives no client certificate");
     }
   }
 
@@ -382,10 +383,10 @@ class Loader {
     const bool username = tls.peer_cert_as_username != tls::PeerCertAs::nothing;
     if (tls.verify_peer || (!username && tls.peer_cert_as_clientid == tls::PeerCertAs::nothing)) return;
     const std::string key = fmt::format("listener.{}.{}", listener.kind, listener.name);
-    result_.warnings.push_back(fmt::format(
-        "!!!! {}.peer_cert_as_{}: no client is asked for a certificate, so each calls itself what it "
-        "likes. Set {}.verify = verify_peer, and fail_if_no_peer_cert = true.",
-        key, username ? "username" : "clientid", key));
+    result_.warnings.push_back(
+        fmt::format("!!!! {}.peer_cert_as_{}: client certificates are not requested, so clients can claim "
+                    "any identity. Set {}.verify = verify_peer and fail_if_no_peer_cert = true.",
+                    key, username ? "username" : "clientid", key));
   }
 
   void check_together() {
@@ -393,7 +394,7 @@ class Loader {
     for (const MissingKey& missing : missing_discovery_keys(config)) error_at(missing.key, missing.why);
     if (config.mesh.proto_dist.ends_with("_tls") && config.mesh.ssl_dist_optfile.empty()) {
       error_at("node.ssl_dist_optfile",
-               fmt::format("needed for cluster.proto_dist = {}", config.mesh.proto_dist));
+               fmt::format("required for cluster.proto_dist = {}", config.mesh.proto_dist));
     }
     for (const Listener& listener : config.listeners) check_listener(listener);
     if (config.mesh.dist_listen_min > config.mesh.dist_listen_max) {
@@ -401,7 +402,7 @@ class Loader {
                "node.dist_listen_min is greater than node.dist_listen_max");
     }
     if (!config.mesh.epmd && config.mesh.dist_listen_min == 0) {
-      error_at("node.epmd", "without EPMD the other nodes must know the port: set node.dist_listen_min");
+      error_at("node.epmd", "without EPMD, nodes need a fixed port: set node.dist_listen_min");
     }
     if (config.node.redial_min > config.node.redial_max) {
       error_at(settings_.contains("cluster.redial_max") ? "cluster.redial_max" : "cluster.redial_min",
@@ -414,11 +415,10 @@ class Loader {
     warn_of_default_secret(config.management);
     const std::string& name = config.node.name;
     if (config.mesh.cookie == default_cookie && !is_loopback(name.substr(name.find('@') + 1))) {
-      result_.warnings.push_back(
-          fmt::format("!!!! node.cookie is the default that everybody knows, and {} is not a loopback "
-                      "address: whoever reaches "
-                      "the node can take part in its cluster. Set node.cookie to a secret.",
-                      name));
+      result_.warnings.push_back(fmt::format(
+          "!!!! node.cookie has its publicly known default value and {} is not a loopback address: anyone "
+          "who can reach this node can join its cluster. Set node.cookie to a secret.",
+          name));
     }
   }
 
@@ -429,10 +429,10 @@ class Loader {
         (!open(management.dashboard) && !open(management.api) && !open(management.dashboard_tls) &&
          !open(management.api_tls)))
       return;
-    result_.warnings.push_back(fmt::format(
-        "!!!! management.default_application.secret is the default that everybody knows: {} may use the "
-        "management API from this machine only. Set it to a secret.",
-        management.application_id));
+    result_.warnings.push_back(
+        fmt::format("!!!! management.default_application.secret has its publicly known default value, so {} "
+                    "can use the management API from this host only. Set it to a secret.",
+                    management.application_id));
   }
 
   void read_epmd_port(Environment environment) {

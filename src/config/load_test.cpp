@@ -210,7 +210,7 @@ TEST(Modules, MistakesSayWhatWasExpected) {
        {"f:1: module.rewrite.pub.rule.1 = x/# ^x/(.+$ z: expected a valid regular expression: ",
         "f:2: module.rewrite.sub.rule.1 = x/#: expected a topic filter, a regular expression ",
         "f:3: module.subscription.1.topic = a#: expected a topic filter",
-        "default: module.subscription.2.topic: missing or wrong"})
+        "default: module.subscription.2.topic: missing or invalid"})
     EXPECT_NE(all.find(part), std::string::npos) << part << "\n" << all;
 }
 
@@ -318,9 +318,9 @@ TEST(Listeners, OfWebSocketAndUnixKindHaveTheirOwnKeysToo) {
 TEST(Listeners, CannotKnowACertificateThatNobodyTellsOf) {
   const Loaded loaded = from_file("listener.tcp.a = 1\nlistener.tcp.a.peer_cert_as_clientid = cn\n");
   ASSERT_EQ(loaded.errors.size(), 1u);
-  EXPECT_EQ(
-      loaded.errors[0],
-      "f:2: listener.tcp.a.peer_cert_as_clientid: without proxy_protocol nobody tells of a certificate");
+  EXPECT_EQ(loaded.errors[0],
+            "f:2: listener.tcp.a.peer_cert_as_clientid: requires proxy_protocol: without it this listener "
+            "receives no client certificate");
 }
 
 TEST(Listeners, OptionsOfOneWithoutAddressAreNoticed) {
@@ -353,7 +353,7 @@ TEST(Zones, ExternalIsTheOneOfListenersThatNameNone) {
   EXPECT_EQ(loaded.config.node.broker.session_expiry_interval, 24h);
   EXPECT_EQ(loaded.config.node.broker.inflight_max, 32);
   ASSERT_EQ(loaded.warnings.size(), 1u);
-  EXPECT_NE(loaded.warnings[0].find("zone.internal: no effect, no listener names this zone"),
+  EXPECT_NE(loaded.warnings[0].find("zone.internal: no effect, no listener uses this zone"),
             std::string::npos);
 }
 
@@ -431,8 +431,8 @@ TEST(ForeignKeys, AreWarnedAboutOnce) {
   EXPECT_TRUE(loaded.errors.empty());
   ASSERT_EQ(loaded.warnings.size(), 3u);
   EXPECT_EQ(loaded.warnings[0], "f:2: log.burst_limit: no effect yet");
-  EXPECT_EQ(loaded.warnings[1], "f:1: node.max_ports: no effect, MeshMQ has nothing like it");
-  EXPECT_EQ(loaded.warnings[2], "f:3: node.process_limit: no effect, MeshMQ has nothing like it");
+  EXPECT_EQ(loaded.warnings[1], "f:1: node.max_ports: no effect, does not apply to MeshMQ");
+  EXPECT_EQ(loaded.warnings[2], "f:3: node.process_limit: no effect, does not apply to MeshMQ");
 }
 
 TEST(ForeignKeys, OfAFamilySayWhetherTheyWillComeOrNot) {
@@ -440,7 +440,7 @@ TEST(ForeignKeys, OfAFamilySayWhetherTheyWillComeOrNot) {
   EXPECT_TRUE(loaded.errors.empty());
   ASSERT_EQ(loaded.warnings.size(), 2u);
   EXPECT_EQ(loaded.warnings[0], "f:2: broker.perf.** (1 keys): no effect yet");
-  EXPECT_EQ(loaded.warnings[1], "f:1: rpc.** (1 keys): no effect, MeshMQ has nothing like it");
+  EXPECT_EQ(loaded.warnings[1], "f:1: rpc.** (1 keys): no effect, does not apply to MeshMQ");
 }
 
 TEST(Zones, OfListenersWithAMountpointAreTheirOwn) {
@@ -471,7 +471,7 @@ TEST(ForeignKeys, ThatWouldLeaveADoorOpenAreErrors) {
 TEST(DistributionKeys, TlsNeedsItsFile) {
   EXPECT_EQ(
       from_file("cluster.proto_dist = inet_tls\n").errors,
-      std::vector<std::string>{"default: node.ssl_dist_optfile: needed for cluster.proto_dist = inet_tls"});
+      std::vector<std::string>{"default: node.ssl_dist_optfile: required for cluster.proto_dist = inet_tls"});
   const Loaded loaded =
       from_file("cluster.proto_dist = inet6_tls\nnode.ssl_dist_optfile = etc/ssl_dist.conf\n");
   EXPECT_TRUE(loaded.errors.empty());
@@ -483,8 +483,9 @@ TEST(DistributionKeys, TlsNeedsItsFile) {
 }
 
 TEST(DiscoveryKeys, SeedsAreNeededForStatic) {
-  EXPECT_EQ(from_file("cluster.discovery = static\n").errors,
-            std::vector<std::string>{"default: cluster.static.seeds: needed for cluster.discovery = static"});
+  EXPECT_EQ(
+      from_file("cluster.discovery = static\n").errors,
+      std::vector<std::string>{"default: cluster.static.seeds: required for cluster.discovery = static"});
   const Loaded loaded = from_file("cluster.discovery = static\ncluster.static.seeds = a@h, b@h\n");
   EXPECT_TRUE(loaded.errors.empty());
   EXPECT_EQ(loaded.config.node.discovery.provider, "static");
@@ -533,8 +534,9 @@ TEST(Users, OfTheConfigurationHaveANameAndAPassword) {
             (std::vector<node::ConfiguredUser>{{true, "id:1", "passwd"}, {false, "admin", "public"}}));
   const Loaded half = from_file("auth.user.1.username = admin\nauth.client.2.password = x\n");
   EXPECT_EQ(half.errors,
-            (std::vector<std::string>{"default: auth.client.2.clientid: needed, as the rest of it is there",
-                                      "default: auth.user.1.password: needed, as the rest of it is there"}));
+            (std::vector<std::string>{
+                "default: auth.client.2.clientid: required, because other keys of this entry are set",
+                "default: auth.user.1.password: required, because other keys of this entry are set"}));
   EXPECT_EQ(from_file("auth.user.1.name = admin\n").errors.size(), 1U);
 }
 
@@ -590,7 +592,7 @@ TEST(ShippedFiles, AgreeWithTheSchema) {
 TEST(Load, QuotesArePartOfAValueAndSaidToBe) {
   const Loaded loaded = load({.file = {}, .environment = {}, .arguments = {"dashboard.hosts=\"a\""}});
   ASSERT_EQ(loaded.warnings.size(), 1U);
-  EXPECT_EQ(loaded.warnings[0], "--set: dashboard.hosts: the quotes are part of the value here");
+  EXPECT_EQ(loaded.warnings[0], "--set: dashboard.hosts: the quotes are treated as part of the value");
 }
 
 }  // namespace

@@ -72,7 +72,8 @@ TEST(Management, HttpsHasKeysOfItsOwn) {
 TEST(Management, ADefaultSecretBehindAnOpenDoorIsWarnedAbout) {
   const Loaded open = started_with({"dashboard.listener.http=18083"});
   ASSERT_EQ(open.warnings.size(), 1U);
-  EXPECT_TRUE(open.warnings[0].starts_with("!!!! management.default_application.secret is the default"));
+  EXPECT_TRUE(open.warnings[0].starts_with(
+      "!!!! management.default_application.secret has its publicly known default"));
   EXPECT_TRUE(started_with({"dashboard.listener.http=[::1]:18083"}).warnings.empty());
   EXPECT_EQ(started_with({"dashboard.listener.https=18084"}).warnings.size(), 1U);
   for (const char* key :

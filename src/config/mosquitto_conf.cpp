@@ -294,7 +294,7 @@ class MosquittoReader {
         .line = line, .port = std::string(first_word(line.value)), .host = {}, .unix_path = {}};
     const std::string_view rest = trim(std::string_view(line.value).substr(listener.port.size()));
     (listener.port == "0" ? listener.unix_path : listener.host) = first_word(rest);
-    if (listener.port == "0" && listener.unix_path.empty()) wrong(line, "port 0 needs the path of a socket");
+    if (listener.port == "0" && listener.unix_path.empty()) wrong(line, "port 0 requires a socket path");
     current_ = result_.listeners.size();
     result_.listeners.push_back(std::move(listener));
   }

@@ -23,9 +23,9 @@ Result<RunFile> RunFile::read(const std::string& data_dir) {
   std::ifstream file(path);
   if (!file && errno == EACCES) {
     return fail(Errc::refused,
-                "no right to read " + path + ": ask as root, or as the user that the node runs as");
+                "permission denied reading " + path + ": run as root or as the user that the node runs as");
   }
-  if (!file) return fail(Errc::not_found, "no node runs in " + data_dir + " (no " + path + ")");
+  if (!file) return fail(Errc::not_found, "no node is running in " + data_dir + " (no " + path + ")");
   std::map<std::string, std::string> values;
   // Unlike in a configuration a value may hold anything but a line break: a cookie may have a #.
   for (std::string line; std::getline(file, line);) {
@@ -45,7 +45,7 @@ Result<RunFile> RunFile::read(const std::string& data_dir) {
   const std::int64_t epmd_port = number("epmd_port", 65535);
   const std::int64_t dist_port = number("dist_port", 65535);
   if (result.node.empty() || pid < 0 || epmd_port < 0 || dist_port < 0) {
-    return fail(Errc::malformed, path + " is damaged; the next start of the node writes it anew");
+    return fail(Errc::malformed, path + " is corrupt; the node rewrites it at its next start");
   }
   result.pid = static_cast<long>(pid);
   result.epmd_port = static_cast<std::uint16_t>(epmd_port);

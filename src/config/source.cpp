@@ -79,7 +79,7 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
     const std::string_view value = trim(line.substr(equals + 1));
     if (value.empty()) {
       source.errors.push_back(
-          fmt::format("{}: {} has no value; put a # before the line to have the default", origin, key));
+          fmt::format("{}: {} has no value; comment the line out with # to use the default", origin, key));
       continue;
     }
     source.settings.push_back({std::string(key), std::string(canonical_spelling(key, value)), origin});
@@ -111,7 +111,8 @@ std::vector<std::string> files_of(const std::string& pattern) {
 Result<void> read_into(const std::string& path, std::size_t depth, Source& source) {
   constexpr std::size_t depth_max = 8;
   if (depth > depth_max)
-    return fail(Errc::invalid_argument, fmt::format("{} is included by {} files in a row", path, depth));
+    return fail(Errc::invalid_argument,
+                fmt::format("{} is nested {} includes deep; check for an include loop", path, depth));
   errno = 0;
   std::ifstream file(path, std::ios::binary);
   const std::string bytes = read_all(file);
@@ -122,8 +123,9 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
   const auto text = checked_text(bytes, path, '#');
   if (!text) return tl::unexpected<Error>(text.error());
   if (has_blocks(*text))
-    return fail(Errc::malformed,
-                path + ": this is a file of EMQX 5, whose settings have other names: see docs/migration.md");
+    return fail(
+        Errc::malformed,
+        path + ": this is an EMQX 5 configuration file, which uses different keys: see docs/migration.md");
   const auto include = [&](std::string_view line, const std::string& origin, Source& into) {
     constexpr std::string_view word = "include";
     if (!line.starts_with(word) || line.size() == word.size()) return false;

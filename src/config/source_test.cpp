@@ -96,7 +96,7 @@ TEST_F(IncludeTest, MayHaveBeenSavedByWindows) {
   EXPECT_EQ(source->settings[1].value, "file");
   const std::string latin = file("latin.conf", "# gr\xFC\xDF\nauth.user.1.username = M\xFCller\n");
   EXPECT_EQ(read_file(latin).error().message,
-            latin + ":2: byte 25 is 0xfc, which is not UTF-8: save the file with this encoding");
+            latin + ":2: byte 25 is 0xfc, which is not UTF-8: save the file as UTF-8");
 }
 TEST_F(IncludeTest, SaysWhereItWentWrong) {
   const std::string path = file("m.conf", "include gone.conf\ninclude\n");
@@ -108,7 +108,8 @@ TEST_F(IncludeTest, SaysWhereItWentWrong) {
   EXPECT_EQ(source->errors.back(), path + ":2: expected `key = value`, not 'include'");
   const std::string circle = file("circle.conf", "include circle.conf\n");
   EXPECT_EQ(read_file(circle)->errors,
-            std::vector<std::string>{circle + ":1: " + circle + " is included by 9 files in a row"});
+            std::vector<std::string>{circle + ":1: " + circle +
+                                     " is nested 9 includes deep; check for an include loop"});
 }
 
 TEST(Environment, VariablesWithTwoUnderscoresAreKeys) {

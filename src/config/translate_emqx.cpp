@@ -107,8 +107,8 @@ class EmqxTranslator {
       if (place) {
         file(*place, 0);
       } else if (is_default(plugin) || is_backend) {
-        result_.notes.push_back(
-            fmt::format("{}: cannot read {}, which may say more", path, name.lexically_normal().string()));
+        result_.notes.push_back(fmt::format("{}: cannot read {}, which may contain further settings", path,
+                                            name.lexically_normal().string()));
       }
     }
   }
@@ -119,7 +119,7 @@ class EmqxTranslator {
     const std::string name = without_places(list->second->value);
     if (const auto place = readable(path, name)) return plugins_in(read_(*place).value_or(""));
     std::vector<std::string> plugins(std::begin(plugins_by_default), std::end(plugins_by_default));
-    plugins.push_back(fmt::format("whatever {} names (it cannot be read)", name));
+    plugins.push_back(fmt::format("the plugins listed in {} (which cannot be read)", name));
     return plugins;
   }
 
@@ -184,7 +184,7 @@ class EmqxTranslator {
     const std::filesystem::path name(line.substr(first, line.find_last_not_of(around) - first + 1));
     const std::filesystem::path beside = std::filesystem::path(from).parent_path() / name.filename();
     if (depth == include_depth_max) {
-      result_.errors.push_back(fmt::format("{}: includes {} levels of files", from, depth));
+      result_.errors.push_back(fmt::format("{}: includes are nested {} levels deep", from, depth));
     } else {
       file(name.is_absolute() ? name.string() : beside.string(), depth + 1);
     }
@@ -193,7 +193,7 @@ class EmqxTranslator {
 
   void write(const std::string& path, EmqxSettings found) {
     result_.dangers = std::move(found.shut);
-    result_.text = fmt::format("## Translated from {}, of EMQ X 4.3.\n", path);
+    result_.text = fmt::format("## Translated from {} (EMQ X 4.3).\n", path);
     for (const std::string& danger : result_.dangers) result_.text += fmt::format("## !!!! {}\n", danger);
     const auto is_dashboard = [](const Setting& setting) { return setting.key == "dashboard.listener.http"; };
     if (std::none_of(found.taken.begin(), found.taken.end(), is_dashboard)) result_.text += no_dashboard;
@@ -210,8 +210,8 @@ class EmqxTranslator {
     for (const Setting& implied : implied_backend_settings(found.taken)) {
       line(implied.key, implied.value);
       result_.notes.push_back(
-          fmt::format("{}: {} = {} is the default there; remove the line to have it verified", path,
-                      implied.key, implied.value));
+          fmt::format("{}: {} = {} is EMQ X's default; remove the line to verify the server's certificate",
+                      path, implied.key, implied.value));
     }
     for (const LeftOut& one : found.left_out) {
       result_.notes.push_back(fmt::format("{}: {} = {} {}", one.setting.origin, one.setting.key,
@@ -228,10 +228,8 @@ class EmqxTranslator {
     return {.text = "allow_anonymous = false\n",
             .dangers = {},
             .notes = {},
-            .errors = {
-                path +
-                ": this is a file of EMQX 5, and only those of EMQ X 4 can be translated: docs/migration.md "
-                "says what else comes along"}};
+            .errors = {path + ": this is an EMQX 5 configuration file; only EMQ X 4 files can be translated: "
+                              "see docs/migration.md"}};
   }
 
   const ReadText& read_;

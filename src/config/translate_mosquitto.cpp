@@ -34,19 +34,19 @@ struct Remark {
 
 /// Left out, though somebody may miss it.
 constexpr Remark remarks[] = {
-    {"mount_point", "topics that begin with $SYS stay closed to clients"},
-    {"http_dir", "the broker serves no files"},
-    {"max_keepalive", "zone.*.server_keepalive sets one for everybody"},
-    {"memory_limit", "limits are those of queues and connections (docs/configuration.md)"},
-    {"max_inflight_bytes", "zone.*.max_inflight counts messages"},
-    {"max_queued_bytes", "zone.*.max_mqueue_len counts messages"},
-    {"accept_protocol_versions", "clients of all versions come in"},
-    {"global_max_clients", "listener.*.*.max_connections and node.memory_mark bound what clients take"},
-    {"global_max_connections", "listener.*.*.max_connections bounds each listener"},
-    {"listener_auto_id_prefix", "names that the broker gives begin with meshmq-"},
-    {"auto_id_prefix", "names that the broker gives begin with meshmq-"},
+    {"mount_point", "topics that begin with $SYS remain inaccessible to clients"},
+    {"http_dir", "MeshMQ does not serve static files"},
+    {"max_keepalive", "use zone.*.server_keepalive to set one keepalive for all clients"},
+    {"memory_limit", "use the limits on queues and connections instead (docs/configuration.md)"},
+    {"max_inflight_bytes", "zone.*.max_inflight limits the number of messages instead"},
+    {"max_queued_bytes", "zone.*.max_mqueue_len limits the number of messages instead"},
+    {"accept_protocol_versions", "all protocol versions are accepted"},
+    {"global_max_clients", "use listener.*.*.max_connections and node.memory_mark instead"},
+    {"global_max_connections", "use listener.*.*.max_connections, which limits each listener"},
+    {"listener_auto_id_prefix", "assigned client IDs always begin with meshmq-"},
+    {"auto_id_prefix", "assigned client IDs always begin with meshmq-"},
     {"persistence_location",
-     "`meshmq_ctl data import` takes the retained messages of its mosquitto.db over (docs/migration.md)"},
+     "`meshmq_ctl data import` imports the retained messages from mosquitto.db (docs/migration.md)"},
 };
 
 struct MosquittoLog {
@@ -82,12 +82,14 @@ class MosquittoTranslator {
       : conf_(std::move(conf)), machine_(machine) {}
 
   Translation run(const std::string& path) {
-    result_.text = fmt::format("## Translated from {}, of mosquitto.\n{}\n", path, no_dashboard);
+    result_.text = fmt::format("## Translated from {} (mosquitto).\n{}\n", path, no_dashboard);
     result_.errors = std::move(conf_.errors);
     // Nobody knows what such a line would have kept out.
     is_misread_ = !result_.errors.empty() || !conf_.unknown.empty();
     if (is_misread_)
-      result_.text += "## Everything is shut (access.0): some lines could not be read, see the terminal.\n\n";
+      result_.text +=
+          "## All listeners deny access (access.0) because some lines could not be translated; see the "
+          "messages on stderr.\n\n";
     if (conf_.listeners.empty()) stay_local(path);
     rules_ = first_file("acl_file");
     users_ = first_file("password_file");
@@ -115,7 +117,7 @@ class MosquittoTranslator {
     const MosquittoLine* anonymous = conf_.options.find("allow_anonymous");
     if (anonymous == nullptr) conf_.options.set({path, "allow_anonymous", "true"});
     if (anonymous != nullptr && anonymous->value == "false")
-      note(*anonymous, "there it counts only if there is a `listener`; here it counts");
+      note(*anonymous, "mosquitto applies it only if there is a `listener`; MeshMQ always applies it");
     conf_.listeners.push_back(std::move(local));
   }
 
@@ -138,7 +140,7 @@ class MosquittoTranslator {
                             listener.unix_path.empty() ? "deny all" : "0000");
     if (!listener.host.empty() && listener.options.value("protocol") == "websockets")
       note(listener.line,
-           "mosquitto 2.0 serves WebSocket at all addresses nevertheless; here this one counts");
+           "mosquitto 2.0 serves WebSocket on all addresses regardless; MeshMQ binds only this one");
     const std::string zone = zone_of(listener);
     for (const std::string& where : addresses_of(listener)) {
       const std::string key = fmt::format("listener.{}.{}", kind_of(listener), next_name());
@@ -204,16 +206,17 @@ class MosquittoTranslator {
       settings.emplace_back("use_username_as_clientid", "true");
       if (anonymous && !certified) {
         danger(*own.find("use_username_as_clientid"),
-               "whoever has no user name would come in with any client id: allow_anonymous is false");
+               "a client without a username could use any client ID, so allow_anonymous is set to false");
         anonymous = false;
       }
     }
     if (anonymous && !certified && users)
-      note(*access.find("allow_anonymous"), "a client with a user name that nobody has is a guest, too");
+      note(*access.find("allow_anonymous"), "a client with an unknown username is also treated as anonymous");
     // Until the users are here anybody could call himself one of them.
     if (anonymous && !certified && users && rules) {
       danger(*access.find("allow_anonymous"),
-             "guests come in when the users are here: after `meshmq_ctl data import` set it to true");
+             "anonymous access is disabled until the users are imported: set it to true after `meshmq_ctl "
+             "data import`");
       anonymous = false;
     }
     settings.emplace_back("allow_anonymous", anonymous || certified ? "true" : "false");
@@ -225,28 +228,28 @@ class MosquittoTranslator {
     const MosquittoOptions& access = access_of(listener);
     const MosquittoOptions& own = listener.options;
     const auto shut = [&](const MosquittoLine& line, std::string_view why) {
-      danger(line,
-             fmt::format("`{} {}` is shut (access.0): {}", listener.line.word, listener.line.value, why));
+      danger(line, fmt::format("`{} {}` denies all clients (access.0): {}", listener.line.word,
+                               listener.line.value, why));
       return std::string(why);
     };
     if (const MosquittoLine* plugin = plugin_of(listener))
-      return shut(*plugin, "it decided who comes in and does what, and has no counterpart");
+      return shut(*plugin, "the plugin controlled authentication or authorization and is not supported");
     if (own.value("protocol") == "http_api")
-      return shut(*own.find("protocol"), "it served an API; that of a node is at dashboard.listener.http");
+      return shut(*own.find("protocol"), "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
     if (const MosquittoLine* device = own.find("bind_interface"))
-      return shut(*device, "name an address of that interface instead");
+      return shut(*device, "specify an address of that interface instead");
     if (has_psk(own) && access.find("psk_file") == nullptr)
-      return shut(*own.find("psk_hint"), "there is no psk_file");
+      return shut(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {
-      if (rules->value != rules_) return shut(*rules, "all listeners have the same rules here");
+      if (rules->value != rules_) return shut(*rules, "MeshMQ uses one ACL file for all listeners");
       if (own.find("mount_point") != nullptr)
-        return shut(*rules, "rules speak of topics without mount_point here");
+        return shut(*rules, "MeshMQ matches ACL rules against topics without the mount_point");
     }
     const MosquittoLine* users = access.find("password_file");
     if (users != nullptr && users->value != users_)
-      return shut(*users, "all listeners have the same users here");
+      return shut(*users, "MeshMQ uses one user database for all listeners");
     const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own);
-    return nobody && !users_.empty() ? std::optional<std::string>("there nobody comes in either")
+    return nobody && !users_.empty() ? std::optional<std::string>("mosquitto refuses all clients on it too")
                                      : std::nullopt;
   }
 
@@ -291,7 +294,7 @@ class MosquittoTranslator {
     if (const auto payload = mosquitto_number(all.value("message_size_limit")); payload && *payload > 0) {
       largest = std::min(largest, *payload + payload_margin);
       note(*all.find("message_size_limit"),
-           "a client that sends more is closed; there only its message is dropped");
+           "MeshMQ disconnects a client that exceeds the limit; mosquitto only drops the message");
     }
     set("mqtt.max_packet_size", fmt::to_string(std::min(largest, packet_bytes_max)));
     set("retainer.max_payload_size", fmt::to_string(std::min(largest, packet_bytes_max)));
@@ -321,7 +324,8 @@ class MosquittoTranslator {
       if (word == "syslog") other = "syslog";
       if (word == "none") other = "off";
       if (word == "topic")
-        note(line, "the log is no topic here; `meshmq_ctl trace start` records what a client does");
+        note(line,
+             "MeshMQ does not log to topics; use `meshmq_ctl trace start` to record a client's activity");
     }
     // In node.data_dir, not in mosquitto's own file: both may run at a time.
     const std::string to = file && console ? "both" : file ? "file" : console ? "console" : other;
@@ -332,8 +336,8 @@ class MosquittoTranslator {
   void note_rest() {
     for (const MosquittoLine& line : conf_.bridges) {
       danger(line,
-             "bridges have no counterpart: brokers of ours become one by `meshmq_ctl cluster join`; another "
-             "broker can connect to this one as a client");
+             "bridges are not supported: cluster MeshMQ nodes with `meshmq_ctl cluster join`, or let the "
+             "other broker connect to this one as a client");
     }
     std::vector<const MosquittoOptions*> all = {&conf_.options};
     for (const MosquittoListener& listener : conf_.listeners) all.push_back(&listener.options);
@@ -343,21 +347,23 @@ class MosquittoTranslator {
       }
       if (const auto* line = options->find("allow_zero_length_clientid");
           line != nullptr && line->value == "false")
-        note(*line, "clients without an id get one");
+        note(*line, "clients without a client ID are assigned one");
       if (const auto* path = options->find("capath"); path != nullptr && options->find("cafile") != nullptr)
-        note(*path, "cacertfile is one file or folder: that of cafile counts");
+        note(*path, "cacertfile takes one file or directory: cafile is used");
       for (const char* word : {"tls_engine", "tls_keyform"}) {
         if (const auto* line = options->find(word); line != nullptr && line->value != "pem")
           note(*line, "keys are read from files: listener.ssl.*.keyfile");
       }
       if (const auto* line = options->find("password_file"))
-        note(*line,
-             fmt::format("`meshmq_ctl data import {}` brings its users when the node runs", line->value));
+        note(*line, fmt::format("run `meshmq_ctl data import {}` on the running node to import its users",
+                                line->value));
       if (const auto* line = options->find("acl_file"))
-        note(*line, "a subscription to more than may be read is refused; there it brings what may be read");
+        note(*line,
+             "MeshMQ rejects a subscription that is broader than the ACL allows; mosquitto accepts it and "
+             "filters the messages");
     }
     for (const MosquittoLine& line : conf_.unknown)
-      danger(line, "is no option of mosquitto that MeshMQ knows; everything is shut until the line is gone");
+      danger(line, "is not a known mosquitto option; all listeners deny access until the line is removed");
   }
 
   // ---------------------------------------------------------------- output

@@ -113,9 +113,8 @@ TEST_F(MosquittoTest, ListenersWithSettingsOfTheirOwnHaveZones) {
   EXPECT_EQ(translate(text).dangers, Lines()) << "all as it was there";
   const Translation two = translate(
       "per_listener_settings true\nlistener 1883\npassword_file /p\nlistener 1884\npassword_file /q\n");
-  EXPECT_EQ(two.dangers,
-            Lines({"m.conf:5: password_file /q: `listener 1884` is shut (access.0): all listeners have "
-                   "the same users here"}));
+  EXPECT_EQ(two.dangers, Lines({"m.conf:5: password_file /q: `listener 1884` denies all clients (access.0): "
+                                "MeshMQ uses one user database for all listeners"}));
   const auto one = settings("listener 1883\nallow_anonymous false\nlistener 1884\nallow_anonymous true\n");
   EXPECT_EQ(one.at("allow_anonymous"), "true") << "without per_listener_settings the last holds for all";
   EXPECT_EQ(one.at("listener.tcp.external2.zone"), "external");
@@ -139,8 +138,9 @@ TEST_F(MosquittoTest, PreSharedKeysAreNoPlainTcp) {
   const auto got = settings("psk_file /keys\nlistener 8883\npsk_hint hint\nallow_anonymous true\n");
   EXPECT_EQ(got.at("listener.ssl.external"), "8883");
   EXPECT_EQ(got.at("listener.ssl.external.psk_file"), "/keys");
-  EXPECT_EQ(translate("listener 8883\npsk_hint hint\n").dangers,
-            Lines({"m.conf:2: psk_hint hint: `listener 8883` is shut (access.0): there is no psk_file"}));
+  EXPECT_EQ(
+      translate("listener 8883\npsk_hint hint\n").dangers,
+      Lines({"m.conf:2: psk_hint hint: `listener 8883` denies all clients (access.0): psk_file is not set"}));
 }
 
 TEST_F(MosquittoTest, AddressesSocketsAndWebSockets) {
@@ -178,7 +178,8 @@ TEST_F(MosquittoTest, WhatDecidesThereAndIsNotHereShuts) {
   const Translation plugin =
       translate("listener 1883\nallow_anonymous true\npassword_file /p\nplugin /lib/dynsec.so\n");
   ASSERT_EQ(plugin.dangers.size(), 1U);
-  EXPECT_TRUE(plugin.dangers[0].starts_with("m.conf:4: plugin /lib/dynsec.so: `listener 1883` is shut"));
+  EXPECT_TRUE(
+      plugin.dangers[0].starts_with("m.conf:4: plugin /lib/dynsec.so: `listener 1883` denies all clients"));
   EXPECT_NE(plugin.text.find("listener.tcp.external.access.0 = deny all\n"), std::string::npos);
   EXPECT_EQ(translate("listener 1883\nclientid_prefixes a-\nallow_anonymous 1\n").dangers.size(), 1U);
   const Translation device = translate("listener 1883\nbind_interface eth1\n");
@@ -197,8 +198,9 @@ TEST_F(MosquittoTest, GuestsWaitForTheUsers) {
   EXPECT_EQ(open.dangers, Lines()) << "whoever comes in may do everything";
   EXPECT_EQ(
       open.notes,
-      Lines({"m.conf:2: allow_anonymous true: a client with a user name that nobody has is a guest, too",
-             "m.conf:3: password_file /p: `meshmq_ctl data import /p` brings its users when the node runs"}));
+      Lines({"m.conf:2: allow_anonymous true: a client with an unknown username is also treated as anonymous",
+             "m.conf:3: password_file /p: run `meshmq_ctl data import /p` on the running node to import its "
+             "users"}));
   EXPECT_NE(open.text.find("\nallow_anonymous = true\n"), std::string::npos);
   const Translation ruled = translate(text + "acl_file /a\n");
   EXPECT_EQ(ruled.dangers.size(), 1U);
@@ -208,9 +210,8 @@ TEST_F(MosquittoTest, GuestsWaitForTheUsers) {
 TEST_F(MosquittoTest, WhatItDoesNotKnowIsNamed) {
   const Translation got = translate("lisener 1883\nmax_queued_messages\nhttp_dir /srv\n");
   EXPECT_EQ(got.errors, Lines({"m.conf:2: max_queued_messages: has no value"}));
-  EXPECT_EQ(got.dangers,
-            Lines({"m.conf:1: lisener 1883: is no option of mosquitto that MeshMQ knows; everything "
-                   "is shut until the line is gone"}));
+  EXPECT_EQ(got.dangers, Lines({"m.conf:1: lisener 1883: is not a known mosquitto option; all listeners deny "
+                                "access until the line is removed"}));
 }
 
 TEST_F(MosquittoTest, WhatCannotBeReadShutsAll) {

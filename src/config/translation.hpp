@@ -21,8 +21,8 @@ struct Translation {
 
 /// For a configuration that opened none: a node has one by default.
 inline constexpr std::string_view no_dashboard =
-    "## Without the # this line opens the dashboard and the API, to this machine.\n"
-    "#dashboard.listener.http = 127.0.0.1:18083\n";
+    "## Uncomment the next line to enable the dashboard and the API on localhost.\n#dashboard.listener.http "
+    "= 127.0.0.1:18083\n";
 
 /// How files are read: that of the configuration, and those it includes.
 using ReadText = std::function<Result<std::string>(const std::string& path)>;

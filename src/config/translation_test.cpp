@@ -69,18 +69,16 @@ TEST_F(TranslationTest, WhatEmqxHasAloneIsNamed) {
       "cluster.autoclean = soon\n"
       "cluster.autocleen = 5m\n");
   EXPECT_EQ(got.text, silence);
-  EXPECT_EQ(
-      got.dangers,
-      Lines({"etc/emqx.conf:4: node.dist_use_interface = 10.0.0.1 has no counterpart, and what it shuts "
-             "out would be let in: shut it out otherwise, for instance by a firewall"}));
+  EXPECT_EQ(got.dangers,
+            Lines({"etc/emqx.conf:4: node.dist_use_interface = 10.0.0.1 is not supported, so the clients "
+                   "that it blocks would be accepted: block them by other means, such as a firewall"}));
   ASSERT_EQ(got.notes.size(), 4U);
-  EXPECT_EQ(
-      got.notes[0],
-      "etc/emqx.conf:2: bridge.mqtt.aws.password = *** belongs to the plugin emqx_bridge_mqtt, which has no "
-      "counterpart");
-  EXPECT_TRUE(got.notes[1].starts_with("etc/emqx.conf:5: cluster.autoclean = soon is left out: expected "));
-  EXPECT_EQ(got.notes[2], "etc/emqx.conf:6: cluster.autocleen = 5m is no key of EMQ X 4.3 that MeshMQ knows");
-  EXPECT_EQ(got.notes[3], "etc/emqx.conf:1: node.process_limit = 2048000 means nothing here")
+  EXPECT_EQ(got.notes[0],
+            "etc/emqx.conf:2: bridge.mqtt.aws.password = *** belongs to the plugin emqx_bridge_mqtt, which "
+            "is not supported");
+  EXPECT_TRUE(got.notes[1].starts_with("etc/emqx.conf:5: cluster.autoclean = soon is omitted: expected "));
+  EXPECT_EQ(got.notes[2], "etc/emqx.conf:6: cluster.autocleen = 5m is not a known EMQ X 4.3 key");
+  EXPECT_EQ(got.notes[3], "etc/emqx.conf:1: node.process_limit = 2048000 does not apply to MeshMQ")
       << "what is harmless comes last";
 }
 
@@ -107,13 +105,14 @@ TEST_F(TranslationTest, FilesOfPluginsCountIfTheseAreLoaded) {
   ASSERT_EQ(got.notes.size(), 3U);
   EXPECT_EQ(got.notes[0],
             "etc/plugins/emqx_web_hook.conf:1: web.hook.url = http://h belongs to the plugin emqx_web_hook, "
-            "which has no counterpart");
+            "which is not supported");
   EXPECT_EQ(got.errors, Lines());
   EXPECT_EQ(got.dangers, Lines());
   const auto by_default = emqx(conf);
   EXPECT_EQ(by_default.text, "dashboard.listener.http = 18080\nretainer.max_payload_size = 2MB\n" + silence);
-  EXPECT_EQ(by_default.notes[0],
-            "etc/emqx.conf: cannot read etc/plugins/emqx_management.conf, which may say more");
+  EXPECT_EQ(
+      by_default.notes[0],
+      "etc/emqx.conf: cannot read etc/plugins/emqx_management.conf, which may contain further settings");
 }
 
 TEST_F(TranslationTest, PluginsThatDecidedInEmqxLeaveTheDoorShut) {

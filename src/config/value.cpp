@@ -344,7 +344,8 @@ std::string describe_type(Type type, Range range, std::string_view words) {
     case Type::address:
       return "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883";
     case Type::node_name:
-      return "name@host; letters, digits, _ and - before the @, an address or host name behind it";
+      return "name@host, with letters, digits, _ and - in the name, and an IP address or host name as the "
+             "host";
     case Type::mode:
       return "permissions in octal digits, such as 0660";
     case Type::access_rule:
@@ -354,13 +355,13 @@ std::string describe_type(Type type, Range range, std::string_view words) {
     case Type::rewrite_rule:
       return "a topic filter, a regular expression and a target, such as x/# ^x/(.+)$ z/$1";
     case Type::topic_filter:
-      return "a topic filter, perhaps shared";
+      return "a topic filter, optionally shared";
     case Type::rate:
       return "an amount above 0 and a duration, such as 100,10s or 100KB,10s";
     case Type::flapping:
       return "a count and two durations, such as 30, 1m, 5m";
     case Type::mountpoint:
-      return "the beginning of a topic, without wildcards, such as devices/%c/";
+      return "a topic prefix without wildcards, such as devices/%c/";
   }
   return "";
 }

@@ -77,7 +77,7 @@ Result<void> BrokerSocket::exchange(std::string& out, std::string& in, Duration 
     const int got = BIO_read(bio_.get(), in.data() + before, static_cast<int>(read_bytes));
     in.resize(before + static_cast<std::size_t>(std::max(got, 0)));
     if (got > 0) return {};
-    if (!BIO_should_retry(bio_.get())) return fail(Errc::unreachable, "the broker has closed the connection");
+    if (!BIO_should_retry(bio_.get())) return fail(Errc::unreachable, "the broker closed the connection");
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now()).count();
     if (left <= 0) return {};
     int descriptor = -1;

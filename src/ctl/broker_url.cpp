@@ -29,9 +29,9 @@ Result<BrokerUrl> parse_broker_url(std::string_view text) {
   // `#` and `?` belong to the filter or the password.
   const auto parts = url::parse(text, "#?");
   if (!parts)
-    return fail(
-        Errc::invalid_argument,
-        "expected mqtt://USER:PASSWORD@HOST:PORT/FILTER; a / @ or : in a name or password is %2F %40 %3A");
+    return fail(Errc::invalid_argument,
+                "expected mqtt://USER:PASSWORD@HOST:PORT/FILTER; write / @ : in a username or password as "
+                "%2F %40 %3A");
   BrokerUrl broker{
       .tls = parts->scheme == "mqtts", .user = parts->user, .password = parts->password, .host = parts->host};
   broker.port = parts->port.value_or(broker.tls ? 8883 : 1883);

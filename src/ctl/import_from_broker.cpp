@@ -32,7 +32,7 @@ struct Import {
 };
 
 int complain(const std::string& line, int status) {
-  fmt::print(stderr, "The emqx data import failed: {}\n", line);
+  fmt::print(stderr, "The data import failed: {}\n", line);
   return status;
 }
 
@@ -43,7 +43,7 @@ std::string ask_password(const std::string& user) {
   if (typed) {
     termios silent = before;
     silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-    fmt::print(stderr, "Password of {}: ", user);
+    fmt::print(stderr, "Password for {}: ", user);
     ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
   }
   std::string password;
@@ -105,12 +105,13 @@ void print(const Import& import, const Fetched& fetched, const std::string& from
                            .text());
     return;
   }
-  fmt::print("{} retained messages have been taken over from {}\n", import.kept, from);
-  if (!import.left_out.empty()) fmt::print("Left out ({}):\n", import.left_out.size());
+  fmt::print("{} retained messages imported from {}\n", import.kept, from);
+  if (!import.left_out.empty()) fmt::print("Skipped ({}):\n", import.left_out.size());
   for (const std::string& line : import.left_out) fmt::print("{}\n", line);
   if (fetched.system != 0)
-    fmt::print("{} topics that begin with $ were not asked for; a filter that begins with it does\n",
-               fetched.system);
+    fmt::print(
+        "{} topics that begin with $ were not requested; use a filter that begins with $ to import them\n",
+        fetched.system);
 }
 
 }  // namespace

@@ -79,8 +79,8 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
   request.file = arguments.config_file.empty() ? config::installed_file() : arguments.config_file;
   if (arguments.config_file.empty() && request.file && ::access(request.file->c_str(), R_OK) != 0) {
     if (arguments.node.empty() || arguments.cookie.empty()) {
-      complain(
-          fmt::format("no right to read {}: ask as root, or say --node NAME --cookie COOKIE", *request.file));
+      complain(fmt::format("permission denied reading {}: run as root, or pass --node NAME --cookie COOKIE",
+                           *request.file));
       return ExitStatus{unreachable};
     }
     request.file.reset();
@@ -102,14 +102,15 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
 }  // namespace
 
 std::variant<CtlRequest, ExitStatus> parse_request(int argc, const char* const* argv) {
-  CLI::App app("Operators' commands to a running MeshMQ node; `meshmq_ctl help` lists them", "meshmq_ctl");
+  CLI::App app("Administer a running MeshMQ node. `meshmq_ctl help [COMMAND]` describes the commands",
+               "meshmq_ctl");
   Arguments arguments;
   app.add_option("--config", arguments.config_file,
-                 "Configuration file of the node, if it is not that of the package");
-  app.add_option("--node", arguments.node, "Name of the node, name@host");
-  app.add_option("--cookie", arguments.cookie, "Its cookie");
-  app.add_option("--data-dir", arguments.data_dir, "The node that runs in this directory");
-  app.add_flag("--json", arguments.json, "Answer for machines");
+                 "Configuration file of the node (default: that of the installed package)");
+  app.add_option("--node", arguments.node, "Name of the node, as name@host");
+  app.add_option("--cookie", arguments.cookie, "Cookie of the node");
+  app.add_option("--data-dir", arguments.data_dir, "Connect to the node that runs in this data directory");
+  app.add_flag("--json", arguments.json, "Print JSON");
   // Words may look like options: a client id may begin with a dash.
   app.prefix_command();
   try {

@@ -47,9 +47,9 @@ class Fetching {
       if (looked.error().code == Errc::refused && !reader_->refused().empty())
         return tl::unexpected<Error>(looked.error());
       keep_seen();
-      fetched_.missed.push_back(
-          fmt::format("{} after {} messages: others may be missing; ask for them in parts, such as .../a/%23",
-                      looked.error().message, fetched_.messages.size()));
+      fetched_.missed.push_back(fmt::format(
+          "{} after {} messages: some may be missing; import them in parts with a filter such as .../a/%23",
+          looked.error().message, fetched_.messages.size()));
       return std::move(fetched_);
     }
     reader_->say_goodbye();
@@ -73,7 +73,7 @@ class Fetching {
     reader_.emplace(url_, fmt::format("meshmq-import-{}", ::getpid()), version);
     const auto deadline = Clock::now() + broker_wait;
     while (!reader_->connected()) {
-      if (Clock::now() > deadline) return fail(Errc::timed_out, "the broker does not answer");
+      if (Clock::now() > deadline) return fail(Errc::timed_out, "the broker is not responding");
       if (auto went = exchange(); !went) return went;
     }
     return {};
@@ -96,7 +96,7 @@ class Fetching {
     std::size_t topics = 0;
     while (expected == 0 || topics < expected || !reader_->answered()) {
       if (silent >= silence && asked && reader_->answered() && reader_->pinged()) return {};
-      if (silent > broker_wait) return fail(Errc::timed_out, "the broker does not answer");
+      if (silent > broker_wait) return fail(Errc::timed_out, "the broker is not responding");
       const auto before = Clock::now();
       if (auto went = exchange(); !went) return went;
       const bool new_ones = reader_->seen().size() != topics;
@@ -112,7 +112,8 @@ class Fetching {
   Result<void> look_at_all() {
     if (auto looked = look({url_.filter}, mqtt::QoS::exactly_once, 0, quiet); !looked) return looked;
     if (!reader_->refused().empty())
-      return fail(Errc::refused, fmt::format("the broker lets this user not subscribe to {}", url_.filter));
+      return fail(Errc::refused,
+                  fmt::format("the broker denied this user's subscription to {}", url_.filter));
     keep_seen();
     if (auto looked = look({url_.filter}, mqtt::QoS::at_most_once, 0, quiet); !looked) return looked;
     if (auto looked = by_name(missing_or_changed()); !looked) return looked;
@@ -158,10 +159,10 @@ class Fetching {
     while (more && *more && Clock::now() < deadline) more = has_more();
     if (!more) return tl::unexpected<Error>(more.error());
     if (*more)
-      fetched_.missed.push_back(
-          fmt::format("the broker says that it has {} more: it drops what its queue does not hold; raise "
-                      "max_queued_messages there, or ask in parts, such as .../a/%23",
-                      *more));
+      fetched_.missed.push_back(fmt::format(
+          "the broker reports {} more retained messages than it sent, because its queue overflowed; raise "
+          "its max_queued_messages, or import in parts with a filter such as .../a/%23",
+          *more));
     return {};
   }
 

@@ -33,7 +33,7 @@ Result<void> RetainedReader::take(std::string_view bytes, WallMillis now) {
     const mqtt::DecodeResult result = decoder_.decode(rest, options);
     if (result.status == mqtt::DecodeStatus::need_more) break;
     if (result.status == mqtt::DecodeStatus::error)
-      return fail(Errc::malformed, fmt::format("the broker's answer cannot be understood: {}", result.text));
+      return fail(Errc::malformed, fmt::format("malformed packet from the broker: {}", result.text));
     if (auto handled = handle(decoder_.packet(), now); !handled) {
       input_.clear();
       return handled;
@@ -53,8 +53,7 @@ Result<void> RetainedReader::handle(const mqtt::Packet& packet, WallMillis now) 
     acknowledge(mqtt::PacketType::pubcomp, ack->packet_id);
   if (std::holds_alternative<mqtt::Pingresp>(packet) && pings_ > 0) --pings_;
   if (const auto* disconnect = std::get_if<mqtt::Disconnect>(&packet))
-    return fail(Errc::refused,
-                fmt::format("the broker ends the connection: {}", to_string(disconnect->reason)));
+    return fail(Errc::refused, fmt::format("the broker disconnected: {}", to_string(disconnect->reason)));
   return {};
 }
 
@@ -62,7 +61,7 @@ Result<void> RetainedReader::handle(const mqtt::Connack& packet) {
   connected_ = packet.reason == mqtt::ReasonCode::success;
   older_ = packet.reason == mqtt::ReasonCode::unsupported_protocol_version;
   if (connected_) return {};
-  return fail(Errc::refused, fmt::format("the broker refuses the connection: {}", to_string(packet.reason)));
+  return fail(Errc::refused, fmt::format("the broker refused the connection: {}", to_string(packet.reason)));
 }
 
 void RetainedReader::handle(const mqtt::Publish& packet, WallMillis now) {

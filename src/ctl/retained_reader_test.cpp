@@ -86,7 +86,7 @@ TEST_P(RetainedReaderTest, TakesWhatIsRetainedAndNothingElse) {
 TEST_P(RetainedReaderTest, ARefusalIsSaid) {
   const auto refused = say(mqtt::Connack{.reason = mqtt::ReasonCode::bad_user_name_or_password});
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().message.find("refuses"), std::string::npos) << refused.error().message;
+  EXPECT_NE(refused.error().message.find("refused"), std::string::npos) << refused.error().message;
   EXPECT_FALSE(reader.is_older());
   EXPECT_FALSE(say(mqtt::Connack{.reason = mqtt::ReasonCode::unsupported_protocol_version}));
   EXPECT_TRUE(reader.is_older());

@@ -21,7 +21,7 @@ Result<std::unique_ptr<Provider>> make_dns_provider(boost::asio::io_context& io,
   const cluster::DnsOptions& dns = options.sources.dns;
   if (dns.name.empty()) return fail(Errc::invalid_argument, "cluster.dns.name is not set");
   const DnsType type = dns.type == "srv" ? DnsType::srv : dns.type == "aaaa" ? DnsType::aaaa : DnsType::a;
-  if (ares_library_init(ARES_LIB_INIT_ALL) != ARES_SUCCESS) return fail(Errc::io, "c-ares does not start");
+  if (ares_library_init(ARES_LIB_INIT_ALL) != ARES_SUCCESS) return fail(Errc::io, "cannot initialize c-ares");
   return std::make_unique<Dns>(io, dns, type, std::move(on_answer));
 }
 

@@ -82,7 +82,7 @@ std::string host_of(Reply& reply, DnsType type, std::size_t size) {
 
 Result<cluster::Discovered> read_dns_reply(std::string_view reply, DnsType type, std::string_view app) {
   Reply r(reply);
-  if (!r.has(header_size)) return fail(Errc::malformed, "the DNS server's answer is cut short");
+  if (!r.has(header_size)) return fail(Errc::malformed, "the DNS response is truncated");
   r.skip_to(4);
   const std::uint16_t questions = r.u16();
   const std::uint16_t answers = r.u16();
@@ -108,7 +108,7 @@ Result<cluster::Discovered> read_dns_reply(std::string_view reply, DnsType type,
     }
     r.skip_to(end);
   }
-  if (!r.ok()) return fail(Errc::malformed, "the DNS server's answer is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "the DNS response is truncated");
   std::sort(found.nodes.begin(), found.nodes.end());
   found.nodes.erase(std::unique(found.nodes.begin(), found.nodes.end()), found.nodes.end());
   found.valid = std::chrono::seconds(std::max(ttl, ttl_min));

@@ -56,7 +56,8 @@ Result<std::unique_ptr<Provider>> Etcd::make(boost::asio::io_context& io, const 
     if (!url) return fail(url.error().code, "cluster.etcd.server: " + url.error().message);
     servers.push_back(std::move(*url));
   }
-  if (servers.empty()) return fail(Errc::invalid_argument, "cluster.etcd.server names no server");
+  if (servers.empty())
+    return fail(Errc::invalid_argument, "cluster.etcd.server is empty; expected one or more URLs");
   auto etcd = std::make_shared<Etcd>(io, options, std::move(servers), std::move(on_answer));
   if (auto read = etcd->client_.read_certificates(); !read)
     return tl::unexpected<Error>(std::move(read.error()));

@@ -56,7 +56,7 @@ class V2 final : public EtcdApi {
                    if (!fine(answer)) return;
                    error_code error;
                    const json::value value = json::parse(answer.body, error);
-                   if (error) return caller_.refused(answer, "its list is no JSON");
+                   if (error) return caller_.refused(answer, "the key list is not valid JSON");
                    next(names_in(value));
                  });
   }

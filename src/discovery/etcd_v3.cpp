@@ -84,7 +84,7 @@ class V3 final : public EtcdApi {
          [this, next = std::move(next)](const http::Response& answer) {
            error_code error;
            const json::value value = json::parse(answer.body, error);
-           if (error) return caller_.refused(answer, "its list is no JSON");
+           if (error) return caller_.refused(answer, "the key list is not valid JSON");
            std::vector<std::string> nodes;
            const json::value* found = value.find_pointer("/kvs", error);
            if (found == nullptr || !found->is_array()) return next(std::move(nodes));

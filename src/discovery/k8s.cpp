@@ -58,7 +58,8 @@ Result<std::unique_ptr<Provider>> make_k8s_provider(asio::io_context& io, const 
     if (!url) return fail(url.error().code, "cluster.k8s.apiserver: " + url.error().message);
     servers.push_back(std::move(*url));
   }
-  if (servers.empty()) return fail(Errc::invalid_argument, "cluster.k8s.apiserver names no server");
+  if (servers.empty())
+    return fail(Errc::invalid_argument, "cluster.k8s.apiserver is empty; expected one or more URLs");
   return std::make_unique<K8sHandle>(
       std::make_shared<K8s>(io, options, std::move(servers), std::move(on_answer), log));
 }
@@ -163,16 +164,16 @@ void K8s::refused(const http::Response& got) {
       fmt::format("{}: HTTP {}: {}", servers_[server_].origin(), got.status, k8s_message(got.body));
   switch (got.status) {
     case 401:
-      return failed(fmt::format("{}: the token in {} is not accepted", said, o.token_file));
+      return failed(fmt::format("{}: the token in {} was rejected", said, o.token_file));
     case 403:
       if (source_ != Source::one_object) return next_source(said);
-      return failed(
-          said +
-          ": the service account needs a Role that may get, list and watch endpoints and endpointslices");
+      return failed(said +
+                    ": the service account needs a Role that allows get, list and watch on endpoints and "
+                    "endpointslices");
     case 404:
       if (source_ == Source::slices) return next_source(said);
-      return failed(
-          fmt::format("{}: is there a service '{}' in the namespace '{}'?", said, o.service_name, o.ns));
+      return failed(fmt::format("{}: check that the service '{}' exists in the namespace '{}'", said,
+                                o.service_name, o.ns));
     case 410:
       version_.clear();
       return failed(said);
@@ -183,9 +184,9 @@ void K8s::refused(const http::Response& got) {
 
 void K8s::next_source(const std::string& why) {
   source_ = source_ == Source::slices ? Source::endpoints : Source::one_object;
-  log_.info(
-      "Discovery by k8s: {}: asking for {} instead", why,
-      source_ == Source::endpoints ? "Endpoints" : "one Endpoints object, every cluster.discovery_interval");
+  log_.info("Discovery by k8s: {}: falling back to {}", why,
+            source_ == Source::endpoints ? "Endpoints"
+                                         : "polling one Endpoints object every cluster.discovery_interval");
   list();
 }
 
@@ -243,7 +244,8 @@ void K8s::watch_ended(const Result<http::Response>& got) {
   if (got && (got->status == 403 || got->status == 404 || got->status == 405)) {
     may_watch_ = false;
     log_.info(
-        "Discovery by k8s: may list but not watch: HTTP {}: {}: asking every cluster.discovery_interval",
+        "Discovery by k8s: list is allowed but watch is not: HTTP {}: {}: polling every "
+        "cluster.discovery_interval",
         got->status, k8s_message(got->body));
   }
   again_soon();
@@ -298,15 +300,13 @@ void K8s::look_for_self(const Discovered& found) {
       const std::string called = k8s_node_name(naming_, endpoint);
       if (called.empty()) {
         return log_.warning(
-            "Discovery by k8s: the pod {} has no hostname, as cluster.k8s.address_type = hostname needs: it "
-            "must be of "
-            "a StatefulSet with this headless service",
+            "Discovery by k8s: the pod {} has no hostname, which cluster.k8s.address_type = hostname "
+            "requires: it must belong to a StatefulSet with this headless service",
             endpoint.ip);
       }
       return log_.warning(
-          "Discovery by k8s: others call this node '{}', but node.name = {}: set it so, or "
-          "cluster.k8s.address_type, "
-          "suffix and app_name",
+          "Discovery by k8s: this node is discovered as '{}', but node.name = {}: change node.name, or "
+          "cluster.k8s.address_type, suffix and app_name",
           called, self);
     }
   }

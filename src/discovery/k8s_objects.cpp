@@ -79,7 +79,7 @@ K8sObject read_object(const json::value& value) {
 }
 
 tl::unexpected<Error> no_json() {
-  return fail(Errc::malformed, "the answer is not that of a Kubernetes API server");
+  return fail(Errc::malformed, "the response is not from a Kubernetes API server");
 }
 
 }  // namespace

@@ -47,17 +47,18 @@ Result<std::unique_ptr<Provider>> make_mcast_provider(asio::io_context& io, cons
   error_code error;
   group.address = asio::ip::make_address(o.addr, error);
   if (error || !group.address.is_multicast()) {
-    return fail(Errc::invalid_argument, "cluster.mcast.addr = " + o.addr + " is no multicast address");
+    return fail(Errc::invalid_argument, "cluster.mcast.addr = " + o.addr + " is not a multicast address");
   }
   for (const std::string& text : split_list(o.ports)) {
     std::uint16_t port = 0;
     const auto parsed = std::from_chars(text.data(), text.data() + text.size(), port);
     if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size() || port == 0) {
-      return fail(Errc::invalid_argument, "cluster.mcast.ports: '" + text + "' is no port");
+      return fail(Errc::invalid_argument, "cluster.mcast.ports: '" + text + "' is not a valid port");
     }
     group.ports.push_back(port);
   }
-  if (group.ports.empty()) return fail(Errc::invalid_argument, "cluster.mcast.ports names no port");
+  if (group.ports.empty())
+    return fail(Errc::invalid_argument, "cluster.mcast.ports is empty; expected one or more ports");
   asio::ip::make_address(o.iface, error);
   if (error && interface_index(o.iface) == 0) {
     return fail(Errc::invalid_argument,
@@ -148,7 +149,7 @@ Result<void> Mcast::join_group() {
     }
   }
   if (error) {
-    return fail(Errc::io, fmt::format("cannot take part in {} (cluster.mcast.iface = {}): {}",
+    return fail(Errc::io, fmt::format("cannot join the multicast group {} (cluster.mcast.iface = {}): {}",
                                       options_.sources.mcast.addr, iface, error.message()));
   }
   return {};

@@ -42,20 +42,20 @@ Result<McastDatagram> McastDatagram::decode(std::string_view bytes, std::string_
   if (bytes.size() < proof_size) return fail(Errc::malformed, "too short");
   const std::string_view body = bytes.substr(0, bytes.size() - proof_size);
   ByteReader r(body);
-  if (r.u32() != magic) return fail(Errc::malformed, "not ours");
-  if (r.u8() != version) return fail(Errc::unsupported, "another version");
+  if (r.u32() != magic) return fail(Errc::malformed, "not a MeshMQ datagram");
+  if (r.u8() != version) return fail(Errc::unsupported, "of an unsupported version");
   const std::uint8_t kind = r.u8();
   McastDatagram result;
   result.kind = static_cast<Kind>(kind);
   result.cluster = r.bytes16();
   result.node = r.bytes16();
-  if (!r.ok() || !r.at_end()) return fail(Errc::malformed, "cut short");
+  if (!r.ok() || !r.at_end()) return fail(Errc::malformed, "truncated");
   if (result.cluster != cluster) return fail(Errc::unsupported, "of cluster '" + result.cluster + "'");
   const std::string expected = proof(body, cookie);
   if (CRYPTO_memcmp(expected.data(), bytes.data() + body.size(), proof_size) != 0) {
-    return fail(Errc::refused, "of the same cluster.name, but with another node.cookie");
+    return fail(Errc::refused, "with the same cluster.name, but a different node.cookie");
   }
-  if (kind != 1 && kind != 2) return fail(Errc::unsupported, "an unknown kind");
+  if (kind != 1 && kind != 2) return fail(Errc::unsupported, "of an unknown kind");
   return result;
 }
 

@@ -25,7 +25,7 @@ Result<std::unique_ptr<Provider>> make_provider(boost::asio::io_context& io, Opt
   for (const auto& [name, make] : strategies) {
     if (name == provider) return make(io, options, std::move(on_answer), log);
   }
-  return fail(Errc::unsupported, "cluster.discovery = " + provider + " is not known");
+  return fail(Errc::unsupported, "cluster.discovery = " + provider + " is not a known discovery method");
 }
 
 }  // namespace meshmq::discovery

@@ -10,11 +10,12 @@ namespace meshmq::discovery {
 Result<std::unique_ptr<Provider>> StaticSeeds::make(boost::asio::io_context& io, std::string_view seeds,
                                                     OnAnswer on_answer) {
   std::vector<std::string> names = split_list(seeds);
-  if (names.empty()) return fail(Errc::invalid_argument, "cluster.static.seeds names no node");
+  if (names.empty())
+    return fail(Errc::invalid_argument, "cluster.static.seeds is empty; expected one or more node names");
   for (const std::string& name : names) {
     if (is_node_name(name)) continue;
     return fail(Errc::invalid_argument,
-                "cluster.static.seeds: '" + name + "' is no name of a node (name@host)");
+                "cluster.static.seeds: '" + name + "' is not a valid node name (name@host)");
   }
   return std::make_unique<StaticSeeds>(io, std::move(names), std::move(on_answer));
 }

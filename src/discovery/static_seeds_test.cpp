@@ -30,9 +30,9 @@ TEST(StaticSeedsTest, AnAnswerToNobodyIsNone) {
 TEST(StaticSeedsTest, MistakesAreNamed) {
   boost::asio::io_context io;
   const auto error = [&](const char* seeds) { return StaticSeeds::make(io, seeds, {}).error().message; };
-  EXPECT_EQ(error(" , "), "cluster.static.seeds names no node");
-  EXPECT_EQ(error("a@h,b"), "cluster.static.seeds: 'b' is no name of a node (name@host)");
-  EXPECT_EQ(error("a@h b@h"), "cluster.static.seeds: 'a@h b@h' is no name of a node (name@host)");
+  EXPECT_EQ(error(" , "), "cluster.static.seeds is empty; expected one or more node names");
+  EXPECT_EQ(error("a@h,b"), "cluster.static.seeds: 'b' is not a valid node name (name@host)");
+  EXPECT_EQ(error("a@h b@h"), "cluster.static.seeds: 'a@h b@h' is not a valid node name (name@host)");
 }
 
 }  // namespace

@@ -146,7 +146,7 @@ class LdapConnection final : public Connection {
     if (auto done = searches_.connect(network(), server, address); !done) return done;
     const int code = searches_.bind(options().username, options().password);
     if (code == LDAP_INVALID_CREDENTIALS)
-      return fail(Errc::refused, "refuses auth.ldap.bind_dn with auth.ldap.bind_password");
+      return fail(Errc::refused, "bind failed with auth.ldap.bind_dn and auth.ldap.bind_password");
     if (code != LDAP_SUCCESS) return searches_.error(code);
     return {};
   }

@@ -84,7 +84,7 @@ class MongoConnection final : public Connection {
   Result<void> open() override {
     const Uri uri = uri_of(options());
     if (uri) client_.reset(mongoc_client_new_from_uri(uri.get()));
-    if (!client_) return fail(Errc::refused, "auth.mongo.server is no list of hosts");
+    if (!client_) return fail(Errc::refused, "auth.mongo.server is not a valid list of hosts");
     const Duration share = options().type == "single" ? options().timeout : options().timeout / 4;
     transport_.greeting_time = std::min(share, options().mongo.connect_timeout);
     mongoc_client_set_stream_initiator(client_.get(), MongoStream::dial, &transport_);

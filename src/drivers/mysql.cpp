@@ -62,7 +62,7 @@ Result<Rows> fetch_rows(MYSQL_STMT* statement) {
   constexpr std::size_t number_bytes_max = 512;
   if (mysql_stmt_store_result(statement) != 0) return statement_error(statement);
   const Owned<MYSQL_RES, mysql_free_result> columns(mysql_stmt_result_metadata(statement));
-  if (!columns) return fail(Errc::refused, "the statement returned no table");
+  if (!columns) return fail(Errc::refused, "the query returned no result set");
   std::vector<std::string> buffers(mysql_num_fields(columns.get()));
   std::vector<MYSQL_BIND> binds(buffers.size());
   for (unsigned i = 0; i < binds.size(); ++i) {
@@ -97,7 +97,7 @@ class MysqlConnection final : public Connection {
     if (!statement) return error_of(statement);
     auto values = query.arguments;
     if (mysql_stmt_param_count(*statement) != values.size())
-      return fail(Errc::refused, "the statement has a ? of its own, or a placeholder in a comment");
+      return fail(Errc::refused, "the query contains a literal ?, or a placeholder in a comment");
     std::vector<MYSQL_BIND> binds(values.size());
     for (std::size_t i = 0; i < values.size(); ++i) {
       binds[i].buffer_type = MYSQL_TYPE_NULL;
@@ -163,7 +163,7 @@ class MysqlConnection final : public Connection {
     set_tls(options().tls);
     if (!log_in(server, address)) return fail(Errc::unreachable, mysql_error(handle_.get()));
     if (options().tls.on && mysql_get_ssl_cipher(handle_.get()) == nullptr)
-      return fail(Errc::refused, "the server has no TLS, which auth.mysql.ssl asks for");
+      return fail(Errc::refused, "the server does not support TLS, which auth.mysql.ssl requires");
     network().keep_alive(mysql_get_socket(handle_.get()));
     return {};
   }

@@ -23,7 +23,7 @@ Result<Rows> rows_of(const PGresult* result) {
     const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
     const bool of_values = state != nullptr && blames_values(state);
     return fail(of_values ? Errc::invalid_argument : Errc::refused,
-                message != nullptr ? message : "the statement returned no table");
+                message != nullptr ? message : "the query returned no result set");
   }
   Rows rows;
   for (int line = 0; line < PQntuples(result); ++line) {
@@ -47,7 +47,7 @@ class PgsqlConnection final : public Connection {
     std::vector<const char*> values;
     for (const auto& value : query.arguments) {
       if (value && value->find('\0') != std::string::npos)
-        return fail(Errc::invalid_argument, "a value holds a NUL");
+        return fail(Errc::invalid_argument, "a value contains a NUL character");
       values.push_back(value ? value->c_str() : nullptr);
     }
     if (PQsendQueryParams(handle_.get(), query.text.c_str(), static_cast<int>(values.size()), nullptr,

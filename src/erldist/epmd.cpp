@@ -69,7 +69,7 @@ std::optional<Result<Registered>> decode_registered(std::string_view bytes) {
   const std::uint8_t kind = r.u8();
   if (!r.ok()) return std::nullopt;
   if (kind != reply_registered && kind != reply_registered_old) {
-    return fail(Errc::malformed, "EPMD answers a registration with something else");
+    return fail(Errc::malformed, "unexpected EPMD response to a registration");
   }
   const bool ok = r.u8() == 0;
   const std::uint32_t creation = kind == reply_registered ? r.u32() : r.u16();
@@ -81,12 +81,11 @@ Result<Registration> decode_lookup(std::string_view bytes) {
   ByteReader r(bytes);
   const std::uint8_t kind = r.u8();
   const std::uint8_t result = r.u8();
-  if (!r.ok() || kind != reply_lookup)
-    return fail(Errc::malformed, "EPMD answers a look-up with something else");
-  if (result != 0) return fail(Errc::not_found, "EPMD knows no node of that name");
+  if (!r.ok() || kind != reply_lookup) return fail(Errc::malformed, "unexpected EPMD response to a lookup");
+  if (result != 0) return fail(Errc::not_found, "no node of that name is registered with EPMD");
   Registration registration;
   read_registration(r, registration);
-  if (!r.ok()) return fail(Errc::malformed, "EPMD's answer is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "truncated EPMD response");
   return registration;
 }
 

@@ -26,7 +26,7 @@ Result<ControlMessage> decode_control(std::string_view body) {
   if (!control) return tl::unexpected<Error>(control.error());
   if (control->kind != Term::Kind::tuple || control->items.empty() ||
       control->items[0].kind != Term::Kind::integer) {
-    return fail(Errc::malformed, "control message is no tuple with an operation");
+    return fail(Errc::malformed, "control message is not a tuple with an operation");
   }
   ControlMessage result;
   result.operation = static_cast<Operation>(control->items[0].integer);

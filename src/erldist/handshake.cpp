@@ -91,8 +91,8 @@ void Handshake::fail_with(HandshakeError error, std::string reason) {
 bool Handshake::check_flags() {
   const std::string missing = missing_flags(peer_.flags, flag::mandatory);
   if (missing.empty()) return true;
-  fail_with(HandshakeError::not_allowed,
-            "node '" + peer_.name + "' rejected: it cannot handle " + missing + " (too old a version?)");
+  fail_with(HandshakeError::not_allowed, "node '" + peer_.name + "' rejected: it does not support " +
+                                             missing + " (its version may be too old)");
   return false;
 }
 
@@ -120,12 +120,12 @@ bool Handshake::next_message(std::string_view& message) {
   if (!r.ok()) return false;
   if (is_tls(size)) {
     fail_with(HandshakeError::speaks_tls,
-              "it speaks TLS, this node does not: is cluster.proto_dist the same on both sides?");
+              "the peer uses TLS and this node does not: cluster.proto_dist must be the same on both sides");
     return false;
   }
   if (size == 0 || size > message_bytes_max) {
     fail_with(HandshakeError::malformed,
-              "handshake message of " + std::to_string(size) + " bytes: this is no Erlang node");
+              "handshake message of " + std::to_string(size) + " bytes: the peer is not an Erlang node");
     return false;
   }
   message = r.bytes(size);
@@ -178,7 +178,7 @@ void Handshake::handle_name(std::string_view message) {
     peer_.name = r.rest();
     old_caller_ = true;
   } else {
-    return fail_with(HandshakeError::malformed, "handshake begins with garbage: this is no Erlang node");
+    return fail_with(HandshakeError::malformed, "invalid handshake: the peer is not an Erlang node");
   }
   if (!r.ok() || !parse_node_name(peer_.name)) {
     return fail_with(HandshakeError::malformed, "handshake with a malformed node name");
@@ -219,15 +219,16 @@ void Handshake::welcome(Welcome decision, Now now) {
     case Welcome::nok:
       send("snok");
       return fail_with(HandshakeError::simultaneous,
-                       "node '" + peer_.name + "' called while we were calling it");
+                       "node '" + peer_.name + "' connected while this node was connecting to it");
     case Welcome::alive:
       send("salive");
       step_ = Step::wait_insist;
       return run(now);
     case Welcome::duplicate:
       send("sduplicate");
-      return fail_with(HandshakeError::duplicate,
-                       "node '" + peer_.name + "' rejected: duplicate name, a live node of it is connected");
+      return fail_with(
+          HandshakeError::duplicate,
+          "node '" + peer_.name + "' rejected: duplicate name, a live node of that name is connected");
     case Welcome::not_allowed:
       return;
   }
@@ -241,7 +242,7 @@ void Handshake::handle_status(std::string_view message) {
     return fail_with(HandshakeError::malformed, "handshake of '" + peer_.name + "': no status");
   if (step_ == Step::wait_insist) {
     if (status == "true") return send_challenge();
-    return fail_with(HandshakeError::duplicate, "node '" + peer_.name + "' is connected already");
+    return fail_with(HandshakeError::duplicate, "node '" + peer_.name + "' is already connected");
   }
   if (status == "ok" || status == "ok_simultaneous") {
     step_ = Step::wait_challenge;
@@ -250,14 +251,15 @@ void Handshake::handle_status(std::string_view message) {
     send("strue");
     step_ = Step::wait_challenge;
   } else if (status == "nok") {
-    fail_with(HandshakeError::simultaneous, "node '" + peer_.name + "' is calling us at the same time");
+    fail_with(HandshakeError::simultaneous,
+              "node '" + peer_.name + "' is connecting to this node at the same time");
   } else if (status == "duplicate") {
     fail_with(HandshakeError::duplicate,
               "node '" + peer_.name + "' is connected to a live node of the same name as this one");
   } else if (status == "not_allowed") {
     fail_with(HandshakeError::not_allowed, "node '" + peer_.name + "' does not allow this node to connect");
   } else {
-    fail_with(HandshakeError::malformed, "node '" + peer_.name + "' answers with an unknown status");
+    fail_with(HandshakeError::malformed, "node '" + peer_.name + "' responded with an unknown status");
   }
 }
 
@@ -302,7 +304,7 @@ void Handshake::handle_challenge(std::string_view message) {
   }
   if (peer_.name != called_) {
     return fail_with(HandshakeError::wrong_name,
-                     "node '" + called_ + "' was called, but '" + peer_.name + "' answers there");
+                     "node '" + called_ + "' was expected, but '" + peer_.name + "' responded");
   }
   if (!check_flags()) return;
   std::string reply;
@@ -333,7 +335,7 @@ void Handshake::handle_reply(std::string_view message) {
   if (!same_digest(answer, digest(self_.cookie, challenge_))) {
     return fail_with(HandshakeError::cookie_refused,
                      "** Connection attempt from node '" + peer_.name +
-                         "' rejected. Invalid challenge reply. ** It has another cookie");
+                         "' rejected. Invalid challenge reply. ** The cookies differ");
   }
   std::string ack = "a" + digest(self_.cookie, their_challenge);
   send(ack);
@@ -342,7 +344,7 @@ void Handshake::handle_reply(std::string_view message) {
 
 void Handshake::handle_ack(std::string_view message) {
   if (message[0] != 'a' || !same_digest(message.substr(1), digest(self_.cookie, challenge_))) {
-    return fail_with(HandshakeError::cookie_refused, "node '" + peer_.name + "' does not know our cookie");
+    return fail_with(HandshakeError::cookie_refused, "node '" + peer_.name + "' has a different cookie");
   }
   step_ = Step::done;
 }
@@ -363,7 +365,7 @@ void Handshake::closed() {
     return fail_with(HandshakeError::cookie_refused, "node '" + peer_.name + "' refused our cookie");
   }
   fail_with(HandshakeError::malformed, (peer_.name.empty() ? "the peer" : "node '" + peer_.name + "'") +
-                                           std::string(" closed the connection in the handshake"));
+                                           std::string(" closed the connection during the handshake"));
 }
 
 }  // namespace meshmq::erldist

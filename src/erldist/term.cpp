@@ -77,7 +77,7 @@ class TermReader {
     if (depth > term_depth_max) return bad("nested too deeply");
     const std::string_view from = r_.rest();
     const std::uint8_t tag = r_.u8();
-    if (!r_.ok()) return bad("cut short");
+    if (!r_.ok()) return bad("truncated");
     switch (tag) {
       case tag_small_integer:
         out = Term::of(r_.u8());
@@ -123,7 +123,7 @@ class TermReader {
         if (!skip(tag, depth)) return bad("unknown tag");
         out = Term::opaque(std::string(from.substr(0, from.size() - r_.rest().size())));
     }
-    return r_.ok() || bad("cut short");
+    return r_.ok() || bad("truncated");
   }
 
   bool read_items(Term& out, Term::Kind kind, std::uint64_t count, int depth) {
@@ -152,7 +152,7 @@ class TermReader {
   bool read_big(Term& out, std::size_t size, std::string_view from) {
     const bool negative = r_.u8() != 0;
     const std::string_view digits = r_.bytes(size);
-    if (!r_.ok()) return bad("cut short");
+    if (!r_.ok()) return bad("truncated");
     std::uint64_t value = 0;
     for (std::size_t i = 0; i < digits.size() && i < 8; ++i) {
       value |= static_cast<std::uint64_t>(static_cast<unsigned char>(digits[i])) << (8 * i);

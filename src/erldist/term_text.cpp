@@ -114,7 +114,7 @@ class Parser {
     skip();
     const char next = peek(1);
     const bool ends = peek() == '.' && (at_ + 1 >= text_.size() || is_blank(next) || next == '%');
-    if (good() && !ends) return expected("a full stop behind the term");
+    if (good() && !ends) return expected("a full stop after the term");
     if (good()) ++at_;
   }
 
@@ -244,7 +244,7 @@ class Parser {
     constexpr std::string_view codes = "\b\x7f\x1b\f\n\r \t\v";
     const std::size_t begin = at_++;
     if (at_ >= text_.size()) {
-      fail_at(begin, "the file ends within an escape");
+      fail_at(begin, "the file ends inside an escape sequence");
       return 0;
     }
     const char c = peek();
@@ -259,7 +259,7 @@ class Parser {
     if (const std::size_t found = letters.find(c); found != letters.npos && c != '\0') return codes[found];
     // Any other character stands for itself; the rest of it, if it has several bytes, follows.
     if (static_cast<unsigned char>(c) < 0x80) return static_cast<unsigned char>(c);
-    fail_at(begin, "this escape means nothing");
+    fail_at(begin, "unknown escape sequence");
     return 0;
   }
 
@@ -274,7 +274,8 @@ class Parser {
     }
     const bool surrogate = code >= 0xD800 && code <= 0xDFFF;
     const bool whole = braced ? digits > 0 && peek() == '}' : digits == 2;
-    if (!whole || code > 0x10FFFF || surrogate) fail_at(begin, "this escape means no character");
+    if (!whole || code > 0x10FFFF || surrogate)
+      fail_at(begin, "the escape sequence is not a valid character");
     if (braced) ++at_;
     return code;
   }
@@ -291,7 +292,7 @@ class Parser {
       const int base = std::atoi(digits.c_str());
       ++at_;
       if (base < 2 || base > 36) {
-        fail_at(begin, "numbers have a base from 2 to 36");
+        fail_at(begin, "the base of a number must be from 2 to 36");
         return {};
       }
       return integer(begin, read_digits(base), base, negative);
@@ -327,7 +328,7 @@ class Parser {
     const char* end = written.data() + written.size();
     const auto [stopped, error] = std::from_chars(written.data(), end, value, base);
     if (error == std::errc::result_out_of_range) fail_at(begin, "this number has more than 64 bits");
-    if (error != std::errc() || stopped != end) fail_at(begin, "this is no number");
+    if (error != std::errc() || stopped != end) fail_at(begin, "invalid number");
     return Term::of(value);
   }
 

@@ -64,8 +64,8 @@ TEST(TermText, ReadsEscapesOfTexts) {
 TEST(TermText, SaysWhereAMistakeIs) {
   EXPECT_EQ(read("{a, b"), "line 1, column 6: expected , or } but the file ends");
   EXPECT_EQ(read("[{server,\n  [{depth 3}]}]."), "line 2, column 11: expected , or } but found 3");
-  EXPECT_EQ(read("{a}"), "line 1, column 4: expected a full stop behind the term but the file ends");
-  EXPECT_EQ(read("{a} {b}."), "line 1, column 5: expected a full stop behind the term but found {");
+  EXPECT_EQ(read("{a}"), "line 1, column 4: expected a full stop after the term but the file ends");
+  EXPECT_EQ(read("{a} {b}."), "line 1, column 5: expected a full stop after the term but found {");
   EXPECT_EQ(read("\n  {allow, All}."), "line 2, column 11: expected a term but found All");
   EXPECT_EQ(read("{a, \"open}."), "line 1, column 5: this \" is not closed");
   EXPECT_EQ(read("{a,}."), "line 1, column 4: expected a term but found }");
@@ -73,11 +73,11 @@ TEST(TermText, SaysWhereAMistakeIs) {
   EXPECT_EQ(read("#{a => 1, b}."), "line 1, column 12: expected => but found }");
   EXPECT_EQ(read("<<256>>."), "line 1, column 3: expected a string or a byte");
   EXPECT_EQ(read("99999999999999999999."), "line 1, column 1: this number has more than 64 bits");
-  EXPECT_EQ(read("37#1."), "line 1, column 1: numbers have a base from 2 to 36");
+  EXPECT_EQ(read("37#1."), "line 1, column 1: the base of a number must be from 2 to 36");
   EXPECT_EQ(read("1.0e999."), "line 1, column 1: this number is too large");
-  EXPECT_EQ(read("\"\\x{110000}\"."), "line 1, column 2: this escape means no character");
-  EXPECT_EQ(read("\"\\"), "line 1, column 2: the file ends within an escape");
-  EXPECT_EQ(read("$\\"), "line 1, column 2: the file ends within an escape");
+  EXPECT_EQ(read("\"\\x{110000}\"."), "line 1, column 2: the escape sequence is not a valid character");
+  EXPECT_EQ(read("\"\\"), "line 1, column 2: the file ends inside an escape sequence");
+  EXPECT_EQ(read("$\\"), "line 1, column 2: the file ends inside an escape sequence");
   EXPECT_EQ(read(std::string(10'000, '{')), "line 1, column 66: nested too deeply");
 }
 

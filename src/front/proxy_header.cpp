@@ -106,7 +106,7 @@ Result<void> read_ssl(std::string_view value, ProxyHeader& header) {
     const Tlv tlv = take_tlv(reader);
     if (tlv.type == tlv_ssl_cn && verified) header.cn = tlv.value;
   }
-  if (!reader.ok()) return fail(Errc::malformed, "PROXY: malformed extension about TLS");
+  if (!reader.ok()) return fail(Errc::malformed, "PROXY: malformed TLS extension");
   return {};
 }
 
@@ -150,7 +150,8 @@ Result<void> read_addresses(std::uint8_t family, ByteReader& reader, ProxyHeader
       reader.bytes(reader.rest().size());
       break;
     default:
-      return fail(Errc::unsupported, fmt::format("PROXY: family and protocol {:#04x} are no stream", family));
+      return fail(Errc::unsupported,
+                  fmt::format("PROXY: family and protocol {:#04x} are not a stream protocol", family));
   }
   if (!reader.ok()) return fail(Errc::malformed, "PROXY: too short for its addresses");
   return {};
@@ -187,7 +188,7 @@ Result<ProxyRead> read_v2(std::string_view bytes) {
 Result<ProxyRead> read_proxy_header(std::string_view bytes) {
   if (begins(bytes, signature_v2)) return read_v2(bytes);
   if (!begins(bytes, signature_v1))
-    return fail(Errc::malformed, "PROXY: the connection does not begin with its header");
+    return fail(Errc::malformed, "PROXY: the connection does not begin with a PROXY protocol header");
   return bytes.size() < signature_v1.size() ? Result<ProxyRead>(ProxyRead{}) : read_v1(bytes);
 }
 

@@ -62,8 +62,8 @@ TEST(ProxyV1, RefusesWhatIsNoHeader) {
     EXPECT_EQ(error_of(line), "PROXY: the line is not `TCP4|TCP6 source destination port port`") << line;
   }
   EXPECT_EQ(error_of("PROXY " + std::string(101, 'x')), "PROXY: the line is longer than 107 bytes");
-  EXPECT_EQ(error_of("\x10\x0c"), "PROXY: the connection does not begin with its header");
-  EXPECT_EQ(error_of("PROXy"), "PROXY: the connection does not begin with its header");
+  EXPECT_EQ(error_of("\x10\x0c"), "PROXY: the connection does not begin with a PROXY protocol header");
+  EXPECT_EQ(error_of("PROXy"), "PROXY: the connection does not begin with a PROXY protocol header");
 }
 
 TEST(ProxyV2, NamesTheClient) {
@@ -111,12 +111,12 @@ TEST(ProxyV2, ChecksTheChecksumIfThereIsOne) {
 TEST(ProxyV2, RefusesWhatIsMalformedOrTooLong) {
   EXPECT_EQ(error_of(signature + "\x31"), "PROXY: unknown version and command 0x31");
   EXPECT_EQ(error_of(signature + "\x22"), "PROXY: unknown version and command 0x22");
-  EXPECT_EQ(error_of(v2('\x21', '\x12', tcp4)), "PROXY: family and protocol 0x12 are no stream");
+  EXPECT_EQ(error_of(v2('\x21', '\x12', tcp4)), "PROXY: family and protocol 0x12 are not a stream protocol");
   EXPECT_EQ(error_of(v2('\x21', '\x11', "\x0a\x01")), "PROXY: too short for its addresses");
   EXPECT_EQ(error_of(v2('\x21', '\x31', std::string(215, 'x'))), "PROXY: too short for its addresses");
   EXPECT_EQ(error_of(v2('\x21', '\x11', tcp4 + "\x02\0"s)), "PROXY: malformed extension");
   EXPECT_EQ(error_of(v2('\x21', '\x11', tcp4 + "\x02\0\x09x"s)), "PROXY: malformed extension");
-  EXPECT_EQ(error_of(v2('\x21', '\x11', tcp4 + tlv(0x20, "\x07"))), "PROXY: malformed extension about TLS");
+  EXPECT_EQ(error_of(v2('\x21', '\x11', tcp4 + tlv(0x20, "\x07"))), "PROXY: malformed TLS extension");
   EXPECT_EQ(error_of(signature + "\x21\x11\xff\xff"), "PROXY: a header of 65551 bytes, more than 4096");
 }
 

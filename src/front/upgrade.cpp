@@ -162,33 +162,35 @@ std::optional<Refusal> check_origin(const Request& request, const UpgradeOptions
   const std::string origin = lower(view(request[http::field::origin]));
   if (origin.empty()) {
     if (options.allow_origin_absence) return std::nullopt;
-    return Refusal{.code = 403, .phrase = "Forbidden", .why = "the header Origin is missing"};
+    return Refusal{.code = 403, .phrase = "Forbidden", .why = "the Origin header is missing"};
   }
   const auto& allowed = options.check_origins;
   if (std::any_of(allowed.begin(), allowed.end(),
                   [&](const std::string& one) { return lower(one) == origin; }))
     return std::nullopt;
-  return Refusal{.code = 403, .phrase = "Forbidden", .why = "pages of this origin may not connect"};
+  return Refusal{.code = 403, .phrase = "Forbidden", .why = "this origin is not allowed"};
 }
 
 /// Whether it asks for a WebSocket at all, and for ours.
 std::optional<Refusal> check(const Request& request, const UpgradeOptions& options) {
   if (request.method() != http::verb::get) {
-    return Refusal{
-        .code = 405, .phrase = "Method Not Allowed", .why = "only GET", .headers = "Allow: GET\r\n"};
+    return Refusal{.code = 405,
+                   .phrase = "Method Not Allowed",
+                   .why = "only GET is allowed",
+                   .headers = "Allow: GET\r\n"};
   }
-  if (request.version() < 11) return bad_request("HTTP/1.1 is needed");
+  if (request.version() < 11) return bad_request("HTTP/1.1 is required");
   const std::string_view path = path_of(view(request.target()));
   if (!same_path(path, options.mqtt_path))
-    return Refusal{.code = 404, .phrase = "Not Found", .why = "no MQTT at this path"};
+    return Refusal{.code = 404, .phrase = "Not Found", .why = "no MQTT endpoint at this path"};
   if (!names(request, http::field::upgrade, "websocket") ||
       !names(request, http::field::connection, "upgrade")) {
     return Refusal{.code = 426,
                    .phrase = "Upgrade Required",
-                   .why = "this is a WebSocket for MQTT",
+                   .why = "this endpoint serves MQTT over WebSocket",
                    .headers = "Upgrade: websocket\r\n"};
   }
-  if (request.count(http::field::host) != 1) return bad_request("exactly one header Host is needed");
+  if (request.count(http::field::host) != 1) return bad_request("exactly one Host header is required");
   if (request.find(http::field::transfer_encoding) != request.end() ||
       (request.find(http::field::content_length) != request.end() &&
        request[http::field::content_length] != "0")) {
@@ -198,7 +200,7 @@ std::optional<Refusal> check(const Request& request, const UpgradeOptions& optio
       request[http::field::sec_websocket_version] != "13") {
     return Refusal{.code = 426,
                    .phrase = "Upgrade Required",
-                   .why = "WebSocket version 13 is needed",
+                   .why = "WebSocket version 13 is required",
                    .headers = "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"};
   }
   if (request.count(http::field::sec_websocket_key) != 1 ||
@@ -261,7 +263,7 @@ UpgradeAnswer refuse_too_long() {
 }
 
 UpgradeAnswer refuse_no_http() {
-  return refuse(bad_request("this is no HTTP request"));
+  return refuse(bad_request("malformed HTTP request"));
 }
 
 }  // namespace meshmq::front

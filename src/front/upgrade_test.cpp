@@ -58,16 +58,16 @@ TEST(Upgrade, SaysWhatIsWrong) {
     return result.error;
   };
   EXPECT_EQ(why({.line = "POST /mqtt HTTP/1.1"}), "WebSocket: 405: only GET");
-  EXPECT_EQ(why({.line = "GET /mqtt HTTP/1.0"}), "WebSocket: 400: HTTP/1.1 is needed");
-  EXPECT_EQ(why({.line = "GET / HTTP/1.1"}), "WebSocket: 404: no MQTT at this path");
-  EXPECT_EQ(why({.line = "GET /mqttx HTTP/1.1"}), "WebSocket: 404: no MQTT at this path");
-  EXPECT_EQ(why({.upgrade = ""}), "WebSocket: 426: this is a WebSocket for MQTT");
+  EXPECT_EQ(why({.line = "GET /mqtt HTTP/1.0"}), "WebSocket: 400: HTTP/1.1 is required");
+  EXPECT_EQ(why({.line = "GET / HTTP/1.1"}), "WebSocket: 404: no MQTT endpoint at this path");
+  EXPECT_EQ(why({.line = "GET /mqttx HTTP/1.1"}), "WebSocket: 404: no MQTT endpoint at this path");
+  EXPECT_EQ(why({.upgrade = ""}), "WebSocket: 426: this endpoint serves MQTT over WebSocket");
   EXPECT_EQ(why({.upgrade = "Upgrade: h2c\r\nConnection: upgrade\r\n"}),
-            "WebSocket: 426: this is a WebSocket for MQTT");
-  EXPECT_EQ(why({.host = ""}), "WebSocket: 400: exactly one header Host is needed");
-  EXPECT_EQ(why({.version = ""}), "WebSocket: 426: WebSocket version 13 is needed");
+            "WebSocket: 426: this endpoint serves MQTT over WebSocket");
+  EXPECT_EQ(why({.host = ""}), "WebSocket: 400: exactly one Host header is required");
+  EXPECT_EQ(why({.version = ""}), "WebSocket: 426: WebSocket version 13 is required");
   EXPECT_EQ(why({.version = "Sec-WebSocket-Version: 8\r\n"}),
-            "WebSocket: 426: WebSocket version 13 is needed");
+            "WebSocket: 426: WebSocket version 13 is required");
   EXPECT_EQ(why({.key = ""}), "WebSocket: 400: Sec-WebSocket-Key must be 16 bytes in base64");
   EXPECT_EQ(why({.key = "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ=\r\n"}),
             "WebSocket: 400: Sec-WebSocket-Key must be 16 bytes in base64");
@@ -75,8 +75,8 @@ TEST(Upgrade, SaysWhatIsWrong) {
             "WebSocket: 400: Sec-WebSocket-Key must be 16 bytes in base64");
   EXPECT_EQ(why({.more = "Content-Length: 5\r\n"}), "WebSocket: 400: the request must have no body");
   EXPECT_EQ(why({.more = "Transfer-Encoding: chunked\r\n"}), "WebSocket: 400: the request must have no body");
-  EXPECT_EQ(why({.line = "GET\t/mqtt HTTP/1.1"}), "WebSocket: 400: this is no HTTP request");
-  EXPECT_EQ(why({.more = "bad header\r\n"}), "WebSocket: 400: this is no HTTP request");
+  EXPECT_EQ(why({.line = "GET\t/mqtt HTTP/1.1"}), "WebSocket: 400: malformed HTTP request");
+  EXPECT_EQ(why({.more = "bad header\r\n"}), "WebSocket: 400: malformed HTTP request");
   const UpgradeAnswer old = answer({.version = "Sec-WebSocket-Version: 8\r\n"});
   EXPECT_NE(old.response.find("\r\nSec-WebSocket-Version: 13\r\n"), std::string::npos);
 }
@@ -104,10 +104,10 @@ TEST(Upgrade, ChecksOriginsOnlyWhereItIsTold) {
   EXPECT_TRUE(answer({.more = evil}).accepted);
   UpgradeOptions options{.check_origin_enable = true, .check_origins = {"https://good.example"}};
   EXPECT_TRUE(answer({.more = good}, options).accepted);
-  EXPECT_EQ(answer({.more = evil}, options).error, "WebSocket: 403: pages of this origin may not connect");
+  EXPECT_EQ(answer({.more = evil}, options).error, "WebSocket: 403: this origin is not allowed");
   EXPECT_TRUE(answer({}, options).accepted);
   options.allow_origin_absence = false;
-  EXPECT_EQ(answer({}, options).error, "WebSocket: 403: the header Origin is missing");
+  EXPECT_EQ(answer({}, options).error, "WebSocket: 403: the Origin header is missing");
 }
 
 TEST(Upgrade, BelievesAProxyOnlyWhereItIsTold) {

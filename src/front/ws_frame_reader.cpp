@@ -75,11 +75,11 @@ bool WsFrameReader::check_first_two() {
   opcode_ = static_cast<WsOpcode>(head(0) & bits_opcode);
   final_ = (head(0) & bit_final) != 0;
   const std::uint8_t reserved = head(0) & bits_reserved;
-  if ((head(1) & bit_masked) == 0) return fail(WsCode::protocol_error, "frame without mask");
+  if ((head(1) & bit_masked) == 0) return fail(WsCode::protocol_error, "unmasked frame");
   switch (opcode_) {
     case WsOpcode::binary:
     case WsOpcode::text:
-      if (in_message_) return fail(WsCode::protocol_error, "message within a message");
+      if (in_message_) return fail(WsCode::protocol_error, "new message inside a fragmented message");
       if (reserved != 0 && !(compression_ && reserved == bit_compressed)) break;
       if (opcode_ == WsOpcode::text) return fail(WsCode::unsupported_data, "text instead of binary data");
       in_message_ = true;
@@ -87,14 +87,14 @@ bool WsFrameReader::check_first_two() {
       message_size_ = 0;
       return true;
     case WsOpcode::continuation:
-      if (!in_message_) return fail(WsCode::protocol_error, "continuation of no message");
+      if (!in_message_) return fail(WsCode::protocol_error, "unexpected continuation frame");
       if (reserved != 0) break;
       return true;
     case WsOpcode::close:
     case WsOpcode::ping:
     case WsOpcode::pong:
       if (reserved != 0) break;
-      if (!final_) return fail(WsCode::protocol_error, "control frame in fragments");
+      if (!final_) return fail(WsCode::protocol_error, "fragmented control frame");
       if ((head(1) & bits_length) > ws_control_bytes_max)
         return fail(WsCode::protocol_error, "control frame longer than 125 bytes");
       return true;

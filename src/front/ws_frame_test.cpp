@@ -105,15 +105,15 @@ TEST(WsFrameReader, FindsControlFramesWithinAMessage) {
 }
 
 TEST(WsFrameReader, RefusesWhatNoClientMaySend) {
-  EXPECT_EQ(failure("\x82\x01x"s), "<1002 frame without mask>");
+  EXPECT_EQ(failure("\x82\x01x"s), "<1002 unmasked frame>");
   EXPECT_EQ(failure(frame(fin | 1, "text")), "<1003 text instead of binary data>");
   EXPECT_EQ(failure(frame(fin | 3, "")), "<1002 unknown opcode>");
   EXPECT_EQ(failure(frame(fin | 11, "")), "<1002 unknown opcode>");
-  EXPECT_EQ(failure(frame(fin | 0, "")), "<1002 continuation of no message>");
-  EXPECT_EQ(failure(frame(2, "a") + frame(fin | 2, "b")), "a<1002 message within a message>");
+  EXPECT_EQ(failure(frame(fin | 0, "")), "<1002 unexpected continuation frame>");
+  EXPECT_EQ(failure(frame(2, "a") + frame(fin | 2, "b")), "a<1002 new message inside a fragmented message>");
   EXPECT_EQ(failure(frame(fin | 0x40 | 2, "")), "<1002 reserved bits set>");
   EXPECT_EQ(failure(frame(fin | 0x10 | 9, "")), "<1002 reserved bits set>");
-  EXPECT_EQ(failure(frame(9, "")), "<1002 control frame in fragments>");
+  EXPECT_EQ(failure(frame(9, "")), "<1002 fragmented control frame>");
   EXPECT_EQ(failure(frame(fin | 9, std::string(126, 'p'))), "<1002 control frame longer than 125 bytes>");
   EXPECT_EQ(failure("\x82\xfe\x00\x05"s + "mask" + "hello"), "<1002 length not in its shortest form>");
   EXPECT_EQ(failure("\x82\xff\0\0\0\0\0\0\xff\xff"s + "mask"), "<1002 length not in its shortest form>");

@@ -67,8 +67,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
   }
   /// Out of descriptors, as a rule: a silent client gives one back, and whoever waits goes on waiting.
   void accept_later(error_code reason) {
-    if (!std::exchange(told_, true))
-      log_.error("HTTP: no connection can be accepted now: {}", reason.message());
+    if (!std::exchange(told_, true)) log_.error("HTTP: cannot accept connections: {}", reason.message());
     if (const auto silent = slots_.yield_silent()) (*silent)->close();
     pause_.expires_after(std::chrono::milliseconds(200));
     pause_.async_wait([this, self = shared_from_this()](error_code error) {

@@ -52,39 +52,39 @@ std::string meshmq_page() {
   text += ".SH SYNOPSIS\n.B meshmq\n.I command\n.RI [ options ]\n.SH COMMANDS\n";
   for (const server::Verb& verb : server::all_verbs()) text += item(verb.word, std::string(verb.help) + ".");
   text += ".SH OPTIONS\n";
-  text += item("--config FILE", "The configuration file, see meshmq.conf(5). Without one the defaults hold.");
-  text += item("--data-dir DIR", "Directory of what must survive a restart: node.data_dir.");
-  text += item("--set KEY=VALUE", "Overrides file and environment; may be repeated.");
-  text += item("--ports-file FILE", "Where the ports that the node listens on are written, as JSON.");
-  text += item("--pid-file FILE", "Where its process id is written while it accepts clients.");
+  text +=
+      item("--config FILE", "The configuration file; see meshmq.conf(5). Without one, the defaults apply.");
+  text += item("--data-dir DIR", "Directory for persistent data; sets node.data_dir.");
+  text += item("--set KEY=VALUE", "Overrides the configuration file and the environment; may be repeated.");
+  text += item("--ports-file FILE", "Write the ports that the node listens on to FILE, as JSON.");
+  text += item("--pid-file FILE", "Write the process ID to FILE while the node accepts clients.");
   text += item("--from-emqx FILE, --from-mosquitto FILE",
-               "With check-config: prints what another broker's configuration is here.");
+               "With check-config: translate another broker's configuration and print the result.");
   text += ".SH EXIT STATUS\n";
-  text += item("0", "Done.") + item("1", "Not done; one line says why.") +
-          item("2", "The command line is wrong.");
+  text += item("0", "Success.") + item("1", "Failure; the reason is printed.") +
+          item("2", "Invalid command line.");
   text += ".SH SIGNALS\n";
-  text +=
-      item("SIGTERM, SIGINT",
-           "A clean stop: clients are told, sessions go to other nodes or to the disk. The second one ends "
-           "the process at once.");
-  text += item("SIGHUP", "Reads configuration, certificates and rules again, and opens the log files again.");
+  text += item("SIGTERM, SIGINT",
+               "Graceful shutdown: clients are disconnected and sessions are handed over to other nodes or "
+               "saved to disk. A second signal exits immediately.");
+  text += item("SIGHUP", "Reload the configuration, certificates and ACL file, and reopen the log files.");
   text += ".SH ENVIRONMENT\n";
-  text +=
-      item("MESHMQ_NODE__NAME, ...", "Values of keys: MESHMQ_, upper case, two underscores for each dot.");
-  text +=
-      item("NOTIFY_SOCKET, WATCHDOG_USEC",
-           "Set by systemd: it is told when the node is ready, reads its configuration again, or stops, and "
-           "that all its threads go on.");
+  text += item(
+      "MESHMQ_NODE__NAME, ...",
+      "Configuration keys: MESHMQ_ followed by the key in upper case, with two underscores for each dot.");
+  text += item("NOTIFY_SOCKET, WATCHDOG_USEC",
+               "Set by systemd. The node reports when it is ready, reloading or stopping, and sends watchdog "
+               "notifications while all its threads are responsive.");
   return text + ".SH SEE ALSO\n.BR meshmq_ctl (1),\n.BR meshmq.conf (5)\n";
 }
 
 std::string meshmq_ctl_page() {
-  std::string text = head("MESHMQ_CTL", 1, "meshmq_ctl", "operators' commands to a running MeshMQ node");
+  std::string text = head("MESHMQ_CTL", 1, "meshmq_ctl", "administer a running MeshMQ node");
   text += ".SH SYNOPSIS\n.B meshmq_ctl\n.RI [ options ]\n.I words ...\n.SH OPTIONS\n";
-  text += item("--node NAME, --cookie COOKIE", "The node to ask, name@host, and its cookie.");
-  text += item("--config FILE", "Its configuration file: name and cookie are taken from there.");
-  text += item("--data-dir DIR", "The node that runs in this directory.");
-  text += item("--json", "Answers are JSON, for machines.");
+  text += item("--node NAME, --cookie COOKIE", "The node to connect to, as name@host, and its cookie.");
+  text += item("--config FILE", "Read the node's name and cookie from this configuration file.");
+  text += item("--data-dir DIR", "Connect to the node that runs in this data directory.");
+  text += item("--json", "Print JSON.");
   text += ".SH COMMANDS\n";
   for (const admin::CommandUsage& command : admin::all_commands()) {
     text += fmt::format(".SS {}\n", roff(command.name));
@@ -92,8 +92,9 @@ std::string meshmq_ctl_page() {
       text += item(line.form, std::string(line.meaning) + ".");
   }
   text += ".SH EXIT STATUS\n";
-  text += item("0", "Done.") + item("1", "Refused, with the reason.") + item("2", "Not a command.") +
-          item("3", "The node could not be asked; why is printed.");
+  text += item("0", "Success.") + item("1", "The command failed; the reason is printed.") +
+          item("2", "Unknown command or invalid arguments.") +
+          item("3", "The node is unreachable; the reason is printed.");
   return text + ".SH SEE ALSO\n.BR meshmq (1),\n.BR meshmq.conf (5)\n";
 }
 
@@ -102,18 +103,17 @@ std::string meshmq_conf_page() {
   text += ".SH DESCRIPTION\n";
   text +=
       roff(
-          "Lines of `key = value`; a comment begins at a # that stands first or behind a blank. Durations "
-          "need a unit (500ms, 8s, 1m30s, 2h), sizes may have one (64KB, 1MB). A wrong key or value stops "
-          "the "
-          "start with its place, and for a mistyped key with the nearest one that exists.") +
+          "Each line is `key = value`. A # at the start of a line or after a space begins a comment. "
+          "Durations require a unit (500ms, 8s, 1m30s, 2h); sizes may have one (64KB, 1MB). An invalid key "
+          "or value prevents startup; the error gives its location and suggests the closest valid key.") +
       "\n";
   text += paragraph(
-      "A later source overrides an earlier one: defaults, this file, what `meshmq_ctl conf set "
-      "--cluster` and then `conf set` have set, the environment, the command line.");
+      "Later sources override earlier ones: defaults, this file, `meshmq_ctl conf set --cluster`, `conf "
+      "set`, the environment, the command line.");
   text += ".SH KEYS\n";
   for (const config::Key& key : config::keys()) {
     const std::string fallback = key.fallback.empty() ? "" : " = " + std::string(key.fallback);
-    text += fmt::format(".TP\n.BR {} \"{}\"\n{}.\nExpects {}. A change counts {}.\n", roff(key.key),
+    text += fmt::format(".TP\n.BR {} \"{}\"\n{}.\nExpects {}. A change takes effect {}.\n", roff(key.key),
                         roff(fallback), roff(key.help),
                         roff(config::describe_type(key.type, key.range, key.words)),
                         roff(to_string(config::effect_of(key.key))));

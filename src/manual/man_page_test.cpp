@@ -18,7 +18,7 @@ TEST(Pages, NameEveryWordAndKey) {
   EXPECT_NE(meshmq_ctl_page().find(".B cluster force\\-leave <Node>\n"), std::string::npos);
   const std::string keys = meshmq_conf_page();
   EXPECT_NE(keys.find(".BR zone.*.max_inflight \" = 32\"\n"), std::string::npos);
-  EXPECT_NE(keys.find("A change counts for clients that connect from then on.\n"), std::string::npos);
+  EXPECT_NE(keys.find("A change takes effect for new connections.\n"), std::string::npos);
 }
 
 }  // namespace

@@ -21,10 +21,10 @@ std::string cell(std::string_view text) {
 }  // namespace
 
 std::string command_reference() {
-  std::string text = "### meshmq\n\n| command | what it does |\n|---|---|\n";
+  std::string text = "### meshmq\n\n| command | description |\n|---|---|\n";
   for (const server::Verb& verb : server::all_verbs())
     text += fmt::format("| `meshmq {}` | {} |\n", verb.word, cell(verb.help));
-  text += "\n### meshmq_ctl\n\n| words | what they do |\n|---|---|\n";
+  text += "\n### meshmq_ctl\n\n| command | description |\n|---|---|\n";
   for (const admin::CommandUsage& command : admin::all_commands()) {
     for (const admin::UsageLine& line : command.usage)
       text += fmt::format("| `{}` | {} |\n", cell(line.form), cell(line.meaning));

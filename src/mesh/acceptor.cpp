@@ -58,7 +58,7 @@ void Acceptor::admit(tcp::socket socket) {
 
 /// No descriptors, as a rule: a silent caller gives one back, and who waits goes on waiting.
 void Acceptor::accept_later(const std::string& reason) {
-  if (!std::exchange(told_, true)) log_.error("{}: no connection can be accepted now: {}", name_, reason);
+  if (!std::exchange(told_, true)) log_.error("{}: cannot accept connections: {}", name_, reason);
   if (const auto silent = slots_.yield_silent()) events_.goes(*silent);
   pause_.expires_after(failure_pause);
   pause_.async_wait([self = shared_from_this()](error_code error) {

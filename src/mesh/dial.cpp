@@ -67,7 +67,8 @@ Dial::Dial(asio::io_context& io, const MeshOptions& options, erldist::Identity s
 
 void Dial::start() {
   const auto parts = erldist::parse_node_name(node_);
-  if (!parts) return fail(LinkError::unknown_host, "'" + node_ + "' is no node name: name@host is");
+  if (!parts)
+    return fail(LinkError::unknown_host, "'" + node_ + "' is not a valid node name; expected name@host");
   error_code error;
   const std::string& host = options_.dial_address.empty() ? parts->host : options_.dial_address;
   current_.address = asio::ip::make_address(host, error);
@@ -87,7 +88,7 @@ std::string Dial::where(std::uint16_t port) const {
 }
 
 void Dial::resolve(const std::string& host) {
-  arm("resolving '" + host + "' took too long");
+  arm("resolving '" + host + "' timed out");
   const auto protocol = options_.ipv6 ? tcp::v6() : tcp::v4();
   resolver_.async_resolve(protocol, host, "",
                           [self = shared_from_this(), host](error_code error, const Endpoints& found) {
@@ -113,7 +114,7 @@ void Dial::try_next_address() {
 void Dial::ask_epmd() {
   if (!options_.epmd) return connect(options_.port_min);
   const std::string epmd = "EPMD at " + where(options_.epmd_port);
-  arm(epmd + " does not answer");
+  arm(epmd + " is not responding");
   wire_->socket().async_connect(
       {current_.address, options_.epmd_port},
       [self = shared_from_this(), turn = turn_, epmd](error_code error) {
@@ -135,7 +136,7 @@ void Dial::read_epmd() {
     if (found) return self->connect(found->port);
     const std::string epmd = "EPMD at " + self->where(self->options_.epmd_port);
     if (found.error().code == Errc::not_found) {
-      return self->fail(LinkError::not_registered, epmd + " knows no node '" + self->node_ + "'");
+      return self->fail(LinkError::not_registered, epmd + " has no registered node '" + self->node_ + "'");
     }
     self->fail(LinkError::unreachable, epmd + ": " + found.error().message);
   });
@@ -145,7 +146,7 @@ void Dial::connect(std::uint16_t port) {
   port_ = port;
   wire_->close();
   wire_ = std::make_shared<Wire>(tcp::socket(io_));
-  arm("connecting to " + where(port) + " took too long");
+  arm("connecting to " + where(port) + " timed out");
   wire_->socket().async_connect(
       {current_.address, port}, [self = shared_from_this(), turn = turn_, port](error_code error) {
         if (self->is_over(turn)) return;
@@ -162,7 +163,7 @@ void Dial::connect(std::uint16_t port) {
 
 void Dial::secure() {
   if (!options_.tls) return shake_hands();
-  arm("'" + node_ + "' at " + where(port_) + " does not finish the TLS handshake");
+  arm("'" + node_ + "' at " + where(port_) + " did not complete the TLS handshake");
   wire_->secure(options_.tls->connect(erldist::parse_node_name(node_)->host),
                 [self = shared_from_this()](error_code error) {
                   if (!self->done_) return;
@@ -174,7 +175,7 @@ void Dial::secure() {
 }
 
 void Dial::shake_hands() {
-  arm("'" + node_ + "' at " + where(port_) + " does not finish the handshake");
+  arm("'" + node_ + "' at " + where(port_) + " did not complete the handshake");
   handshake_ = erldist::Handshake::connect(self_, node_, random_challenge(), wire_->is_secure(), read_now(),
                                            options_.setup_time);
   step();

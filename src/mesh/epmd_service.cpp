@@ -183,7 +183,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
     if (error) error = call(asio::ip::address_v6::loopback());
     if (error)
       return fail(Errc::unreachable,
-                  "port " + std::to_string(port_) + " is neither free nor an EPMD: " + error.message());
+                  "port " + std::to_string(port_) + " is in use and is not an EPMD: " + error.message());
     asio::write(registered_, asio::buffer(epmd::encode_register(alive_, {.port = dist_port_})), error);
     std::string reply;
     std::optional<Result<epmd::Registered>> decoded;
@@ -191,25 +191,25 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
       char byte;
       if (!answers_in_time()) {
         return fail(Errc::timed_out,
-                    "what listens on port " + std::to_string(port_) + " is no EPMD: it is silent");
+                    "the service on port " + std::to_string(port_) + " is not an EPMD: no response");
       }
       if (asio::read(registered_, asio::buffer(&byte, 1), error) == 1) reply += byte;
     }
     if (!decoded || !*decoded) {
-      return fail(Errc::malformed, "what listens on port " + std::to_string(port_) + " is no EPMD");
+      return fail(Errc::malformed, "the service on port " + std::to_string(port_) + " is not an EPMD");
     }
     if (!(*decoded)->ok) {
-      return fail(Errc::already_exists, "the name '" + alive_ +
-                                            "' is taken: another node of this host is registered "
-                                            "under it at the EPMD on port " +
-                                            std::to_string(port_));
+      return fail(Errc::already_exists,
+                  "the name '" + alive_ +
+                      "' is taken: another node on this host has registered it with the EPMD on port " +
+                      std::to_string(port_));
     }
     if (creation_ == 0) creation_ = (*decoded)->creation;
-    log_.info("Registered at the EPMD on port {}", port_);
+    log_.info("Registered with the EPMD on port {}", port_);
     asio::async_read(registered_, asio::buffer(&byte_, 1),
                      [self = shared_from_this()](error_code, std::size_t) {
                        if (self->stopped_) return;
-                       self->log_.warning("The EPMD on port {} is gone", self->port_);
+                       self->log_.warning("Lost the connection to the EPMD on port {}", self->port_);
                        self->try_again();
                      });
     return {};

@@ -65,7 +65,7 @@ void Link::sent() {
   if (closed_ || write_posted_ || queued_.empty()) return;
   if (queued_.size() > queue_bytes_max_) {
     return close(LinkError::timed_out,
-                 "the peer does not read: " + std::to_string(queued_.size()) + " bytes wait");
+                 "the peer is not reading: " + std::to_string(queued_.size()) + " bytes are queued");
   }
   if (!writing_.empty()) return;
   write_posted_ = true;
@@ -78,7 +78,7 @@ void Link::sent() {
 void Link::write() {
   if (closed_ || !writing_.empty()) return;
   if (queued_.empty()) {
-    if (hanging_up_) close(LinkError::closed, "hung up");
+    if (hanging_up_) close(LinkError::closed, "closed by this node");
     return;
   }
   writing_.swap(queued_);
@@ -111,8 +111,8 @@ void Link::close(LinkError error, std::string detail) {
 
 void Link::tick(Now now, Duration earlier) {
   if (closed_) return;
-  if (timer_.dead(now)) return close(LinkError::timed_out, "no sign of life within the tick time");
-  if (hanging_up_ && hang_up_until_ <= now.mono) return close(LinkError::closed, "hung up");
+  if (timer_.dead(now)) return close(LinkError::timed_out, "no heartbeat within node.net_ticktime");
+  if (hanging_up_ && hang_up_until_ <= now.mono) return close(LinkError::closed, "closed by this node");
   if (timer_.tick_due({now.mono + earlier, now.wall}) && queued_.empty() && writing_.empty()) {
     timer_.sent(now);
     send(erldist::tick_frame);

@@ -48,7 +48,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   Impl(asio::io_context& io, MeshOptions options, MeshHandler& handler, Logger log)
       : io_(io), options_(std::move(options)), handler_(handler), log_(log), timer_(io) {
     acceptor_ =
-        std::make_shared<Acceptor>(io, "The port for other nodes", handshakes_max, options_.scarce_from, log);
+        std::make_shared<Acceptor>(io, "Inter-node listener", handshakes_max, options_.scarce_from, log);
   }
 
   void secure(std::shared_ptr<erldist::SecureChannels> tls) { options_.tls = std::move(tls); }
@@ -163,8 +163,8 @@ void Mesh::Impl::stop() {
   acceptor_->close();
   timer_.cancel();
   if (epmd_) epmd_->stop();
-  for (const auto& [node, link] : links_) link->close(LinkError::closed, "this node stops");
-  for (const auto& [id, f] : foreign_) f.link->close(LinkError::closed, "this node stops");
+  for (const auto& [node, link] : links_) link->close(LinkError::closed, "this node is stopping");
+  for (const auto& [id, f] : foreign_) f.link->close(LinkError::closed, "this node is stopping");
   for (const auto& [caller, incoming] : incoming_) incoming->wire->close();
   links_.clear();
   foreign_.clear();
@@ -220,7 +220,7 @@ void Mesh::Impl::make_room(Acceptor::Caller caller) {
   const IncomingPtr& incoming = gone.mapped();
   incoming->wire->close();
   log_.about({{}, incoming->from, {}}, LogLevel::warning,
-             "Refused {}: it did not say who it is while others waited", incoming->from);
+             "Refused {}: handshake not completed while other connections were waiting", incoming->from);
 }
 
 /// Its time begins now.
@@ -271,7 +271,7 @@ void Mesh::Impl::step_handshake(const IncomingPtr& incoming) {
 
 erldist::Welcome Mesh::Impl::welcome(const erldist::RemoteIdentity& caller) {
   if (caller.name == options_.node) {
-    log_.error("Connection attempt from a node of our own name '{}' rejected", caller.name);
+    log_.error("Rejected a connection from a node with this node's own name '{}'", caller.name);
     return erldist::Welcome::not_allowed;
   }
   if (erldist::parse_forward_name(caller.name) || (caller.flags & erldist::flag::meshmq) == 0) {
@@ -385,7 +385,7 @@ void Mesh::Impl::dial_done(const std::string& node, tl::expected<Called, DialErr
   if (result) {
     if ((result->peer.flags & erldist::flag::meshmq) == 0) {
       return handler_.link_down(node, LinkError::not_allowed,
-                                "'" + node + "' is a node, but not a MeshMQ broker");
+                                "'" + node + "' is an Erlang node, but not a MeshMQ broker");
     }
     return add_control(std::move(result->wire), result->peer, std::move(result->rest));
   }
@@ -397,7 +397,8 @@ void Mesh::Impl::dial_done(const std::string& node, tl::expected<Called, DialErr
   auto timer = std::make_shared<asio::steady_timer>(io_, options_.setup_time + std::chrono::seconds(1));
   timer->async_wait([self = shared_from_this(), node, timer](error_code) {
     if (self->stopped_ || self->links_.contains(node) || self->dials_.contains(node)) return;
-    self->handler_.link_down(node, LinkError::timed_out, "both nodes called at once, neither call succeeded");
+    self->handler_.link_down(node, LinkError::timed_out,
+                             "both nodes connected simultaneously and neither attempt succeeded");
   });
 }
 
@@ -440,8 +441,9 @@ void Mesh::Impl::call_back(const std::string& node, CalledBack done) {
         const auto there = result->wire->socket().remote_endpoint(ignored);
         result->wire->close();
         if (creation == 0 || result->peer.creation == creation) return done(std::nullopt);
-        done(DialError{LinkError::duplicate_name, fmt::format("another node '{}' answers at {}:{}", node,
-                                                              there.address().to_string(), there.port())});
+        done(DialError{LinkError::duplicate_name,
+                       fmt::format("another node named '{}' is running at {}:{}", node,
+                                   there.address().to_string(), there.port())});
       });
   dial->start();
 }

@@ -161,7 +161,7 @@ TEST_F(MeshTest, OfTwoCallsAtOnceOneLinkRemains) {
 
 TEST_F(MeshTest, EveryFailureHasItsOwnName) {
   const auto a = start("a@127.0.0.1");
-  const auto other = start("other@127.0.0.1", "another cookie");
+  const auto other = start("other@127.0.0.1", "The cookies differ");
   const auto fails = [&](const std::string& node) {
     a->events.clear();
     a->mesh->dial(node);
@@ -207,7 +207,7 @@ TEST_F(MeshTest, GarbageAndSilenceDisturbNobody) {
   silent.connect({asio::ip::address_v4::loopback(), a->mesh->port()});
   b->mesh->dial("a@127.0.0.1");
   ASSERT_TRUE(until([&] { return has(a->events, "up:b"); }));
-  EXPECT_TRUE(has(a->log.text, "this is no Erlang node"));
+  EXPECT_TRUE(has(a->log.text, "is not an Erlang node"));
   ASSERT_TRUE(until([&] { return has(a->log.text, "timed out in the handshake"); }));
   EXPECT_FALSE(has(a->events, "down"));
 }
@@ -340,7 +340,7 @@ TEST_F(MeshTest, SilentCallersMakeRoom) {
   const auto b = start("b@127.0.0.1");
   b->mesh->dial("a@127.0.0.1");
   EXPECT_TRUE(until([&] { return has(b->events, "up:a@127.0.0.1"); })) << b->events;
-  EXPECT_TRUE(has(a->log.text, "did not say who it is while others waited"));
+  EXPECT_TRUE(has(a->log.text, "handshake not completed while other connections were waiting"));
 }
 
 }  // namespace

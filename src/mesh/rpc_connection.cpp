@@ -59,7 +59,7 @@ Answer call_once(const RpcTarget& target, const std::string& address, std::strin
   std::shared_ptr<Link> link;
   asio::steady_timer deadline(io, wait);
   deadline.async_wait([&](boost::system::error_code error) {
-    if (!error) finish(tl::unexpected<DialError>({LinkError::timed_out, "no answer in time"}));
+    if (!error) finish(tl::unexpected<DialError>({LinkError::timed_out, "timed out waiting for a response"}));
   });
   asio::steady_timer ticker(io);
 

@@ -23,7 +23,7 @@ void Wire::secure(std::unique_ptr<erldist::SecureChannel> channel, Done done) {
 void Wire::shake_hands(std::string_view bytes, const Done& done) {
   const Status status = channel_->receive(bytes, plain_, output_);
   if (status == Status::failed || status == Status::closed) {
-    tls_error_ = status == Status::failed ? channel_->error() : "it ended the TLS handshake";
+    tls_error_ = status == Status::failed ? channel_->error() : "the peer aborted the TLS handshake";
     // The last words tell the other side what is wrong.
     written_ = [done](error_code) { done(asio::error::connection_aborted); };
     return flush();
@@ -35,8 +35,8 @@ void Wire::shake_hands(std::string_view bytes, const Done& done) {
                             if (!error) return self->shake_hands({self->buffer_, size}, done);
                             if (error == asio::error::eof || error == asio::error::connection_reset) {
                               self->tls_error_ =
-                                  "it closed the connection in the TLS handshake: is cluster.proto_dist the "
-                                  "same on both sides?";
+                                  "the peer closed the connection during the TLS handshake: "
+                                  "cluster.proto_dist must be the same on both sides";
                             }
                             done(error);
                           });
@@ -115,7 +115,7 @@ void Wire::close() {
 
 Result<AdoptedSocket> Wire::release(std::string rest) {
   MESHMQ_ASSERT(plain_.empty(), "plain bytes are read before the socket is given away");
-  if (!idle()) return fail(Errc::io, "the other side wants an answer from TLS in the handshake");
+  if (!idle()) return fail(Errc::io, "the TLS handshake is incomplete");
   error_code error;
   const int fd = socket_.release(error);
   if (error) return fail(Errc::io, error.message());

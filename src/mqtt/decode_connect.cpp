@@ -44,7 +44,8 @@ bool BodyDecoder::protocol(Connect& out) {
   }
   const bool is_known = name == "MQTT" ? plain_level == 4 || plain_level == 5 : plain_level == 3;
   if (!is_known) {
-    fail(ReasonCode::unsupported_protocol_version, "protocol level is not 3, 4 or 5 of the protocol's name");
+    fail(ReasonCode::unsupported_protocol_version,
+         "protocol level is not 3, 4 or 5, or does not match the protocol name");
     return false;
   }
   out.version = static_cast<Version>(plain_level);
@@ -70,7 +71,7 @@ void BodyDecoder::connect_flags(std::uint8_t flags, Connect& out) {
   // [MQTT-3.1.2-22] MQTT 5 lifted this.
   const bool only_password = (flags & (flag_username | flag_password)) == flag_password;
   if (only_password && out.version != Version::v5 && options_.strict) {
-    fail(ReasonCode::malformed_packet, "password without user name");
+    fail(ReasonCode::malformed_packet, "password without username");
   }
 }
 
@@ -107,7 +108,7 @@ void BodyDecoder::credentials(std::uint8_t flags, Connect& out) {
   // 3.1: the remaining length takes precedence over these flags; a string that is announced may be missing.
   const bool may_be_missing = out.version == Version::v3_1;
   if ((flags & flag_username) != 0 && !(may_be_missing && in_.at_end()))
-    out.username = name("user name is not UTF-8");
+    out.username = name("username is not UTF-8");
   if ((flags & flag_password) != 0 && !(may_be_missing && in_.at_end())) out.password = in_.bytes16();
 }
 

@@ -15,7 +15,7 @@ struct FixedHeader {
   bool shortest = true;  ///< [MQTT-1.5.5-1]
 };
 
-constexpr std::string_view needless_length = "remaining length with needless bytes";
+constexpr std::string_view needless_length = "remaining length is not minimally encoded";
 
 FixedHeader read_fixed_header(std::string_view bytes) {
   FixedHeader header;
@@ -169,7 +169,7 @@ Fault BodyDecoder::decode(PacketType type) {
       break;
   }
   if (!in_.ok()) fail(ReasonCode::malformed_packet, {});
-  if (!fault_ && !in_.at_end()) fail(ReasonCode::malformed_packet, "bytes behind the last field");
+  if (!fault_ && !in_.at_end()) fail(ReasonCode::malformed_packet, "unexpected bytes after the last field");
   return fault_;
 }
 
@@ -190,7 +190,7 @@ void BodyDecoder::check_name_text(std::string_view text, NameText found, std::st
   const bool passes = is_lenient_server() && text.find('\0') == std::string_view::npos;
   if (found == NameText::bad_utf8 && !passes) fail(ReasonCode::malformed_packet, fault_text);
   if (found == NameText::has_control && options_.strict && options_.role == Role::server) {
-    fail(ReasonCode::malformed_packet, "control character in a client id, user name, topic or filter");
+    fail(ReasonCode::malformed_packet, "control character in a client id, username, topic or filter");
   }
 }
 

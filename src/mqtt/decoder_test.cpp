@@ -102,14 +102,14 @@ TEST(Decoder, TakesPacketId0FromClientsUnlessStrict) {  // mqtt.strict_mode
 TEST(Decoder, RefusesWhatHarmsOthersEvenIfNotStrict) {
   // What these cases have in common: no bit without meaning is wrong in them, and no name is in another
   // encoding.
-  constexpr std::string_view forgiven[] = {"remaining length with needless bytes",
+  constexpr std::string_view forgiven[] = {"remaining length is not minimally encoded",
                                            "reserved flags in the fixed header",
                                            "PUBLISH with DUP and QoS 0",
                                            "reserved CONNECT flag",
                                            "will QoS or retain without a will",
-                                           "password without user name",
+                                           "password without username",
                                            "reserved subscription options",
-                                           "control character in a client id, user name, topic or filter",
+                                           "control character in a client id, username, topic or filter",
                                            "packet id 0",
                                            "client id is not UTF-8",
                                            "will topic is not UTF-8",

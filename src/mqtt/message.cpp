@@ -124,7 +124,7 @@ Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahea
   parts.topic = r.bytes16();
   parts.publisher = r.bytes16();
   parts.properties = r.bytes(r.varint());
-  if (!r.ok() || parts.topic.empty()) return fail(Errc::malformed, "message: cut short");
+  if (!r.ok() || parts.topic.empty()) return fail(Errc::malformed, "message: truncated");
   parts.payload = r.rest();
   return make(parts);
 }

@@ -19,7 +19,7 @@ const Property* PropertySection::next() {
   if (rest_.at_end()) return nullptr;
   const std::string_view before = rest_.rest();
   if (!read_property(rest_, current_)) {
-    return refuse(ReasonCode::malformed_packet, "property unknown or cut short");
+    return refuse(ReasonCode::malformed_packet, "property unknown or truncated");
   }
   raw_ = before.substr(0, before.size() - rest_.rest().size());
   return check();

@@ -15,9 +15,10 @@ bool MemoryGuard::look(MemoryReading reading, Now now) {
   if (next == std::exchange(use_, next)) return false;
   std::string text;
   if (next != MemoryUse::normal) {
-    text = fmt::format(
-        "{} MB of memory are in use, node.memory_mark is {} MB: {}", reading.used >> 20, mark >> 20,
-        next == MemoryUse::high ? "clients that use most are refused and slowed" : "nothing new is taken");
+    text = fmt::format("{} MB of memory are in use, node.memory_mark is {} MB: {}", reading.used >> 20,
+                       mark >> 20,
+                       next == MemoryUse::high ? "the heaviest clients are rejected and throttled"
+                                               : "all new load is rejected");
   }
   alarms_.set("memory_mark", text, now);
   return true;

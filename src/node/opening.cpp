@@ -11,7 +11,7 @@ namespace meshmq::node {
 std::string Opening::awaits(Now now) const {
   const std::vector<std::string> members = cluster_.contact().awaited(now);
   if (!members.empty()) return fmt::format("{}", fmt::join(members, ", "));
-  return discovery_.has_searched() ? "" : "the end of the first search by cluster.discovery";
+  return discovery_.has_searched() ? "" : "the first result of cluster.discovery";
 }
 
 bool Opening::answer_waiting(Now now) {
@@ -24,12 +24,12 @@ void Opening::advance(Now now) {
   const std::string before = std::exchange(awaits_, awaits(now));
   if (!awaits_.empty() && before.empty()) {
     deadline_ = now.mono + config_.start_wait;
-    log_.info("Clients are served when this node has met {}", awaits_);
+    log_.info("Waiting for {} before accepting clients", awaits_);
   }
   if (!awaits_.empty() && now.mono < deadline_) return;
   if (!awaits_.empty()) {
-    log_.warning("Clients are served without having met {}: cluster.start_wait = {} ms is over", awaits_,
-                 config_.start_wait.count());
+    log_.warning("Accepting clients without waiting further for {}: cluster.start_wait = {} ms has elapsed",
+                 awaits_, config_.start_wait.count());
   }
   open();
 }
@@ -42,14 +42,14 @@ void Opening::open() {
 
 std::string Opening::hindrance() const {
   if (!quarantine_.reason().empty()) return quarantine_.reason();
-  if (!restoring_.over()) return "sessions are coming back from disk";
+  if (!restoring_.over()) return "sessions are being restored from disk";
   const cluster::Membership& membership = cluster_.membership();
-  if (!over_) return awaits_.empty() ? "it starts" : "it has not met " + awaits_ + " yet";
-  if (!restoring_.settled()) return "sessions are coming back from disk";
-  if (evacuation_.status().what == Shedding::evacuation) return "its clients are sent to other nodes";
-  if (cluster_.contact().is_impostor()) return "another node of this name is in the cluster";
+  if (!over_) return awaits_.empty() ? "starting" : "waiting for " + awaits_;
+  if (!restoring_.settled()) return "sessions are being restored from disk";
+  if (evacuation_.status().what == Shedding::evacuation) return "the node is being evacuated";
+  if (cluster_.contact().is_impostor()) return "another node with this name is in the cluster";
   if (membership.was_removed() || (membership.stays_out() && config_.discovery.enabled()))
-    return "an operator has removed it from its cluster";
+    return "an operator removed this node from its cluster";
   return {};
 }
 

@@ -45,7 +45,7 @@ Duration Restoring::grace() const {
 }
 
 void Restoring::loaded(bool complete, Now now) {
-  if (unreadable_ > 0) log_.error("{} rows on disk are of no use", unreadable_);
+  if (unreadable_ > 0) log_.error("{} rows on disk are unreadable", unreadable_);
   if (!complete) tables_.save_all();
   const std::string heard = tables_.take_heard();
   quarantine_.loaded(now);
@@ -55,7 +55,7 @@ void Restoring::loaded(bool complete, Now now) {
   const std::size_t sessions = keeper_.size() + journal_.loaded(damaged, grace(), now);
   copies_.loaded(damaged, now);
   if (sessions == 0) return copies_.restored(now);
-  log_.info("{} sessions come back from disk", sessions);
+  log_.info("Restoring {} sessions from disk", sessions);
   for (std::uint16_t i = 0; i < config_.workers; ++i) {
     workers_.insert(i);
     ports_.to_worker(WorkerIndex(i), RestoreEnd{});

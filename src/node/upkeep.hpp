@@ -39,8 +39,7 @@ class Upkeep final : public ControlPart {
   void watch_clock(Now now) {
     const WallMillis by = base_of(now) - std::exchange(clock_base_, base_of(now));
     if (by > -clock_step && by < clock_step) return;
-    log_.warning("The clock of this machine was put {} by {} s", by < 0 ? "back" : "forward",
-                 std::abs(by) / 1000);
+    log_.warning("The system clock jumped {} by {} s", by < 0 ? "back" : "forward", std::abs(by) / 1000);
     cluster_.clock_stepped(by);
     if (now.mono < settled_) return;
     tables_.clock_stepped(by);

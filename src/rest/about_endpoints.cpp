@@ -25,9 +25,10 @@ void document(ApiServer& api, const Call& call) {
 /// As EMQ X 4.3 has it: its health check looks for the words.
 void status(ApiServer& api, const Call& call) {
   const admin::Context& context = api.context();
-  const bool ready = !context.host.stopping() && context.control.hindrance().empty();
-  call.raw(fmt::format("Node {} is {}\nmeshmq is {}", context.name, ready ? "started" : "stopping",
-                       ready ? "running" : "not_running"),
+  const std::string reason = context.control.hindrance();
+  const bool ready = !context.host.stopping() && reason.empty();
+  const std::string state = ready ? "started" : context.host.stopping() ? "stopping" : "not ready: " + reason;
+  call.raw(fmt::format("Node {} is {}\nmeshmq is {}", context.name, state, ready ? "running" : "not_running"),
            ready ? 200 : 503);
 }
 
@@ -46,20 +47,21 @@ constexpr Endpoint about_rows[] = {
     {.method = "GET",
      .path = "/",
      .name = "list_endpoints",
-     .help = "What can be asked",
+     .help = "List the API's endpoints",
      .run = list_all_routes,
      .data = "[Endpoint]"},
     {.method = "GET",
      .path = "/openapi.json",
      .name = "openapi",
-     .help = "This API as an OpenAPI 3.1 document",
+     .help = "Get the OpenAPI 3.1 document of this API",
      .run = document,
      .credentials = Credentials::none,
      .media = "application/json"},
     {.method = "GET",
      .path = "/status",
      .name = "status",
-     .help = "In words, for load balancers: status 503 while the node starts, ends or sends its clients away",
+     .help = "Plain-text health check for load balancers: status 503 and the reason while the node is "
+             "starting, stopping or being evacuated",
      .run = status,
      .credentials = Credentials::none,
      .media = "text/plain",
@@ -67,14 +69,14 @@ constexpr Endpoint about_rows[] = {
     {.method = "GET",
      .path = "/healthz",
      .name = "healthz",
-     .help = "Whether the node answers at all",
+     .help = "Liveness probe",
      .run = alive,
      .data = "Health",
      .credentials = Credentials::none},
     {.method = "GET",
      .path = "/readyz",
      .name = "readyz",
-     .help = "Whether clients are to be sent here: if not, status 503 and the reason",
+     .help = "Readiness probe: status 503 and the reason if the node should not receive clients",
      .run = ready,
      .data = "Health",
      .credentials = Credentials::none},

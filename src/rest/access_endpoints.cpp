@@ -56,7 +56,9 @@ void add_ban(ApiServer& api, const Call& call) {
   row.until_s = body.integer("until", now_s + ban_seconds, 0, INT64_MAX / 1000);
   if (row.by.empty()) row.by = "user";
   const auto subject = subject_of(as, who);
-  if (!subject) body.fail(Code::bad_parameter, "as must be clientid, username or peerhost with an address");
+  if (!subject)
+    body.fail(Code::bad_parameter,
+              "as must be clientid, username or peerhost; with peerhost, who must be an IP address");
   if (!body.good()) return call.fail(body.code(), body.problem());
   api.context().control.access().tables().put_ban(*subject, row, call.now);
   call.ok(ban_row(*subject, row));
@@ -116,7 +118,7 @@ void add_user(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string name = body.needed(to_string(kind));
   const std::string password = body.needed("password");
-  if (name.size() > 0xFFFF) body.fail(Code::bad_parameter, "the name is too long");
+  if (name.size() > 0xFFFF) body.fail(Code::bad_parameter, "the name must be at most 65535 bytes long");
   if (!body.good()) return call.fail(body.code(), body.problem());
   put_user(api, call, {kind, name}, password, false);
 }
@@ -140,7 +142,7 @@ constexpr Endpoint access_rows[] = {
     {.method = "GET",
      .path = "/banned",
      .name = "list_banned",
-     .help = "Who may not connect",
+     .help = "List bans",
      .run = list_bans,
      .data = "[Ban]",
      .query = page_parameters,
@@ -148,19 +150,19 @@ constexpr Endpoint access_rows[] = {
     {.method = "POST",
      .path = "/banned",
      .name = "add_banned",
-     .help = "Keeps somebody out; who is connected stays until the next CONNECT, or is kicked",
+     .help = "Add a ban; a connected client is affected at its next CONNECT, unless it is kicked",
      .run = add_ban,
      .data = "Ban",
      .body = "NewBan"},
     {.method = "DELETE",
      .path = "/banned/:as/:who",
      .name = "delete_banned",
-     .help = "Lets him in again",
+     .help = "Remove a ban",
      .run = delete_ban},
     {.method = "GET",
      .path = "/auth_username",
      .name = "list_username",
-     .help = "User names that have a password",
+     .help = "List the usernames in the built-in database",
      .run = list_users<SubjectKind::username>,
      .data = "[Username]",
      .query = page_parameters,
@@ -168,30 +170,30 @@ constexpr Endpoint access_rows[] = {
     {.method = "POST",
      .path = "/auth_username",
      .name = "add_username",
-     .help = "Makes a user known",
+     .help = "Add a username and password",
      .run = add_user<SubjectKind::username>,
      .body = "NewUsername"},
     {.method = "GET",
      .path = "/auth_username/:username",
      .name = "lookup_username",
-     .help = "Whether he is",
+     .help = "Look up a username",
      .run = show_user<SubjectKind::username>,
      .data = "Username"},
     {.method = "PUT",
      .path = "/auth_username/:username",
      .name = "update_username",
-     .help = "Gives him another password",
+     .help = "Change the password of a username",
      .run = update_user<SubjectKind::username>,
      .body = "NewPassword"},
     {.method = "DELETE",
      .path = "/auth_username/:username",
      .name = "delete_username",
-     .help = "Forgets him",
+     .help = "Delete a username",
      .run = delete_user<SubjectKind::username>},
     {.method = "GET",
      .path = "/auth_clientid",
      .name = "list_clientid",
-     .help = "Client ids that have a password",
+     .help = "List the client IDs in the built-in database",
      .run = list_users<SubjectKind::client_id>,
      .data = "[ClientId]",
      .query = page_parameters,
@@ -199,25 +201,25 @@ constexpr Endpoint access_rows[] = {
     {.method = "POST",
      .path = "/auth_clientid",
      .name = "add_clientid",
-     .help = "Makes a client known",
+     .help = "Add a client ID and password",
      .run = add_user<SubjectKind::client_id>,
      .body = "NewClientId"},
     {.method = "GET",
      .path = "/auth_clientid/:clientid",
      .name = "lookup_clientid",
-     .help = "Whether it is",
+     .help = "Look up a client ID",
      .run = show_user<SubjectKind::client_id>,
      .data = "ClientId"},
     {.method = "PUT",
      .path = "/auth_clientid/:clientid",
      .name = "update_clientid",
-     .help = "Gives it another password",
+     .help = "Change the password of a client ID",
      .run = update_user<SubjectKind::client_id>,
      .body = "NewPassword"},
     {.method = "DELETE",
      .path = "/auth_clientid/:clientid",
      .name = "delete_clientid",
-     .help = "Forgets it",
+     .help = "Delete a client ID",
      .run = delete_user<SubjectKind::client_id>},
 };
 

@@ -86,7 +86,7 @@ void change_password(ApiServer& api, const Call& call) {
   const std::string old_password = body.needed("old_pwd");
   const std::string new_password = body.needed("new_pwd");
   if (new_password == admin::well_known_password || new_password == old_password)
-    body.fail(Code::bad_parameter, "choose another password");
+    body.fail(Code::bad_parameter, "the new password must differ from the current and the default password");
   if (!body.good()) return call.fail(body.code(), body.problem());
   if (api.slow_down(call)) return;
   admin::check_administrator(api.context(), username, old_password,
@@ -129,7 +129,8 @@ void update_admin(ApiServer& api, const Call& call) {
   const std::string tags = body.text("tags");
   const bool another_password = body.has("password");
   const std::string password = another_password ? body.needed("password") : "";
-  if (password == admin::well_known_password) body.fail(Code::bad_parameter, "choose another password");
+  if (password == admin::well_known_password)
+    body.fail(Code::bad_parameter, "the new password must differ from the current and the default password");
   const node::Role role = read_role(body, node::Role::viewer);
   if (!another_password && !body.has("tags") && !body.has("role"))
     body.fail(Code::missing_parameter, "tags or password is missing");
@@ -219,7 +220,7 @@ constexpr Endpoint account_rows[] = {
     {.method = "POST",
      .path = "/auth",
      .name = "auth_user",
-     .help = "Logs in: the token is for `Authorization: Bearer` on this node",
+     .help = "Log in; the token is valid on this node, as `Authorization: Bearer`",
      .run = log_in,
      .data = "Token",
      .body = "Password",
@@ -227,70 +228,70 @@ constexpr Endpoint account_rows[] = {
     {.method = "DELETE",
      .path = "/auth",
      .name = "logout_user",
-     .help = "Logs out: the token that it comes with ends",
+     .help = "Log out and invalidate the request's token",
      .run = log_out,
      .credentials = Credentials::any_role},
     {.method = "PUT",
      .path = "/change_pwd/:username",
      .name = "change_pwd",
-     .help = "Another password; ends the user's logins. A viewer changes only his own",
+     .help = "Change a password and invalidate the user's tokens; viewers can change only their own",
      .run = change_password,
      .body = "PasswordChange",
      .credentials = Credentials::any_role},
     {.method = "GET",
      .path = "/users",
      .name = "list_users",
-     .help = "Who may log in",
+     .help = "List dashboard users",
      .run = list_admins,
      .data = "[Administrator]"},
     {.method = "POST",
      .path = "/users",
      .name = "create_user",
-     .help = "Somebody new",
+     .help = "Add a dashboard user",
      .run = add_admin,
      .body = "NewAdministrator"},
     {.method = "PUT",
      .path = "/users/:username",
      .name = "update_user",
-     .help = "Changes a user's tags or role, or gives him another password, which ends his logins",
+     .help = "Change a user's tags, role or password; a new password invalidates the user's tokens",
      .run = update_admin,
      .body = "AdministratorChange"},
     {.method = "DELETE",
      .path = "/users/:username",
      .name = "delete_user",
-     .help = "Deletes a user, and ends his tokens here",
+     .help = "Delete a dashboard user and invalidate the user's tokens on this node",
      .run = delete_admin},
     {.method = "GET",
      .path = "/apps",
      .name = "list_apps",
-     .help = "The applications and their secrets",
+     .help = "List API applications with their secrets",
      .run = list_applications,
      .data = "[Application]",
      .credentials = Credentials::administrator},
     {.method = "POST",
      .path = "/apps",
      .name = "add_app",
-     .help = "A new application",
+     .help = "Add an API application",
      .run = add_application,
      .data = "Secret",
      .body = "NewApplication"},
     {.method = "GET",
      .path = "/apps/:appid",
      .name = "lookup_app",
-     .help = "One application",
+     .help = "Get an API application",
      .run = show_application,
      .data = "Application",
      .credentials = Credentials::administrator},
     {.method = "PUT",
      .path = "/apps/:appid",
      .name = "update_app",
-     .help = "Changes what is given",
+     .help = "Update the given fields of an API application",
      .run = update_application,
      .body = "ApplicationChange"},
     {.method = "DELETE",
      .path = "/apps/:appid",
      .name = "del_app",
-     .help = "Deletes one",
+     .help = "Delete an API application",
      .run = delete_application},
 };
 

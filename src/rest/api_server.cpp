@@ -36,7 +36,7 @@ http::Response unauthorized() {
 }
 
 http::Response too_many(Duration wait) {
-  http::Response response = plain(429, "Too many attempts with wrong credentials.\n");
+  http::Response response = plain(429, "Too many failed login attempts.\n");
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(wait).count();
   response.headers = {{"Retry-After", std::to_string(seconds)}};
   return response;
@@ -92,13 +92,13 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   if (!query) return call.respond(plain(400, "Bad Request"));
   call.params.merge(*query);
   if (comes_from_elsewhere(request))
-    return call.respond(plain(403, "Another site's page may not do this.\n"));
+    return call.respond(plain(403, "Cross-origin requests are not allowed.\n"));
   const bool harmless = call.endpoint->credentials == Credentials::none && request.method == "GET";
   if (!harmless && !is_meant(request)) {
-    return call.fail(Code::unknown,
-                     fmt::format("{} is not known as a name of this node: add it to dashboard.hosts",
-                                 request.header("host")),
-                     403);
+    return call.fail(
+        Code::unknown,
+        fmt::format("{} is not an allowed host name: add it to dashboard.hosts", request.header("host")),
+        403);
   }
   admit(request, std::move(call));
 }
@@ -136,8 +136,7 @@ bool ApiServer::admit_token(Call& call) {
     response.headers.clear();
     call.respond(std::move(response));
   } else if (session->change_first && call.endpoint->name != "change_pwd") {
-    call.fail(Code::wrong_password, "The password is one that everybody knows: choose another one first.",
-              403);
+    call.fail(Code::wrong_password, "The default password must be changed first.", 403);
   } else {
     call.who = session->username;
     call.all_rights = admin::role_of(context_, call.who) == node::Role::administrator;
@@ -179,8 +178,8 @@ bool ApiServer::slow_down(const Call& call) {
 
 void ApiServer::failed(const Call& call, std::string_view who) {
   guard_.failed(call.peer, call.now);
-  log_.about({who, call.peer, {}}, LogLevel::warning, "Management API: wrong credentials of '{}' from {}",
-             who, call.peer);
+  log_.about({who, call.peer, {}}, LogLevel::warning,
+             "Management API: authentication failed for '{}' from {}", who, call.peer);
 }
 
 std::optional<node::Role> ApiServer::role_of(const Credential& credential, Now now) {
@@ -194,12 +193,11 @@ bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
                                  const Credential& credential) {
   if (comes_from_here(request) && admin::well_known_secret_counts(context_)) return true;
   const std::string why = fmt::format(
-      "the secret of '{}' is the one that everybody knows, which counts on the node's own machine only, "
-      "until the "
-      "dashboard has another password: set management.default_application.secret",
+      "'{}' has the default secret, which is accepted only from localhost and only until the dashboard "
+      "password is changed: set management.default_application.secret",
       credential.id);
   if (call.now.mono >= next_warning_) {
-    log_.warning("Management API: {} is refused: {}", call.peer, why);
+    log_.warning("Management API: request from {} refused: {}", call.peer, why);
     next_warning_ = call.now.mono + std::chrono::minutes(1);
   }
   http::Response response = unauthorized();
@@ -243,7 +241,7 @@ void ApiServer::serve(std::string_view question, Now now,
   const auto decoded = decode_question(question);
   const Reporter* reporter = decoded ? find_reporter(decoded->name) : nullptr;
   if (reporter == nullptr)
-    return done(encode(Report::failure(Code::unknown, "a question that this node does not know")));
+    return done(encode(Report::failure(Code::unknown, "this node does not support the request")));
   reporter->run(*this, *decoded, now, [done](const Report& report) { done(encode(report)); });
 }
 

@@ -150,7 +150,7 @@ TEST_F(ApiServerTest, ClientsComeInPages) {
   EXPECT_NE(second.find("\"clientid\":\"c\""), std::string::npos);
   EXPECT_EQ(second.find("\"clientid\":\"a\""), std::string::npos);
   EXPECT_NE(second.find("\"hasnext\":false"), std::string::npos);
-  EXPECT_EQ(get("/clients?_page=0"), "{\"code\":108,\"message\":\"_page must be an integer from 1\"}");
+  EXPECT_EQ(get("/clients?_page=0"), "{\"code\":108,\"message\":\"_page must be a positive integer\"}");
   const std::string found = get("/clients?_like_username=^a&conn_state=connected&proto_ver=5");
   EXPECT_NE(found.find("\"count\":-1"), std::string::npos);
   EXPECT_NE(found.find("\"clientid\":\"b\""), std::string::npos);
@@ -158,7 +158,7 @@ TEST_F(ApiServerTest, ClientsComeInPages) {
   EXPECT_EQ(get("/clients?proto_ver=x"),
             "{\"code\":108,\"message\":\"Can't convert <<\\\"x\\\">> to integer type\"}");
   EXPECT_EQ(get("/clients?_like_clientid=("),
-            "{\"code\":108,\"message\":\"_like_clientid is not a regular expression: (\"}");
+            "{\"code\":108,\"message\":\"_like_clientid is not a valid regular expression: (\"}");
   EXPECT_EQ(get("/clients/nobody"), "{\"data\":[],\"code\":0}");
   EXPECT_NE(get("/clients/username/bob").find("\"clientid\":\"c\""), std::string::npos);
 }
@@ -214,7 +214,7 @@ TEST_F(ApiServerTest, Publishes) {
   EXPECT_EQ(post("/mqtt/publish", R"({"topic":"c","payload":"AQI=","encoding":"base64"})"), "{\"code\":0}");
   EXPECT_EQ(published_[3]->payload(), "\x01\x02");
   EXPECT_EQ(post("/mqtt/publish", R"({"topic":"c","payload":"!","encoding":"base64"})"),
-            "{\"code\":108,\"message\":\"the payload is not base64\"}");
+            "{\"code\":108,\"message\":\"payload is not valid base64\"}");
   EXPECT_EQ(post("/mqtt/publish", R"({"topic":"a/#"})"), "{\"code\":115,\"message\":\"bad_topic\"}");
   EXPECT_EQ(post("/mqtt/publish", R"({"topics":"a,+"})"), "{\"code\":115,\"message\":\"bad_topic\"}");
   EXPECT_EQ(post("/mqtt/publish", R"({"topic":"a","qos":3})"),
@@ -255,7 +255,7 @@ TEST_F(ApiServerTest, RoutesRetainedAndDelayed) {
   EXPECT_EQ(get("/routes/b"), "{\"data\":[],\"code\":0}");
   EXPECT_NE(get("/explain?topic=a/b").find("\"routes\":[{\"topic\":\"a/+\""), std::string::npos);
   EXPECT_EQ(get("/explain"), "{\"code\":107,\"message\":\"topic is missing\"}");
-  EXPECT_EQ(get("/explain?topic=%23"), "{\"code\":102,\"message\":\"Not a topic name: #\"}");
+  EXPECT_EQ(get("/explain?topic=%23"), "{\"code\":102,\"message\":\"Invalid topic name: #\"}");
   retain("r/1");
   EXPECT_NE(get("/retained?topic=r/%23").find("\"topic\":\"r/1\",\"qos\":0"), std::string::npos);
   EXPECT_NE(get("/retained/r%2F1").find("\"payload\":\"eA==\""), std::string::npos);
@@ -288,7 +288,7 @@ TEST_F(ApiServerTest, AlarmsAndTheCluster) {
   EXPECT_NE(get("/alarms/deactivated").find("\"alarms\":[]"), std::string::npos);
   EXPECT_EQ(post("/alarms/deactivated", R"({"node":"meshmq@127.0.0.1","name":"hot"})"), "{\"code\":0}");
   EXPECT_EQ(post("/alarms/deactivated", R"({"node":"meshmq@127.0.0.1","name":"hot"})"),
-            "{\"code\":102,\"message\":\"There is no alarm hot that lasts.\"}");
+            "{\"code\":102,\"message\":\"There is no active alarm named hot.\"}");
   EXPECT_NE(get("/alarms/deactivated").find("\"name\":\"hot\""), std::string::npos);
   EXPECT_EQ(ask("DELETE", "/api/v4/alarms/deactivated").body, "{\"code\":0}");
   EXPECT_EQ(get("/nodes/meshmq@127.0.0.1/alarms"), "{\"data\":[],\"code\":0}");
@@ -353,7 +353,7 @@ TEST_F(ApiServerTest, TheKnownPasswordMustBeChanged) {
   EXPECT_EQ(put("/change_pwd/boss", R"({"old_pwd":"nope","new_pwd":"better"})").substr(0, 11),
             "{\"code\":103");
   EXPECT_EQ(put("/change_pwd/boss", R"({"old_pwd":"public","new_pwd":"better"})"), "{\"code\":0}");
-  EXPECT_EQ(with_token(token, "/nodes").status, 401U) << "the login is over";
+  EXPECT_EQ(with_token(token, "/nodes").status, 401U) << "the login has expired";
   EXPECT_EQ(with_token(log_in("boss", "better"), "/nodes").status, 200U);
   EXPECT_EQ(log_in("boss", "public"), "{\"code\":103,\"message\":\"Password Error\"}");
   EXPECT_EQ(log_in("boss", "better").size(), 64U);
@@ -392,7 +392,7 @@ TEST_F(ApiServerTest, ForgottenPasswordsAreReplaced) {
   EXPECT_EQ(put("/users/eve", R"({"password":"public"})").substr(0, 11), "{\"code\":108");
   EXPECT_EQ(with_token(token, "/nodes").status, 200U);
   EXPECT_EQ(put("/users/eve", R"({"password":"another"})"), "{\"code\":0}");
-  EXPECT_EQ(with_token(token, "/nodes").status, 401U) << "the login is over";
+  EXPECT_EQ(with_token(token, "/nodes").status, 401U) << "the login has expired";
   EXPECT_EQ(log_in("eve", "secret"), "{\"code\":103,\"message\":\"Password Error\"}");
   EXPECT_EQ(log_in("eve", "another").size(), 64U);
   EXPECT_NE(get("/users").find(R"("tags":"t")"), std::string::npos) << "they are kept";
@@ -407,7 +407,7 @@ TEST_F(ApiServerTest, ForgottenPasswordsAreReplaced) {
 TEST_F(ApiServerTest, GuessingPasswordsIsSlowedDownToo) {
   for (unsigned i = 0; i < LoginGuard::free_attempts; ++i)
     EXPECT_EQ(log_in("nobody", "guess"), "{\"code\":103,\"message\":\"Password Error\"}");
-  EXPECT_EQ(log_in("boss", "public"), "Too many attempts with wrong credentials.\n");
+  EXPECT_EQ(log_in("boss", "public"), "Too many failed login attempts.\n");
 }
 
 TEST_F(ApiServerTest, AnswersOtherNodes) {

@@ -42,7 +42,7 @@ void forget_clients(ApiServer& api, const Call& call) {
   if (body.boolean("all", false)) commands.push_back({"auth", "forget", "all"});
   if (!body.good()) return call.fail(body.code(), body.problem());
   if (commands.size() != 1)
-    return call.fail(Code::bad_parameter, "expected one of username, clientid and all");
+    return call.fail(Code::bad_parameter, "expected exactly one of username, clientid or all");
   answer_command(api, call, api.context().name, commands.front());
 }
 
@@ -50,20 +50,20 @@ constexpr Endpoint chain_rows[] = {
     {.method = "GET",
      .path = "/access/chain",
      .name = "list_access_chain",
-     .help = "Backends of access in their order, with state and counters, of all nodes",
+     .help = "List the authentication and ACL backends of all nodes in order, with state and counters",
      .run = list_chains,
      .data = "[AccessChain]"},
     {.method = "POST",
      .path = "/access/try",
      .name = "try_access",
-     .help = "What each backend says of a client, asked by this node past its cache",
+     .help = "Test a login on each backend from this node, bypassing the cache",
      .run = try_client,
      .data = "AccessTrial",
      .body = "AccessClient"},
     {.method = "POST",
      .path = "/access/forget",
      .name = "forget_access",
-     .help = "All nodes ask their backends again, and close clients that may not stay",
+     .help = "Clear cached results on all nodes, and disconnect clients that are no longer authorized",
      .run = forget_clients,
      .body = "AccessForget"},
 };

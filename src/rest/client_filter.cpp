@@ -46,7 +46,8 @@ Result<std::shared_ptr<re2::RE2>> pattern(const Params& params, std::string_view
   options.set_log_errors(false);
   auto compiled = std::make_shared<re2::RE2>(*value, options);
   if (!compiled->ok())
-    return fail(Errc::invalid_argument, fmt::format("{} is not a regular expression: {}", name, *value));
+    return fail(Errc::invalid_argument,
+                fmt::format("{} is not a valid regular expression: {}", name, *value));
   return compiled;
 }
 

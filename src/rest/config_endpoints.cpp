@@ -59,7 +59,7 @@ admin::ConfigValues values_of(Body& body) {
   const auto* changes = body.find("changes");
   const auto* object = changes == nullptr ? nullptr : changes->if_object();
   if (object == nullptr || object->empty()) {
-    body.fail(Code::bad_parameter, "changes is no object with members");
+    body.fail(Code::bad_parameter, "changes must be a non-empty JSON object");
     return values;
   }
   for (const auto& [key, value] : *object) {
@@ -87,33 +87,33 @@ void reload(ApiServer& api, const Call& call) {
   if (all != nullptr) call.ok(admin::changes_json(all->reload()));
 }
 
-constexpr Parameter prefix_parameter[] = {{"_prefix", "string", "Only keys that begin so"}};
+constexpr Parameter prefix_parameter[] = {{"_prefix", "string", "Filter by key prefix"}};
 
 constexpr Endpoint config_rows[] = {
     {.method = "GET",
      .path = "/configs",
      .name = "list_configs",
-     .help = "The keys of the configuration and what holds on this node",
+     .help = "List the configuration keys with their values on this node",
      .run = list_settings,
      .data = "[ConfigEntry]",
      .query = prefix_parameter},
     {.method = "GET",
      .path = "/configs/:key",
      .name = "get_config",
-     .help = "One key",
+     .help = "Get a configuration key",
      .run = look_up_setting,
      .data = "ConfigEntry"},
     {.method = "PUT",
      .path = "/configs",
      .name = "set_configs",
-     .help = "Changes values, on this node or on all; all of them or none",
+     .help = "Set keys atomically, on this node or on all nodes",
      .run = change,
      .data = "[ConfigChange]",
      .body = "ConfigChanges"},
     {.method = "POST",
      .path = "/configs/reload",
      .name = "reload_configs",
-     .help = "Reads this node's configuration file again",
+     .help = "Reload this node's configuration file",
      .run = reload,
      .data = "[ConfigChange]"},
 };

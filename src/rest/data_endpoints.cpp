@@ -20,7 +20,7 @@ Json file_row(const ApiServer& api, const admin::BackupFiles::File& file) {
 
 /// nullptr: it has been told that there are none.
 admin::BackupFiles* files(ApiServer& api, const Call& call) {
-  if (api.context().backups == nullptr) call.fail(Code::unknown, "this node keeps no files");
+  if (api.context().backups == nullptr) call.fail(Code::unknown, "this node has no backup directory");
   return api.context().backups;
 }
 
@@ -66,7 +66,8 @@ void upload_file(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string name = body.needed("filename");
   const auto* content = body.find("file");
-  if (content == nullptr || !content->is_object()) body.fail(Code::bad_parameter, "file is no object");
+  if (content == nullptr || !content->is_object())
+    body.fail(Code::bad_parameter, "file must be a JSON object");
   if (!body.good()) return call.fail(body.code(), body.problem());
   auto* kept = files(api, call);
   if (kept == nullptr) return;
@@ -87,40 +88,40 @@ constexpr Endpoint data_rows[] = {
     {.method = "POST",
      .path = "/data/export",
      .name = "export_data",
-     .help = "Writes users, rules, bans, accounts, settings and retained messages to a file of this node",
+     .help = "Export users, ACL rules, bans, accounts, settings and retained messages to a file on this node",
      .run = export_file,
      .data = "ExportedFile"},
     {.method = "GET",
      .path = "/data/export",
      .name = "list_exported_data",
-     .help = "Such files of this node, the newest first",
+     .help = "List the export files on this node, newest first",
      .run = list_files,
      .data = "[ExportedFile]",
      .credentials = Credentials::administrator},
     {.method = "POST",
      .path = "/data/import",
      .name = "import_data",
-     .help = "Takes in what a file of this node holds, of MeshMQ or of EMQ X 4",
+     .help = "Import a MeshMQ or EMQ X 4 export file stored on this node",
      .run = import_file,
      .data = "DataImport",
      .body = "FileName"},
     {.method = "GET",
      .path = "/data/file/:filename",
      .name = "download_data",
-     .help = "A file",
+     .help = "Download an export file",
      .run = download_file,
      .data = "ExportedData",
      .credentials = Credentials::administrator},
     {.method = "POST",
      .path = "/data/file",
      .name = "upload_data",
-     .help = "Keeps a file on this node, to be imported",
+     .help = "Upload an export file to this node for import",
      .run = upload_file,
      .body = "ExportedData"},
     {.method = "DELETE",
      .path = "/data/file/:filename",
      .name = "delete_data",
-     .help = "Deletes a file",
+     .help = "Delete an export file",
      .run = delete_file},
 };
 

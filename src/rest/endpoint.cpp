@@ -130,7 +130,7 @@ void Call::fail(Code code, std::string_view message, unsigned status) const {
 }
 
 void Call::forbid() const {
-  fail(Code::unknown, "A viewer may not do this: it takes the role administrator.", 403);
+  fail(Code::unknown, "This operation requires the administrator role.", 403);
 }
 
 void Call::raw(std::string text, unsigned status) const {

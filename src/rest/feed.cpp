@@ -62,7 +62,7 @@ void Feed::log_in(std::uint64_t id, std::string_view text) {
   Listener& listener = found->second;
   const auto value = parse_body(text);
   std::string token = value ? Body(value->get()).text("token") : std::string();
-  if (!api_.logged_in(token, clock_())) return listener.socket->close(login_over, "this token is not known");
+  if (!api_.logged_in(token, clock_())) return listener.socket->close(login_over, "invalid token");
   listener.token = std::move(token);
 }
 
@@ -90,9 +90,9 @@ bool Feed::in_hurry() const {
 void Feed::end_logins(Now now) {
   for (auto& [id, listener] : listeners_) {
     if (listener.token.empty()) {
-      if (now.mono - listener.since >= login_wait) listener.socket->close(login_missing, "no token has come");
+      if (now.mono - listener.since >= login_wait) listener.socket->close(login_missing, "no token received");
     } else if (!api_.logged_in(listener.token, now)) {
-      listener.socket->close(login_over, "the login is over");
+      listener.socket->close(login_over, "the login has expired");
     }
   }
 }

@@ -57,7 +57,7 @@ const Report* Gathered::failure() const {
 void ApiServer::ask(const std::string& node, const Question& question, Now now, Answered done) {
   if (node == context_.name) {
     const Reporter* reporter = find_reporter(question.name);
-    if (reporter == nullptr) return done(meshmq::fail(Errc::unsupported, "no such question"));
+    if (reporter == nullptr) return done(meshmq::fail(Errc::unsupported, "unsupported request"));
     return reporter->run(*this, question, now,
                          [done = std::move(done)](Report report) { done(std::move(report)); });
   }
@@ -73,7 +73,7 @@ void ApiServer::ask_all(const Question& question, Now now, AllAnswered done) {
   std::stable_partition(nodes.begin(), nodes.end(), [&](const auto& node) { return node == context_.name; });
   const auto gathering = std::make_shared<Gathering>(Gathering{.done = std::move(done)});
   for (const std::string& node : nodes)
-    gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no answer"));
+    gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no response"));
   gathering->missing = nodes.size();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     ask(nodes[i], question, now, [gathering, i](const Result<Report>& report) {

@@ -31,7 +31,8 @@ void limit_here(ApiServer& api, const Question& question, Now now, const ReportD
   const auto limits = std::make_shared<broker::RateLimits>();
   for (const LimitMember& member : limit_members) {
     const std::string name(member.name);
-    if (const auto rate = config::parse_rate("its own " + name, params[name])) *limits.*member.limit = *rate;
+    if (const auto rate = config::parse_rate("per-client " + name, params[name]))
+      *limits.*member.limit = *rate;
   }
   api.context().ask_workers({.query = {}, .kind = Kind, .client_id = params["clientid"], .limits = limits},
                             now, [done](const std::vector<node::QueryReply>& replies) {
@@ -61,7 +62,7 @@ void limit_client(ApiServer& api, const Call& call) {
     if (const auto value = config::parse_value(config::Type::rate, question.params[name], {}, {}); !value)
       body.fail(Code::bad_parameter, name + ": expected " + value.error().message);
   }
-  if (question.params.empty()) body.fail(Code::missing_parameter, "the body names no limit");
+  if (question.params.empty()) body.fail(Code::missing_parameter, "the body must contain at least one limit");
   if (call.body && !body.good()) return call.fail(body.code(), body.problem());
   question.params["clientid"] = call.get("clientid");
   api.ask_all(question, call.now, [call](const Gathered& gathered) { answer_limited(call, gathered); });
@@ -71,24 +72,24 @@ constexpr Endpoint limit_rows[] = {
     {.method = "POST",
      .path = "/clients/:clientid/ratelimit",
      .name = "set_ratelimit_policy",
-     .help = "Gives a client rate limits of its own, for as long as it is connected",
+     .help = "Override a client's rate limits until it disconnects",
      .run = limit_client<QueryKind::set_rates>,
      .body = "ClientRates"},
     {.method = "DELETE",
      .path = "/clients/:clientid/ratelimit",
      .name = "clean_ratelimit",
-     .help = "Gives a client the rate limits of its zone again",
+     .help = "Reset a client's rate limits to those of its zone",
      .run = limit_client<QueryKind::set_rates>},
     {.method = "POST",
      .path = "/clients/:clientid/quota",
      .name = "set_quota_policy",
-     .help = "Gives a client a quota of its own, for as long as it is connected",
+     .help = "Override a client's quota until it disconnects",
      .run = limit_client<QueryKind::set_quota>,
      .body = "ClientQuota"},
     {.method = "DELETE",
      .path = "/clients/:clientid/quota",
      .name = "clean_quota",
-     .help = "Gives a client the quota of its zone again",
+     .help = "Reset a client's quota to that of its zone",
      .run = limit_client<QueryKind::set_quota>},
 };
 

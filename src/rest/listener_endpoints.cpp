@@ -66,7 +66,7 @@ void answer_listener_done(const Call& call, bool any) {
 /// The end of the door through which this came would end it.
 bool refuses(const Call& call) {
   if (!speaks_http(call.get("identifier"))) return false;
-  call.fail(Code::unknown, "listeners of HTTP are not started, stopped or restarted by HTTP", 403);
+  call.fail(Code::unknown, "HTTP listeners cannot be started, stopped or restarted through the API", 403);
   return true;
 }
 
@@ -102,34 +102,34 @@ constexpr Endpoint listener_rows[] = {
     {.method = "GET",
      .path = "/listeners",
      .name = "list_listeners",
-     .help = "The listeners of all nodes",
+     .help = "List the listeners of all nodes",
      .run = list_listeners,
      .data = "[NodeListeners]"},
     {.method = "GET",
      .path = "/nodes/:node/listeners",
      .name = "list_node_listeners",
-     .help = "Those of one node",
+     .help = "List the listeners of one node",
      .run = list_listeners_on_node,
      .data = "[Listener]"},
     {.method = "PUT",
      .path = "/listeners/:identifier/restart",
      .name = "restart_listener",
-     .help = "Restarts a listener on all nodes; its clients are disconnected",
+     .help = "Restart a listener on all nodes, disconnecting its clients",
      .run = restart_listener},
     {.method = "PUT",
      .path = "/nodes/:node/listeners/:identifier/restart",
      .name = "restart_node_listener",
-     .help = "The same on one node",
+     .help = "Restart a listener on one node, disconnecting its clients",
      .run = restart_listener_on_node},
     {.method = "PUT",
      .path = "/nodes/:node/listeners/:identifier/stop",
      .name = "stop_node_listener",
-     .help = "Stops a listener on one node; its clients are disconnected",
+     .help = "Stop a listener on one node, disconnecting its clients",
      .run = stop_listener_on_node},
     {.method = "PUT",
      .path = "/nodes/:node/listeners/:identifier/start",
      .name = "start_node_listener",
-     .help = "Starts one that was stopped",
+     .help = "Start a stopped listener on one node",
      .run = start_listener_on_node},
 };
 

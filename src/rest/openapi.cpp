@@ -98,9 +98,9 @@ Json answers_of(const Endpoint& endpoint) {
   Members answers = {{"200", Json::object({{"description", endpoint.help},
                                            {"content", content(media.substr(0, media.find(';')), schema)}})}};
   if (endpoint.credentials != Credentials::none)
-    answers.emplace_back("401", Json::object({{"description", "Credentials are missing or wrong"}}));
+    answers.emplace_back("401", Json::object({{"description", "Missing or invalid credentials"}}));
   if (!endpoint.open_to_viewers())
-    answers.emplace_back("403", Json::object({{"description", "The role is viewer"}}));
+    answers.emplace_back("403", Json::object({{"description", "Requires the administrator role"}}));
   return Json::object(answers);
 }
 
@@ -149,12 +149,13 @@ Json paths() {
 Json components() {
   Members schemas;
   for (const Shape& shape : shapes()) schemas.emplace_back(shape.name, Json::raw(schema_of(shape)));
-  constexpr Field failure[] = {{"code", "integer", "EMQ X 4.3's number"}, {"message", "string", "Why"}};
-  schemas.emplace_back("Failure", Json::raw(schema_of(Shape{"Failure", "What was not done", failure})));
+  constexpr Field failure[] = {{"code", "integer", "Error code, as in EMQ X 4.3"},
+                               {"message", "string", "Error message"}};
+  schemas.emplace_back("Failure", Json::raw(schema_of(Shape{"Failure", "An error", failure})));
   const Json basic = Json::object(
-      {{"type", "http"}, {"scheme", "basic"}, {"description", "An application's id and its secret"}});
+      {{"type", "http"}, {"scheme", "basic"}, {"description", "ID and secret of an API application"}});
   const Json bearer = Json::object(
-      {{"type", "http"}, {"scheme", "bearer"}, {"description", "The token of a login, POST /api/v4/auth"}});
+      {{"type", "http"}, {"scheme", "bearer"}, {"description", "Token returned by POST /api/v4/auth"}});
   return Json::object({{"schemas", Json::object(schemas)},
                        {"securitySchemes", Json::object({{"basic", basic}, {"bearer", bearer}})}});
 }
@@ -189,7 +190,8 @@ std::string openapi(std::string_view version) {
 }
 
 std::string describe_endpoints() {
-  std::string text = "| method | path | meaning | body | data | least role |\n|---|---|---|---|---|---|\n";
+  std::string text =
+      "| method | path | description | body | data | minimum role |\n|---|---|---|---|---|---|\n";
   for (const Endpoint* endpoint : all_endpoints()) text += line_of(*endpoint);
   text += "\n";
   for (const Shape& shape : shapes()) {
@@ -198,8 +200,8 @@ std::string describe_endpoints() {
     for (const Field& field : shape.fields) {
       std::string type(field.type);
       if (const std::size_t bar = type.find('|'); bar != std::string::npos) type.replace(bar, 1, " or ");
-      text += "| `" + std::string(field.name) + "` | " + type + (field.optional ? ", may be missing" : "") +
-              " | " + std::string(field.help) + " |\n";
+      text += "| `" + std::string(field.name) + "` | " + type + (field.optional ? ", optional" : "") + " | " +
+              std::string(field.help) + " |\n";
     }
     text += "\n";
   }

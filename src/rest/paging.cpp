@@ -57,7 +57,7 @@ Result<Page> Page::of(const Call& call, const Settings& settings) {
     if (text.empty()) continue;
     const auto number = positive(text);
     if (!number)
-      return meshmq::fail(Errc::invalid_argument, std::string(name) + " must be an integer from 1");
+      return meshmq::fail(Errc::invalid_argument, std::string(name) + " must be a positive integer");
     *field = *number;
   }
   page.limit = std::min(page.limit, settings.rows_max);

@@ -11,8 +11,8 @@
 namespace meshmq::rest {
 
 inline constexpr Parameter page_parameters[] = {
-    {"_page", "integer", "Which page; the first is 1"},
-    {"_limit", "integer", "Rows of a page, at most management.max_row_limit (10000)"},
+    {"_page", "integer", "Page number, starting at 1"},
+    {"_limit", "integer", "Rows per page, up to management.max_row_limit (10000)"},
 };
 
 struct Page {

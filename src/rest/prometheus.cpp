@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/monitor/metric_help.hpp"
+
 namespace meshmq::rest {
 
 namespace {
@@ -81,7 +83,7 @@ class Exposition {
 
 void add_counters(Exposition& page, const Exposed& exposed) {
   for (const auto& [name, value] : exposed.counters) {
-    page.counter(name_of("meshmq_", name) + "_total", name + " since the start of the node", value);
+    page.counter(name_of("meshmq_", name) + "_total", admin::counter_help(name), value);
   }
 }
 
@@ -91,54 +93,66 @@ void add_sizes(Exposition& page, const Exposed& exposed) {
   for (const auto& [name, value] : exposed.sizes) {
     const bool current = name.ends_with(now);
     const std::string base = current ? name.substr(0, name.size() - now.size()) : name;
-    const std::string what = base.substr(0, base.rfind(".max"));
-    page.gauge(name_of("meshmq_", base), current ? what + " at the moment" : "The most " + what + " so far",
-               value);
+    page.gauge(name_of("meshmq_", base), admin::gauge_help(name), value);
   }
 }
 
 void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
-  page.gauge("meshmq_sessions_durable", "Sessions that outlive a crash", stats.durable_sessions);
-  page.gauge("meshmq_sessions_copied", "Sessions that outlive the loss of this node",
+  page.gauge("meshmq_sessions_durable", "Sessions on this node that are stored on disk and survive a crash",
+             stats.durable_sessions);
+  page.gauge("meshmq_sessions_copied",
+             "Durable sessions on this node that have a replica and survive the loss of the node",
              stats.session_copies == 0 ? 0 : stats.durable_sessions);
-  page.gauge("meshmq_session_copies", "Other nodes that have a copy of them", stats.session_copies);
-  page.gauge("meshmq_session_copy_lag_seconds", "How far the slowest copy is behind",
+  page.gauge("meshmq_session_copies",
+             "Other nodes that hold an in-sync replica of this node's durable sessions",
+             stats.session_copies);
+  page.gauge("meshmq_session_copy_lag_seconds",
+             "Replication lag of the slowest replica of this node's durable sessions",
              std::chrono::duration<double>(stats.copy_lag).count());
-  page.counter("meshmq_sessions_woken_total", "Sessions that have woken here from a copy",
-               stats.sessions_woken);
-  page.gauge("meshmq_session_store_bytes", "Messages of durable sessions on disk", stats.session_store_bytes);
-  page.counter("meshmq_session_store_spared_total",
-               "Messages that all their readers had before they were written", stats.messages_spared);
+  page.counter("meshmq_sessions_woken_total",
+               "Sessions promoted from a replica on this node after a failover", stats.sessions_woken);
+  page.gauge("meshmq_session_store_bytes", "Size of the messages stored on disk for durable sessions",
+             stats.session_store_bytes);
+  page.counter(
+      "meshmq_session_store_spared_total",
+      "Messages not written to the session store because all subscribers had already acknowledged them",
+      stats.messages_spared);
   page.histogram("meshmq_session_keeping_seconds",
-                 "From a batch of changes to the moment when disk and copies had it", stats.keeping_times);
+                 "Time to commit a batch of session changes to the disk and the replicas",
+                 stats.keeping_times);
 }
 
 void add_cluster(Exposition& page, const Exposed& exposed) {
-  page.family("meshmq_cluster_nodes", "gauge", "Members of the cluster, as this node sees them");
+  page.family("meshmq_cluster_nodes", "gauge", "Cluster members by state, as seen from this node");
   page.sample(exposed.cluster.running_nodes.size(), {{"state", "running"}});
   page.sample(exposed.cluster.stopped_nodes.size(), {{"state", "stopped"}});
-  page.gauge("meshmq_cluster_partitions", "Different views of who is running; 0 when all agree",
+  page.gauge("meshmq_cluster_partitions",
+             "Number of differing views of the running members; 0 when there is no network partition",
              exposed.cluster.partitions.size());
   page.counter("meshmq_replicated_sent_bytes_total", "Bytes of replicated tables sent to other nodes",
                exposed.control.replicated_bytes_sent);
-  page.counter("meshmq_replicated_received_bytes_total", "Bytes of replicated tables received",
+  page.counter("meshmq_replicated_received_bytes_total",
+               "Bytes of replicated tables received from other nodes",
                exposed.control.replicated_bytes_received);
-  page.gauge("meshmq_alarms_active", "Alarms that last", exposed.alarms);
+  page.gauge("meshmq_alarms_active", "Alarms that are active on this node", exposed.alarms);
   add_durable_sessions(page, exposed.control);
-  page.gauge("meshmq_store_waiting_rows", "Changed rows that wait for the disk",
+  page.gauge("meshmq_store_waiting_rows", "Changed rows waiting to be written to disk",
              exposed.control.store_waiting);
-  page.gauge("meshmq_store_failing", "1 while the disk refuses writes, or is full but for the reserve",
+  page.gauge("meshmq_store_failing",
+             "1 while disk writes fail or only the reserved space is left, otherwise 0",
              exposed.control.store_failing ? 1 : 0);
 }
 
 void add_listeners(Exposition& page, const Exposed& exposed) {
-  page.family("meshmq_listener_connections", "gauge", "Connections of a listener");
+  page.family("meshmq_listener_connections", "gauge", "Open connections of a listener");
   for (const auto& listener : exposed.listeners)
     page.sample(listener.connections, {{"listener", listener.id}});
-  page.family("meshmq_listener_connections_limit", "gauge", "Connections that a listener takes at most");
+  page.family("meshmq_listener_connections_limit", "gauge",
+              "Connection limit of a listener (max_connections)");
   for (const auto& listener : exposed.listeners)
     page.sample(listener.connections_max, {{"listener", listener.id}});
-  page.family("meshmq_listener_shutdowns_total", "counter", "Connections that have ended, by reason");
+  page.family("meshmq_listener_shutdowns_total", "counter",
+              "Connections of a listener that were closed, by reason");
   for (const auto& listener : exposed.listeners) {
     for (const auto& [reason, count] : listener.shutdown_counts)
       page.sample(count, {{"listener", listener.id}, {"reason", reason}});
@@ -149,35 +163,41 @@ void add_process(Exposition& page, const Exposed& exposed) {
   const admin::RuntimeInfo& runtime = exposed.runtime;
   page.family("meshmq_build_info", "gauge", "Always 1; the version is a label");
   page.sample(1, {{"version", exposed.version}});
-  page.gauge("meshmq_uptime_seconds", "Time since the start of the node",
+  page.gauge("meshmq_uptime_seconds", "Time since the node started",
              static_cast<double>(exposed.uptime.count()) / 1000);
-  page.counter("meshmq_cpu_seconds_total", "Time that the process has used of all processors",
+  page.counter("meshmq_cpu_seconds_total", "CPU time used by the process, summed over all cores",
                static_cast<double>(runtime.cpu_ms) / 1000);
-  page.gauge("meshmq_resident_memory_bytes", "Memory of the process", runtime.resident_bytes);
-  page.gauge("meshmq_resident_memory_peak_bytes", "The most so far", runtime.resident_bytes_peak);
+  page.gauge("meshmq_resident_memory_bytes", "Resident memory of the process, in bytes",
+             runtime.resident_bytes);
+  page.gauge("meshmq_resident_memory_peak_bytes",
+             "Peak resident memory of the process since the node started, in bytes",
+             runtime.resident_bytes_peak);
   page.gauge("meshmq_threads", "Threads of the process", runtime.threads);
   page.gauge("meshmq_workers", "Worker threads", runtime.workers);
   page.gauge("meshmq_open_fds", "Open file descriptors", runtime.descriptors);
-  page.gauge("meshmq_max_fds", "File descriptors that may be open", runtime.descriptors_max);
-  page.gauge("meshmq_system_memory_bytes", "Memory of the machine", exposed.system.memory_bytes);
-  page.gauge("meshmq_system_memory_available_bytes", "Of it, what is to be had",
+  page.gauge("meshmq_max_fds", "Limit on open file descriptors (ulimit -n)", runtime.descriptors_max);
+  page.gauge("meshmq_system_memory_bytes", "Total memory of the machine, in bytes",
+             exposed.system.memory_bytes);
+  page.gauge("meshmq_system_memory_available_bytes", "Available memory of the machine, in bytes",
              exposed.system.memory_available_bytes);
-  page.gauge("meshmq_system_load1", "Load average of a minute", runtime.load1);
+  page.gauge("meshmq_system_load1", "One-minute load average of the machine", runtime.load1);
 }
 
 void add_times(Exposition& page, const Exposed& exposed) {
   page.histogram("meshmq_publish_to_deliver_seconds",
-                 "From a publish to its sending to a client that was connected all the time",
+                 "Time from receiving a PUBLISH to sending it to a subscriber that stayed connected",
                  exposed.times.delivery);
+  page.histogram("meshmq_forward_seconds",
+                 "Time from forwarding a message to another node's acknowledgement; the oldest message of "
+                 "each batch is measured",
+                 exposed.times.forward);
+  page.histogram("meshmq_route_lag_seconds", "Time from a SUBSCRIBE until all running nodes have its routes",
+                 exposed.route_lag);
   page.histogram(
-      "meshmq_forward_seconds",
-      "From a message's way to another node to the acknowledgement of that node: the oldest of each",
-      exposed.times.forward);
-  page.histogram("meshmq_route_lag_seconds",
-                 "From a SUBSCRIBE to the moment when all running nodes had the routes", exposed.route_lag);
-  page.histogram("meshmq_loop_turn_seconds",
-                 "Turns of the workers' event loops: long ones hold up all clients", exposed.times.turns);
-  page.histogram("meshmq_control_lateness_seconds", "How late ticks of the control thread come",
+      "meshmq_loop_turn_seconds",
+      "Duration of the workers' event loop iterations; a long one delays all clients of the worker",
+      exposed.times.turns);
+  page.histogram("meshmq_control_lateness_seconds", "Delay of the control thread's periodic timer",
                  exposed.runtime.control_lateness);
 }
 
@@ -185,17 +205,22 @@ void add_times(Exposition& page, const Exposed& exposed) {
 
 void add_emqx(Exposition& page, const Exposed& exposed) {
   for (const auto& [name, value] : exposed.counters) {
-    page.counter(name_of("emqx_", name), name, value);
+    page.counter(name_of("emqx_", name), admin::counter_help(name), value);
     // The one name that its plugin shortens.
-    if (name == "packets.connect.received") page.counter("emqx_packets_connect", name, value);
+    if (name == "packets.connect.received")
+      page.counter("emqx_packets_connect", admin::counter_help(name), value);
   }
-  for (const auto& [name, value] : exposed.sizes) page.gauge(name_of("emqx_", name), name, value);
-  page.gauge("emqx_vm_cpu_use", "Percent of the machine's processors", exposed.cpu_use);
-  page.gauge("emqx_vm_cpu_idle", "The rest", 100 - exposed.cpu_use);
-  page.gauge("emqx_vm_total_memory", "Memory of the machine", exposed.system.memory_bytes);
-  page.gauge("emqx_vm_used_memory", "Memory of the process", exposed.runtime.resident_bytes);
-  page.gauge("emqx_cluster_nodes_running", "Running nodes", exposed.cluster.running_nodes.size());
-  page.gauge("emqx_cluster_nodes_stopped", "Stopped nodes", exposed.cluster.stopped_nodes.size());
+  for (const auto& [name, value] : exposed.sizes)
+    page.gauge(name_of("emqx_", name), admin::gauge_help(name), value);
+  page.gauge("emqx_vm_cpu_use", "CPU usage of the machine, in percent", exposed.cpu_use);
+  page.gauge("emqx_vm_cpu_idle", "Idle CPU time of the machine, in percent", 100 - exposed.cpu_use);
+  page.gauge("emqx_vm_total_memory", "Total memory of the machine, in bytes", exposed.system.memory_bytes);
+  page.gauge("emqx_vm_used_memory", "Resident memory of the process, in bytes",
+             exposed.runtime.resident_bytes);
+  page.gauge("emqx_cluster_nodes_running", "Cluster members that are running",
+             exposed.cluster.running_nodes.size());
+  page.gauge("emqx_cluster_nodes_stopped", "Cluster members that are stopped or unreachable",
+             exposed.cluster.stopped_nodes.size());
 }
 
 }  // namespace

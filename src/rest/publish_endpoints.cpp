@@ -65,7 +65,7 @@ std::string payload_of(Body& body) {
   const std::string encoding = body.text("encoding");
   if (encoding.empty() || encoding == "plain") return text;
   auto bytes = encoding == "base64" ? sasl::from_base64(text) : std::nullopt;
-  if (!bytes) body.fail(Code::bad_parameter, "the payload is not " + encoding);
+  if (!bytes) body.fail(Code::bad_parameter, "payload is not valid " + encoding);
   return bytes.value_or(std::string());
 }
 
@@ -83,7 +83,7 @@ void publish_one(ApiServer& api, const boost::json::value* value, Now now, const
   bool valid = !topics.empty();
   for (const std::string& topic : topics) valid = valid && topic::is_valid_name(topic);
   if (!valid) body.fail(Code::bad_topic, "bad_topic");
-  if (client_id.size() > 0xFFFF) body.fail(Code::bad_parameter, "clientid is too long");
+  if (client_id.size() > 0xFFFF) body.fail(Code::bad_parameter, "clientid must be at most 65535 bytes long");
   if (body.good()) {
     for (const std::string& topic : topics) {
       api.context().control.messages().publish(mqtt::Message::make({.topic = topic,
@@ -181,39 +181,39 @@ constexpr Endpoint publish_rows[] = {
     {.method = "POST",
      .path = "/mqtt/publish",
      .name = "mqtt_publish",
-     .help = "Publishes a message to the whole cluster",
+     .help = "Publish a message to the cluster",
      .run = one<publish_one>,
      .body = "Publish"},
     {.method = "POST",
      .path = "/mqtt/subscribe",
      .name = "mqtt_subscribe",
-     .help = "Subscribes for a client that is connected, wherever it is",
+     .help = "Subscribe on behalf of a client connected to any node",
      .run = one<subscribe_one>,
      .body = "Subscribe"},
     {.method = "POST",
      .path = "/mqtt/unsubscribe",
      .name = "mqtt_unsubscribe",
-     .help = "The contrary",
+     .help = "Unsubscribe on behalf of a connected client",
      .run = one<unsubscribe_one>,
      .body = "Unsubscribe"},
     {.method = "POST",
      .path = "/mqtt/publish_batch",
      .name = "mqtt_publish_batch",
-     .help = "Publishes many messages",
+     .help = "Publish a batch of messages",
      .run = many<publish_one>,
      .data = "[Outcome]",
      .body = "[Publish]"},
     {.method = "POST",
      .path = "/mqtt/subscribe_batch",
      .name = "mqtt_subscribe_batch",
-     .help = "Many subscriptions",
+     .help = "Add a batch of subscriptions",
      .run = many<subscribe_one>,
      .data = "[Outcome]",
      .body = "[Subscribe]"},
     {.method = "POST",
      .path = "/mqtt/unsubscribe_batch",
      .name = "mqtt_unsubscribe_batch",
-     .help = "The contrary",
+     .help = "Remove a batch of subscriptions",
      .run = many<unsubscribe_one>,
      .data = "[Outcome]",
      .body = "[Unsubscribe]"},

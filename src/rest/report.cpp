@@ -57,7 +57,7 @@ std::string encode(const Report& report) {
 
 Result<Question> decode_question(std::string_view bytes) {
   ByteReader r(bytes);
-  if (r.u8() != kind_question) return fail(Errc::unsupported, "a question of an unknown kind");
+  if (r.u8() != kind_question) return fail(Errc::unsupported, "unknown request type");
   Question question;
   question.name = r.bytes32();
   const std::uint64_t count = r.varint();
@@ -65,21 +65,21 @@ Result<Question> decode_question(std::string_view bytes) {
     std::string name(r.bytes32());
     question.params[std::move(name)] = r.bytes32();
   }
-  if (!r.ok()) return fail(Errc::malformed, "a question is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "truncated request");
   return question;
 }
 
 Result<Report> decode_report(std::string_view bytes) {
   ByteReader r(bytes);
   // A node of an earlier version refuses in words.
-  if (r.u8() != kind_report) return fail(Errc::unsupported, "the node does not know this question");
+  if (r.u8() != kind_report) return fail(Errc::unsupported, "the node does not support this request");
   Report report;
   report.code = static_cast<Code>(r.u16());
   report.message = r.bytes32();
   report.total = r.varint();
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) report.rows.emplace_back(r.bytes32());
-  if (!r.ok()) return fail(Errc::malformed, "an answer that cannot be read");
+  if (!r.ok()) return fail(Errc::malformed, "malformed response");
   return report;
 }
 

@@ -43,7 +43,7 @@ TEST(ReportTest, GoldenBytes) {
 
 /// What a node says that does not know the question.
 TEST(ReportTest, AnAnswerInWordsIsNone) {
-  EXPECT_EQ(decode_report("\x01no").error().message, "the node does not know this question");
+  EXPECT_EQ(decode_report("\x01no").error().message, "the node does not support this request");
 }
 
 }  // namespace

@@ -67,13 +67,13 @@ void delete_delayed(ApiServer& api, const Call& call) {
 }
 
 constexpr Parameter retained_parameters[] = {
-    page_parameters[0], page_parameters[1], {"topic", "string", "Only topics that match this filter"}};
+    page_parameters[0], page_parameters[1], {"topic", "string", "Filter by topic filter"}};
 
 constexpr Endpoint retained_rows[] = {
     {.method = "GET",
      .path = "/retained",
      .name = "list_retained",
-     .help = "The retained messages, without their payloads",
+     .help = "List retained messages, without payloads",
      .run = list_retained,
      .data = "[RetainedMessage]",
      .query = retained_parameters,
@@ -81,18 +81,18 @@ constexpr Endpoint retained_rows[] = {
     {.method = "GET",
      .path = "/retained/:topic",
      .name = "lookup_retained",
-     .help = "One with its payload",
+     .help = "Get a retained message with its payload",
      .run = show_retained,
      .data = "RetainedMessage"},
     {.method = "DELETE",
      .path = "/retained/:topic",
      .name = "delete_retained",
-     .help = "Deletes one in the whole cluster",
+     .help = "Delete a retained message on all nodes",
      .run = delete_retained},
     {.method = "GET",
      .path = "/delayed",
      .name = "list_delayed",
-     .help = "Messages that wait for their time",
+     .help = "List delayed messages",
      .run = list_delayed,
      .data = "[DelayedMessage]",
      .query = page_parameters,
@@ -100,7 +100,7 @@ constexpr Endpoint retained_rows[] = {
     {.method = "DELETE",
      .path = "/delayed/:id",
      .name = "delete_delayed",
-     .help = "Deletes one in the whole cluster",
+     .help = "Delete a delayed message on all nodes",
      .run = delete_delayed},
 };
 

@@ -36,15 +36,18 @@ void explain(ApiServer& api, const Call& call) {
 }
 
 constexpr Parameter list_parameters[] = {
-    page_parameters[0], page_parameters[1], {"_like_topic", "string", "Only filters that contain this"}};
-constexpr Parameter explain_parameters[] = {{"topic", "string", "A topic name"},
-                                            {"node", "string", "Where it is published; missing: here"}};
+    page_parameters[0],
+    page_parameters[1],
+    {"_like_topic", "string", "Filter by substring of the topic filter"}};
+constexpr Parameter explain_parameters[] = {
+    {"topic", "string", "A topic name"},
+    {"node", "string", "Node where the message is published; default: this node"}};
 
 constexpr Endpoint routing_rows[] = {
     {.method = "GET",
      .path = "/routes",
      .name = "list_routes",
-     .help = "Which nodes get which topics",
+     .help = "List routes (topic filters and their nodes)",
      .run = list_routes,
      .data = "[Route]",
      .query = list_parameters,
@@ -52,14 +55,13 @@ constexpr Endpoint routing_rows[] = {
     {.method = "GET",
      .path = "/routes/:topic",
      .name = "lookup_routes",
-     .help = "The nodes of one filter",
+     .help = "List the routes of one topic filter",
      .run = look_up_route,
      .data = "[Route]"},
     {.method = "GET",
      .path = "/explain",
      .name = "explain_topic",
-     .help = "How a message published here would travel: filters, nodes, shared groups, and who gets it on "
-             "each node",
+     .help = "Explain how a topic is routed: matching filters, nodes, shared groups and subscribers",
      .run = explain,
      .data = "Explanation",
      .query = explain_parameters},

@@ -50,7 +50,7 @@ Json row_of(const std::string& node, const broker::SubscriptionInfo& s) {
 void report_subscriptions(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
   const auto match = question.params.find("_match_topic");
   if (match != question.params.end() && !topic::is_valid_filter(match->second))
-    return done(Report::failure(Code::bad_parameter, "_match_topic is neither a topic name nor a filter"));
+    return done(Report::failure(Code::bad_parameter, "_match_topic must be a topic name or a topic filter"));
   api.context().query(node::QueryKind::subscriptions, {}, now,
                       [&api, question, done](const std::vector<node::QueryReply>& replies) {
                         Subscriptions found;
@@ -111,18 +111,18 @@ void look_up_subscription_on_node(ApiServer& api, const Call& call) {
 constexpr Parameter subscription_list_parameters[] = {
     page_parameters[0],
     page_parameters[1],
-    {"clientid", "string", "Only of this client"},
-    {"topic", "string", "Only this filter"},
-    {"share", "string", "Only of this shared group"},
-    {"qos", "integer", "Only of this QoS"},
-    {"_match_topic", "string", "Only filters that match this topic, or that this filter covers"},
+    {"clientid", "string", "Filter by client ID"},
+    {"topic", "string", "Filter by exact topic filter"},
+    {"share", "string", "Filter by shared group"},
+    {"qos", "integer", "Filter by QoS"},
+    {"_match_topic", "string", "Only subscriptions that match this topic, or that this filter covers"},
 };
 
 constexpr Endpoint subscription_rows[] = {
     {.method = "GET",
      .path = "/subscriptions",
      .name = "list_subscriptions",
-     .help = "The subscriptions of the cluster",
+     .help = "List the subscriptions of the cluster",
      .run = list_subscriptions,
      .data = "[Subscription]",
      .query = subscription_list_parameters,
@@ -130,7 +130,7 @@ constexpr Endpoint subscription_rows[] = {
     {.method = "GET",
      .path = "/nodes/:node/subscriptions",
      .name = "list_node_subscriptions",
-     .help = "The same of one node",
+     .help = "List the subscriptions of one node",
      .run = list_subscriptions_on_node,
      .data = "[Subscription]",
      .query = subscription_list_parameters,
@@ -138,13 +138,13 @@ constexpr Endpoint subscription_rows[] = {
     {.method = "GET",
      .path = "/subscriptions/:clientid",
      .name = "lookup_client_subscriptions",
-     .help = "The subscriptions of one client",
+     .help = "List the subscriptions of a client",
      .run = look_up_subscription,
      .data = "[Subscription]"},
     {.method = "GET",
      .path = "/nodes/:node/subscriptions/:clientid",
      .name = "lookup_client_subscriptions_with_node",
-     .help = "The same on one node",
+     .help = "List the subscriptions of a client on one node",
      .run = look_up_subscription_on_node,
      .data = "[Subscription]"},
 };

@@ -89,7 +89,8 @@ void begin(ApiServer& api, const Call& call) {
   const auto kind = admin::trace_kind_of(type);
   if (body.good() && !kind) body.fail(Code::bad_parameter, "type must be clientid, topic or ip_address");
   const std::string level = body.has("level") ? body.needed("level") : "debug";
-  if (!log_level_of(level)) body.fail(Code::bad_parameter, level + " is no level");
+  if (!log_level_of(level))
+    body.fail(Code::bad_parameter, level + " is not a valid level; expected debug or info");
   const auto seconds = body.integer("duration", 0, 0, UINT32_MAX);
   node::TraceRow row;
   if (kind)
@@ -105,7 +106,7 @@ void begin(ApiServer& api, const Call& call) {
 
 void stop(ApiServer& api, const Call& call) {
   const bool stopped = api.context().control.watches().stop(call.get("name"), call.now);
-  stopped ? call.ok() : call.fail(Code::bad_parameter, "There is no such trace that runs.");
+  stopped ? call.ok() : call.fail(Code::bad_parameter, "There is no running trace with this name.");
 }
 
 void remove(ApiServer& api, const Call& call) {
@@ -148,7 +149,7 @@ std::string merged(const Gathered& gathered) {
                    [](auto a, auto b) { return a.substr(0, time_bytes) < b.substr(0, time_bytes); });
   std::string all;
   for (const std::string_view line : lines) all += line;
-  for (const std::string& node : gathered.unanswered) all += "# " + node + " has not answered\n";
+  for (const std::string& node : gathered.unanswered) all += "# " + node + " did not respond\n";
   return all;
 }
 
@@ -176,52 +177,52 @@ void explain_delivery(ApiServer& api, const Call& call) {
 }
 
 constexpr Parameter log_parameters[] = {
-    {"node", "string", "Whose lines; otherwise this node's"},
-    {"position", "integer", "Where to begin: what the call before has answered"},
-    {"bytes", "integer", "At most so many; 65536"},
+    {"node", "string", "Node whose log to read; default: this node"},
+    {"position", "integer", "Offset to start at, as returned by the previous request"},
+    {"bytes", "integer", "Maximum number of bytes; default: 65536"},
 };
 
 constexpr Endpoint trace_rows[] = {
     {.method = "GET",
      .path = "/trace",
      .name = "list_traces",
-     .help = "Traces, and how much each node has written of them",
+     .help = "List traces, with the log size on each node",
      .run = list,
      .data = "[Trace]"},
     {.method = "POST",
      .path = "/trace",
      .name = "create_trace",
-     .help = "Begins a trace on all nodes",
+     .help = "Start a trace on all nodes",
      .run = begin,
      .data = "Trace",
      .body = "NewTrace"},
     {.method = "PUT",
      .path = "/trace/:name/stop",
      .name = "stop_trace",
-     .help = "Ends a trace; what was written stays",
+     .help = "Stop a trace and keep its log",
      .run = stop},
     {.method = "DELETE",
      .path = "/trace/:name",
      .name = "delete_trace",
-     .help = "Forgets a trace and what was written",
+     .help = "Delete a trace and its log",
      .run = remove},
     {.method = "GET",
      .path = "/trace/:name/log",
      .name = "read_trace",
-     .help = "What one node has written, part by part",
+     .help = "Read one node's trace log in chunks",
      .run = log,
      .data = "TraceLog",
      .query = log_parameters},
     {.method = "GET",
      .path = "/trace/:name/download",
      .name = "download_trace",
-     .help = "What all nodes have written, in the order of time",
+     .help = "Download the trace logs of all nodes, merged by time",
      .run = download,
      .media = "text/plain; charset=utf-8"},
     {.method = "POST",
      .path = "/trace_explain",
      .name = "explain_delivery",
-     .help = "Why a client would get a message, or not: asked over the nodes, nothing is published",
+     .help = "Explain whether a client would receive a message, without publishing one",
      .run = explain_delivery,
      .data = "DeliveryExplanation",
      .body = "ExplainDelivery",

@@ -152,7 +152,7 @@ Result<void> check_foreign_scheme(std::string_view scheme) {
   if (!parsed) {
     return fail(Errc::invalid_argument,
                 "plain, md5, sha, sha256, sha512 or bcrypt, also as salt,sha256 or sha256,salt, or "
-                "pbkdf2,sha256,ITERATIONS,BYTES; without blanks");
+                "pbkdf2,sha256,ITERATIONS,BYTES; without spaces");
   }
   if (std::exchange(parsed->iterations, 1) > 0 && derive(*parsed, "password", "salt").empty())
     return fail(Errc::unsupported, fmt::format("another digest: this OpenSSL lacks {}", parsed->function));
@@ -164,7 +164,7 @@ Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& sto
   const auto parsed = parse_scheme(scheme);
   MESHMQ_ASSERT(parsed.has_value(), "check_foreign_scheme() has passed it");
   const bool salted = parsed->salt != ForeignScheme::Salt::none;
-  if (salted && !salt) return fail(Errc::malformed, fmt::format("has no salt, which {} needs", scheme));
+  if (salted && !salt) return fail(Errc::malformed, fmt::format("has no salt, which {} requires", scheme));
   const auto fits = [how = *parsed, stored, used = salted ? *salt : ""](std::string_view password) {
     return scheme_fits(how, stored, used, std::string(password));
   };
@@ -186,7 +186,7 @@ Result<ForeignHash> directory_hash(std::string_view stored) {
   const std::size_t size = is_digest_name(name) ? named_digest(name, "").size() : 0;
   const auto bytes = from_base64(rest);
   if (size == 0 || !bytes || bytes->size() < size)
-    return fail(Errc::unsupported, "has a password in a form that only the directory can check");
+    return fail(Errc::unsupported, "has a password in a format that only the LDAP server can verify");
   return foreign_hash(name + ",salt", hex_digits(bytes->substr(0, size)), bytes->substr(size));
 }
 

@@ -55,9 +55,9 @@ Result<void> ScramExchange::begin(std::string_view client_first) {
   auto message = parse_client_first(client_first);
   if (!message) return tl::unexpected<Error>(std::move(message.error()));
   auto prepared = saslprep(message->username);
-  if (!prepared) return fail(Errc::malformed, "SCRAM: a username with forbidden characters");
+  if (!prepared) return fail(Errc::malformed, "SCRAM: the username contains prohibited characters");
   if (!message->authzid.empty() && message->authzid != message->username)
-    return fail(Errc::malformed, "SCRAM: nobody acts for others here");
+    return fail(Errc::malformed, "SCRAM: an authorization identity other than the username is not supported");
   username_ = *std::move(prepared);
   gs2_header_ = message->gs2_header;
   client_first_bare_ = message->bare;
@@ -74,16 +74,15 @@ std::string ScramExchange::challenge(ScramVerifier verifier) {
 Result<std::string> ScramExchange::finish(std::string_view client_final) const {
   const auto message = parse_client_final(client_final);
   if (!message) return tl::unexpected<Error>(message.error());
-  if (message->channel_binding != gs2_header_)
-    return fail(Errc::malformed, "SCRAM: another GS2 header than at first");
-  if (!equal(message->nonce, nonce_)) return fail(Errc::malformed, "SCRAM: another nonce");
+  if (message->channel_binding != gs2_header_) return fail(Errc::malformed, "SCRAM: GS2 header mismatch");
+  if (!equal(message->nonce, nonce_)) return fail(Errc::malformed, "SCRAM: nonce mismatch");
   const std::string auth_message =
       fmt::format("{},{},{}", client_first_bare_, server_first_, message->without_proof);
   const std::string client_signature = hmac(digest_, verifier_.stored_key, auth_message);
   const std::string client_key = exclusive_or(message->proof, client_signature);
   const bool proven = message->proof.size() == client_signature.size() &&
                       equal(hash(digest_, client_key), verifier_.stored_key);
-  if (!proven) return fail(Errc::refused, "SCRAM: the proof is wrong");
+  if (!proven) return fail(Errc::refused, "SCRAM: invalid proof");
   return server_final(hmac(digest_, verifier_.server_key, auth_message));
 }
 

@@ -57,7 +57,7 @@ std::optional<std::string> decode_name(std::string_view text) {
 Result<ClientFirst> parse_client_first(std::string_view message) {
   ClientFirst result;
   std::string_view rest = message;
-  if (rest.starts_with("p=")) return malformed("channel binding is not offered");
+  if (rest.starts_with("p=")) return malformed("channel binding is not supported");
   if (!rest.starts_with("n,") && !rest.starts_with("y,")) return malformed("no GS2 header");
   rest.remove_prefix(2);
   if (!rest.starts_with(',')) {
@@ -70,7 +70,7 @@ Result<ClientFirst> parse_client_first(std::string_view message) {
   }
   result.gs2_header = message.substr(0, message.size() - rest.size());
   result.bare = rest;
-  if (rest.starts_with("m=")) return malformed("a mandatory extension that is not known");
+  if (rest.starts_with("m=")) return malformed("unknown mandatory extension");
   const auto encoded = take_attribute(rest, 'n');
   auto username = encoded ? decode_name(*encoded) : std::nullopt;
   if (!username) return malformed("no username");

@@ -74,10 +74,10 @@ TEST(Scram, WhatIsNotProvenIsRefused) {
     std::string changed = good;
     return error_of(exchange.finish(changed.replace(changed.find(part), part.size(), other)));
   };
-  EXPECT_EQ(with("dHzb", "eHzb"), "SCRAM: the proof is wrong");
-  EXPECT_EQ(with(",p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=", ",p=dHzb"), "SCRAM: the proof is wrong");
-  EXPECT_EQ(with("F$k0", "F$k1"), "SCRAM: another nonce");
-  EXPECT_EQ(with("biws", "eSws"), "SCRAM: another GS2 header than at first");
+  EXPECT_EQ(with("dHzb", "eHzb"), "SCRAM: invalid proof");
+  EXPECT_EQ(with(",p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=", ",p=dHzb"), "SCRAM: invalid proof");
+  EXPECT_EQ(with("F$k0", "F$k1"), "SCRAM: nonce mismatch");
+  EXPECT_EQ(with("biws", "eSws"), "SCRAM: GS2 header mismatch");
   EXPECT_EQ(with("biws", "biw"), "SCRAM: no channel binding data");
   EXPECT_EQ(with(",p=", ",q="), "SCRAM: no proof");
   EXPECT_EQ(with("VQ=", "VR="), "SCRAM: no proof") << "stray bits";
@@ -121,7 +121,7 @@ TEST(Scram, ANameThatNobodyHasLooksLikeOneThatSomebodyHas) {
   ScramExchange exchange(Digest::sha256, server_nonce);
   ASSERT_TRUE(exchange.begin(first));
   exchange.challenge(mock);
-  EXPECT_EQ(error_of(exchange.finish(last)), "SCRAM: the proof is wrong");
+  EXPECT_EQ(error_of(exchange.finish(last)), "SCRAM: invalid proof");
 }
 
 TEST(Scram, MechanismsHaveNames) {

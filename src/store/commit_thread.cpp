@@ -103,7 +103,7 @@ Result<void> CommitThread::write() {
 
 std::string CommitThread::shortage() {
   if (options_.reserve.empty() || reserve_.take()) return {};
-  return "the disk is full: what is written now takes the room of " + options_.reserve;
+  return "the disk is full: writes now use the space reserved by " + options_.reserve;
 }
 
 void CommitThread::sync_now() {
@@ -112,7 +112,7 @@ void CommitThread::sync_now() {
   if (result) {
     sync_failed_ = false;
   } else if (!std::exchange(sync_failed_, true)) {
-    log_.critical("What was written is not safe from a loss of power: {}", result.error().message);
+    log_.critical("fsync failed, so recent writes may be lost on power failure: {}", result.error().message);
   }
 }
 

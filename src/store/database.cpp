@@ -44,11 +44,10 @@ void keep_private(const std::string& path) {
 }
 
 tl::unexpected<Error> too_new(const std::string& path, const std::string& what) {
-  return fail(
-      Errc::unsupported,
-      fmt::format("the store {} was written by a later version ({}; this one knows format {}): run that "
-                  "version, or give this node another node.data_dir",
-                  path, what, format));
+  return fail(Errc::unsupported,
+              fmt::format("the store {} was written by a later version ({}; this version supports format "
+                          "{}): run that version, or use another node.data_dir",
+                          path, what, format));
 }
 
 /// How much of the log counts. What lies behind the last confirmed change may be torn in any way, and the
@@ -123,21 +122,22 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
     const auto known = families();
     for (const std::string& name : names) {
       if (std::none_of(known.begin(), known.end(), [&](const auto& family) { return family.name == name; }))
-        return too_new(path, "it holds " + name);
+        return too_new(path, "it contains " + name);
     }
   }
   keep_private(path);
   const auto confirmed = Confirmed::read(path);
   if (confirmed && confirmed->manifest_is_cut)
-    return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is cut short");
+    return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is truncated");
   options.wal_recovery_mode = recovery_mode(confirmed.has_value());
   auto rocks = Rocks::open(path, options, Rocks::Compact::later);
   if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
   const std::uint64_t found = (*rocks)->db->GetLatestSequenceNumber();
   if (confirmed && found < confirmed->change) {
-    return fail(Errc::malformed,
-                fmt::format("the store {} is damaged: {} changes that were on disk are missing from its log",
-                            path, confirmed->change - found));
+    return fail(
+        Errc::malformed,
+        fmt::format("the store {} is damaged: {} committed changes are missing from its write-ahead log",
+                    path, confirmed->change - found));
   }
   std::unique_ptr<Database> result(new Database(std::move(*rocks)));
   if (auto checked = result->check(node); !checked) return tl::unexpected<Error>(std::move(checked.error()));
@@ -170,7 +170,7 @@ Result<void> Database::set_owner(const std::string& node) {
 }
 
 Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::string_view after) const {
-  if (!rocks_) return fail(Errc::io, "the disk refuses writes");
+  if (!rocks_) return fail(Errc::io, "disk writes are failing");
   rocksdb::ReadOptions options;
   options.fill_cache = false;
   options.readahead_size = 2 * 1024 * 1024;
@@ -193,7 +193,7 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
 }
 
 Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
-  if (!rocks_) return fail(Errc::io, "the disk refuses writes");
+  if (!rocks_) return fail(Errc::io, "disk writes are failing");
   rocksdb::ReadOptions options;
   const std::string end = query.keys.empty() ? query.to : std::ranges::max(query.keys) + '\0';
   const rocksdb::Slice bound = slice(end);
@@ -259,7 +259,7 @@ void Database::confirm() {
 
 Result<void> Database::sync() {
   // An assertion of RocksDB ends the process that syncs a log behind a write that failed.
-  if (refused_) return fail(Errc::io, "the disk refuses writes");
+  if (refused_) return fail(Errc::io, "disk writes are failing");
   const rocksdb::Status status = rocks_->db->SyncWAL();
   refused_ = !status.ok();
   if (!status.ok()) return failure(status, path_);

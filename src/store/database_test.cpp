@@ -170,7 +170,7 @@ TEST_F(DatabaseTest, OfALaterVersionIsRefused) {
   refused = Database::open(path, "a@h");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Errc::unsupported);
-  EXPECT_NE(refused.error().message.find("it holds queues"), std::string::npos);
+  EXPECT_NE(refused.error().message.find("it contains queues"), std::string::npos);
 }
 
 TEST_F(DatabaseTest, SaysIfItCannotUseItsDirectory) {

@@ -52,13 +52,13 @@ Result<Versions> parse_versions(std::string_view text) {
                                        [&name](const Version& one) { return one.name == name; });
     if (version == std::end(versions)) {
       return fail(Errc::invalid_argument,
-                  fmt::format("{} is none of tlsv1.3, tlsv1.2, tlsv1.1, tlsv1", name));
+                  fmt::format("unknown TLS version {}; expected tlsv1.3, tlsv1.2, tlsv1.1 or tlsv1", name));
     }
     named |= version->without;
     if (result.min == 0 || version->number < result.min) result.min = version->number;
     result.max = std::max(result.max, version->number);
   }
-  if (named == 0) return fail(Errc::invalid_argument, "names no version");
+  if (named == 0) return fail(Errc::invalid_argument, "expected at least one TLS version");
   for (const Version& version : versions) {
     if ((named & version.without) == 0) result.holes |= version.without;
   }

@@ -24,7 +24,7 @@ std::string lower(std::string text) {
 
 std::string day(const ASN1_TIME* time) {
   tm parts{};
-  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unknown day";
+  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unknown date";
   return fmt::format("{}-{:02}-{:02}", parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday);
 }
 
@@ -118,12 +118,12 @@ Result<Context::Trust> Context::load_trust(Warnings& warnings) const {
     if (!authorities) return tl::unexpected(authorities.error());
     trust.authorities = std::move(*authorities);
   } else if (options_.verify_peer && !options_.trust_system) {
-    return tl::unexpected(setting_error(
-        setting("verify"), fmt::format("verify_peer needs {} to know whom to trust", setting("cacertfile"))));
+    return tl::unexpected(
+        setting_error(setting("verify"), fmt::format("verify_peer requires {}", setting("cacertfile"))));
   }
   if (options_.fail_if_no_peer_cert && !options_.verify_peer) {
     return tl::unexpected(setting_error(setting("fail_if_no_peer_cert"),
-                                        fmt::format("needs {} = verify_peer", setting("verify"))));
+                                        fmt::format("requires {} = verify_peer", setting("verify"))));
   }
   if (!options_.crlfile.empty()) {
     auto lists = read_crls({setting("crlfile"), options_.crlfile});
@@ -131,7 +131,7 @@ Result<Context::Trust> Context::load_trust(Warnings& warnings) const {
     for (const X509CrlPtr& list : *lists) {
       const ASN1_TIME* next = X509_CRL_get0_nextUpdate(list.get());
       if (next != nullptr && compare_with_now(next) < 0) {
-        warnings.push_back(fmt::format("{}: {}: a list was to be replaced on {}: its clients are refused",
+        warnings.push_back(fmt::format("{}: {}: a CRL expired on {}: clients of its CA are refused",
                                        setting("crlfile"), options_.crlfile, day(next)));
       }
     }
@@ -210,7 +210,7 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
     warnings.push_back(fmt::format("{}: {}: the certificate expired on {}: clients will refuse it",
                                    cert_file.setting, cert_file.path, day(X509_get0_notAfter(leaf))));
   } else if (compare_with_now(X509_get0_notBefore(leaf)) > 0) {
-    warnings.push_back(fmt::format("{}: {}: the certificate is valid from {} on only", cert_file.setting,
+    warnings.push_back(fmt::format("{}: {}: the certificate is not valid before {}", cert_file.setting,
                                    cert_file.path, day(X509_get0_notBefore(leaf))));
   }
   identity.hosts = host_names(leaf);
@@ -242,21 +242,21 @@ Result<void> Context::set_ciphers(SSL_CTX* context, Warnings& warnings) const {
   const bool psk = !options_.psk_ciphers.empty();
   if (psk && !options_.ciphers.empty()) {
     return tl::unexpected(
-        setting_error(setting("psk_ciphers"), fmt::format("set either these or {}", setting("ciphers"))));
+        setting_error(setting("psk_ciphers"), fmt::format("cannot be combined with {}", setting("ciphers"))));
   }
   const std::string which = setting(psk ? "psk_ciphers" : "ciphers");
   if (psk && options_.psk_file.empty())
-    return tl::unexpected(setting_error(which, fmt::format("needs {}", setting("psk_file"))));
+    return tl::unexpected(setting_error(which, fmt::format("requires {}", setting("psk_file"))));
   const CipherLists lists = sort_ciphers(psk ? options_.psk_ciphers : options_.ciphers);
   if (!lists.unknown.empty()) {
     warnings.push_back(
-        fmt::format("{}: OpenSSL does not know {}: left out", which, fmt::join(lists.unknown, ", ")));
+        fmt::format("{}: ignoring ciphers unknown to OpenSSL: {}", which, fmt::join(lists.unknown, ", ")));
   }
   const bool old_ones = !lists.tls12.empty() && SSL_CTX_set_cipher_list(context, lists.tls12.c_str()) == 1;
   const bool new_ones = !lists.tls13.empty() && SSL_CTX_set_ciphersuites(context, lists.tls13.c_str()) == 1;
   ERR_clear_error();
   if (lists.given && !old_ones && !new_ones)
-    return tl::unexpected(setting_error(which, "OpenSSL knows none of them"));
+    return tl::unexpected(setting_error(which, "OpenSSL supports none of these ciphers"));
   // Only those of TLS 1.3 were named: none of the default ones may come in for older versions.
   if (lists.given && !old_ones) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   return {};

@@ -100,7 +100,8 @@ Result<std::vector<X509Ptr>> read_folder(const File& folder) {
   }
   if (error) return tl::unexpected(file_error(folder, error.message()));
   if (names.empty())
-    return tl::unexpected(file_error(folder, "holds no certificate by its hash: run `openssl rehash` there"));
+    return tl::unexpected(
+        file_error(folder, "contains no hashed certificate links: run `openssl rehash` on it"));
   std::sort(names.begin(), names.end());
   std::vector<X509Ptr> all;
   for (const std::string& name : names) {
@@ -122,7 +123,7 @@ Result<std::vector<X509Ptr>> read_certificates(const File& file) {
   ERR_clear_error();
   while (X509* one = PEM_read_bio_X509_AUX(bio.get(), nullptr, nullptr, nullptr)) result.emplace_back(one);
   const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
-  if (result.empty() && at_end) return tl::unexpected(file_error(file, "holds no certificate in PEM form"));
+  if (result.empty() && at_end) return tl::unexpected(file_error(file, "contains no PEM certificate"));
   if (!at_end) {
     return tl::unexpected(file_error(
         file, fmt::format("certificate {} cannot be read: {}", result.size() + 1, take_openssl_error())));
@@ -150,7 +151,7 @@ Result<std::vector<X509CrlPtr>> read_crls(const File& file) {
     result.emplace_back(one);
   }
   ERR_clear_error();
-  if (result.empty()) return tl::unexpected(file_error(file, "holds no revocation list in PEM form"));
+  if (result.empty()) return tl::unexpected(file_error(file, "contains no PEM revocation list"));
   return result;
 }
 
@@ -165,9 +166,9 @@ Result<KeyPtr> read_private_key(const File& file, const std::string& password) {
   const bool encrypted = bytes->find("ENCRYPTED") != std::string::npos;
   if (encrypted && password.empty())
     return tl::unexpected(file_error(file, "the key is encrypted: set key_password"));
-  if (encrypted) return tl::unexpected(file_error(file, "key_password does not open it"));
+  if (encrypted) return tl::unexpected(file_error(file, "wrong key_password"));
   if (bytes->find("PRIVATE KEY") == std::string::npos)
-    return tl::unexpected(file_error(file, "holds no private key in PEM form"));
+    return tl::unexpected(file_error(file, "contains no PEM private key"));
   return tl::unexpected(file_error(file, fmt::format("the key cannot be read: {}", text)));
 }
 
@@ -178,7 +179,7 @@ Result<KeyPtr> read_dh_parameters(const File& file) {
   KeyPtr key(PEM_read_bio_Parameters(bio.get(), nullptr));
   ERR_clear_error();
   if (!key || EVP_PKEY_is_a(key.get(), "DH") != 1)
-    return tl::unexpected(file_error(file, "holds no Diffie-Hellman parameters in PEM form"));
+    return tl::unexpected(file_error(file, "contains no PEM Diffie-Hellman parameters"));
   return key;
 }
 

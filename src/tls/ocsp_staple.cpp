@@ -44,13 +44,13 @@ Result<OcspStaple> read_ocsp_staple(const File& file, const X509* certificate,
   };
   const auto* bytes = reinterpret_cast<const unsigned char*>(der->data());
   const Response response(d2i_OCSP_RESPONSE(nullptr, &bytes, static_cast<long>(der->size())));
-  if (!response) return refuse("is no OCSP response in DER");
+  if (!response) return refuse("is not a DER-encoded OCSP response");
   const int status = OCSP_response_status(response.get());
   if (status != OCSP_RESPONSE_STATUS_SUCCESSFUL)
-    return refuse(fmt::format("the authority has refused to answer: {}", OCSP_response_status_str(status)));
+    return refuse(fmt::format("the OCSP responder returned an error: {}", OCSP_response_status_str(status)));
   const Basic basic(OCSP_response_get1_basic(response.get()));
   OCSP_SINGLERESP* single = basic ? find_single(basic.get(), certificate) : nullptr;
-  if (single == nullptr) return refuse("says nothing of this certificate");
+  if (single == nullptr) return refuse("does not cover this certificate");
 
   ASN1_GENERALIZEDTIME* next = nullptr;
   const int verdict = OCSP_single_get0_status(single, nullptr, nullptr, nullptr, &next);
@@ -61,7 +61,7 @@ Result<OcspStaple> read_ocsp_staple(const File& file, const X509* certificate,
   const std::time_t until = time_of(next);
   if (until != 0 && until < std::time(nullptr)) {
     warnings.push_back(
-        fmt::format("{}: {}: the response is too old: clients do not get it", file.setting, file.path));
+        fmt::format("{}: {}: the OCSP response has expired and is not stapled", file.setting, file.path));
   }
   return OcspStaple{std::move(*der), until};
 }

@@ -57,13 +57,13 @@ Result<RewriteRule> RewriteRule::parse(std::string_view text) {
   const std::string_view expression_text = next_word(text);
   const std::string_view target = next_word(text);
   if (target.empty() || !next_word(text).empty())
-    return fail(Errc::malformed, "a topic filter, a regular expression and a target, with blanks between");
+    return fail(Errc::malformed, "a topic filter, a regular expression and a target, separated by spaces");
   if (!is_valid_filter(filter)) return fail(Errc::malformed, "a valid topic filter first");
   auto expression = std::make_unique<const Expression>(expression_text);
   if (!expression->ok()) return fail(Errc::malformed, "a valid regular expression: " + expression->error());
   for (std::size_t at = 0; at < target.size(); ++at) {
     if (is_group(target, at) && target[at + 1] - '0' > expression->groups())
-      return fail(Errc::malformed, "no more $ than the expression has groups");
+      return fail(Errc::malformed, "a target that refers only to groups of the expression");
   }
   if (!is_valid_filter(target)) return fail(Errc::malformed, "a valid topic or filter as the target");
   return RewriteRule(std::string(filter), std::move(expression), std::string(target));

@@ -67,11 +67,11 @@ TEST(Rewrite, ARuleHasThreePartsThatFit) {
   EXPECT_EQ(error_of("a/# ^a$ b"), "");
   EXPECT_EQ(error_of("  a/#\t^a$   b  "), "");
   for (const char* text : {"", "a/#", "a/# ^a$", "a/# ^a$ b c"})
-    EXPECT_EQ(error_of(text), "a topic filter, a regular expression and a target, with blanks between")
+    EXPECT_EQ(error_of(text), "a topic filter, a regular expression and a target, separated by spaces")
         << text;
   EXPECT_EQ(error_of("a#/b ^a$ b"), "a valid topic filter first");
   EXPECT_TRUE(error_of("a ^(a$ b").starts_with("a valid regular expression: missing )"));
-  EXPECT_EQ(error_of("a ^(a)$ b/$2"), "no more $ than the expression has groups");
+  EXPECT_EQ(error_of("a ^(a)$ b/$2"), "a target that refers only to groups of the expression");
   EXPECT_EQ(error_of("a ^(a)$ b#"), "a valid topic or filter as the target");
   EXPECT_TRUE(error_of("a (?=a) b").starts_with("a valid regular expression: "));
 }

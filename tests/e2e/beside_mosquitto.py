@@ -32,15 +32,15 @@ WAIT = 5
 WAIT_WITHOUT_SUBPROTOCOL = 0.5
 # What may be different, and the words by which the command says so.
 DIFFERENT = (
-    (r"subscribes to #$", "a subscription to more than may be read is refused"),
-    (r"^an unknown user$", "a client with a user name that nobody has is a guest, too"),
-    (r"large message$", "a client that sends more is closed"),
-    (r"message to \$SYS/x$", "topics that begin with \\$SYS stay closed"),
-    (r"", "`listener .*` is shut"),
-    (r"a stranger|a guest", "counts only if there is a `listener`"),
+    (r"subscribes to #$", "rejects a subscription that is broader than the ACL allows"),
+    (r"^an unknown user$", "a client with an unknown username is also treated as anonymous"),
+    (r"large message$", "disconnects a client that exceeds the limit"),
+    (r"message to \$SYS/x$", "topics that begin with \\$SYS remain inaccessible"),
+    (r"", "`listener .*` denies all clients"),
+    (r"a stranger|a guest", "applies it only if there is a `listener`"),
 )
 # What the command says that is to be done by hand.
-GUESTS_LATER = "after `meshmq_ctl data import` set it to true"
+GUESTS_LATER = "set it to true after `meshmq_ctl data import`"
 
 
 class Translated(Node):
@@ -187,7 +187,7 @@ class SideBySide(SceneTest):
         self.assertEqual(done.returncode, int("!!!! " in said), f"{name}: {said}")
         # Both brokers have the same files.
         node = self.start(here, done.stdout.replace("/m.sock", "/node.sock"))
-        if "brings its users" in said:
+        if "to import its users" in said:
             node.ctl("data", "import", self.files / "passwd")
         if GUESTS_LATER in said:
             node.ctl("conf", "set", "allow_anonymous=true")

@@ -191,7 +191,7 @@ class Node:
         text = self.ctl("cluster", "status").out
         match = re.fullmatch(
             r"Cluster status: #\{running_nodes =>\s*\[(.*?)\],\s*stopped_nodes =>\s*\[(.*?)\]\}\n"
-            r"(?:Out of reach  : .*\n)*",
+            r"(?:(?:Unreachable   |Out of reach  ): .*\n)*",
             text,
             re.DOTALL,
         )

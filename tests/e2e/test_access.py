@@ -67,7 +67,7 @@ class Rules(SceneTest):
         client = self.node.client("there", version=5)
         self.assertEqual(client.puback_code("later", "x"), NOT_AUTHORIZED)
         self.rules.write_text(RULES.replace("open/#", "later"))
-        self.assertEqual(self.node.ctl("acl", "reload").out, "5 rules hold now\n")
+        self.assertEqual(self.node.ctl("acl", "reload").out, "Loaded 5 ACL rules\n")
         eventually(lambda: client.puback_code("later", "x") < 0x80, "the new rule holds")
         self.rules.write_text("{allow, al}.\n{deny, all, publish, [\"a#\"]}.\n")
         refused = self.node.ctl("acl", "reload", code=1)
@@ -91,7 +91,7 @@ class Defaults(SceneTest):
 
     def test_leave_it_to_the_nodes_to_tell_of_themselves(self):
         node = self.scene.node(settings={"listener.tcp.local": "127.0.0.1:0"}).start()
-        self.assertIn("Warning: anonymous clients come in from other machines", node.ctl("status").out)
+        self.assertIn("Warning: anonymous clients can connect from other hosts", node.ctl("status").out)
         node.wait_text("!!!! anonymous clients")
         client = node.client("stranger", version=5)
         self.assertEqual(client.puback_code("$SYS/brokers", "x"), NOT_AUTHORIZED)
@@ -217,7 +217,7 @@ class Cluster(SceneTest):
         self.assertEqual(self.try_connect(self.one, "c", "ann", "one"), BAD_PASSWORD)
         self.one.ctl("user", "del", "ann")
         self.eventually_code(NOT_AUTHORIZED, "c", "ann", "new")
-        self.two.wait_log(r"client 'c' \(.*\) with user name 'ann' is refused: wrong password")
+        self.two.wait_log(r"client 'c' \(.*\) with username 'ann' is refused: authentication failed: wrong password")
         self.assertGreaterEqual(self.two.metric("client.auth.failure"), 4)
         self.assertGreaterEqual(self.two.metric("client.auth.success"), 4)
         self.assertGreaterEqual(self.two.metric("packets.connack.auth_error"), 4)

@@ -79,7 +79,7 @@ class Http(BackendTest):
         self.assertEqual((second.method, second.params), ("GET", {"key": "1", "clientid": "ann", "username": "ann"}))
         self.assertNotIn("sesame", node.ctl("conf", "show").out)
         self.assertIn("auth_req.params: expected", self.config_errors(self.keys() | {"auth.http.auth_req.params": "a"}))
-        self.assertIn("'htp' is none of", self.config_errors({"auth_order": "jwt htp"}))
+        self.assertIn("unknown backend 'htp'", self.config_errors({"auth_order": "jwt htp"}))
 
     def test_a_stopped_service_shuts_the_door_until_it_is_back(self):
         self.service.stop()
@@ -171,7 +171,7 @@ class Http(BackendTest):
         self.assertEqual([ann.puback_code(topic, "x") for topic in ("no/ann", "yes")], [NOT_AUTHORIZED, 0])
         self.assertEqual(chief.receive().topic, "tenant/yes")
         told = self.node.ctl("trace", "explain", "chief", "no/ann", "--publisher", "ann", code=None).out
-        self.assertRegex(told, r"rule 1 \(deny publish 'no/%u'\) of http, asked \d+ s ago: POST .*%u = 'ann'")
+        self.assertRegex(told, r"rule 1 \(deny publish 'no/%u'\) of http, queried \d+ s ago: POST .*%u = 'ann'")
         trial = Api(self.node).data("try_access", body={"username": "ann", "password": PASSWORD})
         said = [(one["name"], one["says"], one["rules"]) for one in trial["backends"]]
         self.assertEqual(said, [("mnesia", "unknown", []), ("http", "allow", ["deny publish 'no/%u'"])])

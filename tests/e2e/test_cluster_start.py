@@ -81,11 +81,11 @@ class ClusterStart(SceneTest):
         first, second = self.scene.node().start(), self.scene.node().start()
         second.host.run(["nft", "-f", "-"], input=DEAF, stdin=None)
         answer = second.ctl("cluster", "join", first.name, code=REFUSED)
-        self.assertRegex(answer.out + answer.err, rf"cannot call this node back: timed out .*{second.address}:4369")
+        self.assertRegex(answer.out + answer.err, rf"connect back to this node: timed out .*{second.address}:4369")
         self.assertEqual(second.status(), ([second.name], []))
         nameless = self.scene.node(name="meshmq@127.0.0.1").start()
         answer = nameless.ctl("cluster", "join", first.name, code=REFUSED)
-        self.assertIn("set node.name there", answer.out + answer.err)
+        self.assertIn("set node.name on that node", answer.out + answer.err)
         answer = nameless.ctl("cluster", "join", "meshmq@127.0.0.1", code=REFUSED)
         self.assertIn("give each its own node.name", answer.out + answer.err)
 
@@ -94,10 +94,10 @@ class ClusterStart(SceneTest):
         second.stop()
         second.cookie = "another"
         second.start()
-        lines = eventually(lambda: [w for w in second.ctl("cluster", "status").lines if "Out of reach" in w], "a line")
+        lines = eventually(lambda: [w for w in second.ctl("cluster", "status").lines if "Unreachable" in w], "a line")
         line = lines[0]
         self.assertRegex(line, rf"{first.name}.*cookie refused.*{first.address}")
-        second.wait_log(rf"{first.name} is out of reach: cookie refused")
+        second.wait_log(rf"{first.name} is unreachable: cookie refused")
         answer = second.ctl("cluster", "join", first.name, code=REFUSED)
         self.assertRegex(answer.out + answer.err, "already_in_cluster.*cookie refused")
         self.assertRegex(second.ctl("alarms", "list").out, rf"cluster_links.*{first.name}: cookie refused")
@@ -108,7 +108,7 @@ class ClusterStart(SceneTest):
         clone = self.scene.node(name=second.name)
         shutil.copytree(second.directory / "data", clone.directory / "data")
         wait_running([first, second.start()])
-        clone.start().wait_log(rf"{first.name} is out of reach: duplicate node name")
+        clone.start().wait_log(rf"{first.name} is unreachable: duplicate node name")
         ask = [BIN / "meshmq_ctl", "--data-dir", clone.directory / "data", "cluster", "status"]
         eventually(lambda: "duplicate node name" in clone.host.run(ask).stdout, "the reason in the status")
         wait_running([first, second])
@@ -124,7 +124,7 @@ class ClusterStart(SceneTest):
         second.environment = {}
         second.ctl("cluster", "join", first.name)
         eventually(lambda: "clocks" in first.ctl("alarms", "list", "activated").out, "the alarm")
-        self.assertRegex(first.ctl("cluster", "status").out, rf"Clocks differ .*{second.name} is 7\d\d\d s behind")
+        self.assertRegex(first.ctl("cluster", "status").out, rf"Clock skew .*{second.name} is 7\d\d\d s behind")
         second.ctl("banned", "add", "clientid", "bad", "3600")
         first.open("bad").connect(expect=5)
 
@@ -140,7 +140,8 @@ class ClusterStart(SceneTest):
         first.ctl("cluster", "evacuate", "start")
         self.assertEqual(probes(), [503, 503, 200])
         answer = first.ctl("status", "ready", code=REFUSED)
-        self.assertIn("its clients are sent to other nodes", answer.out + answer.err)
+        self.assertIn("the node is being evacuated", answer.out + answer.err)
+        self.assertIn("is not ready: the node is being evacuated", api.raw("GET", "/status", credentials=False).body)
         first.ctl("cluster", "evacuate", "stop")
         self.assertEqual(probes(), [200, 200, 200])
         first.ctl("status", "ready")
@@ -153,7 +154,7 @@ class ClusterStart(SceneTest):
         first.ctl("cluster", "join", second.name)
         lines = first.ctl("cluster", "join", other.name).lines
         self.assertEqual(lines[0], "Join the cluster successfully.")
-        self.assertIn(f"left the cluster of {second.name}", lines[1])
+        self.assertIn(f"left its previous cluster ({second.name})", lines[1])
         wait_running([first, other])
 
     def test_nodes_that_stop_together_do_not_wait_for_each_other(self):

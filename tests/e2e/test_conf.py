@@ -29,7 +29,7 @@ class HotSettings(SceneTest):
         self.assertEqual(early.connack_properties["receive_maximum"], 100)
         early.subscribe("t", qos=1)
         done = node.ctl("conf", "set", "zone.external.max_awaiting_rel=7", "mqtt.max_qos_allowed=0")
-        self.assertIn("for clients that connect from now on", done.out)
+        self.assertIn("takes effect for new connections", done.out)
         late = node.client("late", version=5)
         self.assertEqual(late.connack_properties["receive_maximum"], 7)
         self.assertEqual(late.connack_properties["maximum_qos"], 0)
@@ -50,13 +50,13 @@ class HotSettings(SceneTest):
         node.ctl("conf", "set", "listener.tcp.external.max_connections=1")
         node.open("second").wait_closed()
         first.ping()
-        node.wait_log("max_connections = 1 are connected")
+        node.wait_log("max_connections = 1 is reached")
         node.ctl("conf", "set", "listener.tcp.external.max_connections=10")
         node.client("third")
         wrong = node.ctl("conf", "set", "listener.tcp.external.max_connection=1", code=1)
         self.assertIn("did you mean listener.tcp.external.max_connections?", wrong.out)
         self.assertIn("--set sets it", node.ctl("conf", "set", "log.level=debug", code=1).out)
-        self.assertIn("belongs into the configuration file", node.ctl("conf", "set", "node.cookie=x", code=1).out)
+        self.assertIn("can only be set in the configuration file", node.ctl("conf", "set", "node.cookie=x", code=1).out)
 
     def test_a_file_that_is_read_again(self):
         node, path = self.configured("log.rotation.count = 5\n")
@@ -78,7 +78,7 @@ class HotSettings(SceneTest):
         broken = node.ctl("conf", "reload", code=1)
         self.assertIn("meshmq.conf:2: expected `key = value`, not 'nonsense'", broken.out)
         path.write_text("")
-        self.assertIn("says nothing any more", node.ctl("conf", "reload", code=1).out)
+        self.assertIn("contains no settings", node.ctl("conf", "reload", code=1).out)
         self.assertEqual(self.value(node, "zone.external.max_inflight"), "8")
 
     def test_settings_for_all_nodes_reach_those_who_were_away(self):

@@ -79,7 +79,7 @@ class Contracts(SceneTest):
                 return len(answers) > 2
 
             eventually(answered_twice_more, "etcd answers")
-            self.assertNotRegex(node.log(), "has no answer.*HTTP")
+            self.assertNotRegex(node.log(), "failed: .*HTTP")
             self.assertNotIn("error", node.ctl("cluster", "discovery").out)
 
         root = {"name": "root", "password": "secret"}

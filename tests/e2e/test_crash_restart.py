@@ -108,7 +108,7 @@ class CrashRestart(SceneTest):
         eventually(lambda: "split view" in node2.ctl("cluster", "heal-log").out, "a healed split")
         verified = node3.ctl("cluster", "verify").lines
         self.assertRegex(verified[0], r"^3 nodes compared: 8 routes, groups and sessions, \d+ shared rows$")
-        self.assertEqual(verified[1:], ["All hold the same."])
+        self.assertEqual(verified[1:], ["All nodes are consistent."])
         self.assertEqual(readers[2].receive_payloads(11), [*early, "late"])
         for reader in readers[:2]:
             self.assertEqual(reader.receive().payload, b"island")

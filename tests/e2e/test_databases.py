@@ -195,7 +195,7 @@ class Postgres(EverySql, WithServer):
         node.ctl("auth", "forget", "username", "ann")
         eventually_equal(lambda: ann.puback_code("up/ann", "x"), NOT_AUTHORIZED, "the new row counts")
         told = node.ctl("trace", "explain", "ann", "up/ann", "--publisher", "ann", code=None).out
-        self.assertRegex(told, r"row 6 \(deny publish 'up/\+'\) of pgsql, asked \d+ s ago: select allow.*%u = 'ann'")
+        self.assertRegex(told, r"row 6 \(deny publish 'up/\+'\) of pgsql, queried \d+ s ago: select allow.*%u = 'ann'")
 
     def test_names_that_do_not_fit_their_column_shut_nobody_else_out(self):
         node = self.node({"auth_query": "select 'public' where 7 = '%u'", "password_hash": "plain"})

@@ -73,7 +73,7 @@ class Discovery(SceneTest):
         first, second, late = nodes = self.static(hosts)
         self.launch([first, second])
         wait_running([first, second])
-        eventually(lambda: "cannot be reached" in found(first).get(late.name, ""), "the late one is known")
+        eventually(lambda: "unreachable" in found(first).get(late.name, ""), "the late one is known")
         late.start()
         wait_running(nodes)
         second.kill()
@@ -106,7 +106,7 @@ class Discovery(SceneTest):
         wait_running(red)
         self.assertEqual(list(found(blue[0])), [blue[1].name])
         intruder = self.mcast(self.scene.host(), "blue", "wrong-cookie").start()
-        blue[0].wait_log("another node.cookie")
+        blue[0].wait_log("a different node.cookie")
         wait_running(blue)
         wait_running([intruder])
 
@@ -120,8 +120,8 @@ class Discovery(SceneTest):
     def test_without_a_way_to_the_group_a_node_serves_alone(self):
         host = self.scene.host()
         node = self.mcast(host, "blue", "cookie", **{"cluster.mcast.iface": "10.99.0.1"}).start()
-        node.wait_log("has no answer: cannot take part in 239.192.0.1")
-        self.assertIn("error: cannot take part", node.ctl("cluster", "discovery").out)
+        node.wait_log("failed: cannot join the multicast group 239.192.0.1")
+        self.assertIn("error: cannot join", node.ctl("cluster", "discovery").out)
         node.client("c").subscribe("t")
 
     def dns(self, server, host, **more):
@@ -143,7 +143,7 @@ class Discovery(SceneTest):
         record = "--host-record=nodes.example,{}".format
         nodes = [self.dns(server, host) for host in hosts]
         self.launch(nodes)
-        nodes[0].wait_log("Discovery by dns has no answer: nodes.example: ")
+        nodes[0].wait_log("Discovery by dns failed: nodes.example: ")
         first = self.dnsmasq(server, *[record(host.address) for host in hosts[:2]])
         # Whoever finds them is found: the third has no record, but asks too.
         wait_running(nodes)
@@ -179,7 +179,7 @@ class Discovery(SceneTest):
         }
         first, second, third = nodes = [self.scene.node(host, settings=settings) for host in hosts]
         self.launch(nodes)
-        first.wait_log("Discovery by etcd has no answer: http://.*: connect: Connection refused")
+        first.wait_log("Discovery by etcd failed: http://.*: connect: Connection refused")
         etcd = self.etcd(server, "etcd-1", "http", *flags)
         wait_running(nodes)
         everybody = [second.name, third.name]
@@ -188,7 +188,7 @@ class Discovery(SceneTest):
         etcd.kill()
         etcd.wait()
         self.etcd(server, "etcd-2", "http", *flags)
-        eventually(lambda: "error" not in first.ctl("cluster", "discovery").out, "etcd answers again")
+        eventually(lambda: "error" not in first.ctl("cluster", "discovery").out, "etcd has recovered")
         late = self.scene.node(settings=settings).start()
         wait_running([*nodes, late])
         late.ctl("cluster", "leave")
@@ -239,7 +239,7 @@ class Discovery(SceneTest):
                 settings["cluster.etcd.version"] = version
                 wrong = {**settings, "cluster.etcd.user": "root", "cluster.etcd.password": "guessed"}
                 stranger = self.scene.node(hosts[0], settings=wrong).start()
-                stranger.wait_log("has no answer: http://.*HTTP 40[01]")
+                stranger.wait_log("failed: http://.*HTTP 40[01]")
                 stranger.stop()
                 right = {**wrong, "cluster.etcd.password": "secret"}
                 nodes = [self.scene.node(host, settings=right) for host in hosts]
@@ -257,7 +257,7 @@ class Discovery(SceneTest):
         self.etcd(server, "etcd", "https", *options)
         settings = {"cluster.discovery": "etcd", "cluster.etcd.server": f"https://{server.address}:2379"}
         stranger = self.scene.node(hosts[0], settings=settings).start()
-        stranger.wait_log("has no answer: https://.*certificate verify failed")
+        stranger.wait_log("failed: https://.*certificate verify failed")
         stranger.stop()
         cert, key = authority.issue("node")
         names = {"cacertfile": authority.cert, "certfile": cert, "keyfile": key}
@@ -277,12 +277,12 @@ class Discovery(SceneTest):
         wait_running(nodes)
         third.ctl("cluster", "leave")
         first.ctl("cluster", "force-leave", second.name)
-        third.wait_log("stays out")
-        second.wait_log("stays out")
+        third.wait_log("this node does not rejoin")
+        second.wait_log("does not rejoin")
         second.stop()
         second.start()
-        second.wait_log("stays out.*(.|\n)*stays out")
-        eventually(lambda: found(first).get(third.name, "").startswith("stays out"), "the first one knows")
+        second.wait_log("does not rejoin.*(.|\n)*does not rejoin")
+        eventually(lambda: found(first).get(third.name, "").startswith("does not rejoin"), "the first one knows")
         for node in nodes:
             wait_running([node])
         second.ctl("cluster", "join", first.name)

@@ -68,7 +68,7 @@ class BetweenNodes(TlsScene):
         cert, key = self.authority.issue("renewed", f"IP:{node.address}")
         optfile(node.file, cert, key, self.authority.cert)
         self.assertIn("node.ssl_dist_optfile", node.ctl("listeners", "reload").out)
-        node.wait_log("node.ssl_dist_optfile: certificates were read again")
+        node.wait_log("node.ssl_dist_optfile: certificates reloaded")
         self.assertNotEqual(self.serial(witness, node), before)
 
     def serial(self, host, node):
@@ -89,9 +89,9 @@ class BetweenNodes(TlsScene):
         strangers = pki.Authority(self.scene.directory / "others", "Others")
         host = self.scene.host()
         cases = [
-            ("stranger", {"authority": strangers}, "unknown CA", "its certificate is of an unknown CA"),
+            ("stranger", {"authority": strangers}, "unknown CA", "its certificate is signed by an unknown CA"),
             ("expired", {"dates": pki.LONG_AGO}, "expired", "its certificate has expired"),
-            ("old", {"client": ",{versions,['tlsv1.1']}"}, "no common version of TLS", "no common version of TLS"),
+            ("old", {"client": ",{versions,['tlsv1.1']}"}, "no common TLS version", "no common TLS version"),
         ]
         for name, options, caller_says, callee_logs in cases:
             with self.subTest(name):
@@ -104,17 +104,17 @@ class BetweenNodes(TlsScene):
                 node.stop()
         with self.subTest("another host"):
             node = self.tls_node(host, self.certified("elsewhere", "DNS:elsewhere.example")).start()
-            self.assertIn(f"its certificate is not for the host '{node.address}'", self.refusal(good, node))
-            node.wait_log("TLS: it refuses this node's certificate")
+            self.assertIn(f"its certificate is not valid for the host '{node.address}'", self.refusal(good, node))
+            node.wait_log("TLS: it rejected this node's certificate")
             node.stop()
         with self.subTest("no TLS"):
             node = self.scene.node(host).start()
-            self.assertRegex(self.refusal(node, good), r"TLS failed \(\S+ it speaks TLS, this node does not")
-            good.wait_log("TLS: it speaks no TLS, this node does: is cluster.proto_dist the same")
-            self.assertRegex(self.refusal(good, node), r"TLS failed \(\S+ it closed the connection in the TLS")
-            node.wait_log("it speaks TLS, this node does not: is cluster.proto_dist the same")
+            self.assertRegex(self.refusal(node, good), r"TLS failed \(\S+ the peer uses TLS and this node does not")
+            good.wait_log("TLS: it does not use TLS and this node does: cluster.proto_dist must be the same")
+            self.assertRegex(self.refusal(good, node), r"TLS failed \(\S+ the peer closed the connection during")
+            node.wait_log("the peer uses TLS and this node does not: cluster.proto_dist must be the same")
             out = node.ctl("cluster", "status", node=good.name, code=3)
-            self.assertRegex(out.err, r"TLS failed \((\S+ )?it speaks TLS")
+            self.assertRegex(out.err, r"TLS failed \((\S+ )?the peer uses TLS")
             node.stop()
         wait_running([good])
 
@@ -181,11 +181,11 @@ class BesideErlang(TlsScene):
         plain = ["erl", "-noinput", "-start_epmd", "false", "-sname", "plain@localhost", "-setcookie", COOKIE]
         done = host.run([*plain, "-eval", f"{ping}, init:stop()."], timeout=PATIENCE * 2, env=self.scene.environment)
         self.assertIn("pang", done.stdout)
-        node.wait_log("TLS: it speaks no TLS")
+        node.wait_log("TLS: it does not use TLS")
         nobody = self.scene.directory / "nobody.conf"
         nobody.write_text(f"[{{server,[{common}]}},{{client,[]}}].")
         self.assertIn("pang", self.erl(host, ping, nobody, "probe@localhost"))
-        node.wait_log("TLS: it has no certificate")
+        node.wait_log("TLS: it presented no certificate")
 
     def test_our_nodes_call_a_real_one(self):
         """It is no broker, but the handshake in that direction is seen to work."""
@@ -194,7 +194,7 @@ class BesideErlang(TlsScene):
         name = f"real@{node.address}"
         words = ["erl", "-noinput", "-proto_dist", "inet_tls", "-ssl_dist_optfile", file, "-start_epmd", "false"]
         self.scene.spawn(node.host, [*words, "-name", name, "-setcookie", COOKIE], stdout=subprocess.DEVNULL)
-        answer = f"'{name}' is a node, but not a MeshMQ broker"
+        answer = f"'{name}' is an Erlang node, but not a MeshMQ broker"
         eventually(lambda: answer in node.ctl("cluster", "join", name, code=None).out, "the Erlang node is called")
 
 

@@ -176,10 +176,10 @@ class AfterAKill(SceneTest):
         content = bytearray(log.read_bytes())
         content[len(content) // 2] ^= 0xFF
         log.write_bytes(content)
-        node.start().wait_log("No client may come in: the store .*sessions/store is damaged")
+        node.start().wait_log("All clients are refused: the store .*sessions/store is damaged")
         self.assertEqual(node.mqtt_port, 0)
         node.ctl("alarms", "deactivate", "store_damaged")
-        eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")
+        eventually(lambda: node.read_ports() and node.mqtt_port, ": accepting clients")
         self.assertGreater(int(waiting(node, 350)[-1]), 349)
 
 
@@ -197,7 +197,7 @@ class Copies(SceneTest):
         first.kill()
         wait_running([second, third], [first])
         third.client("publisher").publish_all("q", payloads[500:])
-        second.wait_log("1 sessions of .* go on here")
+        second.wait_log("promoted 1 sessions of ")
         second.kill()
         reader = third.client("sleeper", clean=False)
         self.assertTrue(reader.session_present)
@@ -268,7 +268,7 @@ class Copies(SceneTest):
         publisher.publish("q", "fleeting", qos=1, properties={"message_expiry": 1})
         publisher.publish("q", "lasting", qos=1)
         home.kill()
-        keeper.wait_log("2 sessions of .* go on here")
+        keeper.wait_log("promoted 2 sessions of ")
         eventually(lambda: "brief" not in keeper.ctl("clients", "list").out, "the brief session is over")
         home.start()
         self.assertFalse(home.client("brief", version=5, clean=False).session_present)

@@ -88,10 +88,10 @@ class Kills(SceneTest):
         tracer = self.scene.spawn(keeper.host, [*killer("fdatasync", sync), "-p", keeper.process.pid])
         self.assertIn("attached", tracer.stdout.readline())
         home.kill()
-        eventually(lambda: not keeper.running or "go on here" in keeper.log(), "the keeper dies or is through")
+        eventually(lambda: not keeper.running or "Failover: promoted" in keeper.log(), "the keeper dies or is through")
         keeper.kill()
         if sync == 1:
-            self.assertNotIn("go on here", keeper.log())
+            self.assertNotIn("Failover: promoted", keeper.log())
         running = [keeper.start(), *others]
         wait_running(running, [home])
         for name, node in zip(names, itertools.cycle(running)):
@@ -164,7 +164,7 @@ class FlippedBytes(SceneTest):
                 flip(home, pattern, share)
                 keeper.start()
                 home.start()
-                eventually(lambda: home.read_ports() and home.mqtt_port, "clients may come")
+                eventually(lambda: home.read_ports() and home.mqtt_port, ": accepting clients")
                 self.assertEqual(sorted(waiting(home, len(PAYLOADS))), PAYLOADS)
             home.kill()
             keeper.kill()

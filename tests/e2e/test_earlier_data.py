@@ -83,7 +83,7 @@ class Samples(SceneTest):
     def test_sessions_are_set_aside_once_if_a_version_without_them_has_run(self) -> None:
         node = self.node_on("journal-format-1", "gone-back")
         (aside,) = (node.directory / "data").glob("sessions.stale-*")
-        node.wait_text(f"It is set aside as {aside}")
+        node.wait_text(f"Moved it to {aside}")
         self.assertTrue((aside / "store/CURRENT").exists())
         self.assertFalse(node.client("reader", clean=False).session_present)
         node.client("publisher").publish("q", "new", qos=1)

@@ -111,22 +111,22 @@ class Kubernetes(WithApiServer):
     def test_each_refusal_has_its_line_and_is_said_once(self):
         first, second = nodes = [self.node() for _ in range(2)]
         self.launch(nodes)
-        first.wait_log("has no answer: https://.*: connect: Connection refused. This node serves alone")
+        first.wait_log("k8s failed: https://.*: connect: Connection refused. This node runs standalone")
         self.control(pods=self.pods(nodes), mode="503")
         self.start_api()
         eventually(lambda: "HTTP 503" in self.error(first), "503")
         self.control(mode="ok", token="second-token")
         eventually(lambda: "HTTP 401" in self.error(first), "401")
-        self.assertIn(f"the token in {self.token_path} is not accepted", self.error(first))
+        self.assertIn(f"the token in {self.token_path} was rejected", self.error(first))
         self.control(token="first-token", rights=[])
         eventually(lambda: "HTTP 403" in self.error(first), "403")
-        self.assertIn("may get, list and watch endpoints and endpointslices", self.error(first))
-        self.assertLessEqual(first.log().count("has no answer"), 4, "not a flood")
+        self.assertIn("allows get, list and watch on endpoints and endpointslices", self.error(first))
+        self.assertLessEqual(first.log().count("k8s failed"), 4, "not a flood")
         self.control(rights=["slices", "watch"], token="third-token")
         # Kubernetes replaces tokens while pods run.
         self.token_path.write_text("third-token")
         wait_running(nodes)
-        first.wait_log("Discovery by k8s answers again")
+        first.wait_log("Discovery by k8s has recovered")
 
     def test_what_a_role_allows_is_used(self):
         self.start_api()
@@ -135,11 +135,11 @@ class Kubernetes(WithApiServer):
         self.control(pods=self.pods(nodes), rights=["get"])
         self.launch(nodes)
         wait_running(nodes)
-        nodes[0].wait_log("asking for one Endpoints object")
+        nodes[0].wait_log("falling back to polling one Endpoints object")
         more = self.node()
         self.control(rights=["endpoints", "watch"], pods=self.pods([*nodes, more]))
         more.start()
-        more.wait_log("asking for Endpoints instead")
+        more.wait_log("falling back to Endpoints")
         wait_running([*nodes, more])
         eventually(lambda: any("watch /api/v1" in line for line in self.asked()), "Endpoints are watched")
 
@@ -150,7 +150,7 @@ class Kubernetes(WithApiServer):
         self.control(pods=[[host.address, f"mq-{number}", True] for number, host in enumerate(hosts)])
         wrong = self.node(hosts[0], **suffix).start()
         names = [f"meshmq@mq-{number}.meshmq.mq.svc.cluster.local" for number in range(2)]
-        wrong.wait_log(f"others call this node '{names[0]}', but node.name = {wrong.name}")
+        wrong.wait_log(f"this node is discovered as '{names[0]}', but node.name = {wrong.name}")
         eventually_equal(
             lambda: [line.split(":")[0] for line in wrong.ctl("cluster", "discovery").lines if "found" in line],
             [f"found {name}" for name in names],

@@ -91,7 +91,7 @@ class LifeCycle(SceneTest):
             ]
             nodes.append(node.start())
         self.assertEqual([node.ports.get("dashboard.listener.http") for node in nodes], [18083, None])
-        nodes[1].wait_log("No dashboard and no API: 127.0.0.1:18083: ")
+        nodes[1].wait_log("The dashboard and the API are disabled: cannot listen on 127.0.0.1:18083: ")
 
     def test_a_start_that_fails_says_why(self):
         self.assertIn("node.name", self.meshmq("start", code=1, settings={"node.nam": "x"}))
@@ -181,7 +181,7 @@ class ServiceManager(SceneTest):
     def test_it_hears_of_every_turn(self):
         self.node.start()
         ready = self.hear("READY=1")
-        self.assertIn(f"STATUS={self.node.name} accepts clients, 0 are connected; 1 of 1 nodes run", ready)
+        self.assertIn(f"STATUS={self.node.name} is accepting clients, 0 connected; 1 of 1 nodes running", ready)
         for _ in range(2):
             self.hear("WATCHDOG=1")
         self.node.process.send_signal(signal.SIGHUP)

@@ -21,8 +21,8 @@ class Limits(SceneTest):
         fast.drop()
         self.assertEqual([int(payload) for payload in reader.receive_payloads(32)], list(range(32)))
         self.assertGreater(time.monotonic() - began, 2)
-        node.wait_log("client 'fast' .* is slowed by listener.tcp.external.rate_limit = 1KB,1s")
-        self.assertEqual(node.log().count("is slowed"), 1)
+        node.wait_log("client 'fast' .* is throttled by listener.tcp.external.rate_limit = 1KB,1s")
+        self.assertEqual(node.log().count("is throttled"), 1)
         self.assertGreater(node.metric("rate_limit.conn_bytes_in"), 0)
 
     def test_a_key_that_changes_reaches_connected_clients_and_overrides_its_older_name(self):
@@ -30,7 +30,7 @@ class Limits(SceneTest):
         client = node.client("fast")
         client.publish_all("t", "ab")
         waiting = client.start_publish("t", "c", qos=1)
-        node.wait_text("is slowed by zone.external.publish_limit = 1, 1h")
+        node.wait_text("is throttled by zone.external.publish_limit = 1, 1h")
         for wrong in ("100", "0,1s", "100,10", "-1,1s", "1,1s,1s", ",1s"):
             said = node.ctl("conf", "set", f"zone.external.rate_limit.conn_messages_in={wrong}", code=1)
             self.assertIn("such as 100,10s", str(said))
@@ -55,7 +55,7 @@ class Limits(SceneTest):
         for client in clients:
             eventually(lambda: is_refused(client), "every worker knows that the quota is used up")
         self.assertLess(len(probes), 300)
-        node.wait_text("has messages refused by zone.external.quota.overall_messages_routing")
+        node.wait_text("has its messages rejected by zone.external.quota.overall_messages_routing")
 
     def test_an_operator_limits_one_client_on_another_node(self):
         here, there = self.scene.cluster(2, settings={"dashboard.listener.http": "0"})

@@ -53,7 +53,7 @@ class ContainersOfEmqx(SceneTest):
     def test_variables_count(self):
         node = self.start(EMQX_ALLOW_ANONYMOUS="false", EMQX_RPC__MODE="async", EMQX_ZONE__EXTERNAL__MAX_INFLIGHT="7")
         self.assertTrue(self.refuses_strangers(node))
-        node.wait_log("environment: no effect here: EMQX_RPC__MODE$")
+        node.wait_log("environment: ignored variables: EMQX_RPC__MODE$")
         self.assertIn("7", node.ctl("conf", "get", "zone.external.max_inflight").out)
 
     def test_a_plugin_that_decided_leaves_the_door_shut(self):
@@ -91,7 +91,7 @@ class FilesOfEmqx(SceneTest):
         self.assertIn("etc/acl.conf", done.stderr)
         done = self.translate(text, [("etc/acl.conf", "{allow, all}.\n")])
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("is no address", self.translate("listener.tcp.external = no.such.host.invalid:1883\n").stderr)
+        self.assertIn("valid address", self.translate("listener.tcp.external = no.such.host.invalid:1883\n").stderr)
         five = self.translate("node {\n  name = \"emqx@127.0.0.1\"\n}\nlisteners.tcp.default {\n  bind = 1883\n}\n")
         self.assertEqual((five.returncode, len(five.stderr.splitlines())), (1, 1), five.stderr)
 
@@ -128,8 +128,8 @@ class RetainedMessages(SceneTest):
         retain(device, [("special/large", "z" * 2_000_000), ("special/gone", "z")])
         retain(device, [("special/gone", "")])
         done = first.ctl("data", "import", f"mqtt://ann:s%3Ae@{host.address}:1884", code=1)
-        self.assertIn(f"20002 retained messages have been taken over from mqtt://{host.address}:1884/#\n", done.out)
-        self.assertIn("special/large: its 2000000 bytes are more than retainer.max_payload_size", done.out)
+        self.assertIn(f"20002 retained messages imported from mqtt://{host.address}:1884/#\n", done.out)
+        self.assertIn("special/large: its 2000000 bytes exceed retainer.max_payload_size", done.out)
         self.assertEqual(len(done.lines), 3, done.out)
         for node in (first, second):
             self.assertEqual(len(self.topics(node)), 20_002)
@@ -144,7 +144,7 @@ class RetainedMessages(SceneTest):
         self.assertIn("data retain", audit)
         self.assertNotRegex(audit, "ann:|value 1")
         wrong = first.ctl("data", "import", f"mqtt://ann:other@{host.address}:1884", code=1)
-        self.assertIn("the broker refuses the connection", wrong.err)
+        self.assertIn("the broker refused the connection", wrong.err)
 
     def test_of_another_node(self):
         old, new = self.scene.node().start(), self.scene.node().start()

@@ -38,7 +38,7 @@ class Observe(SceneTest):
         far = self.node2.client("far", version=5, clean=False, properties={"session_expiry": 1000})
         far.subscribe("a/+", qos=1)
         answer = self.explain("far", "a/1", "--qos", "1")
-        self.assertEqual(answer["verdict"], f"delivered: 'far' gets it on {self.node2.name}")
+        self.assertEqual(answer["verdict"], f"delivered: 'far' receives it on {self.node2.name}")
         self.assertEqual(
             [(step["step"], step["node"]) for step in answer["steps"]],
             [("topic", self.node1.name), ("route", self.node1.name), ("link", self.node1.name)]
@@ -52,17 +52,17 @@ class Observe(SceneTest):
         answer = self.explain("far", "b/1")
         self.assertRegex(answer["verdict"], r"not delivered: subscription on .*none of its 1 subscriptions matches")
         answer = self.explain("nobody", "b/1")
-        self.assertRegex(answer["verdict"], r"no running node has a session of 'nobody'")
+        self.assertRegex(answer["verdict"], r"no running node has a session for 'nobody'")
         answer = self.explain("far", "a/#")
-        self.assertRegex(answer["verdict"], r"not delivered: topic .* is no topic name")
+        self.assertRegex(answer["verdict"], r"not delivered: topic .* is not a valid topic name")
         data = self.api2.data("explain_delivery", body={"clientid": "far", "topic": "a/1", "node": self.node2.name})
-        self.assertEqual(data["verdict"], f"delivered: 'far' gets it on {self.node2.name}")
+        self.assertEqual(data["verdict"], f"delivered: 'far' receives it on {self.node2.name}")
         self.assertIn("STOP", self.node1.ctl("trace", "explain", "far", "b").out)
 
         far.disconnect()
         eventually(
-            lambda: self.explain("far", "a/1", "--qos", "1")["verdict"].startswith("delivered later: it waits"),
-            "the client is away",
+            lambda: self.explain("far", "a/1", "--qos", "1")["verdict"].startswith("delivered later: queued"),
+            "the client is offline",
         )
 
     def tracing(self):

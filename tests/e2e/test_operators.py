@@ -67,7 +67,7 @@ class Reaching(SceneTest):
         said = self.run_here(nodes[1], BIN / "meshmq_ctl", "--data-dir", nodes[1].directory / "data", "status", code=3)
         self.assertIn("not running on this machine", said)
         said = self.run_here(nodes[1], BIN / "meshmq", "ping", "--data-dir", nodes[1].directory / "data", code=1)
-        self.assertIn("no node runs in", said)
+        self.assertIn("no node is running in", said)
 
     def test_who_may_not_look_is_told_so(self):
         node = self.scene.node().start()
@@ -80,9 +80,9 @@ class Reaching(SceneTest):
             self.skipTest("needs root")
         for command in ([BIN / "meshmq", "stop"], [BIN / "meshmq", "pid"], [BIN / "meshmq", "ping"]):
             said = self.run_here(node, *nobody, *command, "--data-dir", data, code=1)
-            self.assertIn("no right to read", said)
+            self.assertIn("permission denied reading", said)
         said = self.run_here(node, *nobody, BIN / "meshmq_ctl", "--data-dir", data, "status", code=UNREACHABLE)
-        self.assertIn("no right to read", said)
+        self.assertIn("permission denied reading", said)
 
 
 class Package(SceneTest):
@@ -113,7 +113,7 @@ class Package(SceneTest):
             self.assertIn("packaged@127.0.0.1", run("meshmq_ctl", "status"))
             self.assertIn("cookie refused", run("meshmq_ctl", "--cookie", "another", "status", code=UNREACHABLE))
             self.assertEqual(run("meshmq", "ping"), "pong\n")
-            self.assertIn("no node runs in", run("meshmq", "ping", "--data-dir", root / "elsewhere", code=1))
+            self.assertIn("no node is running in", run("meshmq", "ping", "--data-dir", root / "elsewhere", code=1))
         finally:
             self.assertEqual(run("meshmq", "stop"), "ok\n")
         self.assertIn("not running", run("meshmq_ctl", "status", code=UNREACHABLE))
@@ -167,7 +167,7 @@ class Strangers(SceneTest):
             self.addCleanup(connection.close)
             connection.sendall(connect_packet(f"c{i}"))
             clients.append(connection)
-        nodes[0].wait_log("kept for operators")
+        nodes[0].wait_log("reserved for administration")
 
         def used():
             fields = pathlib.Path(f"/proc/{nodes[0].process.pid}/stat").read_text().rsplit(")", 1)[1].split()
@@ -206,7 +206,7 @@ class Log(SceneTest):
         node.wait_log(r"client 'x+' \(.*\) is refused: .*max_clientid_len")
         self.assertEqual(len(self.lines(node, "inverter-7")), 1)
         node.stop()
-        node.wait_text("4 more like this were left out")
+        node.wait_text("4 similar messages were suppressed")
 
     def test_a_flood_of_long_names_leaves_the_log_as_it_is(self):
         node = self.scene.node(settings={**DEFAULT_LOG, "allow_anonymous": "false"}).start()
@@ -214,7 +214,7 @@ class Log(SceneTest):
             with node.host.connect(node.address, node.mqtt_port) as connection:
                 connection.sendall(connect_packet(f"{i}" + "L" * 60000, "U" * 60000))
                 connection.recv(4)
-        node.wait_log("is refused: nobody knows it")
+        node.wait_log("authentication failed: unknown user")
         self.assertLess(len(node.log()), 50_000)
         self.assertIn(node.address, self.lines(node, "LLLL")[0])
 

@@ -219,7 +219,7 @@ class OperatorMistakes(SceneTest):
         done = translate("--from-mosquitto", theirs)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertRegex(done.stdout, r"(?m)^listener\.tcp\.external\.access\.0 = deny all$")
-        self.assertIn(f"!!!! {theirs}:3: plugin /usr/lib/p.so: `listener 1884` is shut", done.stderr)
+        self.assertIn(f"!!!! {theirs}:3: plugin /usr/lib/p.so: `listener 1884` denies all clients", done.stderr)
         theirs.write_text("cluster.discovery = dns\n")
         done = translate("--from-emqx", theirs)
         self.assertEqual(done.returncode, 1)

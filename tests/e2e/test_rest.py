@@ -271,7 +271,7 @@ class RestApi(SceneTest):
         for operation in ("list_node_alarms", "list_node_activated_alarms", "list_node_deactivated_alarms"):
             api.data(operation, node=there)
         answer = api.call("deactivate_alarm", body={"node": there, "name": "none"})
-        self.assertEqual(answer, {"code": 102, "message": "There is no alarm none that lasts."})
+        self.assertEqual(answer, {"code": 102, "message": "There is no active alarm named none."})
         api.data("delete_all_deactivated_alarms")
         api.data("delete_node_deactivated_alarms", node=there)
 
@@ -336,7 +336,7 @@ class RestApi(SceneTest):
 
     def watching(self, api, there):
         explained = api.data("explain_delivery", body={"clientid": "far", "topic": "t/1", "qos": 1})
-        self.assertEqual(explained["verdict"], f"delivered: 'far' gets it on {there}")
+        self.assertEqual(explained["verdict"], f"delivered: 'far' receives it on {there}")
         name = api.data("create_trace", body={"type": "clientid", "clientid": "far"})["name"]
         self.assertEqual([row["name"] for row in api.data("list_traces")], [name])
         self.assertEqual(api.call("create_trace", body={"type": "user", "value": "x"})["code"], 108)
@@ -378,7 +378,7 @@ class RestApi(SceneTest):
         self.assertEqual(api.data("cluster_verify")["differences"], [])
         self.assertEqual(api.data("cluster_heal_log"), [])
         self.assertEqual(api.data("cluster_discovery")["provider"], "manual")
-        self.assertEqual(api.call("cluster_heal")["message"], "No nodes are kept apart.")
+        self.assertEqual(api.call("cluster_heal")["message"], "There is no partition to heal.")
         self.assertEqual(self.api2.data("cluster_leave")["running_nodes"], [there])
         self.assertEqual(self.api2.data("cluster_join", body={"node": self.node1.name})["running_nodes"], both)
         alone = [self.node1.name]
@@ -477,7 +477,7 @@ class Doors(SceneTest):
         refused = there.raw("GET", "/api/v4/nodes")
         self.assertEqual(refused.status, 401)
         self.assertIn("set management.default_application.secret", refused.body)
-        node.wait_log("is refused: the secret of 'admin' is the one that everybody knows")
+        node.wait_log("refused: 'admin' has the default secret")
         proxied = {"X-Forwarded-For": "192.0.2.7"}
         self.assertEqual(here.raw("GET", "/api/v4/nodes", headers=proxied).status, 401)
 
@@ -506,11 +506,11 @@ class Doors(SceneTest):
         settings = {"dashboard.listener.http": "0", "management.default_application.secret_file": "api-secret"}
         node = self.scene.node(settings=settings).start()
         self.assertNotIn("!!!! management", node.log())
-        secret = re.search(r"Made a secret .* password (\S+) ", node.log()).group(1)
+        secret = re.search(r"Generated a secret .* password (\S+) ", node.log()).group(1)
         self.assertEqual((node.directory / "data/api-secret").read_text().strip(), secret)
         node.stop()
         node.start()
-        self.assertEqual(node.log().count("Made a secret"), 1)
+        self.assertEqual(node.log().count("Generated a secret"), 1)
         self.assertEqual(Api(node, secret=secret, address=node.address).raw("GET", "/api/v4/nodes").status, 200)
         self.assertEqual(Api(node).raw("GET", "/api/v4/nodes").status, 401)
 

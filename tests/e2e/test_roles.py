@@ -115,7 +115,7 @@ class Roles(SceneTest):
         self.assertEqual(api.call("update_app", appid="admin", body={"role": "viewer"})["code"], 106)
         backup = {"version": "4.3", "viewer_users": [{"username": "admin", "password_hash": "plain$$eA=="}]}
         api.data("upload_data", body={"filename": "b.json", "file": backup})
-        self.assertIn("keeps all rights", api.data("import_data", body={"filename": "b.json"})["notes"][0])
+        self.assertIn("must remain an administrator", api.data("import_data", body={"filename": "b.json"})["notes"][0])
         self.assertEqual(roles(api), ({"admin": "administrator"},) * 2)
 
         # The configuration names a viewer: only ann has all rights.

@@ -39,8 +39,8 @@ WAYS = {
     "a spreadsheet": lambda text: lines(quoted)(text).encode(),
 }
 CAUSES = {
-    "a Windows code page": "is not UTF-8: save the file with this encoding",
-    "a spreadsheet": "lines are in quotes, as a spreadsheet writes them: save plain text",
+    "a Windows code page": "is not UTF-8: save the file as UTF-8",
+    "a spreadsheet": "the lines are quoted, as in a spreadsheet export: save it as plain text",
 }
 
 
@@ -135,7 +135,7 @@ class SavedFiles(SceneTest):
                 return done.code, may, done.out + done.err
 
             self.each(text, ask, comment)
-            self.assertIn("has no rules any more", ask(b"")[2])
+            self.assertIn("contains no rules", ask(b"")[2])
 
     def test_tls_between_nodes(self):
         authority = Authority(self.scene.directory / "für alle")

@@ -122,7 +122,7 @@ class OneNode(SceneTest):
             self.assertEqual(node.process.wait(30), 1)
 
         node.name = "other@127.0.0.1"
-        refuses("is that of node one@127.0.0.1, not of other@127.0.0.1")
+        refuses("belongs to node one@127.0.0.1, not to other@127.0.0.1")
         node.name = "one@127.0.0.1"
         data = pathlib.Path(node.directory / "data")
         (data / "store").rename(data / "away")
@@ -135,7 +135,7 @@ class OneNode(SceneTest):
         node.stop()
         shutil.rmtree(data)
         data.write_text("no directory")
-        refuses("cannot make the data directory")
+        refuses("cannot create the data directory")
 
 
     def test_a_damaged_store_lets_nobody_in_until_an_operator_says_so(self):
@@ -147,7 +147,7 @@ class OneNode(SceneTest):
         (data / "store" / "CURRENT").unlink()
         for _ in range(2):  # another start mends nothing
             node.start()
-            node.wait_log("No client may come in: the store .* is damaged: CURRENT is missing")
+            node.wait_log("All clients are refused: the store .* is damaged: CURRENT is missing")
             self.assertEqual(node.ports["listener.tcp.external"], 0)
             self.assertIn("store_damaged", node.ctl("alarms", "list", "activated").out)
             node.kill()
@@ -155,7 +155,7 @@ class OneNode(SceneTest):
         node.start()
         self.assertIn("loud", node.ctl("banned", "list").out)
         node.ctl("alarms", "deactivate", "store_damaged")
-        eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")
+        eventually(lambda: node.read_ports() and node.mqtt_port, ": accepting clients")
         self.assertEqual(self.retained(node), {"t": "kept"})
         node.open("loud", version=5).connect(expect=0x8A)
         node.kill()
@@ -181,13 +181,13 @@ class OneNode(SceneTest):
         node.stop()
         node.name = "one@127.0.0.2"
         node.start()
-        node.wait_log("The data of one@127.0.0.1 are those of one@127.0.0.2 now")
+        node.wait_log("Adopted the data of one@127.0.0.1 as one@127.0.0.2")
         self.assertEqual(node.status(), ([node.name], []))
         self.assertEqual(self.retained(node), {"t": "kept"})
         node.stop()
         node.name = "two@127.0.0.1"
         node.launch()
-        node.wait_log("say `meshmq adopt`")
+        node.wait_log("run `meshmq adopt`")
         self.assertEqual(node.process.wait(30), 1)
         command = [word if word != "foreground" else "adopt" for word in node.command()]
         node.host.run(command, env=self.scene.environment)
@@ -232,10 +232,10 @@ class FullDisk(SceneTest):
             publisher.start_publish(f"t/{number}", os.urandom(500_000), qos=1, retain=True)
         eventually(lambda: "store_failing" in node.ctl("alarms", "list", "activated").out, "an alarm")
         refused = node.ctl("user", "add", "ann", "secret", code=1)
-        self.assertIn("its disk does not take it", refused.out + refused.err)
+        self.assertIn("was not written to disk", refused.out + refused.err)
         node.process.send_signal(15)
         self.assertEqual(node.process.wait(60), 1, node.log())
-        node.wait_log("3 sessions are not written down: .*No space")
+        node.wait_log("3 sessions are not saved to disk: .*No space")
         (self.data / "filler").unlink()
 
     def test_messages_for_sessions_are_refused_and_what_was_acknowledged_is_kept(self):
@@ -276,7 +276,7 @@ class FullDisk(SceneTest):
         other.publish("q", "goes on", qos=1)
         self.assertEqual(reader.receive().payload, b"goes on")
         filler.unlink()
-        node.wait_log("The disk takes changes again")
+        node.wait_log("Disk writes have recovered")
         for packet_id in pending:
             publisher.finish_publish(packet_id, 1)
         other.publish("t/after", "1", qos=1, retain=True)
@@ -298,11 +298,11 @@ class TwoNodes(SceneTest):
             file.write_bytes(b"")
         node1.kill()
         node2.start()
-        node2.wait_log("No client may come in")
+        node2.wait_log("Refusing all clients")
         self.assertEqual(node2.mqtt_port, 0)
         node1.start()
-        node2.wait_log(f"{node1.name} has given the tables back")
-        eventually(lambda: node2.read_ports() and node2.mqtt_port, "clients may come")
+        node2.wait_log(f"Restored the tables from {node1.name}")
+        eventually(lambda: node2.read_ports() and node2.mqtt_port, ": accepting clients")
         node2.open("loud", version=5).connect(expect=0x8A)
 
     def test_a_member_with_another_address_takes_the_place_of_the_old_one(self):
@@ -374,7 +374,7 @@ class TwoNodes(SceneTest):
         shutil.copytree(back_up, node2.directory / "data")
         node2.start()
         wait_running(nodes)
-        node1.wait_log("were deleted while it was away: they stay deleted", 20)
+        node1.wait_log("that were deleted while it was unreachable", 20)
         for node in nodes:
             eventually_equal(lambda: "fired" in " ".join(users(node)), False, f"deleted user on {node.name}")
             self.assertIn("staff", " ".join(users(node)))
@@ -449,7 +449,7 @@ class TwoNodes(SceneTest):
         self.assertEqual(node1.process.wait(60), 0, node1.log())
         thread.join(120)
         self.assertEqual(failures, [])
-        node1.wait_text("sessions were handed over, 0 stay here")
+        node1.wait_text("sessions, 0 stay on this node")
         for index in range(10, 20):
             readers[index] = resume(
                 node2, readers[index].client_id, version=5, properties={"session_expiry": 600}

@@ -247,7 +247,7 @@ class Operators(TlsTest):
         )
         self.assertEqual(
             self.refusal(verify="verify_peer", cacertfile=None),
-            line(f"verify: verify_peer needs {HERE}.cacertfile to know whom to trust"),
+            line(f"verify: verify_peer requires {HERE}.cacertfile"),
         )
 
     def test_an_expired_certificate_is_warned_about(self):

@@ -78,7 +78,7 @@ class Handshake(WebSocketTest):
             connection = self.raw(node)
             connection.socket.sendall(garbage)
             self.assertIn(connection.read_answer()[0], (400, 405))
-        node.wait_log("WebSocket: 404: no MQTT at this path")
+        node.wait_log("WebSocket: 404: no MQTT endpoint at this path")
         self.client(node, "well")
 
     def test_one_that_dawdles_is_closed(self):

@@ -23,7 +23,7 @@ class Wills(SceneTest):
     def known(self, nodes):
         """What was done on one node is known on the others."""
         for node in nodes:
-            self.assertIn("All hold the same.", node.ctl("cluster", "verify").lines)
+            self.assertIn("All nodes are consistent.", node.ctl("cluster", "verify").lines)
 
     def test_a_killed_node_and_its_return(self):
         node1, node2, node3 = nodes = self.scene.cluster(3, settings=SETTINGS)

@@ -20,7 +20,8 @@ std::string_view development_package(std::string_view name) {
 
 Result<const Driver*> open_library(const std::string& name) {
   // A program without a dynamic linker has its own C library, and a driver would bring a second one.
-  if (::getauxval(AT_BASE) == 0) return fail(Errc::unsupported, "the portable archive has no drivers");
+  if (::getauxval(AT_BASE) == 0)
+    return fail(Errc::unsupported, "the portable archive does not include database drivers");
   std::error_code ignored;
   const auto prefix = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path().parent_path();
   const std::string path = "/" / prefix / "lib/meshmq" / (name + ".so");
@@ -39,10 +40,10 @@ Result<const Driver*> load_driver(const std::string& name) {
   if (name == "redis") return &redis_driver();
   auto driver = open_library(name);
   if (driver) return driver;
-  return fail(driver.error().code, fmt::format("auth.{0} needs its driver: {1}. Install the Debian packages "
-                                               "meshmq and meshmq-{0}, or build MeshMQ "
-                                               "with {2} installed",
-                                               name, driver.error().message, development_package(name)));
+  return fail(driver.error().code,
+              fmt::format("auth.{0} requires its driver: {1}. Install the Debian packages meshmq and "
+                          "meshmq-{0}, or build MeshMQ with {2} installed",
+                          name, driver.error().message, development_package(name)));
 }
 
 }  // namespace meshmq::access::db

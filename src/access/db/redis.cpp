@@ -54,7 +54,7 @@ class RedisConnection final : public Connection {
       if (!is_cluster() || !(reply->is_error("MOVED ") || reply->is_error("ASK "))) return rows_of(*reply);
       if (auto followed = follow(*reply, server); !followed) return error_of(followed);
     }
-    return fail(Errc::unreachable, "the nodes of the cluster point at each other");
+    return fail(Errc::unreachable, "too many redirects between the cluster's nodes");
   }
 
  private:
@@ -105,7 +105,7 @@ class RedisConnection final : public Connection {
       master = sentinel.demand(question);
     if (!master) return error_of(master);
     if (master->items.size() != 2)
-      return fail(Errc::not_found, "knows no master " + options().group + " (auth.redis.sentinel)");
+      return fail(Errc::not_found, "unknown master " + options().group + " (auth.redis.sentinel)");
     home_ = {master->items[0].text, short_number(master->items[1].text)};
     const auto role = demand(home_, {"ROLE"});
     if (!role) return error_of(role);

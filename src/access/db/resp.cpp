@@ -12,7 +12,7 @@ constexpr std::size_t reply_bytes_max = std::size_t{8} << 20;
 constexpr int reply_depth_max = 8;
 
 tl::unexpected<Error> not_resp() {
-  return fail(Errc::malformed, "the answer is not that of Redis");
+  return fail(Errc::malformed, "invalid Redis response");
 }
 
 }  // namespace
@@ -75,7 +75,7 @@ Result<std::string> RespClient::read_line() {
 }
 
 Result<void> RespClient::read_more() {
-  if (input_.size() > reply_bytes_max) return fail(Errc::limit_exceeded, "the answer is longer than 8 MB");
+  if (input_.size() > reply_bytes_max) return fail(Errc::limit_exceeded, "the response exceeds 8 MB");
   char bytes[16384];
   const auto count = stream_->read(bytes);
   if (!count) return error_of(count);

@@ -189,7 +189,7 @@ Result<void> Sockets::wait(int descriptor, short events) {
     stopped_ = watched[1].revents != 0;
     if (!stopped_) return {};
   }
-  return fail(Errc::timed_out, "no answer in time");
+  return fail(Errc::timed_out, "timed out");
 }
 
 Result<void> Sockets::within(Duration limit, const Step& step) {
@@ -211,14 +211,14 @@ Result<std::vector<std::string>> Sockets::resolve(const std::string& host) {
     found.set_value(addresses_of(host));
     done->raise();
   }).detach();
-  if (!wait(done->descriptor(), POLLIN)) return fail(Errc::timed_out, "no answer from DNS in time");
+  if (!wait(done->descriptor(), POLLIN)) return fail(Errc::timed_out, "DNS lookup timed out");
   return addresses.get();
 }
 
 Result<void> Sockets::try_addresses(const Server& server, const Attempt& attempt) {
   const auto addresses = resolve(server.host);
   if (!addresses) return error_of(addresses);
-  Result<void> result = fail(Errc::unreachable, "has no address");
+  Result<void> result = fail(Errc::unreachable, "the host name has no address");
   for (std::size_t i = 0; i < addresses->size() && !result; ++i)
     result = within(share(addresses->size() - i), [&] { return attempt(server, (*addresses)[i]); });
   return result;

@@ -32,16 +32,16 @@ constexpr UsageLine acl_usage[] = {
     {"acl del clientid <Clientid> <Topic>", "Delete clientid acl"},
     {"acl del username <Username> <Topic>", "Delete username acl"},
     {"acl del _all <Topic>", "Delete $all acl"},
-    {"acl reload", "Read the rules of acl_file again"},
+    {"acl reload", "Reload the ACL file (acl_file)"},
     {"acl cache-clean all", "Clears acl cache on all nodes"},
     {"acl cache-clean node <Node>", "Clears acl cache on given node"},
     {"acl cache-clean <ClientId>", "Clears acl cache for given client"},
 };
 constexpr UsageLine banned_usage[] = {
-    {"banned list", "List the bans"},
+    {"banned list", "List banned clients"},
     {"banned add <As> <Who> [<Seconds> [<Reason>]]",
-     "Keep out a clientid, username or peerhost; 0 seconds: for ever"},
-    {"banned del <As> <Who>", "Let in again"},
+     "Ban a clientid, username or peerhost; 0 seconds: permanently"},
+    {"banned del <As> <Who>", "Remove a ban"},
 };
 
 /// What a name is of: `clientid ann`.
@@ -53,12 +53,17 @@ std::optional<SubjectKind> kind_of(std::string_view word) {
   return std::nullopt;
 }
 
+/// Begins with EMQ X's error text, which scripts match.
+void refuse_input(const Call& call, std::string_view why) {
+  call.refuse(fmt::format("Error: Input is illegal: {}", why));
+}
+
 // ---------------------------------------------------------------- acl: rules of acl_file
 
 void reload_acl(Context& context, const Call& call) {
   const auto loaded = context.host.reload_acl();
   if (!loaded) return call.refuse(loaded.error().message);
-  call.answer(fmt::format("{} rules hold now\n", *loaded), Json::object({{"rules", *loaded}}));
+  call.answer(fmt::format("Loaded {} ACL rules\n", *loaded), Json::object({{"rules", *loaded}}));
 }
 
 /// Rules of backends are asked for again. The answers have the words that EMQ X's scripts know.
@@ -126,14 +131,16 @@ bool show_rules(Context& context, const Call& call, SubjectKind kind) {
 /// `words`: topic, action, access.
 bool add_rule(Context& context, const Call& call, const Subject& subject,
               std::span<const std::string> words) {
-  const auto action = action_of(words[1]);
-  const bool legal = action && (words[2] == "allow" || words[2] == "deny") &&
-                     topic::is_valid_filter(words[0]) &&
-                     subject.name.empty() == (subject.kind == SubjectKind::everybody);
-  if (!legal) {
-    call.refuse("Error: Input is illegal");
+  const auto refuse = [&](std::string_view why) {
+    refuse_input(call, why);
     return true;
-  }
+  };
+  const auto action = action_of(words[1]);
+  if (subject.name.empty() && subject.kind != SubjectKind::everybody)
+    return refuse("the client ID or username must not be empty");
+  if (!topic::is_valid_filter(words[0])) return refuse("<Topic> must be a valid topic filter");
+  if (!action) return refuse("<Action> must be pub, sub or pubsub");
+  if (words[2] != "allow" && words[2] != "deny") return refuse("<Access> must be allow or deny");
   context.control.access().tables().put_acl_rule(
       subject, words[0], {.created_at = call.now.wall, .action = *action, .allow = words[2] == "allow"},
       call.now);
@@ -196,6 +203,9 @@ void list_bans(Context& context, const Call& call) {
               }));
 }
 
+constexpr std::string_view ban_subject_expected =
+    "<As> must be clientid, username or peerhost, and <Who> a client ID, username or IP address";
+
 std::optional<Subject> banned_subject(const Call& call) {
   const auto kind = kind_of(call.words[1]);
   if (!kind || kind == SubjectKind::everybody || call.words[2].empty()) return std::nullopt;
@@ -211,9 +221,10 @@ void add_ban(Context& context, const Call& call) {
   const std::string text = has_time ? call.words[3] : std::string("300");
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
   constexpr std::int64_t seconds_max = 100LL * 365 * 86400;
-  const bool legal = subject && error == std::errc() && end == text.data() + text.size() && seconds >= 0 &&
-                     seconds <= seconds_max;
-  if (!legal) return call.refuse("Error: Input is illegal");
+  if (!subject) return refuse_input(call, ban_subject_expected);
+  const bool legal =
+      error == std::errc() && end == text.data() + text.size() && seconds >= 0 && seconds <= seconds_max;
+  if (!legal) return refuse_input(call, "<Seconds> must be a whole number, from 0 (permanent) to 100 years");
   const std::int64_t at = call.now.wall / 1000;
   context.control.access().tables().put_ban(*subject,
                                             {.by = "user",
@@ -226,7 +237,7 @@ void add_ban(Context& context, const Call& call) {
 
 void delete_ban(Context& context, const Call& call) {
   const auto subject = banned_subject(call);
-  if (!subject) return call.refuse("Error: Input is illegal");
+  if (!subject) return refuse_input(call, ban_subject_expected);
   if (!context.control.access().tables().remove_ban(*subject, call.now)) return call.refuse("Not Found.");
   call.answer("ok\n", Json("ok"));
 }

@@ -47,7 +47,7 @@ TEST_F(AccessCommandsTest, UsersAreAddedUpdatedAndDeleted) {
   EXPECT_EQ(run({"clientid", "add", "c1", "x"}).text, "ok\n");
   EXPECT_EQ(run({"clientid", "list"}).text, "c1\n");
   EXPECT_EQ(run({"user", "del", "ann"}).text, "ok\n");
-  EXPECT_EQ(run({"user", "del", "ann"}).text, "ok\n") << "as EMQ X";
+  EXPECT_EQ(run({"user", "del", "ann"}).outcome, Outcome::done) << "as EMQ X";
   EXPECT_EQ(run({"user", "list"}).text, "aaron\n");
   EXPECT_EQ(run({"user", "add", "", "x"}).outcome, Outcome::refused);
   EXPECT_EQ(run({"user", "add", "x"}).outcome, Outcome::usage);
@@ -108,7 +108,7 @@ TEST_F(AccessCommandsTest, RulesOfTheTables) {
         {"acl", "add", "_all", "t", "pub", "maybe"},
         {"acl", "add", "_all", "t/#/x", "pub", "deny"},
         {"acl", "add", "username", "", "t", "pub", "deny"}}) {
-    EXPECT_EQ(run(words).text, "Error: Input is illegal\n");
+    EXPECT_TRUE(run(words).text.starts_with("Error: Input is illegal: "));
   }
   EXPECT_EQ(run({"acl", "del", "username", "ann", "b/#"}).text, "ok\n");
   EXPECT_EQ(run({"acl", "del", "_all", "t"}).text, "ok\n");
@@ -142,7 +142,7 @@ TEST_F(AccessCommandsTest, Bans) {
         {"banned", "add", "clientid", "x", "soon"},
         {"banned", "add", "clientid", "x", "-1"},
         {"banned", "add", "clientid", ""}}) {
-    EXPECT_EQ(run(words).text, "Error: Input is illegal\n");
+    EXPECT_TRUE(run(words).text.starts_with("Error: Input is illegal: "));
   }
   EXPECT_EQ(run({"banned"}).outcome, Outcome::usage);
 }

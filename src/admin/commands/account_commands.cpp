@@ -18,8 +18,8 @@ using node::Application;
 constexpr UsageLine mgmt_usage[] = {
     {"mgmt list", "List Applications"},
     {"mgmt insert <AppId> <Name>", "Add Application of REST API"},
-    {"mgmt insert <AppId> <Name> --role <Role>", "The same with a role: administrator or viewer"},
-    {"mgmt role <AppId> <Role>", "Give an application another role"},
+    {"mgmt insert <AppId> <Name> --role <Role>", "Add with a role: administrator or viewer"},
+    {"mgmt role <AppId> <Role>", "Change the role of an application"},
     {"mgmt update <AppId> <status>", "Update Application of REST API"},
     {"mgmt lookup <AppId>", "Get Application of REST API"},
     {"mgmt delete <AppId>", "Delete Application of REST API"},
@@ -27,9 +27,8 @@ constexpr UsageLine mgmt_usage[] = {
 constexpr UsageLine admins_usage[] = {
     {"admins list", "List dashboard users"},
     {"admins add <Username> <Password> [<Tags>]", "Add dashboard user"},
-    {"admins add <Username> <Password> [<Tags>] --role <Role>",
-     "The same with a role: administrator or viewer"},
-    {"admins role <Username> <Role>", "Give a dashboard user another role"},
+    {"admins add <Username> <Password> [<Tags>] --role <Role>", "Add with a role: administrator or viewer"},
+    {"admins role <Username> <Role>", "Change the role of a dashboard user"},
     {"admins passwd <Username> <Password>", "Reset dashboard user password"},
     {"admins del <Username>", "Delete dashboard user"},
 };
@@ -92,7 +91,8 @@ void insert_application(Context& context, const Call& call, const Result<node::R
 void update_application(Context& context, const Call& call) {
   auto app = application_of(context, call.words[1]);
   if (!app) return call.refuse("Error: app not found");
-  if (call.words[2] != "true" && call.words[2] != "false") return call.refuse("status is true or false");
+  if (call.words[2] != "true" && call.words[2] != "false")
+    return call.refuse("Error: <status> must be true or false");
   app->enabled = call.words[2] == "true";
   context.control.access().accounts().put_application(call.words[1], *app, call.now);
   call.answer("update successfully.\n", Json("ok"));

@@ -8,11 +8,11 @@ namespace meshmq::admin {
 namespace {
 
 constexpr UsageLine alarm_usage[] = {
-    {"alarms list", "List alarms that last and those that are over"},
-    {"alarms list activated", "List alarms that last"},
-    {"alarms list deactivated", "List alarms that are over"},
-    {"alarms deactivate <Name>", "End an alarm"},
-    {"alarms clear", "Forget alarms that are over"},
+    {"alarms list", "List active and deactivated alarms"},
+    {"alarms list activated", "List active alarms"},
+    {"alarms list deactivated", "List deactivated alarms"},
+    {"alarms deactivate <Name>", "Deactivate an alarm"},
+    {"alarms clear", "Delete all deactivated alarms"},
 };
 
 std::string line_of(const node::Alarm& alarm) {
@@ -40,7 +40,7 @@ bool run_alarm(Context& context, const Call& call) {
     list(context, call, call.words[1] == "activated", call.words[1] == "deactivated");
   } else if (call.is("deactivate", 1)) {
     if (!context.control.alarms().deactivate(call.words[1], call.now)) {
-      call.refuse("There is no alarm " + call.words[1] + " that lasts.");
+      call.refuse("There is no active alarm named " + call.words[1] + ".");
     } else {
       call.answer("ok\n", Json("ok"));
     }

@@ -12,11 +12,12 @@ namespace meshmq::admin {
 namespace {
 
 constexpr UsageLine auth_usage[] = {
-    {"auth status", "Show the backends of access in their order"},
-    {"auth try <Key>=<Value> ...", "Ask each backend; keys: username password clientid peerhost zone"},
-    {"auth forget username <Username>", "Ask backends again about this user, on all nodes"},
-    {"auth forget clientid <ClientId>", "Ask backends again about this client, on all nodes"},
-    {"auth forget all", "Ask backends again about everybody, on all nodes"},
+    {"auth status", "Show the authentication and ACL backends, in order"},
+    {"auth try <Key>=<Value> ...",
+     "Test a login on each backend; keys: username password clientid peerhost zone"},
+    {"auth forget username <Username>", "Clear cached results for a username, on all nodes"},
+    {"auth forget clientid <ClientId>", "Clear cached results for a client ID, on all nodes"},
+    {"auth forget all", "Clear all cached results, on all nodes"},
 };
 
 struct ZoneChain {
@@ -88,9 +89,10 @@ std::string chain_text(Context& context) {
   for (std::size_t i = 0; i < context.defaults.zone_names.size(); ++i) {
     const broker::Config& zone = access.config().broker.zone(i);
     const ZoneChain names = chain_of_zone(access.chain(), zone);
-    text += fmt::format("zone {}: auth_order [{}], acl_order [{}], unknown clients {}\n",
-                        context.defaults.zone_names[i], fmt::join(names.auth_order, ", "),
-                        fmt::join(names.acl_order, ", "), zone.allow_anonymous ? "come in" : "are refused");
+    text +=
+        fmt::format("zone {}: auth_order [{}], acl_order [{}], unknown clients {}\n",
+                    context.defaults.zone_names[i], fmt::join(names.auth_order, ", "),
+                    fmt::join(names.acl_order, ", "), zone.allow_anonymous ? "are accepted" : "are refused");
   }
   for (const node::AuthMember* member : members_in_order(context)) {
     text += fmt::format("{}: {} ({})\n ", member->name, member_state(*member), member_server(*member));
@@ -165,8 +167,8 @@ void forget_answers(Context& context, const Call& call, const broker::Forgetting
       if (!answer) tally->silent.push_back(peer);
       if (--tally->missing > 0) return;
       if (tally->silent.empty()) return call.answer(text, Json("ok"));
-      call.refuse(
-          fmt::format("these nodes have not answered and may remember: {}", fmt::join(tally->silent, ", ")));
+      call.refuse(fmt::format("these nodes did not respond and may still have cached results: {}",
+                              fmt::join(tally->silent, ", ")));
     });
   }
 }

@@ -69,7 +69,7 @@ struct Trial {
       const std::vector<std::string> rules = acl_of(member);
       text += member.line();
       if (!member.question().empty())
-        text += fmt::format("  asked in {} ms: {}\n", member.took.count(), member.question());
+        text += fmt::format("  query took {} ms: {}\n", member.took.count(), member.question());
       for (const std::string& rule : rules) text += "  " + rule + "\n";
       members.push_back(Json::object({{"name", member.name},
                                       {"says", member.result()},
@@ -105,9 +105,9 @@ Result<Trial> read_trial(Context& context, const Call& call) {
   }
   const auto zone = std::find(zones.begin(), zones.end(), given["zone"]);
   if (zone == zones.end())
-    return fail(Errc::invalid_argument, fmt::format("no listener has the zone '{}'", given["zone"]));
+    return fail(Errc::invalid_argument, fmt::format("no listener uses the zone '{}'", given["zone"]));
   const auto address = front::parse_address(given["peerhost"]);
-  if (!address) return fail(Errc::invalid_argument, "peerhost is no IP address");
+  if (!address) return fail(Errc::invalid_argument, "peerhost must be an IP address");
   broker::AdmissionRequest client{.client_id = given["clientid"],
                                   .username = given["username"],
                                   .peername = given["peerhost"] + ":0",

@@ -10,7 +10,7 @@ namespace {
 
 constexpr UsageLine status_usage[] = {
     {"status", "Show broker status"},
-    {"status ready", "Whether clients are to be sent here; if not, exit status 1 and the reason"},
+    {"status ready", "Check readiness; if not ready, print the reason and exit with status 1"},
 };
 
 constexpr UsageLine broker_usage[] = {
@@ -20,14 +20,14 @@ constexpr UsageLine broker_usage[] = {
 };
 
 constexpr UsageLine runtime_usage[] = {
-    {"runtime", "Show load, memory, threads and descriptors of the process"}};
+    {"runtime", "Show load, memory, threads and file descriptors of the process"}};
 
 constexpr UsageLine vm_usage[] = {
-    {"vm all", "As runtime, in EMQ X's words"},
-    {"vm load", "Of that, what begins with cpu/"},
-    {"vm memory", "memory/"},
-    {"vm process", "threads/"},
-    {"vm io", "io/"},
+    {"vm all", "Show all runtime statistics (alias of runtime)"},
+    {"vm load", "Show CPU load"},
+    {"vm memory", "Show memory usage"},
+    {"vm process", "Show thread counts"},
+    {"vm io", "Show file descriptor usage"},
 };
 
 void answer_ready(const Context& context, const Call& call) {
@@ -49,7 +49,7 @@ bool run_status(Context& context, const Call& call) {
       {"node", context.name}, {"version", context.host.version()}, {"status", "started"}};
   if (const std::string closed = context.control.alarms().message(node::store_damaged_alarm);
       !closed.empty()) {
-    text += "No client may come in: " + closed + "\n";
+    text += "All clients are refused: " + closed + "\n";
     members.emplace_back("closed", closed);
   }
   if (const std::string& open = context.defaults.anonymous_access; !open.empty()) {

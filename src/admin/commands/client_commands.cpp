@@ -24,7 +24,7 @@ constexpr UsageLine subscriptions_usage[] = {
     {"subscriptions show <ClientId>", "Show subscriptions of a client"},
     {"subscriptions add <ClientId> <Topic> <QoS>", "Add a static subscription manually"},
     {"subscriptions del <ClientId> <Topic>", "Delete a static subscription manually"},
-    {"subscriptions match <Topic>", "Subscriptions on this node that a message to the topic is for"},
+    {"subscriptions match <Topic>", "List this node's subscriptions that match a topic"},
 };
 
 constexpr const char* not_found = "Not Found.";
@@ -138,7 +138,7 @@ bool run_subscriptions(Context& context, const Call& call) {
   }
   if (call.is("match", 1)) {
     if (!topic::is_valid_name(call.words[1])) {
-      call.refuse("Not a topic name: " + call.words[1]);
+      call.refuse("Invalid topic name: " + call.words[1]);
       return true;
     }
     context.query(node::QueryKind::subscriptions, {}, call.now,

@@ -13,14 +13,14 @@ constexpr UsageLine cluster_usage[] = {
     {"cluster leave", "Leave the cluster"},
     {"cluster force-leave <Node>", "Force the node leave from cluster"},
     {"cluster status", "Cluster status"},
-    {"cluster heal", "Bring together what cluster.autoheal = off keeps apart"},
-    {"cluster heal-log", "Splits that were healed"},
-    {"cluster verify", "Compare the tables of all running nodes"},
-    {"cluster discovery", "What discovery found, and what was done with it"},
-    {"cluster evacuate start [--rate <N>]", "Send this node's clients to other nodes, so many per second"},
-    {"cluster evacuate stop|status", "Serve clients again; how far it is"},
-    {"cluster rebalance start [--rate <N>]", "Even out the clients between the nodes"},
-    {"cluster rebalance stop|status", "End that; how far it is"},
+    {"cluster heal", "Heal a network partition when cluster.autoheal = off"},
+    {"cluster heal-log", "List healed network partitions"},
+    {"cluster verify", "Compare the replicated tables of all running nodes"},
+    {"cluster discovery", "Show the state of node discovery"},
+    {"cluster evacuate start [--rate <N>]", "Move this node's clients to other nodes, N per second"},
+    {"cluster evacuate stop|status", "Stop the evacuation, or show its progress"},
+    {"cluster rebalance start [--rate <N>]", "Rebalance clients across the nodes, N per second"},
+    {"cluster rebalance stop|status", "Stop rebalancing, or show its progress"},
 };
 
 /// A name without @ is one on this node's host.
@@ -67,8 +67,9 @@ std::string parting(const Context& context) {
   std::erase(others, context.name);
   others.insert(others.end(), status.stopped_nodes.begin(), status.stopped_nodes.end());
   if (others.empty()) return {};
-  return fmt::format("It has left the cluster of {}: no message passes between them any more.\n",
-                     fmt::join(others, ", "));
+  return fmt::format(
+      "This node has left its previous cluster ({}) and no longer exchanges messages with it.\n",
+      fmt::join(others, ", "));
 }
 
 void join(Context& context, const Call& call, const std::string& node) {
@@ -105,7 +106,7 @@ void answer_discovery(const Context& context, const Call& call) {
   std::string text = fmt::format("provider      : {}\n", status.provider);
   if (status.provider != "manual") {
     text +=
-        fmt::format("last question : {}\nlast answer   : {}{}\nlast action   : {}{}\n", moment(status.asked),
+        fmt::format("last query    : {}\nlast response : {}{}\nlast action   : {}{}\n", moment(status.asked),
                     moment(status.answered), status.error.empty() ? "" : " error: " + status.error,
                     moment(status.acted), status.action.empty() ? "" : " " + status.action);
     for (const auto& [node, standing] : status.candidates)
@@ -125,7 +126,7 @@ void answer_discovery(const Context& context, const Call& call) {
 
 void heal(const Context& context, const Call& call) {
   const std::vector<std::string> nodes = context.control.heal(call.now);
-  if (nodes.empty()) return call.refuse("No nodes are kept apart.");
+  if (nodes.empty()) return call.refuse("There is no partition to heal.");
   call.answer(fmt::format("Healing the cluster with {}.\n", fmt::join(nodes, ", ")),
               Json::object({{"nodes", Json::strings(nodes)}}));
 }
@@ -134,12 +135,12 @@ std::string describe(const cluster::HealRecord& heal) {
   std::string views;
   for (const auto& view : heal.views) views += fmt::format(" [{}]", fmt::join(view, ","));
   std::string text = fmt::format(
-      "split at {}, met at {}, healed in {} ms\n  split view :{}\n  coordinator: {}\n", moment(heal.split_at),
-      moment(heal.met_at), heal.healed_at - heal.met_at, views, heal.coordinator);
+      "split at {}, reconnected at {}, healed in {} ms\n  split view :{}\n  coordinator: {}\n",
+      moment(heal.split_at), moment(heal.met_at), heal.healed_at - heal.met_at, views, heal.coordinator);
   for (const auto& [node, merged] : heal.merged) {
-    text += fmt::format(
-        "  merged at {}: {} routes and sessions of others, {} shared rows, {} clients with two sessions\n",
-        node, merged.rows, merged.shared_rows, merged.sessions);
+    text +=
+        fmt::format("  merged at {}: {} remote routes and sessions, {} shared rows, {} duplicate sessions\n",
+                    node, merged.rows, merged.shared_rows, merged.sessions);
   }
   return text;
 }
@@ -162,22 +163,22 @@ Json to_json(const cluster::HealRecord& heal) {
 void answer_heal_log(const Context& context, const Call& call) {
   std::string text;
   for (const cluster::HealRecord& heal : context.control.heal_log()) text += describe(heal);
-  call.answer(text.empty() ? "No split was healed since this node was started.\n" : text,
+  call.answer(text.empty() ? "No split (network partition) has been healed since this node started.\n" : text,
               Json::array(context.control.heal_log(), to_json));
 }
 
 std::string describe(const cluster::VerifyReport& report) {
   std::string text = fmt::format("{} nodes compared: {} routes, groups and sessions, {} shared rows\n",
                                  report.nodes.size(), report.rows, report.shared_rows);
-  for (const std::string& node : report.silent) text += fmt::format("no answer from {}\n", node);
+  for (const std::string& node : report.silent) text += fmt::format("no response from {}\n", node);
   for (const std::string& line : report.differences) text += line + "\n";
-  if (!report.differences.empty()) text += "What differs is fetched again from its owner.\n";
+  if (!report.differences.empty()) text += "Rows that differ are being resynchronized from their owner.\n";
   for (const std::string& line : report.busy) text += line + "\n";
-  if (!report.busy.empty()) text += "What changes all the time could not be compared.\n";
+  if (!report.busy.empty()) text += "Some tables were changing too quickly to be compared.\n";
   for (const std::string& node : report.clocks)
     text += fmt::format("The clock of {} differs: see `cluster status`.\n", node);
   if (!report.differences.empty() || !report.silent.empty()) return text;
-  return text + (report.busy.empty() ? "All hold the same.\n" : "All else is the same.\n");
+  return text + (report.busy.empty() ? "All nodes are consistent.\n" : "All other tables are consistent.\n");
 }
 
 /// A difference, or a node that does not answer, is a failure of the command: scripts look at its status.

@@ -47,11 +47,14 @@ std::vector<CommandUsage> all_commands() {
 void CommandTable::run(const std::vector<std::string>& words, RunOptions options, Now now, Done done) {
   if (words.empty() || words == std::vector<std::string>{"help"})
     return done({Outcome::done, usage_of_all()});
-  const Command* command = find(words[0]);
+  const bool wants_help = words[0] == "help";
+  const std::string& name = words[wants_help ? 1 : 0];
+  const Command* command = find(name);
   if (command == nullptr) {
     return done({Outcome::usage,
-                 fmt::format("unknown command {}\n`meshmq_ctl help` shows all commands\n", words[0])});
+                 fmt::format("unknown command {}\nRun `meshmq_ctl help` for a list of commands\n", name)});
   }
+  if (wants_help) return done({Outcome::done, format_usage(command->usage)});
   const std::uint64_t count = context_.control.operator_writes().count();
   const bool json = options.json;
   const bool deletes_messages = words[0] == "retainer" || words[0] == "delayed";

@@ -47,52 +47,69 @@ TEST_F(CommandTableTest, WithoutWordsItPrintsAllCommands) {
   const Answer answer = run({"help"});
   EXPECT_EQ(answer.outcome, Outcome::done);
   EXPECT_TRUE(answer.text.starts_with(
-      "Usage: meshmq_ctl\n"
-      "------------------------------------------------------------------------------------------------------"
-      "-------"
-      "-\n"
-      "status                                                                # Show broker status\n"
-      "status ready                                                          # Whether clients are to be "
-      "sent here; if not, exit status 1 and the reason\n"
-      "------------------------------------------------------------------------------------------------------"
-      "-------"
-      "-\n"
-      "broker                                                                # Show broker version, uptime "
-      "and "
-      "description\n"))
+      "Usage: "
+      "meshmq_ctl\n------------------------------------------------------------------------------------------"
+      "--------------------\nstatus                                                                # Show "
+      "broker status\nstatus ready                                                          # Check "
+      "readiness; if not ready, print the reason and exit with status "
+      "1\n---------------------------------------------------------------------------------------------------"
+      "-----------\nbroker                                                                # Show broker "
+      "version, uptime and description\n"))
       << answer.text;
   EXPECT_EQ(run({}).text, answer.text);
+}
+
+TEST_F(CommandTableTest, HelpDescribesOneCommand) {
+  const Answer answer = run({"help", "cluster"});
+  EXPECT_EQ(answer.outcome, Outcome::done);
+  EXPECT_EQ(answer.text, run({"cluster"}).text);
+  EXPECT_EQ(run({"help", "cluster", "join"}).text, answer.text);
+  EXPECT_EQ(run({"help", "nonsense"}).outcome, Outcome::usage);
+  EXPECT_TRUE(run({"help", "nonsense"}).text.starts_with("unknown command nonsense"));
+}
+
+TEST_F(CommandTableTest, AnInvalidArgumentIsNamedWithItsAcceptedValues) {
+  EXPECT_EQ(run({"acl", "add", "username", "ann", "a/b", "publish", "allow"}).text,
+            "Error: Input is illegal: <Action> must be pub, sub or pubsub\n");
+  EXPECT_EQ(run({"acl", "add", "username", "ann", "a/b", "pub", "yes"}).text,
+            "Error: Input is illegal: <Access> must be allow or deny\n");
+  EXPECT_EQ(run({"acl", "add", "_all", "a/#/b", "pub", "allow"}).text,
+            "Error: Input is illegal: <Topic> must be a valid topic filter\n");
+  EXPECT_TRUE(run({"banned", "add", "user", "ann"}).text.starts_with("Error: Input is illegal: <As>"));
+  EXPECT_TRUE(
+      run({"banned", "add", "username", "ann", "1h"}).text.starts_with("Error: Input is illegal: <Seconds>"));
+}
+
+TEST_F(CommandTableTest, DeletingAnUnknownUserSucceedsButSaysSo) {
+  const Answer answer = run({"user", "del", "Ann"});
+  EXPECT_EQ(answer.outcome, Outcome::done);
+  EXPECT_EQ(answer.text, "ok: Ann does not exist, nothing was deleted\n");
 }
 
 TEST_F(CommandTableTest, UnknownWordsGetTheUsage) {
   EXPECT_EQ(run({"nonsense"}).outcome, Outcome::usage);
   EXPECT_EQ(run({"nonsense", "list"}).text,
-            "unknown command nonsense\n`meshmq_ctl help` shows all commands\n");
+            "unknown command nonsense\nRun `meshmq_ctl help` for a list of commands\n");
   for (const auto& words : std::vector<std::vector<std::string>>{
            {"cluster"}, {"cluster", "nonsense"}, {"cluster", "join"}, {"cluster", "leave", "x"}}) {
     const Answer answer = run(words);
     EXPECT_EQ(answer.outcome, Outcome::usage);
     EXPECT_EQ(
         answer.text,
-        "cluster join <Node>                                                   # Join the cluster\n"
-        "cluster leave                                                         # Leave the cluster\n"
-        "cluster force-leave <Node>                                            # Force the node leave "
-        "from cluster\n"
-        "cluster status                                                        # Cluster status\n"
-        "cluster heal                                                          # Bring together what "
-        "cluster.autoheal = off keeps apart\n"
-        "cluster heal-log                                                      # Splits that were healed\n"
-        "cluster verify                                                        # Compare the tables of all "
-        "running nodes\n"
-        "cluster discovery                                                     # What discovery found, and "
-        "what was done with it\n"
-        "cluster evacuate start [--rate <N>]                                   # Send this node's clients "
-        "to other nodes, so many per second\n"
-        "cluster evacuate stop|status                                          # Serve clients again; how "
-        "far it is\n"
-        "cluster rebalance start [--rate <N>]                                  # Even out the clients "
-        "between the nodes\n"
-        "cluster rebalance stop|status                                         # End that; how far it is\n");
+        "cluster join <Node>                                                   # Join the cluster\ncluster "
+        "leave                                                         # Leave the cluster\ncluster "
+        "force-leave <Node>                                            # Force the node leave from "
+        "cluster\ncluster status                                                        # Cluster "
+        "status\ncluster heal                                                          # Heal a network "
+        "partition when cluster.autoheal = off\ncluster heal-log                                             "
+        "         # List healed network partitions\ncluster verify                                           "
+        "             # Compare the replicated tables of all running nodes\ncluster discovery                "
+        "                                     # Show the state of node discovery\ncluster evacuate start "
+        "[--rate <N>]                                   # Move this node's clients to other nodes, N per "
+        "second\ncluster evacuate stop|status                                          # Stop the "
+        "evacuation, or show its progress\ncluster rebalance start [--rate <N>]                              "
+        "    # Rebalance clients across the nodes, N per second\ncluster rebalance stop|status               "
+        "                          # Stop rebalancing, or show its progress\n");
   }
   for (const char* word : {"clients", "subscriptions", "routes", "topics", "trie", "retainer", "log"}) {
     EXPECT_EQ(run({word}).outcome, Outcome::usage) << word;
@@ -136,12 +153,13 @@ TEST_F(CommandTableTest, ClusterStatus) {
 }
 
 TEST_F(CommandTableTest, SplitsOfTheCluster) {
-  EXPECT_EQ(run({"cluster", "heal"}).text, "No nodes are kept apart.\n");
+  EXPECT_EQ(run({"cluster", "heal"}).text, "There is no partition to heal.\n");
   EXPECT_EQ(run({"cluster", "heal"}).outcome, Outcome::refused);
-  EXPECT_EQ(run({"cluster", "heal-log"}).text, "No split was healed since this node was started.\n");
+  EXPECT_EQ(run({"cluster", "heal-log"}).text,
+            "No split (network partition) has been healed since this node started.\n");
   EXPECT_EQ(run({"cluster", "heal-log"}, true).text, "[]\n");
   const node::ClusterStatus split{{"a@h"}, {"b@h"}, {{"a@h", "c@h"}, {"b@h"}}, {"b@10.0.0.1"}};
-  EXPECT_EQ(format_split(split), "Partitions    : [[a@h,c@h],[b@h]]\nKept apart    : ['b@10.0.0.1']\n");
+  EXPECT_EQ(format_split(split), "Partitions    : [[a@h,c@h],[b@h]]\nAwaiting heal : ['b@10.0.0.1']\n");
 }
 
 TEST_F(CommandTableTest, VerifyIsAFailureOfTheCommandWhenSomethingDiffers) {
@@ -149,27 +167,25 @@ TEST_F(CommandTableTest, VerifyIsAFailureOfTheCommandWhenSomethingDiffers) {
   EXPECT_EQ(settle().outcome, Outcome::done);
   start({"cluster", "verify"});
   EXPECT_EQ(settle().text,
-            "1 nodes compared: 0 routes, groups and sessions, 0 shared rows\nAll hold the same.\n");
+            "1 nodes compared: 0 routes, groups and sessions, 0 shared rows\nAll nodes are consistent.\n");
 
   verify_report_ = {{"a@h", "b@h"}, {"c@h"}, {"routes of a@h: b@h has 1, a@h has 2"}, {}, {}, 7, 1};
   start({"cluster", "verify"});
   const Answer answer = settle();
   EXPECT_EQ(answer.outcome, Outcome::refused);
   EXPECT_EQ(answer.text,
-            "2 nodes compared: 7 routes, groups and sessions, 1 shared rows\n"
-            "no answer from c@h\n"
-            "routes of a@h: b@h has 1, a@h has 2\n"
-            "What differs is fetched again from its owner.\n");
+            "2 nodes compared: 7 routes, groups and sessions, 1 shared rows\nno response from c@h\nroutes of "
+            "a@h: b@h has 1, a@h has 2\nRows that differ are being resynchronized from their owner.\n");
 
-  verify_report_ = {{"a@h", "b@h"}, {}, {}, {"retained: 7 rows at a@h, 8 at b@h, and changing"}, {}, 7, 8};
+  verify_report_ = {
+      {"a@h", "b@h"}, {}, {}, {"retained: 7 rows at a@h, 8 at b@h, and still changing"}, {}, 7, 8};
   start({"cluster", "verify"});
   const Answer busy = settle();
   EXPECT_EQ(busy.outcome, Outcome::done);
   EXPECT_EQ(busy.text,
-            "2 nodes compared: 7 routes, groups and sessions, 8 shared rows\n"
-            "retained: 7 rows at a@h, 8 at b@h, and changing\n"
-            "What changes all the time could not be compared.\n"
-            "All else is the same.\n");
+            "2 nodes compared: 7 routes, groups and sessions, 8 shared rows\nretained: 7 rows at a@h, 8 at "
+            "b@h, and still changing\nSome tables were changing too quickly to be compared.\nAll other "
+            "tables are consistent.\n");
 }
 
 TEST_F(CommandTableTest, RefusalsAreOneLine) {
@@ -285,7 +301,7 @@ TEST_F(CommandTableTest, RoutesTrieAndTopics) {
 }
 
 TEST_F(CommandTableTest, RoutesMatchTellsHowAMessageWouldTravel) {
-  EXPECT_EQ(run({"routes", "match", "t/a"}).text, "Nobody is subscribed.\n");
+  EXPECT_EQ(run({"routes", "match", "t/a"}).text, "No matching subscriptions.\n");
   subscribe("t/#");
   subscribe("u");
   control_->handle(node::GroupRequest{node::WorkerIndex(0), "$share/g/t/+", {1, 2}}, now_);
@@ -302,7 +318,7 @@ TEST_F(CommandTableTest, RoutesMatchTellsHowAMessageWouldTravel) {
             R"({"routes":[{"topic":"u","node":"meshmq@127.0.0.1"}],"groups":[],"away":[],"subscribers":)"
             R"({"meshmq@127.0.0.1":[{"clientid":"one","topic":"u","qos":0}]}})"
             "\n");
-  EXPECT_EQ(run({"routes", "match", "t/#"}).text, "Not a topic name: t/#\n");
+  EXPECT_EQ(run({"routes", "match", "t/#"}).text, "Invalid topic name: t/#\n");
 }
 
 TEST_F(CommandTableTest, AnswersItsOwnCommandsAskedByAnotherNode) {
@@ -313,8 +329,8 @@ TEST_F(CommandTableTest, AnswersItsOwnCommandsAskedByAnotherNode) {
   };
   EXPECT_EQ(served(encode(RemoteCommand{{"cluster", "heal-log"}, {.json = true}})).text, "[]\n");
   EXPECT_EQ(served(encode(RemoteCommand{{"nonsense"}})).outcome, Outcome::usage);
-  EXPECT_EQ(served("\x02").text, "a question of an unknown kind\n");
-  EXPECT_EQ(served(std::string_view("\x01\x00\x05", 3)).text, "a command is cut short\n");
+  EXPECT_EQ(served("\x02").text, "unknown request type\n");
+  EXPECT_EQ(served(std::string_view("\x01\x00\x05", 3)).text, "truncated command\n");
   EXPECT_FALSE(decode_answer("").has_value());
   EXPECT_FALSE(decode_answer("\x09text").has_value());
 }
@@ -334,7 +350,7 @@ TEST_F(CommandTableTest, CleaningByWhatIsNoFilterDeletesNothing) {
   for (const char* filter : {"r/#/1", "r+", ""}) {
     const Answer answer = run({"retainer", "clean", filter});
     EXPECT_EQ(answer.outcome, Outcome::refused) << filter;
-    EXPECT_EQ(answer.text, std::string("Not a topic filter: ") + filter + "\n");
+    EXPECT_EQ(answer.text, std::string("Invalid topic filter: ") + filter + "\n");
   }
   EXPECT_EQ(run({"retainer", "info"}).text, "retained/total: 1\n");
 }
@@ -384,7 +400,7 @@ TEST_F(CommandTableTest, ListenersAreListedStoppedAndRestarted) {
   EXPECT_EQ(run({"listeners", "start", "mqtt:ws:external"}).text,
             "Started mqtt:ws:external listener successfully.\n");
   EXPECT_EQ(run({"listeners", "start", "mqtt:tcp:external"}).text,
-            "Failed to start mqtt:tcp:external listener: it runs already\n");
+            "Failed to start mqtt:tcp:external listener: the listener is already running\n");
   EXPECT_EQ(run({"listeners", "start", "x"}).text, "No such listener x\n");
   EXPECT_EQ(run({"listeners", "stop", "22881"}).text, "No such listener 22881\n");
   EXPECT_EQ(run({"listeners", "restart", "mqtt:tcp:external"}).text,
@@ -400,7 +416,7 @@ TEST_F(CommandTableTest, ListenersAreListedStoppedAndRestarted) {
 }
 
 TEST_F(CommandTableTest, AclRulesAreReadAgain) {
-  EXPECT_EQ(run({"acl", "reload"}).text, "4 rules hold now\n");
+  EXPECT_EQ(run({"acl", "reload"}).text, "Loaded 4 ACL rules\n");
   acl_reload_ = fail(Errc::invalid_argument, "acl.conf:1: bad\nacl.conf:2: bad");
   const Answer refused = run({"acl", "reload"});
   EXPECT_EQ(refused.outcome, Outcome::refused);
@@ -458,7 +474,7 @@ TEST_F(CommandTableTest, Alarms) {
   control_->alarms().activate("old", Json::object({}), "was bad", now_);
   pass(Duration(60'000));
   EXPECT_EQ(run({"alarms", "deactivate", "old"}).text, "ok\n");
-  EXPECT_EQ(run({"alarms", "deactivate", "old"}).text, "There is no alarm old that lasts.\n");
+  EXPECT_EQ(run({"alarms", "deactivate", "old"}).text, "There is no active alarm named old.\n");
   const std::string at = format_datetime(1'700'000'000'000);
   const std::string lasts =
       "Alarm(high_cpu_usage, activated=true, activated_at=" + at + ", message=95% cpu usage)\n";

@@ -12,11 +12,11 @@ namespace meshmq::admin {
 namespace {
 
 constexpr UsageLine conf_usage[] = {
-    {"conf show [<Prefix>]", "Show keys, their values and where these come from"},
-    {"conf get <Key>", "Show all about one key"},
-    {"conf set <Key>=<Value> ... [--cluster]", "Change values, on this node or on all"},
-    {"conf unset <Key> ... [--cluster]", "Take back what conf set has set"},
-    {"conf reload", "Read the configuration file again"},
+    {"conf show [<Prefix>]", "Show keys with their values and sources"},
+    {"conf get <Key>", "Show the value, source and description of a key"},
+    {"conf set <Key>=<Value> ... [--cluster]", "Set keys on this node, or on all nodes with --cluster"},
+    {"conf unset <Key> ... [--cluster]", "Remove values set by conf set"},
+    {"conf reload", "Reload the configuration file"},
 };
 
 void show(const Context& context, const Call& call, std::string_view prefix) {

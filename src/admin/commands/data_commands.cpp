@@ -13,30 +13,28 @@ namespace {
 
 constexpr UsageLine data_usage[] = {
     {"data import <File> [--env '<json>']",
-     "Import data from the specified file, of MeshMQ or of EMQ X 4. What was left out is named and makes the "
-     "exit "
-     "status 1. --env '{\"auth.mnesia.as\":\"clientid\"}': logins of EMQ X before 4.3 are client ids, not "
-     "user names"},
+     "Import a MeshMQ or EMQ X 4 export. Skipped rows are listed and set the exit status to 1. With --env "
+     "'{\"auth.mnesia.as\":\"clientid\"}', logins from EMQ X before 4.3 are imported as client IDs instead "
+     "of usernames"},
     {"data import mqtt[s]://[<User>[:<Password>]@]<Host>[:<Port>][/<Filter>]",
-     "Take over the retained messages of a running broker, those that match the filter or all. Topics that "
-     "begin with "
-     "$ only if the filter does. A missing password is asked for"},
+     "Import the retained messages of a running broker, all or those that match the filter. Topics that "
+     "begin with $ require a filter that does too. Prompts for a missing password"},
     {"data export", "Export data"},
-    {"data list", "List the exported files of this node"},
+    {"data list", "List the export files on this node"},
 };
 
 void export_to_file(Context& context, const Call& call) {
   const auto file = write_backup(context, call.now);
   if (!file) return call.refuse("The data export failed: " + file.error().message);
   const std::string path = context.backups->path_of(file->name);
-  call.answer(fmt::format("The emqx data has been successfully exported to {}.\n", path),
+  call.answer(fmt::format("The data has been successfully exported to {}.\n", path),
               Json::object({{"filename", file->name}, {"path", path}, {"size", file->bytes}}));
 }
 
 void report(const Call& call, const ImportReport& report) {
   const bool whole = report.notes.empty();
-  std::string text = whole ? "The emqx data has been imported successfully.\n"
-                           : fmt::format("The emqx data has been imported, but this was left out ({}):\n",
+  std::string text = whole ? "The data has been imported successfully.\n"
+                           : fmt::format("The data has been imported, but some entries were skipped ({}):\n",
                                          report.notes.size());
   for (const std::string& note : report.notes) text += note + "\n";
   for (const auto& [section, count] : report.imported) text += fmt::format("{}: {}\n", section, count);
@@ -47,15 +45,15 @@ void report(const Call& call, const ImportReport& report) {
 void import_from_file(Context& context, const Call& call) {
   // The name may hold a password: it is not repeated.
   if (call.words[1].find("://") != std::string::npos)
-    return call.refuse(
-        "The emqx data import failed: meshmq_ctl itself asks other brokers, and this one cannot");
-  if (context.backups == nullptr) return call.refuse("The emqx data import failed: this node keeps no files");
+    return call.refuse("The data import failed: importing from a running broker requires a newer meshmq_ctl");
+  if (context.backups == nullptr)
+    return call.refuse("The data import failed: this node has no backup directory");
   const std::string& name = call.words[1];
   const bool ours = is_backup_name(name.substr(name.rfind('/') + 1));
   const auto document = ours ? context.backups->read(name) : context.backups->read_mosquitto(name);
-  if (!document) return call.refuse("The emqx data import failed: " + document.error().message);
+  if (!document) return call.refuse("The data import failed: " + document.error().message);
   const auto done = [call](const Result<ImportReport>& imported) {
-    if (!imported) return call.refuse("The emqx data import failed: " + imported.error().message);
+    if (!imported) return call.refuse("The data import failed: " + imported.error().message);
     report(call, *imported);
   };
   import_data(context, *document, call.now, done, call.words.size() == 4 ? call.words[3] : "{}");

@@ -8,9 +8,9 @@ namespace meshmq::admin {
 namespace {
 
 constexpr UsageLine delayed_usage[] = {
-    {"delayed info", "Show how many messages wait for their time"},
-    {"delayed list", "List messages that wait for their time"},
-    {"delayed delete <Id>", "Delete one"},
+    {"delayed info", "Show the number of delayed messages"},
+    {"delayed list", "List delayed messages"},
+    {"delayed delete <Id>", "Delete a delayed message"},
 };
 
 std::string line_of(const node::DelayedMessage& waiting) {

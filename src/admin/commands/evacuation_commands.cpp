@@ -38,7 +38,7 @@ void answer_status(const Context& context, const Call& call, Shedding what) {
   std::vector<std::pair<std::string, Json>> json = {{"state", state}};
   if (status.what == what) {
     text += fmt::format(
-        "since        : {}\nrate         : {} clients per second\nsent away    : {}\nconnections  : {} of "
+        "since        : {}\nrate         : {} clients per second\ndisconnected : {}\nconnections  : {} of "
         "{}\n",
         format_datetime(status.begun_at), status.rate, status.sent_away, status.connections,
         status.connections_at_start);

@@ -46,7 +46,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     const auto done = [answered = std::move(answered)](const Result<Answer>& answer) {
       if (!answer) return answered(tl::unexpected<Error>(answer.error()));
       if (answer->outcome != Outcome::done)
-        return answered(fail(Errc::refused, "the node cannot explain it"));
+        return answered(fail(Errc::refused, "the node cannot explain this delivery"));
       answered(decode_steps(answer->text));
     };
     if (node != context_.name) return context_.ask_peer(node, {std::move(words), {}}, now_, done);
@@ -93,10 +93,10 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   }
 
   void say_nowhere() {
-    std::string text = fmt::format("no running node has a session of '{}'", request_.client_id);
-    for (const std::string& node : silent_) text += fmt::format("; {} does not answer", node);
+    std::string text = fmt::format("no running node has a session for '{}'", request_.client_id);
+    for (const std::string& node : silent_) text += fmt::format("; {} is not responding", node);
     for (const std::string& node : context_.control.status().stopped_nodes)
-      text += fmt::format("; {} does not run, it may be there", node);
+      text += fmt::format("; the session may be on {}, which is down", node);
     const auto ban =
         context_.control.access().tables().ban({node::SubjectKind::client_id, request_.client_id}, now_);
     if (ban) text += fmt::format("; it is banned by {}: {}", ban->by, ban->reason);
@@ -119,8 +119,8 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     const bool online = delivery_.front().text.starts_with("connected");
     explanation_.verdict =
         has("group") ? fmt::format("delivered: to '{}' or another member of its group", request_.client_id)
-        : online     ? fmt::format("delivered: '{}' gets it on {}", request_.client_id, home_)
-                     : fmt::format("delivered later: it waits on {} for '{}'", home_, request_.client_id);
+        : online     ? fmt::format("delivered: '{}' receives it on {}", request_.client_id, home_)
+                     : fmt::format("delivered later: queued on {} for '{}'", home_, request_.client_id);
     finish();
   }
 

@@ -50,7 +50,8 @@ Steps routes_to(const Context& context, const std::string& topic, const std::str
   const node::MatchedRoutes matched = context.control.listing().match(topic);
   Steps steps;
   for (const node::Route& route : matched.routes) {
-    if (route.node == to) steps.push_back({"route", true, fmt::format("'{}' leads to {}", route.filter, to)});
+    if (route.node == to)
+      steps.push_back({"route", true, fmt::format("'{}' is routed to {}", route.filter, to)});
   }
   for (const node::GroupRoute& group : matched.groups) {
     if (group.node != to) continue;
@@ -62,15 +63,15 @@ Steps routes_to(const Context& context, const std::string& topic, const std::str
     if (route.node != to) continue;
     const bool kept = qos != mqtt::QoS::at_most_once;
     steps.push_back({"route", kept,
-                     fmt::format("'{}' leads to {}, which is away: {}", route.filter, to,
-                                 kept ? "kept for it (cluster.forward_keep)" : "lost at QoS 0")});
+                     fmt::format("'{}' is routed to {}, which is unreachable: {}", route.filter, to,
+                                 kept ? "the message is buffered (cluster.forward_keep)"
+                                      : "QoS 0 messages are dropped")});
   }
   if (steps.empty()) {
-    steps.push_back(
-        {"route", false,
-         fmt::format("no route for '{}' leads to {}: nobody there is subscribed, or this node has not "
-                     "heard of it yet (cluster verify; cluster.suback_wait)",
-                     topic, to)});
+    steps.push_back({"route", false,
+                     fmt::format("no route for '{}' to {}: that node has no matching subscription, or the "
+                                 "route has not been replicated yet (cluster verify; cluster.suback_wait)",
+                                 topic, to)});
   }
   return steps;
 }
@@ -81,7 +82,7 @@ void explain_way(Context& context, const Call& call, const std::string& to, cons
   Steps steps = routes_to(context, topic, to, qos);
   const node::ClusterStatus status = context.control.status();
   if (!status.partitions.empty())
-    steps.push_back({"cluster", true, "the cluster is split: see `cluster status` (cluster.autoheal)"});
+    steps.push_back({"cluster", true, "the cluster is partitioned: see `cluster status` (cluster.autoheal)"});
   if (to == context.name) return answer(call, steps);
   node::Query query;
   query.kind = node::QueryKind::explain_link;

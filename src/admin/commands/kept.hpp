@@ -13,9 +13,9 @@ namespace meshmq::admin {
 inline void when_kept(Context& context, Now now, std::function<void(const Result<void>&)> done) {
   context.when_known(now, [&context, done = std::move(done)] {
     if (!context.control.stats().store_refusing) return done({});
-    done(
-        fail(Errc::io,
-             "it holds now, but is lost if this node ends: its disk does not take it (alarm store_failing)"));
+    done(fail(Errc::io,
+              "the change is in effect but was not written to disk, and is lost if this node stops (alarm "
+              "store_failing)"));
   });
 }
 

@@ -12,7 +12,7 @@ constexpr UsageLine listener_usage[] = {
     {"listeners stop    <Identifier>", "Stop a listener"},
     {"listeners stop    <Proto> <Port>", "Stop a listener"},
     {"listeners restart <Identifier>", "Restart a listener"},
-    {"listeners reload", "Read all certificates again"},
+    {"listeners reload", "Reload all TLS certificates"},
 };
 
 void list(const Context& context, const Call& call) {

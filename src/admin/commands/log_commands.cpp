@@ -23,8 +23,8 @@ constexpr UsageLine log_usage[] = {
 std::optional<LogLevel> level_of(const Call& call, const std::string& word, std::string_view what) {
   const auto level = log_level_of(word);
   if (!level) {
-    call.refuse(
-        fmt::format("[error] {}{} is none of debug, info, notice, warning, error, critical", what, word));
+    call.refuse(fmt::format(
+        "[error] {}invalid level {}; expected debug, info, notice, warning, error or critical", what, word));
   }
   return level;
 }
@@ -68,8 +68,9 @@ void list_handlers(Context& context, const Call& call) {
 void start_handler(Context& context, const Call& call, bool start) {
   const std::string& id = call.words[2];
   if (!context.host.records().start_handler(id, start)) {
-    return call.refuse(fmt::format("[error] failed to {} log handler {}: there is none of this name",
-                                   start ? "start" : "stop", id));
+    return call.refuse(
+        fmt::format("[error] failed to {} log handler {}: no such handler; see `log handlers list`",
+                    start ? "start" : "stop", id));
   }
   call.answer(fmt::format("log handler {} {}\n", id, start ? "started" : "stopped"), Json("ok"));
 }

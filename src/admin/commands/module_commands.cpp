@@ -16,11 +16,12 @@ namespace {
 
 constexpr UsageLine modules_usage[] = {
     {"modules list", "Show modules"},
-    {"modules load <Module>", "Load module: its key becomes on"},
-    {"modules unload <Module>", "Unload module: its key becomes off"},
+    {"modules load <Module>", "Enable a module (sets its key to on)"},
+    {"modules unload <Module>", "Disable a module (sets its key to off)"},
     {"modules reload <Module>", "Reload module"},
 };
-constexpr UsageLine plugins_usage[] = {{"plugins list", "Show what is built in of EMQ X's plugins"}};
+constexpr UsageLine plugins_usage[] = {
+    {"plugins list", "List the EMQ X plugins whose features are built in"}};
 
 enum class How : std::uint8_t {
   flag,    ///< `key` is on or off
@@ -39,17 +40,17 @@ struct Part {
 constexpr Part module_parts[] = {
     {"emqx_mod_delayed", "Delayed publish", How::flag, "module.delayed"},
     {"emqx_mod_topic_metrics", "Topic metrics", How::always, "topic_metrics"},
-    {"emqx_mod_subscription", "Subscriptions of every client", How::rules, "module.subscription."},
-    {"emqx_mod_acl_internal", "Rules of a file", How::always, "acl_file"},
+    {"emqx_mod_subscription", "Automatic subscriptions", How::rules, "module.subscription."},
+    {"emqx_mod_acl_internal", "ACL file", How::always, "acl_file"},
     {"emqx_mod_rewrite", "Topic rewrite", How::rules, "module.rewrite."},
     {"emqx_mod_presence", "Presence", How::flag, "module.presence"},
 };
 
 constexpr Part plugin_parts[] = {
-    {"emqx_auth_mnesia", "Users and rules in tables of the cluster", How::always, ""},
+    {"emqx_auth_mnesia", "Built-in user and ACL database", How::always, ""},
     {"emqx_dashboard", "Web dashboard", How::value, "dashboard.listener.http"},
     {"emqx_management", "Management API and commands", How::value, "management.listener.http"},
-    {"emqx_prometheus", "Metrics for Prometheus", How::always, ""},
+    {"emqx_prometheus", "Prometheus metrics", How::always, ""},
     {"emqx_retainer", "Retained messages", How::always, ""},
     {"emqx_sasl", "Enhanced authentication", How::always, ""},
 };
@@ -83,8 +84,8 @@ void list_parts(const Call& call, std::string_view what, const std::vector<Modul
 /// Why it is no matter of on and off.
 std::string advice(const Part& part) {
   return part.how == How::rules
-             ? fmt::format("it is active while there are keys {}*: see `conf set`", part.key)
-             : "it is always there";
+             ? fmt::format("it is active whenever keys {}* are set: see `conf set`", part.key)
+             : "it is always enabled";
 }
 
 void reload_module(Context& context, const Call& call, const std::string& name) {

@@ -14,10 +14,10 @@ namespace {
 constexpr UsageLine routes_usage[] = {
     {"routes list", "List all routes"},
     {"routes show <Topic>", "Show a route"},
-    {"routes match <Topic>", "Where a message to the topic goes, and who gets it there"},
+    {"routes match <Topic>", "Show the nodes and subscribers that a topic is routed to"},
 };
-constexpr UsageLine topics_usage[] = {{"topics list", "List all topics and filters with a route"}};
-constexpr UsageLine trie_usage[] = {{"trie list", "List all filters with wildcards"}};
+constexpr UsageLine topics_usage[] = {{"topics list", "List all routed topics and filters"}};
+constexpr UsageLine trie_usage[] = {{"trie list", "List all wildcard filters"}};
 constexpr UsageLine retainer_usage[] = {
     {"retainer info", "Show the count of retained messages"},
     {"retainer topics", "Show all topics of retained messages"},
@@ -66,7 +66,7 @@ bool run_trie(Context& context, const Call& call) {
 
 void clean_retained(Context& context, const Call& call, const std::string& filter) {
   // Deletes in the whole cluster: a slip such as `a/#/b` must not be taken for `a/#`.
-  if (!topic::is_valid_filter(filter)) return call.refuse("Not a topic filter: " + filter);
+  if (!topic::is_valid_filter(filter)) return call.refuse("Invalid topic filter: " + filter);
   const std::size_t count = context.control.messages().clean_retained(filter, call.now);
   call.answer(fmt::format("Cleaned {} retained messages\n", count), Json::object({{"cleaned", count}}));
 }

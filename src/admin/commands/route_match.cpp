@@ -48,9 +48,10 @@ std::string describe(const Match& match) {
                        group.node, group.online, group.members);
   }
   for (const auto& route : match.routes.away) {
-    text += format_row("{} -> {}, which is away: kept for it at QoS 1 and 2\n", route.filter, route.node);
+    text +=
+        format_row("{} -> {} (unreachable; QoS 1 and 2 messages are buffered)\n", route.filter, route.node);
   }
-  if (text.empty()) return "Nobody is subscribed.\n";
+  if (text.empty()) return "No matching subscriptions.\n";
   for (const auto& [node, answer] : match.subscribers) {
     text += fmt::format("{}:\n{}", node, indented(answer ? answer->text : answer.error().message));
   }
@@ -87,7 +88,7 @@ void take(const std::shared_ptr<Match>& match, const std::string& node, const Re
 
 void match_routes(Context& context, const Call& call) {
   const std::string& topic = call.words[1];
-  if (!topic::is_valid_name(topic)) return call.refuse("Not a topic name: " + topic);
+  if (!topic::is_valid_name(topic)) return call.refuse("Invalid topic name: " + topic);
   auto match = std::make_shared<Match>(Match{call, topic, context.control.listing().match(topic)});
   std::set<std::string> nodes;
   for (const auto& route : match->routes.routes) nodes.insert(route.node);

@@ -17,18 +17,18 @@ namespace {
 
 constexpr UsageLine trace_usage[] = {
     {"trace list", "List all traces started"},
-    {"trace start client <ClientId> [<Name> [<Level>]]", "Traces for a client, on all nodes"},
-    {"trace start topic  <Topic>    [<Name> [<Level>]]", "Traces for a topic or filter"},
-    {"trace start ip     <Address>  [<Name> [<Level>]]", "Traces for an address"},
-    {"trace start ... --for <Seconds>", "How long; otherwise trace.duration"},
+    {"trace start client <ClientId> [<Name> [<Level>]]", "Trace a client on all nodes"},
+    {"trace start topic  <Topic>    [<Name> [<Level>]]", "Trace a topic or topic filter"},
+    {"trace start ip     <Address>  [<Name> [<Level>]]", "Trace an IP address"},
+    {"trace start ... --for <Seconds>", "Set the duration (default: trace.duration)"},
     {"trace stop  client <ClientId>", "Stop tracing for a client"},
     {"trace stop  topic  <Topic>", "Stop tracing for a topic"},
     {"trace stop  ip     <Address>", "Stop tracing for an address"},
-    {"trace log <Name>", "What this node has written of a trace"},
-    {"trace delete <Name>", "Forget a trace and its files, on all nodes"},
-    {"trace explain <ClientId> <Topic>", "Why the client would get a message, or not"},
+    {"trace log <Name>", "Print this node's log of a trace"},
+    {"trace delete <Name>", "Delete a trace and its files on all nodes"},
+    {"trace explain <ClientId> <Topic>", "Explain whether a client would receive a message, and why"},
     {"trace explain ... --qos <QoS> --from <Node> --publisher <ClientId>",
-     "Published so, there, by that client"},
+     "Explain for a given QoS, source node and publisher"},
 };
 constexpr std::size_t log_bytes_shown = 1024 * 1024;
 
@@ -89,8 +89,10 @@ bool start_trace(Context& context, const Call& call) {
   node::TraceRow row{.kind = *kind, .value = words[2]};
   const auto level = words.size() == 5 ? log_level_of(words[4]) : LogLevel::debug;
   const auto duration = seconds.empty() ? 0 : number_of(seconds);
-  if (!level) return failed(words[4] + " is no level");
-  if (!duration) return failed(seconds + " is no number of seconds");
+  if (!level)
+    return failed(words[4] +
+                  " is not a valid <Level>; expected debug, info, notice, warning, error or critical");
+  if (!duration) return failed(seconds + " is not a valid value for --for; expected a number of seconds");
   row.level = *level;
   std::string name = !named.empty() ? named : words.size() > 3 ? trace_name(words[3]) : "";
   const auto limited = std::min<std::uint64_t>(*duration, UINT32_MAX);

@@ -34,12 +34,12 @@ constexpr UsageLine clientid_usage[] = {
     {"clientid del <ClientId>", "Delete clientid auth rule"},
 };
 constexpr UsageLine sasl_usage[] = {
-    {"sasl scram list", "List the users of SCRAM"},
+    {"sasl scram list", "List SCRAM users"},
     {"sasl scram add <Username> <Password> [<IterationCount>]",
      "Add SCRAM-SHA-256 and SCRAM-SHA-512 authentication information"},
-    {"sasl scram update <Username> <Password> [<IterationCount>]", "Update it"},
-    {"sasl scram delete <Username>", "Delete it"},
-    {"sasl scram lookup <Username>", "Check if it exists"},
+    {"sasl scram update <Username> <Password> [<IterationCount>]", "Update a SCRAM user"},
+    {"sasl scram delete <Username>", "Delete a SCRAM user"},
+    {"sasl scram lookup <Username>", "Show a SCRAM user"},
 };
 
 /// Lengths are 16 bits wide in rows, as in MQTT.
@@ -47,7 +47,7 @@ constexpr std::size_t user_name_bytes_max = 65535;
 
 bool usable(const Call& call, const std::string& name) {
   if (!name.empty() && name.size() <= user_name_bytes_max) return true;
-  call.refuse("Error: a name has 1 to 65535 bytes");
+  call.refuse("Error: the name must be 1 to 65535 bytes long");
   return false;
 }
 
@@ -85,9 +85,10 @@ bool run_users(Context& context, const Call& call, SubjectKind kind) {
   } else if (call.is("add", 2) || call.is("update", 2)) {
     put_user(context, call, {kind, call.words[1]}, call.words[0] == "update");
   } else if (call.is("del", 1)) {
-    // As EMQ X: what is not there is deleted already.
-    context.control.access().tables().remove_user({kind, call.words[1]}, call.now);
-    call.answer("ok\n", Json("ok"));
+    // Deleting is idempotent, as in EMQ X, but a mistyped name must not look like a revoked login.
+    const bool existed = context.control.access().tables().remove_user({kind, call.words[1]}, call.now);
+    call.answer(existed ? "ok\n" : format_row("ok: {} does not exist, nothing was deleted\n", call.words[1]),
+                Json("ok"));
   } else {
     return false;
   }
@@ -118,11 +119,11 @@ std::optional<std::uint32_t> iterations_of(const Call& call, std::uint32_t other
 void put_scram(Context& context, const Call& call, const std::string& username, bool update) {
   node::AccessAdmin& access = context.control.access();
   const auto prepared = sasl::saslprep(call.words[3]);
-  if (!prepared) return call.refuse("Error: a password with characters that SASLprep forbids");
+  if (!prepared) return call.refuse("Error: the password contains characters that SASLprep prohibits");
   const auto iterations = iterations_of(call, access.config().scram_iterations);
   if (!iterations) {
-    return call.refuse(fmt::format("Error: the iteration count is {} to {}", sasl::scram_iterations_min,
-                                   sasl::scram_iterations_max));
+    return call.refuse(fmt::format("Error: <IterationCount> must be between {} and {}",
+                                   sasl::scram_iterations_min, sasl::scram_iterations_max));
   }
   const auto made = std::make_shared<std::vector<sasl::ScramVerifier>>();
   const auto work = [made, password = *prepared, iterations = *iterations, salt = access.salt()] {
@@ -184,7 +185,7 @@ bool run_sasl(Context& context, const Call& call) {
   // As it will be looked for.
   const auto username = sasl::saslprep(call.words[2]);
   if (!username || username->size() > user_name_bytes_max) {
-    call.refuse("Error: a username with characters that SASLprep forbids");
+    call.refuse("Error: the username contains characters that SASLprep prohibits");
   } else if (puts) {
     put_scram(context, call, *username, verb == "update");
   } else if (verb == "delete") {

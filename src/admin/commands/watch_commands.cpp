@@ -12,15 +12,14 @@ namespace {
 
 constexpr UsageLine slow_usage[] = {
     {"slow_subs list", "List the slowest subscribers of this node"},
-    {"slow_subs clean", "Forget them"},
+    {"slow_subs clean", "Clear the list of slow subscribers"},
 };
 constexpr UsageLine topic_usage[] = {
-    {"topic_metrics list", "List topics that are counted, with what this node has counted"},
-    {"topic_metrics register <Topic>", "Count a topic, on all nodes"},
-    {"topic_metrics deregister <Topic>", "Count it no more"},
+    {"topic_metrics list", "List registered topics with this node's counters"},
+    {"topic_metrics register <Topic>", "Start collecting metrics for a topic, on all nodes"},
+    {"topic_metrics deregister <Topic>", "Stop collecting metrics for a topic"},
 };
-constexpr UsageLine audit_usage[] = {
-    {"audit list", "List what operators have done on this node, the newest first"}};
+constexpr UsageLine audit_usage[] = {{"audit list", "List this node's audit log, newest first"}};
 
 bool run_slow(Context& context, const Call& call) {
   if (call.is("list", 0)) {

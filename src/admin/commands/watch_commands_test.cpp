@@ -32,7 +32,7 @@ TEST_F(WatchCommandsTest, LogHandlersAsEmqxPrintsThem) {
   EXPECT_EQ(text({"log", "handlers", "list"}),
             "LogHandler(id=file, level=debug, destination=/log/meshmq.log, status=stopped)\n");
   EXPECT_EQ(text({"log", "handlers", "start", "x"}),
-            "[error] failed to start log handler x: there is none of this name\n");
+            "[error] failed to start log handler x: no such handler; see `log handlers list`\n");
   EXPECT_EQ(text({"log", "primary-level", "info"}), "info\n");
   EXPECT_EQ(records_.primary, LogLevel::info);
   EXPECT_EQ(log_level_, LogLevel::warning) << "the primary level alone";
@@ -52,9 +52,10 @@ TEST_F(WatchCommandsTest, TracesAreStartedListedAndStopped) {
             std::string::npos)
       << list;
   EXPECT_EQ(text({"trace", "start", "client", "joe", "joe"}),
-            "[error] trace clientid joe: there is a trace joe\n");
+            "[error] trace clientid joe: a trace named joe already exists\n");
   EXPECT_EQ(text({"trace", "start", "ip", "10.0.0.1", "x", "loud"}),
-            "[error] trace ip_address 10.0.0.1: loud is no level\n");
+            "[error] trace ip_address 10.0.0.1: loud is not a valid <Level>; expected debug, info, notice, "
+            "warning, error or critical\n");
   pass(std::chrono::seconds(1));
   EXPECT_EQ(text({"trace", "stop", "client", "joe"}), "stop tracing clientid joe successfully\n");
   EXPECT_EQ(text({"trace", "stop", "client", "joe"}),
@@ -71,29 +72,28 @@ TEST_F(WatchCommandsTest, AnExplanationSaysWhereAMessageStops) {
   EXPECT_EQ(run({"trace", "explain", "joe", "a/1", "--from", "x@y"}).text, "[error] x@y is not running\n");
   EXPECT_EQ(run({"trace", "explain", "joe", "a/1", "--qos", "3"}).outcome, Outcome::usage);
   // A topic that cannot be published.
-  worker_replies_[0].steps = {{"topic", false, "'#' is no topic name"}};
+  worker_replies_[0].steps = {{"topic", false, "'#' is not a valid topic name"}};
   EXPECT_EQ(text({"trace", "explain", "joe", "#"}),
-            "STOP topic         '#' is no topic name (meshmq@127.0.0.1)\n"
-            "not delivered: topic on meshmq@127.0.0.1: '#' is no topic name\n");
+            "STOP topic         '#' is not a valid topic name (meshmq@127.0.0.1)\nnot delivered: topic on "
+            "meshmq@127.0.0.1: '#' is not a valid topic name\n");
 }
 
 TEST_F(WatchCommandsTest, ItGoesTheWholeWay) {
   // Both workers answer every question alike here: the steps of the way and of the client.
   worker_replies_[0].steps = worker_replies_[1].steps = {{"session", true, "connected from 1.2.3.4:5"},
-                                                         {"queue", true, "sent at once"}};
+                                                         {"queue", true, "sent immediately"}};
   std::string answer = text({"trace", "explain", "joe", "a/1"});
   EXPECT_NE(answer.find("STOP route"), std::string::npos) << answer;
-  EXPECT_NE(answer.find("not delivered: route on meshmq@127.0.0.1: no route for 'a/1' leads to"),
-            std::string::npos)
+  EXPECT_NE(answer.find("not delivered: route on meshmq@127.0.0.1: no route for 'a/1' to"), std::string::npos)
       << answer;
   subscribe("a/+");
   answer = text({"trace", "explain", "joe", "a/1"});
-  EXPECT_NE(answer.find("ok   route         'a/+' leads to meshmq@127.0.0.1 (meshmq@127.0.0.1)\n"),
+  EXPECT_NE(answer.find("ok   route         'a/+' is routed to meshmq@127.0.0.1 (meshmq@127.0.0.1)\n"),
             std::string::npos)
       << answer;
-  EXPECT_TRUE(answer.ends_with("delivered: 'joe' gets it on meshmq@127.0.0.1\n")) << answer;
+  EXPECT_TRUE(answer.ends_with("delivered: 'joe' receives it on meshmq@127.0.0.1\n")) << answer;
   const std::string json = run({"trace", "explain", "joe", "a/1"}, true).text;
-  EXPECT_NE(json.find(R"("verdict":"delivered: 'joe' gets it on meshmq@127.0.0.1")"), std::string::npos)
+  EXPECT_NE(json.find(R"("verdict":"delivered: 'joe' receives it on meshmq@127.0.0.1")"), std::string::npos)
       << json;
 }
 

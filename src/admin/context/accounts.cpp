@@ -36,7 +36,7 @@ Result<node::Role> parse_role(std::string_view word) {
   for (const node::Role role : {node::Role::viewer, node::Role::administrator}) {
     if (word == to_string(role)) return role;
   }
-  return fail(Errc::invalid_argument, "role is administrator or viewer");
+  return fail(Errc::invalid_argument, "role must be administrator or viewer");
 }
 
 std::optional<node::Application> application_of(Context& context, const std::string& id) {
@@ -71,7 +71,7 @@ Json application_json(const std::string& id, const node::Application& applicatio
 Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
                                     Now now) {
   if (id.empty() || id.size() > name_bytes_max)
-    return fail(Errc::invalid_argument, "an id has 1 to 65535 bytes");
+    return fail(Errc::invalid_argument, "the ID must be 1 to 65535 bytes long");
   if (application_of(context, id)) return fail(Errc::already_exists, "already existed");
   // Two salts: 256 bits that nobody can guess.
   if (application.secret.empty())
@@ -82,7 +82,8 @@ Result<std::string> add_application(Context& context, const std::string& id, nod
 Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
                                Now now) {
   if (application.role == node::Role::viewer && id == context.defaults.application.id)
-    return fail(Errc::invalid_argument, id + " is management.default_application.id and keeps all rights");
+    return fail(Errc::invalid_argument,
+                id + " is management.default_application.id and must remain an administrator");
   context.control.access().accounts().put_application(id, application, now);
   return {};
 }
@@ -106,13 +107,14 @@ node::Role role_of(Context& context, const std::string& username) {
 
 Result<void> may_lose_rights(Context& context, const std::string& username) {
   if (username == context.defaults.user.id)
-    return fail(Errc::invalid_argument, username + " is dashboard.default_user.login and keeps all rights");
+    return fail(Errc::invalid_argument,
+                username + " is dashboard.default_user.login and must remain an administrator");
   const auto all = administrators_of(context);
   const bool another = std::any_of(all.begin(), all.end(), [&](const auto& user) {
     return user.first != username && user.second.role == node::Role::administrator;
   });
   if (another || role_of(context, username) == node::Role::viewer) return {};
-  return fail(Errc::invalid_argument, username + " is the last administrator: make another one first");
+  return fail(Errc::invalid_argument, username + " is the last administrator: add another one first");
 }
 
 Result<void> set_role(Context& context, const std::string& username, node::Role role, Now now) {

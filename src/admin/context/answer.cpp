@@ -28,12 +28,12 @@ std::string encode(const Answer& answer) {
 
 Result<RemoteCommand> decode_command(std::string_view bytes) {
   ByteReader r(bytes);
-  if (r.u8() != kind_command) return fail(Errc::unsupported, "a question of an unknown kind");
+  if (r.u8() != kind_command) return fail(Errc::unsupported, "unknown request type");
   RemoteCommand command;
   command.options.json = r.u8() != 0;
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) command.words.emplace_back(r.bytes32());
-  if (!r.ok()) return fail(Errc::malformed, "a command is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "truncated command");
   return command;
 }
 
@@ -41,7 +41,7 @@ Result<Answer> decode_answer(std::string_view bytes) {
   ByteReader r(bytes);
   const std::uint8_t outcome = r.u8();
   if (!r.ok() || outcome > static_cast<int>(Outcome::usage))
-    return fail(Errc::malformed, "an answer that cannot be read");
+    return fail(Errc::malformed, "malformed response");
   return Answer{static_cast<Outcome>(outcome), std::string(r.rest())};
 }
 

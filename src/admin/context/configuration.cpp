@@ -70,9 +70,11 @@ class ClusterChange {
 std::vector<ConfigChange> answer_of(const std::string& node, const ConfigValues& values,
                                     const Result<Answer>& answer) {
   if (!answer)
-    return all_with(values, node, ConfigResult::later, "it does not answer now: " + answer.error().message);
-  auto changes = answer->outcome == Outcome::done ? parse_changes(answer->text)
-                                                  : fail(Errc::invalid_argument, "it knows no such command");
+    return all_with(values, node, ConfigResult::later,
+                    "the node is not responding: " + answer.error().message);
+  auto changes = answer->outcome == Outcome::done
+                     ? parse_changes(answer->text)
+                     : fail(Errc::invalid_argument, "the node does not support this command");
   if (!changes) return all_with(values, node, ConfigResult::refused, changes.error().message);
   return *std::move(changes);
 }
@@ -92,7 +94,7 @@ void change_cluster(Context& context, const ConfigValues& values, Now now, const
   }
   for (const std::string& node : status.stopped_nodes) {
     change->expect();
-    change->answered(all_with(values, node, ConfigResult::later, "it is away"));
+    change->answered(all_with(values, node, ConfigResult::later, "the node is unreachable"));
   }
   change->answered(context.configuration->try_for_cluster(values));
 }
@@ -147,15 +149,15 @@ Result<std::vector<ConfigChange>> parse_changes(std::string_view json) {
   boost::system::error_code error;
   const auto value = boost::json::parse(json, error);
   const auto* rows = error ? nullptr : value.if_array();
-  if (rows == nullptr) return fail(Errc::invalid_argument, "an answer that is no list");
+  if (rows == nullptr) return fail(Errc::invalid_argument, "malformed response: expected a list");
   std::vector<ConfigChange> changes;
   for (const auto& row : *rows) {
     const auto* object = row.if_object();
-    if (object == nullptr) return fail(Errc::invalid_argument, "an answer with something else in its list");
+    if (object == nullptr) return fail(Errc::invalid_argument, "malformed response: unexpected list element");
     const std::string word = text_of(*object, "result");
     const auto* result = std::find_if(std::begin(config_results), std::end(config_results),
                                       [&](ConfigResult one) { return to_string(one) == word; });
-    if (result == std::end(config_results)) return fail(Errc::invalid_argument, "an unknown result " + word);
+    if (result == std::end(config_results)) return fail(Errc::invalid_argument, "unknown result " + word);
     changes.push_back(
         {text_of(*object, "key"), text_of(*object, "node"), *result, text_of(*object, "message")});
   }

@@ -142,13 +142,13 @@ TEST(ParseChanges, TakesNothingElse) {
 }
 
 TEST_F(ConfigurationTest, ModulesAreKeys) {
-  EXPECT_EQ(run({"modules", "list"}).text,
-            "Module(emqx_mod_delayed, description=Delayed publish, active=false)\n"
-            "Module(emqx_mod_topic_metrics, description=Topic metrics, active=true)\n"
-            "Module(emqx_mod_subscription, description=Subscriptions of every client, active=false)\n"
-            "Module(emqx_mod_acl_internal, description=Rules of a file, active=true)\n"
-            "Module(emqx_mod_rewrite, description=Topic rewrite, active=true)\n"
-            "Module(emqx_mod_presence, description=Presence, active=true)\n");
+  EXPECT_EQ(
+      run({"modules", "list"}).text,
+      "Module(emqx_mod_delayed, description=Delayed publish, active=false)\nModule(emqx_mod_topic_metrics, "
+      "description=Topic metrics, active=true)\nModule(emqx_mod_subscription, description=Automatic "
+      "subscriptions, active=false)\nModule(emqx_mod_acl_internal, description=ACL file, "
+      "active=true)\nModule(emqx_mod_rewrite, description=Topic rewrite, "
+      "active=true)\nModule(emqx_mod_presence, description=Presence, active=true)\n");
   EXPECT_EQ(run({"modules", "load", "emqx_mod_delayed"}).text,
             "Module emqx_mod_delayed loaded successfully.\n");
   EXPECT_EQ(changed_, (ConfigValues{{"module.delayed", "on"}}));
@@ -158,10 +158,10 @@ TEST_F(ConfigurationTest, ModulesAreKeys) {
   result_ = ConfigResult::refused;
   EXPECT_EQ(run({"modules", "load", "emqx_mod_delayed"}).text, "Module emqx_mod_delayed load error: why\n");
   EXPECT_EQ(run({"modules", "unload", "emqx_mod_rewrite"}).text,
-            "Module emqx_mod_rewrite unload error: it is active while there are keys module.rewrite.*: see "
+            "Module emqx_mod_rewrite unload error: it is active whenever keys module.rewrite.* are set: see "
             "`conf set`\n");
   EXPECT_EQ(run({"modules", "unload", "emqx_mod_topic_metrics"}).text,
-            "Module emqx_mod_topic_metrics unload error: it is always there\n");
+            "Module emqx_mod_topic_metrics unload error: it is always enabled\n");
   EXPECT_EQ(run({"modules", "load", "x"}).text, "Module x load error: there is no such module\n");
   EXPECT_EQ(run({"modules", "reload", "emqx_mod_delayed"}).text,
             "Module: emqx_mod_delayed does not need to be reloaded.\n");

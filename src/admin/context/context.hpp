@@ -108,9 +108,9 @@ class Context {
   /// Why clients are not to be sent to this node; empty: they are.
   std::string hindrance() const {
     if (host.stopping()) return "stopping";
-    if (control.stats().store_refusing) return "the disk refuses writes";
+    if (control.stats().store_refusing) return "disk writes are failing";
     if (std::string why = control.hindrance(); !why.empty()) return why;
-    return has_closed() ? "an operator has stopped all listeners for clients" : std::string();
+    return has_closed() ? "all MQTT listeners were stopped by an operator" : std::string();
   }
   /// The largest value that each counter has had, this one included.
   std::uint64_t peak(const std::string& counter, std::uint64_t value) {

@@ -156,7 +156,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
   }
   Result<void> start_listener(std::string_view id) override {
     if (id == "mqtt:ws:external") return {};
-    if (id == "mqtt:tcp:external") return fail(Errc::already_exists, "it runs already");
+    if (id == "mqtt:tcp:external") return fail(Errc::already_exists, "the listener is already running");
     return fail(Errc::not_found, "");
   }
   Result<void> restart_listener(std::string_view id) override {

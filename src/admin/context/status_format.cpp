@@ -79,10 +79,10 @@ std::string format_split(const node::ClusterStatus& status) {
     text += (text.empty() ? "Partitions    : [" : ",") + one_line_list(quote(view));
   }
   if (!text.empty()) text += "]\n";
-  if (!status.apart.empty()) text += "Kept apart    : " + one_line_list(quote(status.apart)) + "\n";
+  if (!status.apart.empty()) text += "Awaiting heal : " + one_line_list(quote(status.apart)) + "\n";
   for (const cluster::Obstacle& obstacle : status.obstacles)
-    text += "Out of reach  : " + erldist::print_atom(obstacle.node) + ": " + explain(obstacle) + "\n";
-  if (!status.clocks.empty()) text += "Clocks differ : " + node::text_of(status.clocks) + "\n";
+    text += "Unreachable   : " + erldist::print_atom(obstacle.node) + ": " + explain(obstacle) + "\n";
+  if (!status.clocks.empty()) text += "Clock skew    : " + node::text_of(status.clocks) + "\n";
   return text;
 }
 

@@ -31,7 +31,7 @@ class BackupFiles {
   virtual Result<std::string> read(const std::string& name) const = 0;
   /// A file of mosquitto's, wherever it is on this node: see is_of_mosquitto().
   virtual Result<std::string> read_mosquitto(const std::string& path) const {
-    return fail(Errc::not_found, "there is no file " + path);
+    return fail(Errc::not_found, "no such file: " + path);
   }
   virtual Result<void> write(const std::string& name, std::string_view content) = 0;
   virtual Result<void> remove(const std::string& name) = 0;

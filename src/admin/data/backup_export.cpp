@@ -159,7 +159,7 @@ std::string export_data(Context& context, Now now) {
 }
 
 Result<BackupFiles::File> write_backup(Context& context, Now now) {
-  if (context.backups == nullptr) return fail(Errc::not_found, "this node keeps no files");
+  if (context.backups == nullptr) return fail(Errc::not_found, "this node has no backup directory");
   const BackupFiles::File file{.name = name_for(now), .bytes = 0, .created_at = now.wall};
   const std::string document = export_data(context, now) + "\n";
   if (auto written = context.backups->write(file.name, document); !written)

@@ -68,13 +68,12 @@ class Import {
       const auto* list = rows == nullptr ? nullptr : rows->if_array();
       if (list != nullptr && !list->empty())
         report_.notes.push_back(
-            fmt::format("{}: {} rows are left out, there is nothing like them here", name, list->size()));
+            fmt::format("{}: {} rows skipped, not supported by MeshMQ", name, list->size()));
     }
     if (by_login_ && as.empty())
       report_.remarks.push_back(
-          fmt::format("Logins are taken for user names, as EMQ X does by default. If {0} was clientid there: "
-                      "data import <File> "
-                      "--env '{{\"{0}\":\"clientid\"}}'",
+          fmt::format("Logins were imported as usernames, which is EMQ X's default. If {0} was clientid, "
+                      "use: data import <File> --env '{{\"{0}\":\"clientid\"}}'",
                       login_kind));
     return std::move(report_);
   }
@@ -94,7 +93,7 @@ class Import {
       } else if (why.empty()) {
         ++report_.imported[name];
       } else {
-        report_.notes.push_back(fmt::format("{}, row {}: left out, {}", name, i + 1, why));
+        report_.notes.push_back(fmt::format("{}, row {}: skipped, {}", name, i + 1, why));
       }
     }
   }
@@ -118,15 +117,15 @@ class Import {
   std::string ban(const ImportRow& row) {
     const json::value* who = row.find("who");
     const auto* object = who == nullptr ? nullptr : who->if_object();
-    if (object == nullptr || object->size() != 1) return "who is banned is not to be read";
+    if (object == nullptr || object->size() != 1) return "invalid ban subject";
     const std::string as(object->begin()->key());
     const std::string name = ImportRow(*who).text(as);
     std::optional<Subject> subject;
     if (as == "peerhost") subject = Subject::of_peerhost(name);
     if (as == "clientid" || as == "username") subject = Subject{kind_of(as), name};
-    if (!subject || !is_name(name)) return "who is banned is not to be read";
+    if (!subject || !is_name(name)) return "invalid ban subject";
     const std::int64_t until = row.integer("until");
-    if (until != 0 && until * 1000 <= now_.wall) return pass_over("the ban is over");
+    if (until != 0 && until * 1000 <= now_.wall) return pass_over("the ban has expired");
     context_.control.access().tables().put_ban(
         *subject,
         {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = until},
@@ -145,10 +144,10 @@ class Import {
 
   std::string application(const ImportRow& row, node::Role role) {
     const std::string id = row.text("id");
-    if (!is_name(id) || row.text("secret").empty()) return "it has no id or no secret";
+    if (!is_name(id) || row.text("secret").empty()) return "missing ID or secret";
     // Every export of EMQ X has one: it would open the API to whoever reaches it.
     if (!ours_ && row.text("secret") == well_known_password)
-      return pass_over(id + " is not taken over, its secret is the one that everybody knows");
+      return pass_over(id + " was not imported because it has the default secret");
     const node::Application read{.secret = row.text("secret"),
                                  .name = row.text("name"),
                                  .description = row.text("desc"),
@@ -162,9 +161,9 @@ class Import {
   std::string administrator(const ImportRow& row, node::Role role) {
     const std::string name = row.text("username");
     const std::string hash = row.password_hash();
-    if (!is_name(name) || hash.empty()) return "it has no name, or its password is not to be read";
+    if (!is_name(name) || hash.empty()) return "missing name or invalid password hash";
     if (!ours_ && sasl::password_fits(hash, well_known_password))
-      return pass_over(name + " is not taken over, his password is the one that everybody knows");
+      return pass_over(name + " was not imported because it has the default password");
     if (role == node::Role::viewer) {
       if (const auto allowed = may_lose_rights(context_, name); !allowed) return allowed.error().message;
     }
@@ -177,11 +176,11 @@ class Import {
     std::string name = row.text("login");
     if (name.empty()) name = row.text(to_string(kind));
     const std::string hash = row.password_hash();
-    if (kind == SubjectKind::everybody || !is_name(name)) return "it has no name";
+    if (kind == SubjectKind::everybody || !is_name(name)) return "missing name";
     if (hash.empty())
       return damaged_
-                 ? "its password is not to be read: EMQ X 4.2.0 to 4.2.10 damages it, 4.2.11 exports it whole"
-                 : "its password is not to be read";
+                 ? "invalid password hash: EMQ X 4.2.0 to 4.2.10 corrupt it on export; export with 4.2.11"
+                 : "invalid password hash";
     if (row.boolean("is_superuser")) superusers_.push_back({kind, name});
     const std::int64_t created = row.integer("created_at");
     context_.control.access().tables().put_user(
@@ -198,7 +197,7 @@ class Import {
     const std::int64_t iterations = row.integer("iterations");
     const bool good = is_name(name) && digest && salt && stored && server && !stored->empty() &&
                       iterations >= sasl::scram_iterations_min && iterations <= sasl::scram_iterations_max;
-    if (!good) return "it is not to be read";
+    if (!good) return "malformed row";
     context_.control.access().tables().put_scram_user(
         *digest, name,
         {.created_at = row.integer("created_at"),
@@ -214,10 +213,9 @@ class Import {
     const std::string access = row.text("access");
     const SubjectKind kind = kind_of(type);
     const bool known = kind == SubjectKind::everybody ? type == "all" || type == "_all" : is_name(name);
-    if (!known || !topic::is_valid_filter(row.text("topic")))
-      return "whom or what it is about is not to be read";
-    if (access != "allow" && access != "deny") return "it neither allows nor denies";
-    if (!action) return "its action is not to be read";
+    if (!known || !topic::is_valid_filter(row.text("topic"))) return "invalid subject or topic";
+    if (access != "allow" && access != "deny") return "access must be allow or deny";
+    if (!action) return "invalid action";
     context_.control.access().tables().put_acl_rule(
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
         {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
@@ -228,9 +226,8 @@ class Import {
   std::string rule_of_login(const ImportRow& row) {
     const std::string login = row.text("login");
     const auto action = action_of(row.text("action"));
-    if (!is_name(login) || !topic::is_valid_filter(row.text("topic")))
-      return "whom or what it is about is not to be read";
-    if (!action) return "its action is not to be read";
+    if (!is_name(login) || !topic::is_valid_filter(row.text("topic"))) return "invalid subject or topic";
+    if (!action) return "invalid action";
     const Subject subject =
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
     context_.control.access().tables().put_acl_rule(
@@ -253,14 +250,14 @@ class Import {
     }
     if (!superusers_.empty())
       report_.remarks.push_back(fmt::format(
-          "auth_mnesia: {} superusers; a rule for # lets them do everything", superusers_.size()));
+          "auth_mnesia: {} superusers were each given an ACL rule that allows #", superusers_.size()));
   }
 
   std::string retained(const ImportRow& row) {
     const auto bytes = sasl::from_base64(row.text("message"));
-    if (!bytes) return "it is not to be read";
+    if (!bytes) return "malformed row";
     const auto message = mqtt::Message::decode(*bytes);
-    if (!message || (*message)->payload().empty()) return "it is not to be read";
+    if (!message || (*message)->payload().empty()) return "malformed row";
     return keep_retained(context_, *message, now_);
   }
 
@@ -286,7 +283,7 @@ Result<json::value> parse_object(std::string_view document) {
     json::value value = json::parse(*text, error);
     if (!error && value.is_object()) return value;
   }
-  return fail(Errc::malformed, "it is no JSON object");
+  return fail(Errc::malformed, "the file is not a JSON object");
 }
 
 /// What a member of `overrides` names counts instead of what the document says.
@@ -296,7 +293,7 @@ Result<json::value> parse_document(std::string_view document, std::string_view o
   json::value value = *std::move(parsed);
   boost::system::error_code error;
   const json::value other = json::parse(overrides, error);
-  if (error || !other.is_object()) return fail(Errc::malformed, "--env is no JSON object");
+  if (error || !other.is_object()) return fail(Errc::malformed, "--env must be a JSON object");
   for (const auto& [name, member] : other.get_object()) value.get_object()[name] = member;
   return value;
 }
@@ -333,7 +330,7 @@ void import_data(Context& context, std::string_view document, Now now,
         if (!any_refused(changes)) report.imported["settings"] = count;
         for (const ConfigChange& change : changes) {
           if (change.result != ConfigResult::refused) continue;
-          report.notes.push_back(fmt::format("settings, {}: left out, {}", change.key, change.message));
+          report.notes.push_back(fmt::format("settings, {}: skipped, {}", change.key, change.message));
         }
         done(report);
       });

@@ -35,7 +35,7 @@ class FilesInMemory final : public BackupFiles {
   }
   Result<std::string> read(const std::string& name) const override {
     const auto file = files_.find(name);
-    if (file == files_.end()) return fail(Errc::not_found, "there is no exported file " + name);
+    if (file == files_.end()) return fail(Errc::not_found, "no such export file: " + name);
     return file->second;
   }
   Result<void> write(const std::string& name, std::string_view content) override {
@@ -193,7 +193,7 @@ TEST_F(BackupTest, AddressesOfEmqxAreBanned) {
       characters("10.0.0.1"), characters("fe80::1"), characters("me")));
   ASSERT_TRUE(report) << report.error().message;
   EXPECT_EQ(report->notes, std::vector<std::string>());
-  EXPECT_EQ(report->remarks, std::vector<std::string>({"blacklist, row 3: the ban is over"}));
+  EXPECT_EQ(report->remarks, std::vector<std::string>({"blacklist, row 3: the ban has expired"}));
   EXPECT_TRUE(tables().ban(*Subject::of_peerhost("10.0.0.1"), now_));
   ASSERT_TRUE(tables().ban(*Subject::of_peerhost("fe80::1"), now_));
   EXPECT_EQ(tables().ban(*Subject::of_peerhost("fe80::1"), now_)->by, "me");
@@ -264,7 +264,7 @@ TEST_F(BackupTest, MessagesOfAnotherBrokerAreKept) {
   append_retained(batch, *mqtt::Message::make({.topic = "large", .payload = std::string(2'000'000, 'x')}));
   const Answer answer = run({"data", "retain", "mqtt://h:1883/#", batch});
   EXPECT_EQ(answer.outcome, Outcome::done);
-  EXPECT_EQ(answer.text.rfind("1\nlarge: its 2000000 bytes are more than retainer.max_payload_size", 0), 0U)
+  EXPECT_EQ(answer.text.rfind("1\nlarge: its 2000000 bytes exceed retainer.max_payload_size", 0), 0U)
       << answer.text;
   ASSERT_EQ(control_->messages().retained("#").size(), 1U);
   const mqtt::MessagePtr kept = control_->messages().retained("#").front();
@@ -296,14 +296,14 @@ TEST_F(BackupTest, CommandsSayWhatEmqxSays) {
   const std::string said = run({"data", "export"}).text;
   ASSERT_EQ(files_.list().size(), 1U);
   const std::string name = files_.list().front().name;
-  EXPECT_EQ(said, "The emqx data has been successfully exported to backup/" + name + ".\n");
+  EXPECT_EQ(said, "The data has been successfully exported to backup/" + name + ".\n");
   EXPECT_EQ(name.rfind("meshmq-export-2023-11-14-", 0), 0U) << name;
-  EXPECT_EQ(run({"data", "import", name}).text, "The emqx data has been imported successfully.\n");
+  EXPECT_EQ(run({"data", "import", name}).text, "The data has been imported successfully.\n");
   const Answer none = run({"data", "import", "other.json"});
   EXPECT_EQ(none.outcome, Outcome::refused);
-  EXPECT_EQ(none.text, "The emqx data import failed: there is no exported file other.json\n");
+  EXPECT_EQ(none.text, "The data import failed: no such export file: other.json\n");
   ASSERT_TRUE(files_.write("old.json", R"({"version":"3.0"})"));
-  EXPECT_EQ(run({"data", "import", "old.json"}).text, "The emqx data import failed: Unsupported version.\n");
+  EXPECT_EQ(run({"data", "import", "old.json"}).text, "The data import failed: Unsupported version.\n");
   EXPECT_EQ(run({"data"}).outcome, Outcome::usage);
 }
 

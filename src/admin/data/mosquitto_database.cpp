@@ -38,8 +38,7 @@ Number native(std::string_view bytes, std::size_t at) {
 }
 
 tl::unexpected<Error> damaged(std::size_t at) {
-  return fail(Errc::malformed,
-              fmt::format("this mosquitto.db is damaged at byte {}, or its end is missing", at));
+  return fail(Errc::malformed, fmt::format("mosquitto.db is corrupt or truncated at byte {}", at));
 }
 
 void append_length(std::string& to, std::size_t length) {
@@ -119,12 +118,10 @@ Result<MosquittoDatabase> read_mosquitto_database(std::string_view bytes, WallMi
   if (!is_mosquitto_database(bytes) || bytes.size() < header_bytes) return damaged(0);
   const auto version = big<std::uint32_t>(bytes, magic.size() + 4);
   if (version != 5 && version != 6) {
-    return fail(
-        Errc::unsupported,
-        fmt::format(
-            "this mosquitto.db is of version {}, but 5 and 6 are read: start mosquitto 2 once with it "
-            "and stop it again",
-            version));
+    return fail(Errc::unsupported,
+                fmt::format("mosquitto.db has format version {}, but only 5 and 6 are supported: start and "
+                            "stop mosquitto 2 once to upgrade the file",
+                            version));
   }
   MosquittoDatabase result;
   std::unordered_map<std::uint64_t, Stored> messages;

@@ -67,10 +67,9 @@ TEST(MosquittoDatabase, ThatIsTornBringsNothing) {
   EXPECT_LT(good, 12U);
   std::string other = whole;
   other[22] = 4;
-  EXPECT_EQ(
-      read_mosquitto_database(other, now).error().message,
-      "this mosquitto.db is of version 4, but 5 and 6 are read: start mosquitto 2 once with it and stop it "
-      "again");
+  EXPECT_EQ(read_mosquitto_database(other, now).error().message,
+            "mosquitto.db has format version 4, but only 5 and 6 are supported: start and stop mosquitto 2 "
+            "once to upgrade the file");
   for (std::size_t i = 23; i < whole.size(); ++i) {
     other = whole;
     other[i] = static_cast<char>(~other[i]);

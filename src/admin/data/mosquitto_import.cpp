@@ -61,10 +61,9 @@ ImportReport import_users(Context& context, std::string_view text, Now now) {
       ++report.imported["users"];
     } else {
       // A wrong line may hold a password: the report does not repeat it.
-      report.notes.push_back(
-          fmt::format("line {}: left out, it is no name with a hash; `mosquitto_passwd -U` makes hashes of "
-                      "plain passwords",
-                      number));
+      report.notes.push_back(fmt::format(
+          "line {}: skipped, expected username:hash; `mosquitto_passwd -U` hashes plain-text passwords",
+          number));
     }
   }
   return report;
@@ -78,14 +77,14 @@ Result<ImportReport> import_retained(Context& context, std::string_view file, No
     if (const std::string why = keep_retained(context, message, now); why.empty()) {
       ++report.imported["retained"];
     } else {
-      report.notes.push_back(fmt::format("{}: left out, {}", message->topic(), why));
+      report.notes.push_back(fmt::format("{}: skipped, {}", message->topic(), why));
     }
   }
   if (database->expired != 0)
-    report.remarks.push_back(fmt::format("the time of {} retained messages is over", database->expired));
+    report.remarks.push_back(fmt::format("{} retained messages have expired", database->expired));
   if (database->sessions != 0)
-    report.remarks.push_back(
-        fmt::format("{} persistent clients subscribe anew when they connect", database->sessions));
+    report.remarks.push_back(fmt::format(
+        "{} persistent sessions were not imported; their clients must subscribe again", database->sessions));
   return report;
 }
 

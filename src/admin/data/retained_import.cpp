@@ -8,12 +8,12 @@
 namespace meshmq::admin {
 
 std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now now) {
-  if (!topic::is_valid_name(message->topic())) return "its topic is not valid";
+  if (!topic::is_valid_name(message->topic())) return "invalid topic";
   context.control.handle(node::RetainRequest{.message = message}, now);
   const auto kept = context.control.messages().retained(message->topic());
   if (!kept.empty() && kept.front() == message) return {};
   return fmt::format(
-      "its {} bytes are more than retainer.max_payload_size, or retainer.max_retained_messages is reached",
+      "its {} bytes exceed retainer.max_payload_size, or retainer.max_retained_messages is reached",
       message->payload().size());
 }
 
@@ -28,7 +28,7 @@ Result<RetainedBatch> keep_batch(Context& context, std::string_view batch, Now n
   ByteReader reader(batch);
   while (!reader.at_end()) {
     const auto message = mqtt::Message::decode(reader.bytes32());
-    if (!reader.ok() || !message) return fail(Errc::malformed, "these are no messages");
+    if (!reader.ok() || !message) return fail(Errc::malformed, "malformed message data");
     mqtt::MessageParts parts = (*message)->parts();
     parts.created_at = now.wall - parts.created_at;
     parts.retain = true;

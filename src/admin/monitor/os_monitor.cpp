@@ -76,10 +76,10 @@ void OsMonitor::check(const std::string& alarm, std::string_view what, std::uint
 
 void OsMonitor::check_process(const SystemLoad& load, Now now) {
   const RuntimeInfo process = host_.runtime();
-  check("high_process_memory_usage", "the machine's memory is used by the process", process.resident_bytes,
+  check("high_process_memory_usage", "system memory is used by the process", process.resident_bytes,
         load.memory_bytes, settings_.procmem_high_watermark, now);
-  check("too_many_descriptors", "the descriptors that the process may have are open (ulimit -n)",
-        process.descriptors, process.descriptors_max, settings_.fd_high_watermark, now);
+  check("too_many_descriptors", "the file descriptor limit is in use (ulimit -n)", process.descriptors,
+        process.descriptors_max, settings_.fd_high_watermark, now);
 }
 
 void OsMonitor::check_listeners(Now now) {
@@ -87,7 +87,7 @@ void OsMonitor::check_listeners(Now now) {
   for (const ListenerInfo& listener : host_.listeners()) {
     const std::string alarm = "listener_full/" + listener.id;
     seen.insert(alarm);
-    check(alarm, "the connections that the listener takes are there (max_connections)", listener.connections,
+    check(alarm, "the listener's connection limit is in use (max_connections)", listener.connections,
           listener.connections_max, settings_.listener_high_watermark, now);
   }
   // One that has been stopped is full no more.

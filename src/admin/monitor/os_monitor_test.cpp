@@ -88,7 +88,7 @@ TEST_F(OsMonitorTest, AFullListenerRaisesAnAlarmOfItsOwn) {
                  .shutdown_counts = {}}};
   minute(0);
   EXPECT_EQ(alarms(),
-            "listener_full/mqtt:tcp:internal: 96% of the connections that the listener takes are there "
+            "listener_full/mqtt:tcp:internal: 96% of the listener's connection limit is in use "
             "(max_connections)\n");
   listeners_.pop_back();
   minute(0);
@@ -102,8 +102,8 @@ TEST_F(OsMonitorTest, ManyDescriptorsAndAProcessThatNeedsTheMachinesMemory) {
   runtime_.descriptors_max = 100;
   minute(0);
   EXPECT_EQ(alarms(),
-            "high_process_memory_usage: 60.1% of the machine's memory is used by the process\n"
-            "too_many_descriptors: 81% of the descriptors that the process may have are open (ulimit -n)\n");
+            "high_process_memory_usage: 60.1% of system memory is used by the process\ntoo_many_descriptors: "
+            "81% of the file descriptor limit is in use (ulimit -n)\n");
   runtime_ = {};
   runtime_.descriptors_max = 100;
   minute(0);

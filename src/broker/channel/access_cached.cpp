@@ -21,7 +21,7 @@ bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, A
 }
 
 std::string describe_origin(const AnswerOrigin& origin, Now now) {
-  return fmt::format("{}, asked {} s ago: {}", origin.backend, (now.mono - origin.at).count() / 1000,
+  return fmt::format("{}, queried {} s ago: {}", origin.backend, (now.mono - origin.at).count() / 1000,
                      origin.question);
 }
 
@@ -113,7 +113,7 @@ Access::Explanation Access::explain(Channel& channel, AclAction action, std::str
     if (layer.kind == AclLayer::Kind::asked) {
       const auto* known = cached_auth->find(action, topic);
       if (known == nullptr)
-        return {true, fmt::format("if {} agrees, which has not been asked yet", layer.origin->backend)};
+        return {true, fmt::format("if {} allows it; it has not been queried yet", layer.origin->backend)};
       if (known->verdict.allow) return {allowed, describe_origin(*known->verdict.origin, now)};
     }
     std::vector<AclRulesPtr> lists;
@@ -121,12 +121,13 @@ Access::Explanation Access::explain(Channel& channel, AclAction action, std::str
     for (const AclRulesPtr& rules : lists) {
       const std::string rule = deciding_rule(rules, client, action, topic);
       if (rule.empty()) continue;
-      return {by_rules,
-              rule + " of " + (layer.origin ? describe_origin(*layer.origin, now) : "the acl rules")};
+      return {
+          by_rules,
+          rule + " of " + (layer.origin ? describe_origin(*layer.origin, now) : "the built-in ACL database")};
     }
   }
   const std::string rule = deciding_rule(policy_.file, client, action, topic);
-  return {by_rules, rule.empty() ? "no rule speaks: zone.*.acl_nomatch" : rule + " of acl_file"};
+  return {by_rules, rule.empty() ? "no ACL rule matches: zone.*.acl_nomatch" : rule + " of acl_file"};
 }
 
 }  // namespace meshmq::broker

@@ -15,7 +15,7 @@ namespace {
 
 const Admission anonymous{.anonymous = true};
 const Admission stranger{.reason = ReasonCode::not_authorized,
-                         .why = "nobody knows it, and allow_anonymous is false"};
+                         .why = "unknown user, and allow_anonymous is false"};
 
 /// One exchange of a connection is over before the next one begins.
 AdmissionToken token_of(const Channel& channel) {
@@ -118,7 +118,7 @@ Verdict Authenticating::handle(Channel& channel, const mqtt::Auth& packet) {
   if (channel.session == nullptr) ++channel.auth->traffic.packets_received;
   // [MQTT-4.12.0-5]
   if (packet.authentication_method.value_or("") != channel.auth->method)
-    return Fatal{ReasonCode::protocol_error, "AUTH with another authentication method than CONNECT"};
+    return Fatal{ReasonCode::protocol_error, "AUTH with a different authentication method than CONNECT"};
   if (packet.reason == ReasonCode::reauthenticate) return begin_again(channel, packet);
   if (packet.reason == ReasonCode::continue_authentication) return go_on(channel, packet);
   return Fatal{ReasonCode::protocol_error, "AUTH with a reason code that only servers send"};
@@ -126,7 +126,7 @@ Verdict Authenticating::handle(Channel& channel, const mqtt::Auth& packet) {
 
 Verdict Authenticating::begin_again(Channel& channel, const mqtt::Auth& packet) {
   if (channel.state != ChannelState::connected || channel.auth->exchange.value != 0)
-    return Fatal{ReasonCode::protocol_error, "AUTH begins anew during an authentication"};
+    return Fatal{ReasonCode::protocol_error, "re-authentication requested during an authentication"};
   ask(channel, {.client_id = channel.session->client_id.str(),
                 .username = channel.auth->username,
                 .peername = channel.session->peername.str(),
@@ -138,7 +138,7 @@ Verdict Authenticating::begin_again(Channel& channel, const mqtt::Auth& packet) 
 
 Verdict Authenticating::go_on(Channel& channel, const mqtt::Auth& packet) {
   if (!std::exchange(channel.auth->clients_turn, false))
-    return Fatal{ReasonCode::protocol_error, "AUTH that nobody asked for"};
+    return Fatal{ReasonCode::protocol_error, "unexpected AUTH"};
   world_.node.admissions.ask_more(channel.auth->exchange, text(packet.authentication_data));
   if (channel.state != ChannelState::connected) world_.sender.pause(channel, PauseReason::connect);
   return std::nullopt;
@@ -208,8 +208,8 @@ void Authenticating::refused(const Channel& channel, std::string_view client_id,
   const std::string_view peer =
       channel.session == nullptr ? channel.peer->name : channel.session->peername.view();
   world_.log.about({client_id, peer, {}}, LogLevel::warning,
-                   "client '{}' ({}) with user name '{}' is refused: {} ({})", client_id, peer, username,
-                   admission.why, mqtt::to_string(admission.reason));
+                   "client '{}' ({}) with username '{}' is refused: authentication failed: {} ({})",
+                   client_id, peer, username, admission.why, mqtt::to_string(admission.reason));
 }
 
 }  // namespace meshmq::broker

@@ -17,9 +17,9 @@ constexpr Duration ask_again_after = std::chrono::seconds(1);
 
 // A denial would make MQTT 3 acknowledge a message and drop it. DISCONNECT has no 0x88.
 constexpr Fatal backend_away{ReasonCode::server_busy,
-                             "a backend of access fails or is overloaded (auth.stale_max, auth.max_pending)",
+                             "an ACL backend is unavailable or overloaded (auth.stale_max, auth.max_pending)",
                              CloseReason::limit};
-constexpr Fatal other_mountpoint{ReasonCode::administrative_action, "its backend names another mountpoint",
+constexpr Fatal other_mountpoint{ReasonCode::administrative_action, "the backend changed its mountpoint",
                                  CloseReason::kicked};
 
 }  // namespace
@@ -267,8 +267,8 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
       world_.access.may_leave_will(channel, session.client_id, session.username, cached_auth.will_topic))
     return;
   world_.log.about(about(session), LogLevel::info,
-                   "client '{}' ({}) may no longer publish to '{}': its will is dropped", session.client_id,
-                   session.peername, cached_auth.will_topic);
+                   "client '{}' ({}) is no longer authorized to publish to '{}': its will is dropped",
+                   session.client_id, session.peername, cached_auth.will_topic);
   life_.drop_will(session);
 }
 
@@ -277,7 +277,7 @@ void Authorizing::take_refusal(Channel& channel, const Admission& admission, Now
   if (admission.reason != ReasonCode::server_unavailable && admission.reason != ReasonCode::server_busy) {
     const Session& session = *channel.session;
     world_.log.about(about(session), LogLevel::warning,
-                     "client '{}' ({}) with user name '{}' may not stay: {}", session.client_id,
+                     "client '{}' ({}) with username '{}' is no longer authorized: {}", session.client_id,
                      session.peername, session.username, admission.why);
     return closing_.close(channel, CloseReason::not_authorized, ReasonCode::not_authorized, now);
   }

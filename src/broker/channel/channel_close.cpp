@@ -91,12 +91,12 @@ Verdict Closing::handle(Channel& channel, const mqtt::Disconnect& packet, Now no
     // [MQTT-3.14.2-2]
     const bool revived = channel.session->expiry_s == 0 && *packet.session_expiry_s != 0;
     if (revived)
-      return Fatal{ReasonCode::protocol_error, "DISCONNECT gives an expiry to a session that had none"};
+      return Fatal{ReasonCode::protocol_error, "DISCONNECT sets a session expiry, but CONNECT had none"};
     channel.session->expiry_s = std::min(*packet.session_expiry_s, channel.zone->session_expiry_max_s);
   }
   channel.state = ChannelState::closed;
   channel.end = why(CloseReason::normal, packet.reason);
-  trace_end(channel, "the client said goodbye");
+  trace_end(channel, "the client sent DISCONNECT");
   world_.timers.disarm(channel.conn);
   world_.output.close(channel.conn, CloseReason::normal);
   count_end(channel, now);
@@ -132,7 +132,7 @@ void Closing::lost(Channel& channel, Now now) {
   withdraw(channel);
   world_.timers.disarm(channel.conn);
   if (channel.state == ChannelState::connected) {
-    trace_end(channel, "the connection is gone, without DISCONNECT");
+    trace_end(channel, "the connection closed without DISCONNECT");
     count_end(channel, now);
     life_.detach(channel, WillFate::publish, SessionEnd::terminated, now);
   }

@@ -45,10 +45,10 @@ constexpr Fatal no_room{ReasonCode::packet_too_large, "its Maximum Packet Size i
 
 }  // namespace
 
-constexpr Connecting::Refusal Connecting::turned_away{
-    ReasonCode::use_another_server, "this node sends its clients to others", CloseReason::evacuated};
+constexpr Connecting::Refusal Connecting::turned_away{ReasonCode::use_another_server,
+                                                      "this node is being evacuated", CloseReason::evacuated};
 constexpr Connecting::Refusal Connecting::no_memory{
-    ReasonCode::server_busy, "memory is short (node.memory_mark): no new sessions", CloseReason::limit};
+    ReasonCode::server_busy, "memory limit reached (node.memory_mark): no new sessions", CloseReason::limit};
 
 void Connecting::handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now) {
   connect(channel, packet, bytes, now);
@@ -179,7 +179,8 @@ Connecting::Refusal Connecting::check(const Config& config, const mqtt::Connect&
   const bool unproven = packet.authentication_method && !packet.username;
   if (!config.mountpoint.empty() && !unproven &&
       !expand_mountpoint(config.mountpoint, packet.client_id, packet.username.value_or(""))) {
-    return {ReasonCode::client_identifier_not_valid, "client id or user name makes no zone.*.mountpoint"};
+    return {ReasonCode::client_identifier_not_valid,
+            "client id or username is not valid in zone.*.mountpoint"};
   }
   return packet.will ? check_will(config, *packet.will) : Refusal{};
 }
@@ -190,14 +191,14 @@ Connecting::Refusal Connecting::check_will(const Config& config, const mqtt::Wil
     return {ReasonCode::qos_not_supported, "will with QoS above mqtt.max_qos_allowed"};
   // [MQTT-3.2.2-13]
   if (will.retain && !config.retain_available) {
-    return {ReasonCode::retain_not_supported, "retained will is off by mqtt.retain_available"};
+    return {ReasonCode::retain_not_supported, "retained will is disabled by mqtt.retain_available"};
   }
   if (topic::has_more_levels(will.topic, config.topic_levels_max)) {
     return {ReasonCode::topic_name_invalid, "will topic with more levels than mqtt.max_topic_levels",
             CloseReason::limit};
   }
   if (config.check_payload_format && !mqtt::keeps_payload_format(will.properties, will.payload)) {
-    return {ReasonCode::payload_format_invalid, "will is not UTF-8, as it says"};
+    return {ReasonCode::payload_format_invalid, "will payload is declared as UTF-8 but is not"};
   }
   return {};
 }
@@ -244,7 +245,8 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
   if (topic::is_system(topic)) return true;
   if (world_.access.may_leave_will(channel, client_id, username, topic)) return true;
   refuse(channel,
-         {ReasonCode::not_authorized, "not authorized to leave this will", CloseReason::not_authorized},
+         {ReasonCode::not_authorized, "not authorized to publish to the will topic",
+          CloseReason::not_authorized},
          packet.version, now);
   return false;
 }
@@ -394,7 +396,7 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   if (topic::is_system(end) &&
       !world_.access.may_leave_will(channel, session.client_id, session.username, end)) {
     world_.log.about(about(session, topic), LogLevel::info,
-                     "client '{}' ({}) may not publish to '{}': it is connected without its will",
+                     "client '{}' ({}) is not authorized to publish to '{}': connected without its will",
                      session.client_id, channel.peer->name, topic);
     return;
   }

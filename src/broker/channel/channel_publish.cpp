@@ -57,7 +57,8 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     if (Verdict fatal = check_quota(channel)) return fatal;
   }
   if (channel.zone->check_payload_format && !mqtt::keeps_payload_format(packet.properties, packet.payload)) {
-    if (!acknowledged) return Fatal{ReasonCode::payload_format_invalid, "payload is not UTF-8, as it says"};
+    if (!acknowledged)
+      return Fatal{ReasonCode::payload_format_invalid, "payload is declared as UTF-8 but is not"};
     refuse(channel, packet, ReasonCode::payload_format_invalid);
     return std::nullopt;
   }
@@ -164,13 +165,13 @@ void Publishing::note_received(const Session& session, const mqtt::Message& mess
 void Publishing::note_dropped(const mqtt::Message& message) {
   world_.observation.topics.dropped(message.topic());
   world_.observation.tracing.write(LogLevel::info, {message.publisher(), {}, message.topic()},
-                                   "PUBLISH dropped: nobody is subscribed");
+                                   "PUBLISH dropped: no subscribers");
 }
 
 void Publishing::submit(mqtt::MessageParts parts, Now now) {
   PublishTarget target{parts.topic};
   if (!rules_.take_delay(target, now)) {
-    world_.log.info("message of client '{}' dropped: '{}' does not say when or where", parts.publisher,
+    world_.log.info("message of client '{}' dropped: '{}' is not $delayed/<seconds>/<topic>", parts.publisher,
                     parts.topic);
     return;
   }
@@ -270,11 +271,11 @@ Verdict Publishing::resolve_alias(Channel& channel, const mqtt::Publish& packet,
   if (!channel.aliases) channel.aliases = std::make_unique<TopicAliases>();
   if (!topic.empty()) {
     if (channel.aliases->set(packet.topic_alias, topic, channel.zone->packet_bytes_max)) return std::nullopt;
-    return Fatal{ReasonCode::quota_exceeded, "topics of aliases take more than mqtt.max_packet_size",
+    return Fatal{ReasonCode::quota_exceeded, "the topics of its aliases exceed mqtt.max_packet_size in total",
                  CloseReason::limit};
   }
   topic = channel.aliases->find(packet.topic_alias);
-  if (topic.empty()) return Fatal{ReasonCode::protocol_error, "topic alias that was never set"};
+  if (topic.empty()) return Fatal{ReasonCode::protocol_error, "unknown topic alias"};
   return std::nullopt;
 }
 
@@ -285,7 +286,7 @@ Verdict Publishing::check_quota(const Channel& channel) {
                         channel.session->awaiting_rel.size() >= receive_maximum(*channel.zone);
   if (!exceeded) return std::nullopt;
   return Fatal{ReasonCode::receive_maximum_exceeded,
-               "more than zone.*.max_awaiting_rel publishes not released", CloseReason::limit};
+               "more than zone.*.max_awaiting_rel messages are awaiting PUBREL", CloseReason::limit};
 }
 
 bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
@@ -315,15 +316,16 @@ Verdict Publishing::refuse(Channel& channel, const mqtt::Publish& packet, std::s
 Verdict Publishing::forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic) {
   ++world_.metrics.packets_publish_auth_error;
   const Session& session = *channel.session;
-  world_.log.about(about(session, topic), LogLevel::info, "client '{}' ({}) may not publish to '{}'",
-                   session.client_id, session.peername, topic);
+  world_.log.about(about(session, topic), LogLevel::info,
+                   "client '{}' ({}) is not authorized to publish to '{}'", session.client_id,
+                   session.peername, topic);
   if (!channel.zone->acl_deny_disconnect) {
     refuse(channel, packet, ReasonCode::not_authorized);
     return std::nullopt;
   }
   ++world_.metrics.packets_publish_error;
   ++world_.metrics.packets_publish_dropped;
-  return Fatal{ReasonCode::not_authorized, "a topic that no rule allows (acl_deny_action = disconnect)",
+  return Fatal{ReasonCode::not_authorized, "publish denied by the ACL (acl_deny_action = disconnect)",
                CloseReason::not_authorized};
 }
 

@@ -16,13 +16,13 @@ namespace {
 
 /// [MQTT-3.1.2-24] Nothing has been done yet: the client would never hear of it.
 constexpr Fatal too_large_to_answer{ReasonCode::packet_too_large,
-                                    "the answer is larger than the client's Maximum Packet Size",
+                                    "the response exceeds the client's Maximum Packet Size",
                                     CloseReason::limit};
 
 constexpr std::size_t filter_bytes_max = 0xFFFF;
 
 // [MQTT-4.7.1-1], [MQTT-4.7.1-2], [MQTT-4.7.3-1], [MQTT-4.8.2-1], [MQTT-4.8.2-2]
-constexpr Fatal ill_formed_filter{ReasonCode::topic_filter_invalid, "ill-formed topic filter"};
+constexpr Fatal ill_formed_filter{ReasonCode::topic_filter_invalid, "invalid topic filter"};
 
 bool is_well_formed(std::string_view filter) {
   return topic::is_shared(filter) ? topic::parse_shared(filter).has_value() : topic::is_valid_filter(filter);
@@ -40,7 +40,7 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
   if (channel.zone->acl_deny_disconnect && any_forbidden(channel, packet)) {
     ++world_.metrics.packets_subscribe_error;
     ++world_.metrics.packets_subscribe_auth_error;
-    return Fatal{ReasonCode::not_authorized, "a filter that no rule allows (acl_deny_action = disconnect)",
+    return Fatal{ReasonCode::not_authorized, "subscription denied by the ACL (acl_deny_action = disconnect)",
                  CloseReason::not_authorized};
   }
   const SubscribeToken token = world_.next_subscribe_token();
@@ -82,7 +82,7 @@ void Subscribing::subscribe_automatically(Channel& channel) {
     }
     if (!is_error(code)) continue;
     world_.log.about(about(session, wanted.filter), LogLevel::info,
-                     "client '{}' ({}) is not subscribed to '{}' by module.subscription: {}",
+                     "client '{}' ({}): automatic subscription to '{}' (module.subscription) failed: {}",
                      session.client_id, session.peername, wanted.filter, to_string(code));
   }
   if (!filters.empty()) ask_router(channel, token, std::move(pending), std::move(filters));
@@ -168,7 +168,7 @@ Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscri
   if (!PacketSender::fits_codes(channel, packet.subscriptions.size())) return too_large_to_answer;
   if (packet.subscription_id != 0 && !config.subscription_identifier) {
     return Fatal{ReasonCode::subscription_identifiers_not_supported,
-                 "subscription identifiers are off by mqtt.subscription_identifier"};
+                 "subscription identifiers are disabled by mqtt.subscription_identifier"};
   }
   for (const mqtt::Subscription& wanted : packet.subscriptions) {
     if (config.strict && !is_well_formed(wanted.filter)) return ill_formed_filter;
@@ -182,11 +182,11 @@ Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscri
     if (channel.version != mqtt::Version::v5) continue;
     if (shared && !exclusive && !config.shared_subscription) {
       return Fatal{ReasonCode::shared_subscriptions_not_supported,
-                   "shared subscriptions are off by mqtt.shared_subscription"};
+                   "shared subscriptions are disabled by mqtt.shared_subscription"};
     }
     if (!config.wildcard_subscription && topic::has_wildcard(wanted.filter)) {
       return Fatal{ReasonCode::wildcard_subscriptions_not_supported,
-                   "wildcards are off by mqtt.wildcard_subscription"};
+                   "wildcards are disabled by mqtt.wildcard_subscription"};
     }
   }
   return std::nullopt;
@@ -204,8 +204,9 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, P
     return ReasonCode::wildcard_subscriptions_not_supported;
   }
   if (!world_.access.may_subscribe(*world_.channels.find(session.conn), filter)) {
-    world_.log.about(about(session, filter), LogLevel::info, "client '{}' ({}) may not subscribe to '{}'",
-                     session.client_id, session.peername, filter);
+    world_.log.about(about(session, filter), LogLevel::info,
+                     "client '{}' ({}) is not authorized to subscribe to '{}'", session.client_id,
+                     session.peername, filter);
     return ReasonCode::not_authorized;
   }
   return ReasonCode::success;
@@ -248,7 +249,7 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
   if (!exclusive && !session.zone->shared_subscription) return ReasonCode::shared_subscriptions_not_supported;
   if (!shared) return ReasonCode::topic_filter_invalid;
   if (exclusive && !session.zone->exclusive_subscription) {
-    pending.text = "exclusive subscriptions are off by mqtt.exclusive_subscription";
+    pending.text = "exclusive subscriptions are disabled by mqtt.exclusive_subscription";
     return ReasonCode::topic_filter_invalid;
   }
   const ReasonCode refusal = check(session, shared->filter, pending);
@@ -294,7 +295,7 @@ ReasonCode Subscribing::refuse_more(const Session& session, Pending& pending) {
   pending.text = "more subscriptions than zone.*.max_subscriptions";
   if (session.journal && world_.journal.stuck()) pending.text = to_string(PublishRefusal::session_store);
   if (session.subscription_count() < world_.allowance.subscriptions) return ReasonCode::quota_exceeded;
-  pending.text = "memory is short (node.memory_mark): no more subscriptions";
+  pending.text = "memory limit reached (node.memory_mark): no more subscriptions";
   ++world_.metrics.memory_refused;
   return ReasonCode::quota_exceeded;
 }

@@ -13,7 +13,7 @@ using mqtt::ReasonCode;
 namespace {
 
 constexpr std::string_view unsubscribed = "unsubscribed before it was granted";
-constexpr std::string_view somebody_has_it = "somebody else has this exclusive subscription";
+constexpr std::string_view somebody_has_it = "another client holds this exclusive subscription";
 
 }  // namespace
 
@@ -106,7 +106,7 @@ void Subscribing::settle_claim(Pending& pending, Accepted& accepted, Session* se
   if (session == nullptr) {
     // Who asked is gone and has heard nothing. The same client may have it by other ways, or ask anew.
     if (!accepted.wish->had) release_if_unused(pending.client_id, accepted.filter);
-    return deny(pending, accepted, ReasonCode::unspecified_error, "the client is gone");
+    return deny(pending, accepted, ReasonCode::unspecified_error, "the client has disconnected");
   }
   if (at_limit(*session) && !world_.groups.contains(*session, accepted.filter)) {
     release_if_unused(session->client_id, accepted.filter);
@@ -167,7 +167,7 @@ void Subscribing::lose_exclusive(std::string_view name, std::string_view client_
   world_.journal.unsubscribe(*session, name);
   ++world_.metrics.subscriptions_exclusive_lost;
   world_.log.about(about(*session, name), LogLevel::warning,
-                   "client '{}' ({}) loses '{}': client '{}' has had it for longer", session->client_id,
+                   "client '{}' ({}) loses '{}': client '{}' subscribed first", session->client_id,
                    session->peername, name, winner);
   world_.node.router.share(name, *weight);
   if (!session->online) return;

@@ -18,10 +18,10 @@ constexpr std::size_t topic_bytes_max = 0xFFFF;
 // [MQTT-3.2.2-11]
 constexpr Fatal qos_too_high{ReasonCode::qos_not_supported, "QoS above mqtt.max_qos_allowed"};
 // [MQTT-3.2.2-14]
-constexpr Fatal no_retain{ReasonCode::retain_not_supported, "retain is off by mqtt.retain_available"};
+constexpr Fatal no_retain{ReasonCode::retain_not_supported, "retain is disabled by mqtt.retain_available"};
 constexpr Fatal too_many_levels{ReasonCode::topic_name_invalid,
                                 "topic with more levels than mqtt.max_topic_levels", CloseReason::limit};
-constexpr Fatal too_long{ReasonCode::topic_name_invalid, "topic below zone.*.mountpoint is too long",
+constexpr Fatal too_long{ReasonCode::topic_name_invalid, "topic is too long with zone.*.mountpoint",
                          CloseReason::limit};
 
 /// Words are made out of line, so that the steps are small enough to become one function.
@@ -77,9 +77,9 @@ inline bool PublishChecks::is_delayed_well(Way& way) const {
   if (!ok) way.target.refusal = ReasonCode::topic_name_invalid;
   if (way.listener == nullptr) return ok;
   if (!ok) {
-    tell_step(*way.listener, "topic", false, "'{}' does not say when and where (module.delayed)", said);
+    tell_step(*way.listener, "topic", false, "'{}' is not $delayed/<seconds>/<topic> (module.delayed)", said);
   } else if (way.target.topic != said) {
-    tell_step(*way.listener, "delay", true, "waits {} s (module.delayed)",
+    tell_step(*way.listener, "delay", true, "delayed by {} s (module.delayed)",
               (*way.target.due - way.now.wall) / 1000);
   }
   return ok;
@@ -95,7 +95,7 @@ inline bool PublishChecks::is_allowed(Way& way) {
   const std::string_view client_id = way.publisher.names.client_id;
   if (way.publisher.channel == nullptr) {
     if (way.listener != nullptr && !client_id.empty())
-      tell_step(*way.listener, "access", true, "'{}' is not connected here: its rules are not asked",
+      tell_step(*way.listener, "access", true, "'{}' is not connected to this node: its ACL is not checked",
                 client_id);
     return true;
   }
@@ -107,10 +107,10 @@ inline bool PublishChecks::is_allowed(Way& way) {
 bool PublishChecks::explain_access(const Way& way) {
   const auto [allowed, why] =
       world_.access.explain(*way.publisher.channel, AclAction::publish, way.target.topic, way.now);
-  (*way.listener)(
-      "access", allowed,
-      fmt::format("'{}' {} publish to '{}' ({})", way.publisher.names.client_id, allowed ? "may" : "may not",
-                  way.target.topic, why.empty() ? "acl_file, acl rules, zone.*.acl_nomatch" : why));
+  (*way.listener)("access", allowed,
+                  fmt::format("'{}' {} publish to '{}' ({})", way.publisher.names.client_id,
+                              allowed ? "may" : "may not", way.target.topic,
+                              why.empty() ? "acl_file, built-in ACL database, zone.*.acl_nomatch" : why));
   return allowed;
 }
 
@@ -129,7 +129,8 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
   if (!topic::is_system(topic) || way.publisher.channel == nullptr || may_publish(way, topic)) return true;
   way.target.refusal = ReasonCode::not_authorized;
   if (way.listener != nullptr)
-    tell_step(*way.listener, "access", false, "no rule names '{}', which is the nodes' own", topic);
+    tell_step(*way.listener, "access", false, "'{}' is a system topic and no ACL rule explicitly allows it",
+              topic);
   return false;
 }
 

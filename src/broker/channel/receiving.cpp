@@ -87,7 +87,7 @@ void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, 
   for (const Unfinished& packet : unfinished_) sum += packet.bytes;
   if (sum <= std::max(together_bytes, channel.zone->packet_bytes_max)) return;
   constexpr std::string_view text =
-      "unfinished packets before CONNACK take more than 16 MB, and than mqtt.max_packet_size";
+      "incomplete packets before CONNACK exceed both 16 MB and mqtt.max_packet_size";
   to_.closing.fail(channel, {ReasonCode::server_busy, text, CloseReason::limit}, now);
 }
 

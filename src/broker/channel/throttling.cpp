@@ -18,7 +18,7 @@ Throttling::Decision Throttling::judge(Channel& channel, const mqtt::Publish* pu
       if (!can_be_told) return hold(channel, *client, *quota, now);
       const bool own = quota == &limit(*client, &RateLimits::routing);
       decision.refusal = own ? PublishRefusal::client_quota : PublishRefusal::overall_quota;
-      report(channel, *client, *quota, "has messages refused", now);
+      report(channel, *client, *quota, "has its messages rejected", now);
     } else {
       charge_routing(*client, 1, now);
     }
@@ -47,7 +47,7 @@ const RateLimit* Throttling::exceeded_quota(const Channel& channel, Client& clie
 }
 
 Throttling::Decision Throttling::hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now) {
-  if (!std::exchange(client.waiting, true)) report(channel, client, exceeded, "is slowed", now);
+  if (!std::exchange(client.waiting, true)) report(channel, client, exceeded, "is throttled", now);
   pacing_.pause(channel, now);
   return {.waits = true};
 }

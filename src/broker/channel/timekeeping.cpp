@@ -24,7 +24,7 @@ void Timekeeping::end_slow_clients(Now now) {
     channel->session->queue->give_up();
     ++world_.metrics.client_too_slow;
     constexpr std::string_view text =
-        "does not keep up: more than zone.*.max_mqueue_bytes wait, for zone.*.slow_client_wait";
+        "slow subscriber: its queue exceeded zone.*.max_mqueue_bytes for zone.*.slow_client_wait";
     closing_.fail(*channel, {ReasonCode::quota_exceeded, text, CloseReason::limit}, now);
   }
 }

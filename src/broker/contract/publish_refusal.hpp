@@ -23,20 +23,20 @@ constexpr std::string_view to_string(PublishRefusal why) {
     case PublishRefusal::none:
       return {};
     case PublishRefusal::delayed_full:
-      return "as many delayed messages as module.delayed.max_delayed_messages allows";
+      return "module.delayed.max_delayed_messages is reached";
     case PublishRefusal::memory:
-      return "memory is short (node.memory_mark): the message is not retained";
+      return "memory limit reached (node.memory_mark): the message is not retained";
     case PublishRefusal::disk:
-      return "the disk does not take it (alarm store_failing)";
+      return "disk writes are failing (alarm store_failing)";
     case PublishRefusal::session_store:
-      return "the disk does not take it (alarm session_store_full, zone.*.session_store), or a copy is "
-             "missing (cluster.session_copies_min)";
+      return "the session store cannot be written (alarm session_store_full, zone.*.session_store), or there "
+             "are too few replicas (cluster.session_copies_min)";
     case PublishRefusal::session_store_max:
-      return "a queue that it would join has no more room on disk (node.session_store_max)";
+      return "a subscriber's queue has reached the disk limit (node.session_store_max)";
     case PublishRefusal::client_quota:
-      return "more messages than zone.*.quota.conn_messages_routing allows";
+      return "zone.*.quota.conn_messages_routing is exceeded";
     case PublishRefusal::overall_quota:
-      return "more messages than zone.*.quota.overall_messages_routing allows";
+      return "zone.*.quota.overall_messages_routing is exceeded";
   }
   return {};
 }

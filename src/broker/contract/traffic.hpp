@@ -34,20 +34,21 @@ struct TrafficCounter {
 };
 
 inline constexpr TrafficCounter<Traffic> packet_counters[] = {
-    {"recv_pkt", "MQTT packets that it has sent, since it connected",
+    {"recv_pkt", "MQTT packets received from the client on this connection",
      [](const Traffic& t) { return t.packets_received; }},
-    {"recv_msg", "PUBLISH packets among them", [](const Traffic& t) { return t.publishes_received; }},
-    {"send_pkt", "MQTT packets that it was sent, since it connected",
+    {"recv_msg", "How many of these packets were PUBLISH",
+     [](const Traffic& t) { return t.publishes_received; }},
+    {"send_pkt", "MQTT packets sent to the client on this connection",
      [](const Traffic& t) { return t.packets_sent(); }},
-    {"send_msg", "PUBLISH packets among them", [](const Traffic& t) { return t.publishes_sent; }},
+    {"send_msg", "How many of these packets were PUBLISH", [](const Traffic& t) { return t.publishes_sent; }},
 };
 
 inline constexpr TrafficCounter<SocketTraffic> socket_counters[] = {
-    {"recv_oct", "Bytes from its socket, since it connected; missing while it is away",
+    {"recv_oct", "Bytes read from the socket; absent while the client is offline",
      [](const SocketTraffic& t) { return t.bytes_received; }},
-    {"recv_cnt", "Reads that they took", [](const SocketTraffic& t) { return t.reads; }},
-    {"send_oct", "Bytes to its socket", [](const SocketTraffic& t) { return t.bytes_sent; }},
-    {"send_cnt", "Writes that they took", [](const SocketTraffic& t) { return t.writes; }},
+    {"recv_cnt", "Number of socket reads", [](const SocketTraffic& t) { return t.reads; }},
+    {"send_oct", "Bytes written to the socket", [](const SocketTraffic& t) { return t.bytes_sent; }},
+    {"send_cnt", "Number of socket writes", [](const SocketTraffic& t) { return t.writes; }},
 };
 
 }  // namespace meshmq::broker

@@ -346,21 +346,22 @@ void Delivery::drop(Session& session, const mqtt::Message& message, Drop why) {
       break;
     case Drop::qos0:
       ++metrics_.delivery_dropped_qos0_msg;
-      text = session.online ? "QoS 0, and the connection is full (listener.*.high_watermark)"
-                            : "QoS 0, and the client is away (zone.*.mqueue_store_qos0)";
+      text = session.online ? "QoS 0, and the send buffer is full (listener.*.high_watermark)"
+                            : "QoS 0, and the client is offline (zone.*.mqueue_store_qos0)";
       break;
     case Drop::queue_full:
       ++metrics_.delivery_dropped_queue_full;
-      text = "the oldest of a full queue (zone.*.max_mqueue_len)";
+      text = "oldest message of a full queue (zone.*.max_mqueue_len)";
       break;
     case Drop::queue_bytes:
       ++metrics_.delivery_dropped_queue_full;
-      text = queue_bytes_max_ == SIZE_MAX ? "the oldest of a full queue (zone.*.max_mqueue_bytes)"
-                                          : "the oldest of a full queue: memory is short (node.memory_mark)";
+      text = queue_bytes_max_ == SIZE_MAX
+                 ? "oldest message of a full queue (zone.*.max_mqueue_bytes)"
+                 : "oldest message of a full queue: memory limit reached (node.memory_mark)";
       break;
     case Drop::expired:
       ++metrics_.delivery_dropped_expired;
-      text = "expired while it waited";
+      text = "expired in the queue";
       break;
   }
   if (observation_.watching()) observation_.lost(session, message, text);

@@ -16,9 +16,9 @@ void Observation::sent(const Session& session, const mqtt::Message& message, mqt
 
 void Observation::queued(const Session& session, const mqtt::Message& message) {
   if (!tracing.on()) return;
-  tracing.write(
-      LogLevel::debug, about(session, message.topic()), "PUBLISH waits: {}",
-      session.online ? "the window (zone.*.max_inflight) or the connection is full" : "the client is away");
+  tracing.write(LogLevel::debug, about(session, message.topic()), "PUBLISH queued: {}",
+                session.online ? "the in-flight window (zone.*.max_inflight) or the send buffer is full"
+                               : "the client is offline");
 }
 
 void Observation::lost(const Session& session, const mqtt::Message& message, std::string_view why) {

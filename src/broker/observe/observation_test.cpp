@@ -51,17 +51,15 @@ TEST_F(ObservationTest, ATraceOfAClientHasItsWholeLife) {
   a.acks(mqtt::PacketType::puback, 1).unsubscribes("x/+").ignores();
   a.publishes("y", "nobody");
   a.says_goodbye();
-  EXPECT_EQ(
-      log_.take(),
-      "t [info] a@10.0.0.1:40000 : CONNECT: version=5, username='', clean_start=true, keepalive=0, "
-      "session_expiry=0, will=''; session new\n"
-      "t [info] a@10.0.0.1:40000 x/+: SUBSCRIBE: filter='x/+', qos=1, no_local=false: granted_qos_1\n"
-      "t [debug] a@10.0.0.1:40000 x/1: PUBLISH sent: qos=1, retain=false, 5 bytes, published by 'b'\n"
-      "t [debug] a@10.0.0.1:40000 x/1: PUBLISH acknowledged after 0 ms\n"
-      "t [info] a@10.0.0.1:40000 x/+: UNSUBSCRIBE: filter='x/+': success\n"
-      "t [debug] a@10.0.0.1:40000 y: PUBLISH received: qos=0, retain=false, dup=false, packet_id=0, 6 bytes\n"
-      "t [info] a@ y: PUBLISH dropped: nobody is subscribed\n"
-      "t [info] a@10.0.0.1:40000 : disconnected: normal (the client said goodbye)\n");
+  EXPECT_EQ(log_.take(),
+            "t [info] a@10.0.0.1:40000 : CONNECT: version=5, username='', clean_start=true, keepalive=0, "
+            "session_expiry=0, will=''; session new\nt [info] a@10.0.0.1:40000 x/+: SUBSCRIBE: filter='x/+', "
+            "qos=1, no_local=false: granted_qos_1\nt [debug] a@10.0.0.1:40000 x/1: PUBLISH sent: qos=1, "
+            "retain=false, 5 bytes, published by 'b'\nt [debug] a@10.0.0.1:40000 x/1: PUBLISH acknowledged "
+            "after 0 ms\nt [info] a@10.0.0.1:40000 x/+: UNSUBSCRIBE: filter='x/+': success\nt [debug] "
+            "a@10.0.0.1:40000 y: PUBLISH received: qos=0, retain=false, dup=false, packet_id=0, 6 bytes\nt "
+            "[info] a@ y: PUBLISH dropped: no subscribers\nt [info] a@10.0.0.1:40000 : disconnected: normal "
+            "(the client sent DISCONNECT)\n");
 }
 
 TEST_F(ObservationTest, ATraceOfATopicHasEverybodyAndALevelLeavesOutMessages) {
@@ -82,10 +80,10 @@ TEST_F(ObservationTest, ATraceOfAnAddressSeesRefusedClients) {
   trace({{"t", TraceKind::ip_address, "10.0.0.1"}, {"other", TraceKind::ip_address, "10.0.0.2"}});
   h.broker.clients().turn_away(true);
   h.connecting({.client_id = "a"}).ignores();
-  EXPECT_EQ(log_.take(),
-            "t [info] a@10.0.0.1:40000 : CONNECT refused: this node sends its clients to others "
-            "(use_another_server)\n"
-            "t [info] @10.0.0.1:40000 : disconnected: evacuated (this node sends its clients to others)\n");
+  EXPECT_EQ(
+      log_.take(),
+      "t [info] a@10.0.0.1:40000 : CONNECT refused: this node is being evacuated (use_another_server)\nt "
+      "[info] @10.0.0.1:40000 : disconnected: evacuated (this node is being evacuated)\n");
   trace({});
   h.broker.clients().turn_away(false);
   h.connect("b");
@@ -115,9 +113,8 @@ TEST_F(ObservationTest, WhatAFullQueueDropsIsTracedUnderItsOwnTopic) {
   EXPECT_EQ(
       log_.take(),
       "t [debug] b@10.0.0.1:40001 old: PUBLISH received: qos=1, retain=false, dup=false, packet_id=1, 1 "
-      "bytes\n"
-      "t [debug] a@10.0.0.1:40000 old: PUBLISH waits: the client is away\n"
-      "t [info] a@10.0.0.1:40000 old: PUBLISH dropped: the oldest of a full queue (zone.*.max_mqueue_len)\n");
+      "bytes\nt [debug] a@10.0.0.1:40000 old: PUBLISH queued: the client is offline\nt [info] "
+      "a@10.0.0.1:40000 old: PUBLISH dropped: oldest message of a full queue (zone.*.max_mqueue_len)\n");
 }
 
 TEST_F(ObservationTest, RegisteredTopicsAreCountedByQos) {

@@ -44,9 +44,9 @@ void SessionTransfer::complete_journal(Session& session) {
 Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace, Now now) {
   auto restored = std::make_unique<Session>();
   restored->client_id = snapshot_client_id(snapshot);
-  if (restored->client_id.empty()) return fail(Errc::malformed, "session image without a client id");
+  if (restored->client_id.empty()) return fail(Errc::malformed, "session snapshot without a client id");
   if (world_.sessions.find(restored->client_id) != nullptr)
-    return fail(Errc::already_exists, "session is there already");
+    return fail(Errc::already_exists, "the session already exists");
   const auto subscriptions = restore_session(snapshot, *restored, now);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
   subscribe_all(wake(std::move(restored), grace, now), *subscriptions);

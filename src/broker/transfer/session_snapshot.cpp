@@ -259,7 +259,7 @@ Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot
                                                        WallMillis clock_ahead) {
   ByteReader r(without_former_owners(snapshot));
   const std::uint8_t version = r.u8();
-  if (!known_version(version)) return fail(Errc::unsupported, "session image of an unknown version");
+  if (!known_version(version)) return fail(Errc::unsupported, "session snapshot of an unknown version");
   (void)r.bytes16();
   session.username = r.bytes16();
   const std::uint8_t flags = r.u8();
@@ -286,7 +286,7 @@ Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot
   for (std::uint64_t i = 0; i < seen && r.ok(); ++i) session.arrival->seen.insert(r.u64());
   if (version == offline_version) good = good && read_offline_state(r, session, now, clock_ahead);
   good = good && read_former_owners(snapshot, session, now, clock_ahead);
-  if (!good || !r.ok() || !r.at_end()) return fail(Errc::malformed, "session image is damaged");
+  if (!good || !r.ok() || !r.at_end()) return fail(Errc::malformed, "session snapshot is corrupt");
   return subscriptions;
 }
 

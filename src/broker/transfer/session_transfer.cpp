@@ -176,7 +176,7 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
 
 Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead) {
   const std::string client_id(snapshot_client_id(snapshot));
-  if (client_id.empty()) return fail(Errc::malformed, "session image without a client id");
+  if (client_id.empty()) return fail(Errc::malformed, "session snapshot without a client id");
   auto arriving = std::make_unique<Session>();
   const auto subscriptions = restore_session(snapshot, *arriving, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());

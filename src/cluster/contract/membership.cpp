@@ -149,16 +149,16 @@ std::string Membership::image() const {
 }
 
 Result<Membership> Membership::restore(std::string_view image, const std::string& self) {
-  if (image.size() < 8) return fail(Errc::malformed, "membership image is cut short");
+  if (image.size() < 8) return fail(Errc::malformed, "the membership file is truncated");
   const std::string_view body = image.substr(0, image.size() - 8);
   if (ByteReader(image.substr(body.size())).u64() != hash_bytes(body)) {
-    return fail(Errc::malformed, "membership image is damaged (checksum)");
+    return fail(Errc::malformed, "the membership file is damaged (checksum mismatch)");
   }
   ByteReader r(body);
-  if (r.u32() != image_magic) return fail(Errc::malformed, "membership image has an unknown format");
+  if (r.u32() != image_magic) return fail(Errc::malformed, "the membership file has an unknown format");
   const std::string_view owner = r.bytes16();
   if (owner != self) {
-    return fail(Errc::invalid_argument, "membership image belongs to node '" + std::string(owner) + "'");
+    return fail(Errc::invalid_argument, "the membership file belongs to node '" + std::string(owner) + "'");
   }
   Membership result(self, ClusterId(r.u64()));
   result.records_ = wire::read_records(r);
@@ -174,7 +174,7 @@ Result<Membership> Membership::restore(std::string_view image, const std::string
   result.was_removed_ = out == 2;
   const std::size_t removed = r.u16();
   for (std::size_t i = 0; i < removed && r.ok(); ++i) result.removed_from_.insert(ClusterId(r.u64()));
-  if (!r.ok() || !r.at_end()) return fail(Errc::malformed, "membership image is cut short");
+  if (!r.ok() || !r.at_end()) return fail(Errc::malformed, "the membership file is truncated");
   return result;
 }
 

@@ -57,7 +57,7 @@ inline constexpr auto owned_tables = std::to_array<TableRow<OwnedTable>>({
 inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::retained, "retained messages"},
     {SharedTable::users, "users", true},
-    {SharedTable::scram_users, "users of SCRAM", true},
+    {SharedTable::scram_users, "SCRAM users", true},
     {SharedTable::acl, "rules", true},
     {SharedTable::bans, "bans", true},
     {SharedTable::delayed, "delayed messages"},
@@ -65,8 +65,8 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::administrators, "administrators", true},
     {SharedTable::settings, "settings", true},
     {SharedTable::traces, "traces"},
-    {SharedTable::topic_metrics, "counted topics"},
-    {SharedTable::viewer_applications, "applications that only look", true},
+    {SharedTable::topic_metrics, "topic metrics"},
+    {SharedTable::viewer_applications, "viewer applications", true},
     {SharedTable::viewers, "viewers", true},
 });
 

@@ -381,7 +381,7 @@ Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
     std::variant_alternative_t<I, Frame> frame;
     read(r, frame);
     if (!r.ok())
-      return fail(Errc::malformed, "control frame of kind " + std::to_string(kind) + " is cut short");
+      return fail(Errc::malformed, "control frame of kind " + std::to_string(kind) + " is truncated");
     return Frame(std::move(frame));
   }
 }

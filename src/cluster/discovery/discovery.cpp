@@ -42,17 +42,17 @@ void Discovery::answer(const Result<Discovered>& found, Now now) {
     settle();
     if (std::exchange(told_error_, true)) return;
     return log_.warning(
-        "Discovery by {} has no answer: {}. {}; trying again", settings_.provider, error_,
-        membership_.others().empty() ? "This node serves alone" : "The cluster stays as it is");
+        "Discovery by {} failed: {}. {}; retrying", settings_.provider, error_,
+        membership_.others().empty() ? "This node runs standalone" : "The membership is unchanged");
   }
   error_.clear();
-  if (std::exchange(told_error_, false)) log_.info("Discovery by {} answers again", settings_.provider);
+  if (std::exchange(told_error_, false)) log_.info("Discovery by {} has recovered", settings_.provider);
   if (found->valid > Duration(0)) next_ask_ = now.mono + found->valid;
   std::map<std::string, Candidate> fresh;
   for (const std::string& node : found->nodes) {
     if (node == membership_.self()) continue;
     if (fresh.size() >= settings_.candidates_max && !fresh.contains(node)) {
-      log_.warning("Discovery by {} found {} nodes, only {} are looked at", settings_.provider,
+      log_.warning("Discovery by {} found {} nodes; only the first {} are considered", settings_.provider,
                    found->nodes.size(), settings_.candidates_max);
       break;
     }
@@ -74,8 +74,8 @@ void Discovery::look_for_self(const Discovered& found, Now now) {
   if (now.mono - first_answer_ < self_wait) return;
   told_self_ = true;
   log_.warning(
-      "Discovery by {} found {} and others, but not this node: is node.name = {} what the others "
-      "make of its address?",
+      "Discovery by {} found {} and others, but not this node: check that node.name = {} matches its "
+      "discovered address",
       settings_.provider, found.nodes.front(), membership_.self());
 }
 
@@ -106,7 +106,7 @@ void Discovery::tick(Now now) {
     candidates_.clear();
     in_round_ = false;
     ports_.withdraw();
-    acted("stays out: an operator removed this node; `cluster join` brings it back", now);
+    acted("does not rejoin: an operator removed this node; run `cluster join` to add it again", now);
     return log_.warning("Discovery by {}: this node {}", settings_.provider, action_);
   }
   if (std::exchange(out_, false)) {
@@ -205,16 +205,16 @@ void Discovery::acted(std::string what, Now now) {
 
 std::string Discovery::standing(const std::string& node, const Candidate& candidate) const {
   if (membership_.is_member(node)) return "member";
-  if (membership_.is_cleaned(node)) return "cleaned away: a member again as soon as it answers";
+  if (membership_.is_cleaned(node)) return "removed by autoclean: rejoins when it is reachable";
   if (node == joining_) return "being joined";
-  if (!candidate.meeting) return "not met yet";
+  if (!candidate.meeting) return "not contacted yet";
   const Meeting& meeting = *candidate.meeting;
-  if (meeting.error) return "cannot be reached: " + std::string(to_string(*meeting.error));
-  if (!meeting.open) return "stays out: an operator removed it";
+  if (meeting.error) return "unreachable: " + std::string(to_string(*meeting.error));
+  if (!meeting.open) return "does not rejoin: an operator removed it";
   if (membership_.removed_from(meeting.cluster))
-    return "of a cluster that an operator removed this node from";
+    return "in a cluster from which an operator removed this node";
   if (!may_join(node, meeting)) return "removed by an operator";
-  return "of another cluster, with " + std::to_string(meeting.members) +
+  return "in another cluster, with " + std::to_string(meeting.members) +
          (meeting.members == 1 ? " member" : " members");
 }
 

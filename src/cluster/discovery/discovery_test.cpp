@@ -79,7 +79,7 @@ TEST_F(DiscoveryTest, WhoIsBestStaysAndLetsTheOthersCome) {
   meet("a@h", 51, 1);
   tick(100);
   EXPECT_EQ(said(), "settled ");
-  EXPECT_EQ(standing("a@h"), "of another cluster, with 1 member");
+  EXPECT_EQ(standing("a@h"), "in another cluster, with 1 member");
 }
 
 TEST_F(DiscoveryTest, DoesNotWaitLongForNodesThatAreDown) {
@@ -90,8 +90,8 @@ TEST_F(DiscoveryTest, DoesNotWaitLongForNodesThatAreDown) {
   EXPECT_EQ(said(), "probe:d@h ");
   tick(3000);
   EXPECT_EQ(said(), "probe:d@h join:a@h ");
-  EXPECT_EQ(standing("d@h"), "not met yet");
-  EXPECT_EQ(standing("c@h").substr(0, 17), "cannot be reached");
+  EXPECT_EQ(standing("d@h"), "not contacted yet");
+  EXPECT_EQ(standing("c@h").substr(0, 17), "unreachable");
 }
 
 TEST_F(DiscoveryTest, ARefusedJoinIsTriedAgainAfterAMoment) {
@@ -123,7 +123,7 @@ TEST_F(DiscoveryTest, AProviderThatIsDownIsAskedAgain) {
 TEST_F(DiscoveryTest, AnErrorForgetsNothing) {
   start_with({"a@h"});
   discovery.answer(fail(Errc::unreachable, "gone"), now);
-  EXPECT_EQ(standing("a@h"), "not met yet");
+  EXPECT_EQ(standing("a@h"), "not contacted yet");
 }
 
 TEST_F(DiscoveryTest, AsksAgainWhenTheAnswerIsOutOfDate) {
@@ -162,7 +162,7 @@ TEST_F(DiscoveryTest, NobodyJoinsWhoWasSentAway) {
   discovery.met("a@h", {.cluster = ClusterId(1), .members = 1, .open = false}, now);
   tick(100);
   EXPECT_EQ(said(), "settled ");
-  EXPECT_EQ(standing("a@h"), "stays out: an operator removed it");
+  EXPECT_EQ(standing("a@h"), "does not rejoin: an operator removed it");
 }
 
 TEST_F(DiscoveryTest, AClusterThatRemovedThisNodeIsNotJoinedFromAnother) {

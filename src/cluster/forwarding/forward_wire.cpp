@@ -54,7 +54,7 @@ Result<ForwardFrame> decode_forward_frame(std::string_view bytes) {
     default:
       return fail(Errc::unsupported, "forwarding frame of unknown kind");
   }
-  if (!r.ok()) return fail(Errc::malformed, "forwarding frame is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "forwarding frame is truncated");
   return frame;
 }
 

@@ -11,7 +11,7 @@ bool Obstacle::may_be_stopped() const {
 }
 
 std::string explain(const Obstacle& obstacle) {
-  return (obstacle.messages_only ? "messages do not pass: " : "") + explain(obstacle.failure);
+  return (obstacle.messages_only ? "message forwarding fails: " : "") + explain(obstacle.failure);
 }
 
 // ---------------------------------------------------------------- links for messages
@@ -96,7 +96,7 @@ void Contact::tick(Now now) {
     auto obstacle = look_at(node, now);
     if (!obstacle) continue;
     if (told_.emplace(node, obstacle->messages_only, obstacle->failure.error).second)
-      world_.log.warning("Member {} is out of reach: {}", node, explain(*obstacle));
+      world_.log.warning("Member {} is unreachable: {}", node, explain(*obstacle));
     names.insert(node);
     found.push_back(*std::move(obstacle));
   }

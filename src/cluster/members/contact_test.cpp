@@ -35,7 +35,7 @@ TEST_F(ContactTest, WhoCannotBeCalledBackDoesNotJoin) {
   world.add("a");
   world.add("b");
   world.forbid("a", "b");
-  EXPECT_EQ(world.join("b", "a"), "'a' refused: it cannot call this node back: timed out (b:1)");
+  EXPECT_EQ(world.join("b", "a"), "'a' refused: it cannot connect back to this node: timed out (b:1)");
   EXPECT_EQ(world["b"].members(), "b");
   EXPECT_EQ(world["a"].members(), "a");
 }
@@ -47,8 +47,9 @@ TEST_F(ContactTest, AJoinTellsOfAMemberThatDoesNotReachTheNode) {
   world["b"].machine->join(OperationId(5), "a", world.now);
   world.settle(std::chrono::seconds(20));
   EXPECT_EQ(world["b"].results[5],
-            "this node is a member now, but messages do not pass both ways: 'c' does not reach this node");
-  EXPECT_EQ(obstacles("c"), "b: messages do not pass: timed out (b:1); ");
+            "this node has joined, but message forwarding does not work in both directions: 'c' cannot reach "
+            "this node");
+  EXPECT_EQ(obstacles("c"), "b: message forwarding fails: timed out (b:1); ");
   EXPECT_EQ(obstacles("a"), "");
 }
 
@@ -59,7 +60,7 @@ TEST_F(ContactTest, DiscoveryJoinsAllTheSame) {
   world["b"].machine->join_found(OperationId(5), "a", world.now);
   world.settle();
   EXPECT_EQ(world["b"].results[5], "ok");
-  EXPECT_EQ(obstacles("a"), "b: messages do not pass: timed out (b:1); ");
+  EXPECT_EQ(obstacles("a"), "b: message forwarding fails: timed out (b:1); ");
 }
 
 TEST_F(ContactTest, WhoHasStoppedIsNoObstacleButWhoIsNotMetIs) {
@@ -72,7 +73,7 @@ TEST_F(ContactTest, WhoHasStoppedIsNoObstacleButWhoIsNotMetIs) {
   world.settle();
   EXPECT_EQ(obstacles("b"), "c: unreachable (refused); ");
   EXPECT_EQ(world.join("b", "c"),
-            "{already_in_cluster,'c'}: it is a member, but is not reached: unreachable (refused)");
+            "{already_in_cluster,'c'}: it is a member, but unreachable: unreachable (refused)");
   world["c"].start();
   world.settle();
   EXPECT_EQ(obstacles("b"), "");

@@ -173,7 +173,7 @@ void Healing::lead(Now now) {
   std::vector<std::string> best = heal.views.front();
   std::erase_if(best, [&](const std::string& node) { return !world_.running(node); });
   heal.coordinator = best.empty() ? world_.settings.self : oldest(best);
-  world_.log.warning("A split of the cluster is healed: {}; {} coordinates", text_of(heal.views),
+  world_.log.warning("Healing a network partition: {}; the coordinator is {}", text_of(heal.views),
                      heal.coordinator);
   world_.broadcast(wire::HealBegin{heal});
   handle(world_.settings.self, wire::HealBegin{heal}, now);
@@ -239,7 +239,8 @@ void Healing::finish(const HealRecord& heal) {
   if (!known) {
     log_.push_back(heal);
     if (log_.size() > log_max) log_.pop_front();
-    world_.log.warning("Split healed in {} ms: {}", heal.healed_at - heal.met_at, text_of(heal.views));
+    world_.log.warning("Network partition healed in {} ms: {}", heal.healed_at - heal.met_at,
+                       text_of(heal.views));
   }
   if (active_ && active_->begun && active_->begun->id <= heal.id) active_.reset();
 }
@@ -304,7 +305,8 @@ void Healing::check_alarm(Now) {
   const auto add = [&alarm](const std::string& text) { alarm += (alarm.empty() ? "" : "; ") + text; };
   const PartitionStatus now = status();
   if (!now.apart.empty()) {
-    add(fmt::format("kept apart because cluster.autoheal is off: {}", fmt::join(now.apart, ", ")));
+    add(fmt::format("awaiting `cluster heal` because cluster.autoheal is off: {}",
+                    fmt::join(now.apart, ", ")));
   }
   if (now.healing) {
     add("healing");
@@ -315,7 +317,7 @@ void Healing::check_alarm(Now) {
   for (const auto& [node, lost] : lost_) {
     if (lost.silent) silent.push_back(node);
   }
-  if (!silent.empty()) add(fmt::format("no word from {}", fmt::join(silent, ", ")));
+  if (!silent.empty()) add(fmt::format("no heartbeat from {}", fmt::join(silent, ", ")));
   if (alarm == alarm_) return;
   alarm_ = alarm;
   world_.ports.partition_alarm(alarm_);

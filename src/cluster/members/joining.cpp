@@ -14,7 +14,8 @@ bool is_local_name(std::string_view node) {
 }
 
 std::string local_name_hint(std::string_view node) {
-  return ". '" + std::string(node) + "' is a name that only its own machine can call: set node.name there";
+  return ". '" + std::string(node) +
+         "' is a loopback name that other hosts cannot reach: set node.name on that node";
 }
 
 }  // namespace
@@ -29,13 +30,13 @@ void Joining::join(OperationId operation, const std::string& node, Proof proof, 
   if (w.membership.is_member(node)) {
     const Trouble* trouble = contact_.trouble_with(node);
     const std::string why =
-        trouble == nullptr ? "" : ": it is a member, but is not reached: " + explain(trouble->failure);
+        trouble == nullptr ? "" : ": it is a member, but unreachable: " + explain(trouble->failure);
     return w.ports.operation_done(operation,
                                   fail(Errc::already_exists, "{already_in_cluster,'" + node + "'}" + why));
   }
   if (join_) {
     return w.ports.operation_done(operation,
-                                  fail(Errc::refused, "another join is under way: " + join_->node));
+                                  fail(Errc::refused, "another join is in progress: " + join_->node));
   }
   join_ =
       Join{.operation = operation, .node = node, .proof = proof, .deadline = now.mono + w.settings.join_wait};
@@ -132,7 +133,7 @@ void Joining::check_join(Now now) {
   if (!join_->accepted) {
     if (late)
       fail_join({Errc::timed_out,
-                 "{node_down,'" + join_->node + "'}: timed out (no answer within cluster.join_wait)"});
+                 "{node_down,'" + join_->node + "'}: timed out (no response within cluster.join_wait)"});
     return;
   }
   // Done when this node has everything that the running members have, and they have everything of ours.
@@ -148,7 +149,8 @@ void Joining::check_join(Now now) {
   if (doubt.empty()) return world_.ports.operation_done(operation, {});
   world_.ports.operation_done(
       operation,
-      fail(Errc::unreachable, "this node is a member now, but messages do not pass both ways" + doubt));
+      fail(Errc::unreachable,
+           "this node has joined, but message forwarding does not work in both directions" + doubt));
 }
 
 std::string Joining::unproven() const {
@@ -157,10 +159,10 @@ std::string Joining::unproven() const {
     const Peer* p = world_.find(node);
     if (p == nullptr || !p->is_up() || contact_.is_proven(node)) continue;
     if (!p->called) {
-      text += ": '" + node + "' is not reached";
+      text += ": '" + node + "' is unreachable";
       if (p->forward_trouble) text += ": " + explain(p->forward_trouble->failure);
     }
-    if (!p->calls_here) text += ": '" + node + "' does not reach this node";
+    if (!p->calls_here) text += ": '" + node + "' cannot reach this node";
   }
   if (!text.empty() && is_local_name(world_.settings.self)) text += local_name_hint(world_.settings.self);
   return text;
@@ -177,9 +179,9 @@ void Joining::called_back(const std::string& node, const std::optional<LinkFailu
   const Peer& p = world_.peer(node);
   if (asked_by_.erase(node) == 0 || !p.is_linked() || p.hanging_up) return;
   if (!failure) return accept(node, now);
-  std::string reason = "it cannot call this node back: " + explain(*failure);
+  std::string reason = "it cannot connect back to this node: " + explain(*failure);
   if (is_local_name(node)) reason += local_name_hint(node);
-  world_.log.warning("Node {} may not join: {}", node, reason);
+  world_.log.warning("Refused to let node {} join: {}", node, reason);
   world_.send(node, wire::JoinRefuse{reason});
 }
 
@@ -189,7 +191,7 @@ void Joining::accept(const std::string& node, Now now) {
   if (undecided()) return w.send(node, wire::JoinRefuse{"it is joining " + join_->node + " itself"});
   // A member of another cluster has left this one, whether we have heard of it or not.
   if (!w.membership.is_member(node) || w.peer(node).cluster != w.membership.id()) {
-    w.log.info("Node {} joins the cluster", node);
+    w.log.info("Node {} is joining the cluster", node);
     w.membership.join(node, w.stamp(now));
     w.membership.set_stays_out(false);  // somebody was asked to join it
     members_.changed(node, now);
@@ -226,7 +228,7 @@ void Joining::force_leave(OperationId operation, const std::string& node, Now no
   World& w = world_;
   if (node == w.settings.self) {
     return w.ports.operation_done(
-        operation, fail(Errc::invalid_argument, "a node leaves by `cluster leave`, not by force"));
+        operation, fail(Errc::invalid_argument, "a node cannot force-leave itself: use `cluster leave`"));
   }
   if (!w.membership.is_member(node) && !w.membership.is_cleaned(node)) {
     return w.ports.operation_done(operation, fail(Errc::not_found, "node_not_in_cluster"));

@@ -13,7 +13,7 @@ void Members::handle(const std::string& node, const wire::View& frame, Now now) 
   if (frame.cluster != w.membership.id()) return;  // the news was that we are no member any more
   Peer& p = w.peer(node);
   if (w.membership.is_cleaned(node) && p.is_linked()) {
-    w.log.warning("Node {} is back after it was cleaned away: it is a member again", node);
+    w.log.warning("Node {} has rejoined after being removed by autoclean", node);
     w.membership.revive(node, w.stamp(now));
     changed({}, now);
   }
@@ -30,7 +30,7 @@ void Members::handle(const std::string& node, const wire::Left& frame, Now now) 
   const auto record = w.membership.records().find(node);
   if (frame.cluster != w.membership.id() || record == w.membership.records().end()) return;
   if (record->second.standing == MemberStatus::removed || record->second.term > frame.term) return;
-  w.log.warning("Node {} left the cluster while this node was away", node);
+  w.log.warning("Node {} left the cluster while this node was unreachable", node);
   w.membership.remove(node, w.stamp(now));
   changed(node, now);
 }
@@ -44,7 +44,7 @@ void Members::claimed_by_other(const std::string& node, const wire::Hello& hello
     return w.send(node, wire::Left{hello.cluster, gone_since ? left->when : w.stamp(now), term});
   }
   // It remembers us, we do not remember it: our memory was lost. Its word is the better one.
-  w.log.warning("Node {} knows this node as a member of its cluster; taking its word", node);
+  w.log.warning("Node {} lists this node as a member of its cluster; accepting the membership", node);
   w.membership.adopt(hello.cluster, hello.records);
   links_.say_hello_to_all();
   changed(node, now);
@@ -56,7 +56,7 @@ bool Members::stand_up_for_self(Now now) {
   const MemberRecord record = w.membership.records().at(w.settings.self);
   if (record.is_member()) return true;
   if (record.standing == MemberStatus::cleaned) {
-    w.log.warning("This node was cleaned away by {} while it was out of reach; it is back as a member",
+    w.log.warning("This node was removed by autoclean on {} while it was unreachable; it has rejoined",
                   record.stamp.writer);
     w.membership.revive(w.settings.self, w.stamp(now));
     return true;
@@ -67,7 +67,7 @@ bool Members::stand_up_for_self(Now now) {
       record.stamp.writer != w.settings.self && writer != w.membership.records().end() &&
       writer->second.standing == MemberStatus::removed && writer->second.stamp < record.stamp;
   if (!void_removal) return false;
-  w.log.warning("{} removed this node after it had been removed itself: that does not count",
+  w.log.warning("Ignoring the removal of this node by {}, which had already been removed itself",
                 record.stamp.writer);
   w.membership.join(w.settings.self, w.stamp(now));
   return true;
@@ -90,7 +90,7 @@ void Members::changed(const std::string& learned_from, Now now) {
     // cluster by itself.
     const bool replaces = w.settings.finds_others && !w.serving;
     w.log.warning("This node was removed from its cluster by {}; it {}", removed.writer,
-                  replaces ? "looks for one anew" : "goes on alone");
+                  replaces ? "restarts discovery" : "continues standalone");
     return become_alone(removed, replaces ? Parting::moves : Parting::removed, now);
   }
   stand_up_for_others(now);
@@ -143,8 +143,8 @@ void Members::clean(Now now) {
     const bool due = p.away_since && *p.away_since + w.settings.autoclean <= now.mono;
     if (!due || seen_by_somebody(node)) continue;
     w.log.warning(
-        "Node {} is cleaned away: it has been out of reach for {} s (cluster.autoclean). It is a member "
-        "again when it comes back",
+        "Removed node {} after it was unreachable for {} s (cluster.autoclean). It rejoins automatically "
+        "when it returns",
         node, std::chrono::duration_cast<std::chrono::seconds>(w.settings.autoclean).count());
     w.membership.clean(node, w.stamp(now));
     any = true;

@@ -16,7 +16,7 @@ std::string_view name_of(MemberStatus standing) {
     case MemberStatus::member:
       return "a member";
     case MemberStatus::cleaned:
-      return "cleaned away";
+      return "removed by autoclean";
   }
   return "unknown";
 }
@@ -106,13 +106,13 @@ class Comparison {
       const std::string_view known = cluster::name_of(static_cast<SharedTable>(table));
       const std::string name = known.empty() ? fmt::format("shared table {}", table) : std::string(known);
       if (!stood_still(first, table) || !stood_still(node, table)) {
-        report_.busy.push_back(
-            fmt::format("{}: {} rows at {}, {} at {}, and changing", name, a.rows, first, b.rows, node));
+        report_.busy.push_back(fmt::format("{}: {} rows at {}, {} at {}, and still changing", name, a.rows,
+                                           first, b.rows, node));
         continue;
       }
       shared_differ_ = true;
       differ("{}: {} rows at {}, {} at {}{}", name, a.rows, first, b.rows, node,
-             a.rows == b.rows ? ", but not the same" : "");
+             a.rows == b.rows ? ", with different contents" : "");
     }
   }
 
@@ -126,11 +126,12 @@ class Comparison {
     const wire::OwnerState& truth = origin->second.owners.at(owner);
     if (state.incarnation != truth.incarnation || state.seq != truth.seq) {
       if (gets_on(node, owner, state)) {
-        return report_.busy.push_back(
-            fmt::format("{} has the rows of {} up to change {}, it is at {}, and both go on", node, owner,
-                        state.seq, truth.seq));
+        return report_.busy.push_back(fmt::format(
+            "{} has replicated the rows of {} up to change {} of {}, and both are still advancing", node,
+            owner, state.seq, truth.seq));
       }
-      return differ("{} has the rows of {} up to change {}, it is at {}", node, owner, state.seq, truth.seq);
+      return differ("{} has replicated the rows of {} up to change {} of {}", node, owner, state.seq,
+                    truth.seq);
     }
     bool damage = false;
     for (const auto table : {LogEntry::Table::routes, LogEntry::Table::clients, LogEntry::Table::groups}) {
@@ -139,7 +140,7 @@ class Comparison {
       if (ours == theirs) continue;
       damage = true;
       differ("{} of {}: {} has {}, {} has {}{}", cluster::name_of(table), owner, node, ours.rows, owner,
-             theirs.rows, ours.rows == theirs.rows ? ", but not the same" : "");
+             theirs.rows, ours.rows == theirs.rows ? ", with different contents" : "");
     }
     if (damage) damaged_.emplace_back(node, owner);
   }
@@ -227,10 +228,11 @@ void Verification::compare(Running& running, Now now) {
 
 void Verification::handle(const std::string& node, const wire::Resync& frame) {
   if (frame.owner.empty()) {
-    world_.log.error("{} found that shared tables differ: comparing them with all nodes", node);
+    world_.log.error("{} found that shared tables differ: resynchronizing them with all nodes", node);
     return world_.shared_sync.compare_anew();
   }
-  world_.log.error("{} found that the rows of {} differ here: fetching all of them", node, frame.owner);
+  world_.log.error("{} found that this node's replica of the rows of {} differs: fetching a snapshot", node,
+                   frame.owner);
   world_.replicator.fetch_anew(frame.owner);
 }
 

@@ -273,8 +273,8 @@ void Replicator::handle(const std::string& node, const wire::Digest& frame) {
     const wire::TableSum theirs = wire::sum_of(frame.sums, id);
     if (ours == theirs) continue;
     logger_.error(
-        "Replica of {} differs from its origin at {}: {} rows of table {} here, {} there; asking for all of "
-        "them",
+        "Replica of {} differs from its origin at {}: {} rows of table {} here, {} there; requesting a "
+        "snapshot",
         node, in.applied, ours.rows, static_cast<int>(id), theirs.rows);
     return request_sync(node, *peer, 0);
   }

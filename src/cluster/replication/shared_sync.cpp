@@ -193,8 +193,8 @@ void SharedSync::forget_until(std::uint64_t time) {
   if (time <= forgotten_until_) return;
   if (forgotten_until_ == 0)
     log_.warning(
-        "More was deleted than this node remembers for members that are away: rows from before the oldest "
-        "deletion that it knows count as deleted when somebody brings them");
+        "Too many deletions to keep tombstones for unreachable members: rows older than the oldest tombstone "
+        "are treated as deleted when such a member returns");
   forgotten_until_ = time;
 }
 
@@ -295,8 +295,7 @@ void SharedSync::handle(const std::string& node, const wire::SharedPart& frame, 
   pull_deadline_ = now.mono + pull_wait;
   if (!frame.last) return;
   if (const std::uint64_t refused = std::exchange(peer.refused, 0); refused != 0)
-    log_.warning("{} rows that {} still had were deleted while it was away: they stay deleted", refused,
-                 node);
+    log_.warning("Discarded {} rows from {} that were deleted while it was unreachable", refused, node);
   pulling_from_.clear();
   if (!peer.late_parts) agree(peer, pulling_);
   pull_next(now);

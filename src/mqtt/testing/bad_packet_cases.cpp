@@ -14,10 +14,10 @@ constexpr Version v311 = Version::v3_1_1;
 constexpr Version v5 = Version::v5;
 
 constexpr std::string_view cut = "packet ends inside a field";
-constexpr std::string_view left_over = "bytes behind the last field";
+constexpr std::string_view left_over = "unexpected bytes after the last field";
 constexpr std::string_view header_flags = "reserved flags in the fixed header";
-constexpr std::string_view control = "control character in a client id, user name, topic or filter";
-constexpr std::string_view needless = "remaining length with needless bytes";
+constexpr std::string_view control = "control character in a client id, username, topic or filter";
+constexpr std::string_view needless = "remaining length is not minimally encoded";
 constexpr std::string_view direction = "packet in the wrong direction";
 constexpr std::string_view id_0 = "packet id 0";
 constexpr std::string_view not_here = "property not allowed in this packet";
@@ -58,11 +58,14 @@ constexpr std::array cases = {
     BadCase{"connect of another protocol", server, v311, "10 0c 0004 'HTTP' 04 02 000a 0000", protocol_error,
             "protocol name is neither MQTT nor MQIsdp"},
     BadCase{"connect level 6", server, v311, "10 0d 0004 'MQTT' 06 02 000a 00 0000",
-            unsupported_protocol_version, "protocol level is not 3, 4 or 5 of the protocol's name"},
+            unsupported_protocol_version,
+            "protocol level is not 3, 4 or 5, or does not match the protocol name"},
     BadCase{"connect level 3 under the new name", server, v311, "10 0c 0004 'MQTT' 03 02 000a 0000",
-            unsupported_protocol_version, "protocol level is not 3, 4 or 5 of the protocol's name"},
+            unsupported_protocol_version,
+            "protocol level is not 3, 4 or 5, or does not match the protocol name"},
     BadCase{"connect level 4 under the old name", server, v311, "10 0e 0006 'MQIsdp' 04 02 000a 0000",
-            unsupported_protocol_version, "protocol level is not 3, 4 or 5 of the protocol's name"},
+            unsupported_protocol_version,
+            "protocol level is not 3, 4 or 5, or does not match the protocol name"},
     BadCase{"connect with nothing", server, v311, "10 00", malformed_packet, cut},
     BadCase{"connect without client id", server, v311, "10 0a 0004 'MQTT' 04 02 000a", malformed_packet, cut},
     BadCase{"connect with reserved flag", server, v311, "10 0c 0004 'MQTT' 04 03 000a 0000", malformed_packet,
@@ -74,9 +77,9 @@ constexpr std::array cases = {
     BadCase{"connect with will retain but no will", server, v5, "10 0d 0004 'MQTT' 05 22 000a 00 0000",
             malformed_packet, "will QoS or retain without a will"},
     BadCase{"connect with password but no user name", server, v311,
-            "10 0f 0004 'MQTT' 04 42 000a 0000 0001 'p'", malformed_packet, "password without user name"},
+            "10 0f 0004 'MQTT' 04 42 000a 0000 0001 'p'", malformed_packet, "password without username"},
     BadCase{"connect 3.1 with password but no user name", server, v31,
-            "10 11 0006 'MQIsdp' 03 42 000a 0000 0001 'p'", malformed_packet, "password without user name"},
+            "10 11 0006 'MQIsdp' 03 42 000a 0000 0001 'p'", malformed_packet, "password without username"},
     BadCase{"connect 3.1.1 announces a user name that is missing", server, v311,
             "10 0c 0004 'MQTT' 04 82 000a 0000", malformed_packet, cut},
     BadCase{"connect with more behind", server, v311, "10 0d 0004 'MQTT' 04 02 000a 0000 00",
@@ -84,7 +87,7 @@ constexpr std::array cases = {
     BadCase{"connect with a client id that is not UTF-8", server, v311,
             "10 0d 0004 'MQTT' 04 02 000a 0001 ff", malformed_packet, "client id is not UTF-8"},
     BadCase{"connect with a user name that is not UTF-8", server, v311,
-            "10 10 0004 'MQTT' 04 82 000a 0000 0002 'a' 00", malformed_packet, "user name is not UTF-8"},
+            "10 10 0004 'MQTT' 04 82 000a 0000 0002 'a' 00", malformed_packet, "username is not UTF-8"},
     BadCase{"connect with a will topic that is not UTF-8", server, v311,
             "10 12 0004 'MQTT' 04 06 000a 0000 0002 c080 0000", malformed_packet, "will topic is not UTF-8"},
     BadCase{"connect with a control character in the client id", server, v311,
@@ -112,7 +115,7 @@ constexpr std::array cases = {
     BadCase{"connect 5 with a topic alias", server, v5, "10 10 0004 'MQTT' 05 02 000a 03 230001 0000",
             malformed_packet, not_here},
     BadCase{"connect 5 with an unknown property", server, v5, "10 0f 0004 'MQTT' 05 02 000a 02 7e00 0000",
-            malformed_packet, "property unknown or cut short"},
+            malformed_packet, "property unknown or truncated"},
     BadCase{"connect 5 with authentication data alone", server, v5,
             "10 11 0004 'MQTT' 05 02 000a 04 160001 'd' 0000", protocol_error,
             "authentication data without a method"},
@@ -178,11 +181,11 @@ constexpr std::array cases = {
     BadCase{"publish 5 with subscription identifier 0", client, v5, "30 06 0001 't' 02 0b00", protocol_error,
             "property may not be 0"},
     BadCase{"publish 5 with a subscription identifier of five bytes", client, v5,
-            "30 0a 0001 't' 06 0b8080808001", malformed_packet, "property unknown or cut short"},
+            "30 0a 0001 't' 06 0b8080808001", malformed_packet, "property unknown or truncated"},
     BadCase{"publish 5 with a property length that is not the shortest", server, v5, "30 05 0001 't' 8000",
             malformed_packet, "property length does not fit the packet"},
     BadCase{"publish 5 with a user property cut short", server, v5, "30 09 0001 't' 05 26 0001 'k' 00",
-            malformed_packet, "property unknown or cut short"},
+            malformed_packet, "property unknown or truncated"},
     BadCase{"publish 5 with a user property that is not UTF-8", server, v5,
             "30 0b 0001 't' 07 26 0001 c3 0001 'v'", malformed_packet, "property is not UTF-8"},
     BadCase{"publish 5 with a reason string", server, v5, "30 07 0001 't' 03 1f0000", malformed_packet,

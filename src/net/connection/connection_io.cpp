@@ -25,7 +25,7 @@ void ConnectionTable::watch(Connection& c) {
   if (c.deferred != may_defer(c) && watcher_of(c).watch(c.socket.get(), c.id.value, c.watched, {}))
     c.deferred = !c.deferred;
   if (watcher_of(c).watch(c.socket.get(), c.id.value, c.watched, {c.reading, c.writing})) return;
-  log_.error("A connection is closed: the event loop does not take it: {} (fs.epoll.max_user_watches)",
+  log_.error("Closed a connection that could not be added to the event loop: {} (fs.epoll.max_user_watches)",
              std::generic_category().message(errno));
   // In the other states it ends anyway, by its deadline at the latest.
   if (c.state != State::open && c.state != State::opening) return;

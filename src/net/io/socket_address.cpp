@@ -75,7 +75,7 @@ Result<SocketAddress> unix_address(const std::string& path) {
   auto& local = reinterpret_cast<sockaddr_un&>(result.storage);
   // A NUL ends it.
   if (path.size() >= sizeof local.sun_path) {
-    return fail(Errc::invalid_argument, fmt::format("{}: the path of a socket has at most {} bytes", path,
+    return fail(Errc::invalid_argument, fmt::format("{}: a socket path must be at most {} bytes long", path,
                                                     sizeof local.sun_path - 1));
   }
   local.sun_family = AF_UNIX;
@@ -92,7 +92,8 @@ Result<SocketAddress> resolve_address(const std::string& host, std::uint16_t por
   addrinfo* found = nullptr;
   const int error = getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found);
   if (error != 0) {
-    return fail(Errc::invalid_argument, fmt::format("{} is no address: {}", host, gai_strerror(error)));
+    return fail(Errc::invalid_argument,
+                fmt::format("{} is not a valid address: {}", host, gai_strerror(error)));
   }
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
   SocketAddress result;

@@ -110,7 +110,7 @@ void Acceptor::admit(UniqueFd fd, std::string peername) {
     ledger.connections.fetch_sub(1, std::memory_order_relaxed);
     ledger.refused.fetch_add(1, std::memory_order_relaxed);
     shared_->log.about({{}, peername, {}}, LogLevel::warning,
-                       "Listener {}: {} refused: max_connections = {} are connected", options.name, peername,
+                       "Listener {}: {} refused: max_connections = {} is reached", options.name, peername,
                        connections_max);
     return;
   }
@@ -129,9 +129,8 @@ bool Acceptor::has_descriptor(Now now) {
   scarce_ = !next || next.get() >= descriptors_max;
   if (scarce_ && may_log(now)) {
     shared_->log.error(
-        "Listener {}: no client can be accepted now: {} descriptors are in use, the others are kept for "
-        "operators "
-        "and other nodes; raise the limit of open files (ulimit -n)",
+        "Listener {}: cannot accept clients: {} file descriptors are in use and the rest are reserved for "
+        "administration and other nodes; raise the limit of open files (ulimit -n)",
         shared_->options.name, descriptors_max);
   }
   return !scarce_;
@@ -141,7 +140,7 @@ void Acceptor::report_failure(int error, Now now) {
   if (!may_log(now)) return;
   const char* advice =
       error == EMFILE || error == ENFILE ? "; raise the limit of open files (ulimit -n)" : "";
-  shared_->log.error("Listener {}: no connection can be accepted now: {}{}", shared_->options.name,
+  shared_->log.error("Listener {}: cannot accept connections: {}{}", shared_->options.name,
                      std::generic_category().message(error), advice);
 }
 

@@ -24,10 +24,11 @@ Error bind_error(const std::string& where, int error) {
   switch (error) {
     case EADDRINUSE:
       return {Errc::already_exists,
-              fmt::format("{}: the address is in use: another program or node listens there", where)};
+              fmt::format("{}: the address is in use by another program or node", where)};
     case EACCES:
-      return {Errc::refused,
-              fmt::format("{}: permission denied: ports below 1024 are for privileged users", where)};
+      return {
+          Errc::refused,
+          fmt::format("{}: permission denied: ports below 1024 require root or CAP_NET_BIND_SERVICE", where)};
     case EADDRNOTAVAIL:
       return {Errc::invalid_argument, fmt::format("{}: this machine has no such address", where)};
     default:
@@ -97,7 +98,7 @@ Result<void> remove_stale(const std::string& path, const SocketAddress& address)
   struct stat found {};
   if (::lstat(path.c_str(), &found) != 0) return {};
   if (!S_ISSOCK(found.st_mode))
-    return tl::unexpected(unix_error(path, "a file that is no socket stands there"));
+    return tl::unexpected(unix_error(path, "the path exists and is not a socket"));
   const UniqueFd probe = unix_socket();
   if (::connect(probe.get(), plain(address), address.size) == 0 || errno != ECONNREFUSED)
     return tl::unexpected(bind_error(path, EADDRINUSE));

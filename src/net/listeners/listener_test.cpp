@@ -39,7 +39,7 @@ TEST(Listener, RefusesAPortWhereAnotherNodeListensAlthoughItSharesItAmongItsWork
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Errc::already_exists);
   EXPECT_EQ(second.error().message, "127.0.0.1:" + std::to_string(node.port()) +
-                                        ": the address is in use: another program or node listens there");
+                                        ": the address is in use by another program or node");
 }
 
 TEST(Listener, SaysWhatIsWrongWithAnAddress) {
@@ -112,10 +112,10 @@ TEST(UnixListener, ReplacesAStaleSocketAndNothingElse) {
   const UniqueFd file(::open(path.c_str(), O_CREAT | O_WRONLY, 0600));
   const auto refused = Listener::start(unix_listener(path), node.workers(), Logger());
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().message, path + ": a file that is no socket stands there");
+  EXPECT_EQ(refused.error().message, path + ": the path exists and is not a socket");
   ::unlink(path.c_str());
   EXPECT_EQ(Listener::start(unix_listener(std::string(108, 'x')), node.workers(), Logger()).error().message,
-            std::string(108, 'x') + ": the path of a socket has at most 107 bytes");
+            std::string(108, 'x') + ": a socket path must be at most 107 bytes long");
 }
 
 TEST(Listener, SaysGoodbyeToItsOwnClientsOnly) {

@@ -57,7 +57,7 @@ WorkerThread::~WorkerThread() {
 
 Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
   if (const int error = loop_->poller().error(); error != 0) {
-    return fail(Errc::io, fmt::format("worker {} has no event loop: {}", index().value,
+    return fail(Errc::io, fmt::format("cannot create the event loop of worker {}: {}", index().value,
                                       std::generic_category().message(error)));
   }
   std::vector<WorkerLoop*> loops;
@@ -73,12 +73,13 @@ Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
       loop_->clean_up();
     });
   } catch (const std::system_error& error) {
-    return fail(Errc::io, fmt::format("worker {} has no thread: {}", index().value, error.what()));
+    return fail(Errc::io,
+                fmt::format("cannot start the thread of worker {}: {}", index().value, error.what()));
   }
   pthread_setname_np(thread_.native_handle(), fmt::format("worker-{}", index().value).c_str());
   if (cpu_) {
     if (const auto pinned = pin(thread_, *cpu_); !pinned) {
-      log_.warning("Worker {} runs on any core: {}", index().value, pinned.error().message);
+      log_.warning("Cannot pin worker {} to a core: {}", index().value, pinned.error().message);
     }
   }
   return {};

@@ -135,7 +135,7 @@ void WsStage::inflate(StageIo& io) {
   const bool rest = !packed.empty() || (c.inflator.full() && !c.message_ended);
   c.packed = std::string(packed);
   if (good && !rest && c.message_ended) good = c.inflator.finish(io.up, StageIo::up_bytes_max);
-  if (!good) return fail(WsCode::invalid_payload, "message that is not compressed as agreed", io.down);
+  if (!good) return fail(WsCode::invalid_payload, "invalid compressed message", io.down);
   c.plain += io.up.size() - before;
   if (options_->max_frame_size != 0 && c.plain > options_->max_frame_size)
     fail(WsCode::too_big, "message longer than max_frame_size", io.down);

@@ -135,7 +135,7 @@ TEST(WsStage, RefusesWhatIsNoRequestAtOnceAndOneThatIsTooLong) {
   Bench mqtt;
   EXPECT_EQ(mqtt.feed(connect_packet("a")), StageStatus::failed);
   EXPECT_TRUE(mqtt.down.starts_with("HTTP/1.1 400 "));
-  EXPECT_EQ(mqtt.stage.error(), "WebSocket: 400: this is no HTTP request");
+  EXPECT_EQ(mqtt.stage.error(), "WebSocket: 400: malformed HTTP request");
   for (const std::size_t piece : {std::size_t{1000}, std::size_t{100000}}) {
     Bench endless;
     EXPECT_EQ(endless.feed("GET /mqtt HTTP/1.1\r\nX: " + std::string(20000, 'x'), piece),

@@ -28,7 +28,7 @@ std::string certificate_trouble(long verified, const std::string& host) {
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE:
-      return "its certificate is of an unknown CA";
+      return "its certificate is signed by an unknown CA";
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return "its certificate has expired";
     case X509_V_ERR_CERT_NOT_YET_VALID:
@@ -37,9 +37,9 @@ std::string certificate_trouble(long verified, const std::string& host) {
       return "its certificate is revoked";
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return fmt::format("its certificate is not for the host '{}'", host);
+      return fmt::format("its certificate is not valid for the host '{}'", host);
     default:
-      return fmt::format("its certificate is refused: {}", X509_verify_cert_error_string(verified));
+      return fmt::format("its certificate was rejected: {}", X509_verify_cert_error_string(verified));
   }
 }
 
@@ -47,29 +47,29 @@ std::string certificate_trouble(long verified, const std::string& host) {
 const char* plain_words(int reason) {
   switch (reason) {
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
-      return "it has no certificate";
+      return "it presented no certificate";
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
-      return "it refuses this node's certificate: unknown CA";
+      return "it rejected this node's certificate: unknown CA";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-      return "it refuses this node's certificate: expired";
+      return "it rejected this node's certificate: expired";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
-      return "it refuses this node's certificate: revoked";
+      return "it rejected this node's certificate: revoked";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
-      return "it refuses this node's certificate";
+      return "it rejected this node's certificate";
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
-      return "it wants a certificate, this node has none: set certfile for client";
+      return "it requires a client certificate and this node has none: set certfile for client";
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
-      return "it refuses the handshake: no common cipher, or it wants a certificate";
+      return "it rejected the handshake: no common cipher, or it requires a client certificate";
     case SSL_R_NO_SHARED_CIPHER:
       return "no common cipher";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_TLSV1_ALERT_PROTOCOL_VERSION:
-      return "no common version of TLS";
+      return "no common TLS version";
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_HTTP_REQUEST:
-      return "it speaks no TLS";
+      return "it does not use TLS";
     default:
       return nullptr;
   }
@@ -120,7 +120,7 @@ class Channel final : public erldist::SecureChannel {
 
   std::string error() const override {
     if (speaks_plain_)
-      return "it speaks no TLS, this node does: is cluster.proto_dist the same on both sides?";
+      return "it does not use TLS and this node does: cluster.proto_dist must be the same on both sides";
     const TlsStage::Failure& failure = stage_.failure();
     if (failure.reason == SSL_R_CERTIFICATE_VERIFY_FAILED)
       return certificate_trouble(failure.verified, host_);
@@ -162,7 +162,8 @@ Result<void> DistTls::reload(Warnings& warnings) {
   }
   if (!options->client.verify_peer) {
     warnings.push_back(options->client.setting +
-                       ": other nodes are not verified, only the cookie protects: set cacertfile");
+                       ": the certificates of other nodes are not verified, so only the cookie authenticates "
+                       "them: set cacertfile");
   }
   fresh->options = std::move(*options);
   const std::lock_guard lock(mutex_);

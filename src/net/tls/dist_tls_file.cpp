@@ -103,7 +103,7 @@ class RoleReader {
   Result<void> read_one(const Option& option) {
     if (std::string* path = text_field(option.name)) {
       const auto text = erldist::text_of(option.value);
-      if (!text) return wrong("a text in quotes", option);
+      if (!text) return wrong("a quoted string", option);
       *path = *text;
       return {};
     }
@@ -174,7 +174,7 @@ class RoleReader {
   }
   Result<void> set_ciphers(const Option& option) {
     const auto words = words_of(option.value);
-    if (!words) return wrong("a list of names as OpenSSL's, in quotes", option);
+    if (!words) return wrong("a list of quoted OpenSSL cipher names", option);
     to_.ciphers = *words;
     return {};
   }
@@ -207,7 +207,7 @@ class RoleReader {
     if (crl_check_ && to_.crlfile.empty()) {
       return fail(
           Errc::invalid_argument,
-          fmt::format("{}.crl_check: needs {{crlfile, \"...\"}}, a file of revocation lists", where_));
+          fmt::format("{}.crl_check: requires {{crlfile, \"...\"}}, a file of revocation lists", where_));
     }
     return {};
   }

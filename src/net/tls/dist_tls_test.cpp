@@ -84,7 +84,7 @@ TEST(DistTlsFile, NamesMistakes) {
   EXPECT_EQ(mistake("[{servr,[]}]."), file + "expected [{server, [...]}, {client, [...]}]. but found servr");
   EXPECT_EQ(mistake(""), file + "expected [{server, [...]}, {client, [...]}]. but found nothing");
   EXPECT_EQ(mistake("[{server,[{certfile,4}]}]."),
-            file + "server.certfile: expected a text in quotes but found 4");
+            file + "server.certfile: expected a quoted string but found 4");
   EXPECT_EQ(mistake("[{server,[{depth,-1}]}]."), file + "server.depth: expected 0 to 255 but found -1");
   EXPECT_EQ(mistake("[{server,[{verify,yes}]}]."),
             file + "server.verify: expected verify_peer or verify_none but found yes");
@@ -92,7 +92,7 @@ TEST(DistTlsFile, NamesMistakes) {
             file + "server.fail_if_no_peer_cert: expected true or false but found 1");
   EXPECT_EQ(mistake("[{server,[{verify_fun,x}]}]."), file + "server.verify_fun: not supported, remove it");
   EXPECT_EQ(mistake("[{server,[{crl_check,true}]}]."),
-            file + "server.crl_check: needs {crlfile, \"...\"}, a file of revocation lists");
+            file + "server.crl_check: requires {crlfile, \"...\"}, a file of revocation lists");
   EXPECT_EQ(mistake("[{server,[depth]}]."), file + "server: expected {name, value} but found depth");
 }
 
@@ -168,30 +168,32 @@ TEST_F(DistTlsTest, CarriesBytesBothWays) {
 TEST_F(DistTlsTest, EveryFailureReadsDifferently) {
   const auto a = node(good(), ca_.cacert());
   const auto b = node(good(), ca_.cacert());
-  EXPECT_EQ(Pair(*a, *b, "b.example.org").errors(),
-            "its certificate is not for the host 'b.example.org' | it refuses this node's certificate");
+  EXPECT_EQ(
+      Pair(*a, *b, "b.example.org").errors(),
+      "its certificate is not valid for the host 'b.example.org' | it rejected this node's certificate");
   EXPECT_EQ(Pair(*a, *b, "10.0.0.1").errors(),
-            "its certificate is not for the host '10.0.0.1' | it refuses this node's certificate");
+            "its certificate is not valid for the host '10.0.0.1' | it rejected this node's certificate");
   const auto foreign = node(other_.issue({.cn = "f", .dns = {"a.example.org"}}), ca_.cacert());
   EXPECT_EQ(Pair(*a, *foreign, "a.example.org").errors(),
-            "its certificate is of an unknown CA | it refuses this node's certificate: unknown CA");
+            "its certificate is signed by an unknown CA | it rejected this node's certificate: unknown CA");
   EXPECT_EQ(Pair(*foreign, *a, "a.example.org").errors(),
-            "it refuses this node's certificate: unknown CA | its certificate is of an unknown CA");
+            "it rejected this node's certificate: unknown CA | its certificate is signed by an unknown CA");
   const auto old =
       node(ca_.issue({.cn = "old", .dns = {"a.example.org"}, .valid_until_s = -60}), ca_.cacert());
   EXPECT_EQ(Pair(*a, *old, "a.example.org").errors(),
-            "its certificate has expired | it refuses this node's certificate: expired");
+            "its certificate has expired | it rejected this node's certificate: expired");
   const auto files = good();
   const auto bare = DistTls::open(ca_.write("bare.conf", "[{server,[{certfile,\"" + files.cert +
                                                              "\"},{keyfile,\"" + files.key + "\"}]}]."),
                                   warnings_);
   ASSERT_TRUE(bare.has_value()) << bare.error().message;
   EXPECT_EQ(Pair(**bare, *a, "a.example.org").errors(),
-            "it wants a certificate, this node has none: set certfile for client | it has no certificate");
+            "it requires a client certificate and this node has none: set certfile for client | it presented "
+            "no certificate");
   const auto new_only = node(good(), ca_.cacert(), ",{versions,['tlsv1.3']}");
   const auto old_only = node(good(), ca_.cacert(), ",{versions,['tlsv1.2']}");
   EXPECT_EQ(Pair(*new_only, *old_only, "a.example.org").errors(),
-            "no common version of TLS | no common version of TLS");
+            "no common TLS version | no common TLS version");
 }
 
 TEST_F(DistTlsTest, WhoSpeaksPlainTextIsTold) {
@@ -201,7 +203,7 @@ TEST_F(DistTlsTest, WhoSpeaksPlainTextIsTold) {
   std::string wire;
   EXPECT_EQ(server->receive(std::string("\0\x15N", 3), plain, wire), Status::failed);
   EXPECT_EQ(server->error(),
-            "it speaks no TLS, this node does: is cluster.proto_dist the same on both sides?");
+            "it does not use TLS and this node does: cluster.proto_dist must be the same on both sides");
   EXPECT_EQ(wire.substr(0, 2), "\x15\x03") << "an alert";
 }
 
@@ -211,7 +213,7 @@ TEST_F(DistTlsTest, WarnsWhereNobodyIsVerified) {
       "bare.conf", "[{server,[{certfile,\"" + files.cert + "\"},{keyfile,\"" + files.key + "\"}]}].");
   ASSERT_TRUE(DistTls::open(path, warnings_).has_value());
   ASSERT_EQ(warnings_.size(), 1u);
-  EXPECT_NE(warnings_[0].find("client: other nodes are not verified"), std::string::npos);
+  EXPECT_NE(warnings_[0].find("client: the certificates of other nodes are not verified"), std::string::npos);
 }
 
 TEST_F(DistTlsTest, ReadsItsFilesAgain) {

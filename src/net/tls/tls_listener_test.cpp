@@ -105,7 +105,8 @@ TEST_F(TlsListenerTest, OldVersionsAreRefusedUnlessNamed) {
   EXPECT_FALSE(TlsClient(port, {.version = TLS1_2_VERSION}).handshake()) << "it was left out";
   options_.tls_versions = "tlsv1.2,sslv3";
   EXPECT_EQ(refusal(),
-            "listener.ssl.external.tls_versions: sslv3 is none of tlsv1.3, tlsv1.2, tlsv1.1, tlsv1");
+            "listener.ssl.external.tls_versions: unknown TLS version sslv3; expected tlsv1.3, tlsv1.2, "
+            "tlsv1.1 or tlsv1");
 }
 
 TEST_F(TlsListenerTest, CarriesLargeAndManyMessagesToManyWorkers) {
@@ -261,9 +262,9 @@ TEST_F(TlsListenerTest, AnOcspResponseIsStapledWhileItCounts) {
   EXPECT_TRUE(stapled(3600));
   EXPECT_FALSE(stapled(-3600)) << "clients would refuse it";
   options_.certificate.ocspfile = ca_.write("ocsp.der", "what the authority has said");
-  EXPECT_EQ(refusal(), "listener.ssl.external.ocspfile: ocsp.der: is no OCSP response in DER");
+  EXPECT_EQ(refusal(), "listener.ssl.external.ocspfile: ocsp.der: is not a DER-encoded OCSP response");
   options_.certificate.ocspfile = ca_.ocsp_response(ca_.issue({.cn = "other"}).cert);
-  EXPECT_EQ(refusal(), "listener.ssl.external.ocspfile: ocsp.der: says nothing of this certificate");
+  EXPECT_EQ(refusal(), "listener.ssl.external.ocspfile: ocsp.der: does not cover this certificate");
 }
 
 TEST_F(TlsListenerTest, SessionsAreResumedUnlessForbidden) {
@@ -290,9 +291,10 @@ TEST_F(TlsListenerTest, OnlyTheCiphersThatWereNamedAreSpoken) {
   EXPECT_STREQ(SSL_get_cipher_name(client.ssl()), "ECDHE-ECDSA-AES256-GCM-SHA384");
   EXPECT_FALSE(
       TlsClient(port, {.version = TLS1_2_VERSION, .ciphers = "ECDHE-ECDSA-AES128-GCM-SHA256"}).handshake());
-  EXPECT_EQ(warnings(),
-            std::vector<std::string>{
-                "listener.ssl.external.ciphers: OpenSSL does not know ECDHE-ECDSA-AES256-SHA1234: left out"});
+  EXPECT_EQ(
+      warnings(),
+      std::vector<std::string>{
+          "listener.ssl.external.ciphers: ignoring ciphers unknown to OpenSSL: ECDHE-ECDSA-AES256-SHA1234"});
   options_.ciphers = "TLS_AES_128_GCM_SHA256";
   EXPECT_FALSE(TlsClient(start(), {.version = TLS1_2_VERSION}).handshake());
   options_.ciphers.clear();
@@ -300,7 +302,7 @@ TEST_F(TlsListenerTest, OnlyTheCiphersThatWereNamedAreSpoken) {
   EXPECT_EQ(refusal(), "listener.ssl.external.psk_ciphers: needs listener.ssl.external.psk_file");
   options_.psk_ciphers.clear();
   options_.ciphers = "NONSENSE-1";
-  EXPECT_EQ(refusal(), "listener.ssl.external.ciphers: OpenSSL knows none of them");
+  EXPECT_EQ(refusal(), "listener.ssl.external.ciphers: OpenSSL supports none of these ciphers");
 }
 
 TEST_F(TlsListenerTest, NewFilesAreForNewConnections) {
@@ -379,10 +381,10 @@ TEST_F(TlsListenerTest, SaysWhatIsWrongWithWhichFile) {
   EXPECT_EQ(refusal(), "listener.ssl.external.certfile: is not set");
   options_ = good;
   options_.certificate.certfile = good.certificate.keyfile;
-  EXPECT_EQ(refusal(), "listener.ssl.external.certfile: server.key: holds no certificate in PEM form");
+  EXPECT_EQ(refusal(), "listener.ssl.external.certfile: server.key: contains no PEM certificate");
   options_ = good;
   options_.certificate.keyfile = good.certificate.certfile;
-  EXPECT_EQ(refusal(), "listener.ssl.external.keyfile: server.pem: holds no private key in PEM form");
+  EXPECT_EQ(refusal(), "listener.ssl.external.keyfile: server.pem: contains no PEM private key");
   options_ = good;
   options_.certificate.keyfile = ca_.issue({.cn = "other"}).key;
   EXPECT_EQ(refusal(),
@@ -390,16 +392,13 @@ TEST_F(TlsListenerTest, SaysWhatIsWrongWithWhichFile) {
   options_ = good;
   options_.verify_peer = true;
   options_.cacertfile.clear();
-  EXPECT_EQ(refusal(),
-            "listener.ssl.external.verify: verify_peer needs listener.ssl.external.cacertfile to know whom "
-            "to trust");
+  EXPECT_EQ(refusal(), "listener.ssl.external.verify: verify_peer requires listener.ssl.external.cacertfile");
   options_ = good;
   options_.crlfile = options_.cacertfile;
-  EXPECT_EQ(refusal(), "listener.ssl.external.crlfile: ca.pem: holds no revocation list in PEM form");
+  EXPECT_EQ(refusal(), "listener.ssl.external.crlfile: ca.pem: contains no PEM revocation list");
   options_ = good;
   options_.dhfile = options_.cacertfile;
-  EXPECT_EQ(refusal(),
-            "listener.ssl.external.dhfile: ca.pem: holds no Diffie-Hellman parameters in PEM form");
+  EXPECT_EQ(refusal(), "listener.ssl.external.dhfile: ca.pem: contains no PEM Diffie-Hellman parameters");
 }
 
 TEST_F(TlsListenerTest, AnExpiredCertificateIsWarnedAbout) {

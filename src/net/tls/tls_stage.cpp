@@ -111,7 +111,7 @@ StageStatus TlsStage::shake_hands() {
   const int result = SSL_do_handshake(ssl_.get());
   if (result == 1) {
     if (name_is_text()) return StageStatus::ready;
-    error_ = "TLS: the common name of the certificate is no text";
+    error_ = "TLS: the certificate's common name is not valid text";
     failed_ = true;
     return StageStatus::failed;
   }

@@ -14,11 +14,11 @@ void AccessAdmin::set_file_acl(broker::AclRulesPtr rules) {
 
 void AccessAdmin::add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error) {
   const AuthTraits traits = backend->traits();
-  log_.info("clients are checked by {} ({})", traits.name, traits.server);
+  log_.info("Enabled the authentication backend {} ({})", traits.name, traits.server);
   const bool is_open = config_.broker.in_any_zone(
       [](const broker::Config& zone) { return zone.allow_anonymous && !zone.bypass_auth; });
   if (is_open && traits.questions.contains(AuthQuestion::About::connect))
-    log_.warning("clients that {} does not know come in: set allow_anonymous = false", traits.name);
+    log_.warning("clients unknown to {} are accepted as anonymous: set allow_anonymous = false", traits.name);
   chain_.add(std::move(backend), on_error);
 }
 

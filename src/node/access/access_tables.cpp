@@ -192,8 +192,8 @@ std::vector<std::pair<AclKey, AclRow>> AccessTables::rules(SubjectKind kind) con
 // ---------------------------------------------------------------- bans
 
 std::optional<BanRow> AccessTables::ban(const Subject& subject, Now now) const {
-  auto row =
-      find_row(bans_, subject.key(), BanRow{.by = "a later version", .reason = "it cannot be read here"});
+  auto row = find_row(bans_, subject.key(),
+                      BanRow{.by = "a later version", .reason = "this version cannot read the ban"});
   if (row && row->over(now.wall)) row.reset();
   return row;
 }

@@ -69,7 +69,7 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
   const auto digest = sasl::scram_digest(request.method);
   if (!digest) {
     return refusal(ReasonCode::bad_authentication_method,
-                   fmt::format("there is no authentication method '{}'", request.method));
+                   fmt::format("unsupported authentication method '{}'", request.method));
   }
   const std::string first = std::exchange(request.data, {});
   Exchange exchange{*digest, std::move(request), sasl::ScramExchange(*digest, nonce()),
@@ -120,8 +120,8 @@ Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view
   const AdmissionRequest& request = exchange.request;
   // Rules and client ids go by the user name of CONNECT.
   if (!request.username.empty() && request.username != username) {
-    return refusal(ReasonCode::not_authorized,
-                   fmt::format("it has proven to be '{}', not '{}'", username, request.username));
+    return refusal(ReasonCode::not_authorized, fmt::format("authenticated as '{}', but the username is '{}'",
+                                                           username, request.username));
   }
   // Of whom CONNECT did not speak the bans have not been asked.
   const bool bans_hold = config_.broker.zone(request.zone).enable_ban && !request.again;
@@ -151,7 +151,8 @@ void Admissions::tick(Now now) {
   chain_.tick(now);
   std::erase_if(exchanges_, [&](const auto& item) {
     if (item.second.deadline > now.mono) return false;
-    answer(item.first, refusal(ReasonCode::not_authorized, "it did not go on within auth.timeout"));
+    answer(item.first,
+           refusal(ReasonCode::not_authorized, "the client did not continue within auth.timeout"));
     exchange_slots_.leave(item.first);
     return true;
   });

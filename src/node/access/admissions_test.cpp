@@ -121,7 +121,7 @@ TEST_F(AdmissionsTest, AUserOfTheTablesNeedsThePassword) {
   ask(ann());
   control->password_checked(ports.checks[1].first, false);
   EXPECT_EQ(answer().reason, ReasonCode::bad_user_name_or_password);
-  EXPECT_EQ(answer_to(ann(std::nullopt)).why, "it brought no password");
+  EXPECT_EQ(answer_to(ann(std::nullopt)).why, "no password provided");
   EXPECT_TRUE(answer_to({.client_id = "ann", .password = "pass"}).anonymous) << "an id is no user name";
   tables().remove_user({SubjectKind::username, "ann"}, now);
   EXPECT_TRUE(answer_to(ann()).anonymous);

@@ -102,7 +102,7 @@ struct AuthAnswer {
     return {.says = Says::failed, .why = std::move(text), .reached = true, .provoked = true};
   }
   static AuthAnswer busy() {
-    return deny(mqtt::ReasonCode::server_busy, "more clients wait than auth.max_pending");
+    return deny(mqtt::ReasonCode::server_busy, "too many pending authentications (auth.max_pending)");
   }
 };
 

@@ -94,7 +94,7 @@ TEST_F(AuthChainTest, AFailureRefusesUnlessItIsToBeIgnored) {
   add({"c"}).at_once = AuthAnswer::allow();
   ask();
   EXPECT_EQ(last.reason, ReasonCode::server_unavailable);
-  EXPECT_EQ(last.why, "b has failed: no route");
+  EXPECT_EQ(last.why, "b failed: no route");
 }
 
 TEST_F(AuthChainTest, SilenceRefusesAtOneDeadlineForAllBackends) {

@@ -68,7 +68,7 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
     plan_acl();
   } else if (zone().quick_deny && question_.username.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
-                          .why = "it has no user name, and allow_anonymous is false_quick_deny"};
+                          .why = "no username, and allow_anonymous is false_quick_deny"};
   } else {
     for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
       for (AuthSource* one : member->sources) steps_.push_back({About::connect, member, one});
@@ -111,7 +111,7 @@ void AuthWalk::take(AuthAnswer answer) {
 void AuthWalk::take_row(const Step& step, AuthAnswer row) {
   if (!question_.password) {
     row.says = Says::deny;
-    row.why = "it brought no password";
+    row.why = "no password provided";
     return take_verdict(step, std::move(row));
   }
   outcome_.answer = std::move(row);
@@ -139,7 +139,7 @@ void AuthWalk::take_comparison(const Step& step, bool fits) {
 void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
   if (answer.says == Says::allow && answer.until && *answer.until <= context_.now.wall) {
     answer.says = Says::deny;
-    answer.why = "its rights have expired";
+    answer.why = "its credentials have expired";
   }
   const Says says = answer.says;
   count(step, is_busy(answer) ? Says::failed : says);
@@ -177,7 +177,7 @@ void AuthWalk::accept(AuthMember& member) {
 void AuthWalk::decide_unknown() {
   if (!zone().allow_anonymous && plan_.only.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
-                          .why = "nobody knows it, and allow_anonymous is false"};
+                          .why = "unknown user, and allow_anonymous is false"};
     return;
   }
   outcome_.admission.anonymous = true;
@@ -255,7 +255,7 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
   if (answer.says == Says::failed) {
     admission = {
         .reason = answer.reason == ReasonCode::server_busy ? answer.reason : ReasonCode::server_unavailable,
-        .why = fmt::format("{} has failed: {}", member.name, answer.why)};
+        .why = fmt::format("{} failed: {}", member.name, answer.why)};
     return;
   }
   // Workers go by the code alone: a denial with a harmless one would let the client in, and one with
@@ -269,9 +269,9 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
 void AuthWalk::give_up() {
   const Step step = steps_.front();
   if (step.about == About::connect) count(step, Says::failed);
-  outcome_.answer = AuthAnswer::failed("no answer within auth.timeout");
+  outcome_.answer = AuthAnswer::failed("no response within auth.timeout");
   refuse(*step.member, outcome_.answer);
-  if (!step.member->gate) outcome_.admission.why = "its password was not checked within auth.timeout";
+  if (!step.member->gate) outcome_.admission.why = "the password was not checked within auth.timeout";
 }
 
 AuthOutcome AuthWalk::finish() {

@@ -16,7 +16,7 @@ using Says = AuthAnswer::Says;
 
 std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion& question) {
   const auto key = key_of(question);
-  if (!key) return AuthAnswer::unknown("the client lacks a value that the question needs");
+  if (!key) return AuthAnswer::unknown("the client lacks a value that the query requires");
   const AuthAnswer* kept = cache_.find(*key, context_.now.mono);
   if (kept != nullptr && !question.uncached) {
     ++stats_.cache_hits;
@@ -72,7 +72,7 @@ void BackendGate::tick() {
   }
   for (const AuthQuestionId id : late) {
     ++stats_.timeouts;
-    settle(id, AuthAnswer::failed(fmt::format("no answer within {} ms", traits_.timeout.count())));
+    settle(id, AuthAnswer::failed(fmt::format("no response within {} ms", traits_.timeout.count())));
     backend_->cancel(id);
   }
   run_queued();
@@ -91,7 +91,7 @@ void BackendGate::run_queued() {
     const bool has_room = running_.size() < traits_.parallel;
     if (!has_room && !breaker_.is_open()) return;
     if (!has_room || !breaker_.lets_pass(context_.now.mono)) {
-      finish(id, AuthAnswer::failed(stats_.last_error + " (not asked again yet)"));
+      finish(id, AuthAnswer::failed(stats_.last_error + " (not retried yet)"));
       continue;
     }
     queue_.erase(queue_.begin());

@@ -14,7 +14,7 @@ namespace {
 
 AuthAnswer bad_password(bool brought_one) {
   return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password,
-                          brought_one ? "wrong password" : "it brought no password");
+                          brought_one ? "wrong password" : "no password provided");
 }
 
 std::vector<std::string> stored_hashes(const AccessTables& tables, const AuthQuestion& question) {
@@ -96,7 +96,7 @@ void StoredUsers::password_checked(PasswordCheckId id, bool fits) {
 std::optional<AuthAnswer> ScramNames::ask(AuthQuestionId, const AuthQuestion& question) {
   if (question.username.empty() || !tables_.is_scram_user(question.username)) return AuthAnswer::unknown();
   return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password,
-                          "its user name is one that is proven by SCRAM");
+                          "this user must authenticate with SCRAM");
 }
 
 }  // namespace meshmq::node

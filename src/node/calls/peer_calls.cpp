@@ -43,7 +43,7 @@ void PeerCalls::frame(const std::string& node, std::string_view bytes, Now) {
   const bool last = r.u8() != 0;
   std::string& answer = asked->second.answer;
   if (!r.ok() || answer.size() + r.rest().size() > answer_bytes_max) {
-    return end(id, fail(Errc::malformed, "the answer of " + node + " cannot be read"));
+    return end(id, fail(Errc::malformed, "the response of " + node + " is malformed"));
   }
   answer += r.rest();
   if (last) end(id, std::move(answer));
@@ -65,7 +65,7 @@ void PeerCalls::peer(const PeerEvent& event, Now) {
 
 void PeerCalls::tick(Now now) {
   while (!asked_.empty() && asked_.begin()->second.deadline <= now.mono) {
-    end(asked_.begin()->first, fail(Errc::timed_out, asked_.begin()->second.node + " does not answer"));
+    end(asked_.begin()->first, fail(Errc::timed_out, asked_.begin()->second.node + " is not responding"));
   }
 }
 

@@ -85,7 +85,7 @@ TEST_F(PeerCallsTest, EveryQuestionEnds) {
   ask(7);
   now.mono += PeerCalls::answer_wait;
   a->tick(now);
-  EXPECT_EQ(ports_a.answered.back(), "7: b@h does not answer");
+  EXPECT_EQ(ports_a.answered.back(), "7: b@h is not responding");
   ask(8);
   a->peer({"b@h", PeerWent{}}, now);
   EXPECT_EQ(ports_a.answered.back(), "8: b@h went down");

@@ -66,7 +66,8 @@ Result<Envelope> decode_envelope(std::string_view bytes, bool shared, WallMillis
   Envelope envelope;
   if (shared) {
     envelope.picks = read_picks(r);
-    if (!envelope.picks) return fail(Errc::malformed, "picks of a forwarded message are cut short");
+    if (!envelope.picks)
+      return fail(Errc::malformed, "the shared-subscription targets of a forwarded message are truncated");
   }
   auto message = mqtt::Message::decode(r.rest(), clock_ahead, origin);
   if (!message) return fail(message.error().code, message.error().message);

@@ -142,8 +142,10 @@ bool ForwardLinks::keep(Slot slot, const Envelope& envelope, Now now) {
   if (out == nullptr || out->sender.queued_bytes() >= config_.forward_keep_bytes) {
     ++counters_.dropped;
     if (out != nullptr && !std::exchange(out->keeps_no_more, true)) {
-      log_.warning("{} is away, and cluster.forward_keep_bytes wait for it: further messages are dropped",
-                   out->node);
+      log_.warning(
+          "{} is unreachable and its buffer is full (cluster.forward_keep_bytes): further messages are "
+          "dropped",
+          out->node);
     }
     return false;
   }
@@ -243,14 +245,14 @@ std::optional<broker::ExplainStep> ForwardLinks::explain(std::string_view node) 
   if (!out.peer_up) {
     return broker::ExplainStep{
         "link", false,
-        fmt::format("{} is away: messages of QoS 1 and 2 wait for it, at most "
-                    "cluster.forward_keep_bytes for cluster.forward_keep ({} bytes now)",
+        fmt::format("{} is unreachable: QoS 1 and 2 messages are buffered, within cluster.forward_keep_bytes "
+                    "and cluster.forward_keep ({} bytes now)",
                     node, waiting)};
   }
   const bool connected = out.connected && out.sender.ready();
   return broker::ExplainStep{
       "link", true,
-      fmt::format("{} {}, {} bytes wait (cluster.link_high_watermark = {})",
+      fmt::format("{} {}, {} bytes queued (cluster.link_high_watermark = {})",
                   connected ? "connected to" : "connecting to", node, waiting, config_.link_bytes_max)};
 }
 
@@ -271,7 +273,7 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
   }
   if (frame.kind == cluster::ForwardFrame::Kind::hello) {
     if (frame.hello.node != in.from.first || frame.hello.worker != in.from.second) {
-      log_.warning("Forwarding link of {} names itself {}, worker {}: closed", in.from.first,
+      log_.warning("Closed the forwarding link from {}: it identifies itself as {}, worker {}", in.from.first,
                    frame.hello.node, frame.hello.worker);
       return ports_.link_close(link);
     }

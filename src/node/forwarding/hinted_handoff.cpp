@@ -117,7 +117,8 @@ bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::M
   if (box.unsent_bytes >= worker_.config.forward_keep_bytes) {
     if (dropped_++ == 0)
       worker_.log.warning(
-          "{} has not been met, and cluster.forward_keep_bytes wait for it: further messages are dropped",
+          "{} has not connected yet and its buffer is full (cluster.forward_keep_bytes): further messages "
+          "are dropped",
           node);
     return false;
   }

@@ -122,13 +122,13 @@ void Promotion::route_qos2_records(Now now) {
 void Promotion::finish() {
   const StoredReplica& promoted = replica();
   if (sessions_promoted_ != promoted_before_)
-    context_.log.warning("{} sessions of {} go on here, from their copy",
+    context_.log.warning("Failover: promoted {} sessions of {} from their replica",
                          sessions_promoted_ - promoted_before_, promoted.primary);
   if (readable_) {
     replica_reports_.note(
         {{promoted.position.log, {promoted.primary, promoted.position.term, promoted.reach()}}}, false);
   } else {
-    context_.log.critical("The copy of {} has rows that cannot be read; they stay on that node's disk only",
+    context_.log.critical("The replica of {} has unreadable rows; they remain only on that node's disk",
                           promoted.primary);
   }
   held_.erase(id_);

@@ -101,7 +101,7 @@ void ReplicaComparisons::finish_keeper(Comparison& comparison, Finding::Outcome 
   comparison.replica = comparison.page = 0;
   comparison.answer({comparison.found.id}, now);
   if (finding.unequal == 0) return;
-  context_.log.warning("The copy of this node's sessions at {} differs in {} rows, and is made anew",
+  context_.log.warning("The replica of this node's sessions on {} differs in {} rows; resynchronizing it",
                        finding.replica_node, finding.unequal);
   streams_.release(finding.replica_node, now);
 }

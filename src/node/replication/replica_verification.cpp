@@ -40,7 +40,8 @@ void ReplicaVerification::handle(const std::string& primary, const replica_wire:
 void ReplicaVerification::note(cluster::VerifyReport& report, const std::string& primary,
                                const replica_wire::Finding& finding) {
   using Outcome = replica_wire::Finding::Outcome;
-  const std::string replica = fmt::format("copy of the sessions of {} at {}", primary, finding.replica_node);
+  const std::string replica =
+      fmt::format("replica of the sessions of {} on {}", primary, finding.replica_node);
   if (finding.outcome == Outcome::silent) return note_silent(report, finding.replica_node);
   if (finding.outcome != Outcome::compared) return report.busy.push_back(replica + ": not compared in time");
   ++report.copies;

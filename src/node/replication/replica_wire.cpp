@@ -129,7 +129,7 @@ Result<Frame> read_any(ByteReader& r) {
     case Unequal::kind:
       return Unequal{r.u64(), r.u64()};
     default:
-      return fail(Errc::unsupported, "unknown frame about copies");
+      return fail(Errc::unsupported, "unknown replication frame");
   }
 }
 
@@ -150,7 +150,7 @@ std::string encode(const Frame& frame) {
 Result<Frame> decode(std::string_view bytes) {
   ByteReader r(bytes);
   Result<Frame> frame = read_any(r);
-  if (!r.ok()) return fail(Errc::malformed, "a frame about copies is cut short");
+  if (!r.ok()) return fail(Errc::malformed, "truncated replication frame");
   return frame;
 }
 
@@ -165,7 +165,7 @@ Result<StoreBatch> read_rows(std::string_view rows) {
   for (ByteReader r(rows); !r.at_end();) {
     batch.push_back({StoreArea::replicas, std::string(r.bytes32())});
     if (const std::string_view value = r.bytes32(); !value.empty()) batch.back().value = value;
-    if (!r.ok()) return fail(Errc::malformed, "rows of a copy are cut short");
+    if (!r.ok()) return fail(Errc::malformed, "truncated rows in a replication frame");
   }
   return batch;
 }

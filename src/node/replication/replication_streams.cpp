@@ -89,7 +89,7 @@ void ReplicationStreams::advance(Now now) {
     const Duration waited = now.mono - stream.unanswered.front().at;
     lag_ = std::max(lag_, waited);
     if (waited < replica_timeout) continue;
-    context_.log.warning("{} does not answer for its copy of this node's sessions, and is replaced", node);
+    context_.log.warning("Replica node {} is not responding; choosing another replica node", node);
     slow_[node] = now.mono + slow_replica_pause;
     release(node, now);
   }

@@ -71,7 +71,7 @@ void SessionReplication::settle(Now now) {
   const bool syncing =
       std::ranges::any_of(replica_reports_.reports(), [](const auto& item) { return item.second.syncing; });
   if (syncing && waited < ReplicationStreams::replica_timeout) return;
-  context_.log.info("{} sessions on this disk have gone on elsewhere", context_.journal.size());
+  context_.log.info("{} sessions on this disk have failed over to another node", context_.journal.size());
   stage_ = Stage::giving_up;
   context_.journal.discard_restored();
   context_.journal.await_workers([this](Now at) { serve(at); });
@@ -310,9 +310,10 @@ void SessionReplication::watch_replicas(Now now) {
   if (there >= wanted || context_.journal.size() == 0 || ending_) replicated_at_ = now.mono;
   std::string text;
   if (replicated_at_ + alarm_wait <= now.mono) {
-    text = fmt::format("durable sessions have {} of {} copies on other nodes (cluster.session_copies)", there,
-                       wanted);
-    if (there < config.session_copies_min) text += "; their publishers wait (cluster.session_copies_min)";
+    text = fmt::format("durable sessions have {} of {} replicas on other nodes (cluster.session_copies)",
+                       there, wanted);
+    if (there < config.session_copies_min)
+      text += "; publishes to them are not acknowledged (cluster.session_copies_min)";
   }
   alarms_.set("session_copies_missing", text, now);
 }

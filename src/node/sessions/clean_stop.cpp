@@ -56,11 +56,11 @@ bool CleanStop::disk_is_done(Now now) const {
 void CleanStop::conclude() {
   if (store_.idle()) kept_ += std::exchange(handed_, 0);
   kept_ += journal_.size();
-  if (kept_ > 0) log_.info("{} sessions are written down", kept_);
+  if (kept_ > 0) log_.info("Saved {} sessions to disk", kept_);
   const std::size_t held = moves_.client_ids().size();
   if (held > kept_) {
-    const std::string why = disk_.trouble().empty() ? "there was no time" : disk_.trouble();
-    lost_ = fmt::format("{} sessions are not written down: {}", held - kept_, why);
+    const std::string why = disk_.trouble().empty() ? "timed out" : disk_.trouble();
+    lost_ = fmt::format("{} sessions are not saved to disk: {}", held - kept_, why);
   } else if (!store_.idle()) {
     lost_ = fmt::format("The last changes are not on disk: {}", disk_.trouble());
   } else if (!journal_.writer().idle()) {

@@ -191,7 +191,7 @@ TEST_F(CleanStopTest, ADiskThatRefusesCostsTheSessionsButNotTheEnd) {
     later(std::chrono::seconds(1));
   }
   EXPECT_TRUE(control->stopped());
-  EXPECT_EQ(alarm("changes_lost"), "2 sessions are not written down: disk full");
+  EXPECT_EQ(alarm("changes_lost"), "2 sessions are not saved to disk: disk full");
 }
 
 TEST_F(CleanStopTest, OnlyWhatTheDiskHasCountsAsWrittenDown) {
@@ -210,7 +210,7 @@ TEST_F(CleanStopTest, OnlyWhatTheDiskHasCountsAsWrittenDown) {
     later(std::chrono::seconds(1));
   }
   EXPECT_TRUE(control->stopped());
-  EXPECT_EQ(alarm("changes_lost"), "1 sessions are not written down: disk full");
+  EXPECT_EQ(alarm("changes_lost"), "1 sessions are not saved to disk: disk full");
 }
 
 TEST_F(CleanStopTest, WhoIsAboutToEndTakesNothingIn) {

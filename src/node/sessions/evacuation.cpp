@@ -63,7 +63,7 @@ Result<void> Evacuation::evacuate(std::size_t rate, Now now) {
   if (auto good = may_begin(); !good) return good;
   begin(Shedding::evacuation, rate, now);
   moves_.decline_offers(true);
-  log_.warning("This node is evacuated: {} clients per second are sent to other nodes", shedding_.rate());
+  log_.warning("Evacuation started: moving {} clients per second to other nodes", shedding_.rate());
   return {};
 }
 
@@ -76,14 +76,14 @@ Result<void> Evacuation::rebalance(std::size_t rate, Now now) {
   w.u8(1);
   w.u32(static_cast<std::uint32_t>(shedding_.rate()));
   broadcast(bytes);
-  log_.info("Clients are evened out between the nodes, {} per second and node", shedding_.rate());
+  log_.info("Rebalancing started: moving {} clients per second from each overloaded node", shedding_.rate());
   return {};
 }
 
 bool Evacuation::stop(Shedding what) {
   if (what_ != what) return false;
-  log_.info("{} is ended: {} clients were sent away, {} are here",
-            what == Shedding::evacuation ? "The evacuation" : "Rebalancing", shedding_.sent(),
+  log_.info("{} stopped: {} clients moved, {} remain",
+            what == Shedding::evacuation ? "Evacuation" : "Rebalancing", shedding_.sent(),
             shedding_.connections());
   end();
   if (what == Shedding::evacuation) return true;
@@ -178,8 +178,8 @@ void Evacuation::tick_evacuation(Now now) {
   if (!handover_->advance(now)) return;
   moved_ = handover_->moved();
   done_ = true;
-  log_.warning("This node is evacuated: {} clients were sent away, {} sessions moved, {} are left",
-               shedding_.sent(), moved_, moves_.client_ids().size());
+  log_.warning("Evacuation finished: {} clients moved, {} sessions handed over, {} remain", shedding_.sent(),
+               moved_, moves_.client_ids().size());
 }
 
 void Evacuation::tick_rebalancing(Now now) {
@@ -207,7 +207,7 @@ void Evacuation::tick_rebalancing(Now now) {
   const bool over = uneven_ + even_wait <= now.mono || changed_ + give_up_wait <= now.mono;
   if (!over) return;
   done_ = !uneven;
-  log_.info("Rebalancing is over: {} clients were sent away, {} are here, {:.0f} are the mean",
+  log_.info("Rebalancing finished: {} clients moved, {} remain, the cluster average is {:.0f}",
             shedding_.sent(), shedding_.connections(), *mean);
   end();
 }

@@ -28,10 +28,9 @@ class JournalReads {
     under_way_.pop_front();
     const bool was_failing = std::exchange(failing_, !m.page);
     if (m.page) return first.second(*m.page, now);
-    if (!was_failing) log_.critical("Sessions cannot be read: {}. It is tried again", m.page.error().message);
+    if (!was_failing) log_.critical("Cannot read sessions from disk: {}. Retrying", m.page.error().message);
     if (m.page.error().code == Errc::malformed)
-      alarms_.set("session_store_damaged", m.page.error().message + "; restart this node, which repairs it",
-                  now);
+      alarms_.set("session_store_damaged", m.page.error().message + "; restart this node to repair it", now);
     failed_.push_back(std::move(first));
   }
   void tick(Now now) {

@@ -59,7 +59,7 @@ void SessionHandover::offer_more(Now now) {
 void SessionHandover::report(Now now) {
   if (now.mono < next_report_) return;
   next_report_ = now.mono + report_interval;
-  log_.warning("{} sessions are handed over, {} are left", moved_, moves_.client_ids().size());
+  log_.warning("Handed over {} sessions, {} remain", moved_, moves_.client_ids().size());
 }
 
 bool SessionHandover::advance(Now now) {
@@ -75,7 +75,7 @@ bool SessionHandover::advance(Now now) {
     if (!waiting_.empty() || !offered_.empty() || moves_.leaving_count() > 0 || moves_.asking()) return false;
   }
   const std::size_t left = moves_.client_ids().size();
-  if (moved_ > 0) log_.info("{} sessions were handed over, {} stay here", moved_, left);
+  if (moved_ > 0) log_.info("Handed over {} sessions, {} stay on this node", moved_, left);
   return true;
 }
 

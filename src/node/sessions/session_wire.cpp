@@ -107,7 +107,7 @@ Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
     Kind frame;
     read(r, frame);
     if (!r.ok()) {
-      return fail(Errc::malformed, "session frame of kind " + std::to_string(kind) + " is cut short");
+      return fail(Errc::malformed, "session frame of kind " + std::to_string(kind) + " is truncated");
     }
     return Frame(std::move(frame));
   }

@@ -16,8 +16,8 @@ Result<void> ShutdownSnapshots::load(std::string_view client_id, std::string_vie
   const std::uint8_t version = r.u8();
   const RowStamp stamp{r.u64(), r.u64()};
   const std::uint64_t void_before = r.u64();
-  if (!r.ok() || client_id.empty()) return fail(Errc::malformed, "a session on disk is cut short");
-  if (version != record_version) return fail(Errc::unsupported, "a session on disk has an unknown form");
+  if (!r.ok() || client_id.empty()) return fail(Errc::malformed, "a session on disk is truncated");
+  if (version != record_version) return fail(Errc::unsupported, "a session on disk has an unknown format");
   if (superseded(stamp)) {
     writer_.erase(StoreArea::sessions, client_id);
     return {};

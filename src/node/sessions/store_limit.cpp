@@ -14,10 +14,9 @@ void StoreLimit::write_rows(Now now) {
   if (unanswered_ != 0 || (level() == level_ && (level_ == Level::room || now.mono < next_look_))) return;
   level_ = level();
   next_look_ = now.mono + std::chrono::seconds(1);
-  journal_.set_warning(
-      level_ == Level::room
-          ? ""
-          : "queues have reached 90 % of node.session_store_max: messages for the longest are refused");
+  journal_.set_warning(level_ == Level::room ? ""
+                                             : "queues have reached 90 % of node.session_store_max: "
+                                               "publishes to the longest queues are rejected");
   if (level_ == Level::room) return set_filters(config_.name, {});
   measuring_ = level_ == Level::nearly_full;
   ask_workers(measuring_ ? SIZE_MAX : 0);

@@ -89,7 +89,7 @@ void WorkerSessions::handle(SessionImport& m, Now now) {
   if (is_put_off(m, m.newer)) return;
   const auto imported = worker_.broker.transfer().import(m.snapshot, now, m.newer, m.clock_ahead);
   if (imported) return worker_.ports.to_control(SessionImported{std::move(m.client_id), *imported});
-  worker_.log.error("Session of client '{}' is lost on its way here: {}", m.client_id,
+  worker_.log.error("The session of client '{}' was lost in transfer to this node: {}", m.client_id,
                     imported.error().message);
   remove(m.client_id);
 }
@@ -148,7 +148,7 @@ void WorkerSessions::handle(const SnapshotSessions& m, Now now) {
 void WorkerSessions::handle(const SessionRestore& m, Now now) {
   const auto restored = worker_.broker.transfer().restore(m.snapshot, m.grace, now);
   if (restored) return;
-  worker_.log.error("The session of client '{}' on disk is of no use: {}", m.client_id,
+  worker_.log.error("The session of client '{}' on disk is unreadable: {}", m.client_id,
                     restored.error().message);
   remove(m.client_id);
 }

@@ -41,7 +41,7 @@ class DiskWatch final : public ControlPart {
   void set_warning(std::string text) { warning_ = std::move(text); }
   /// Somebody has waited for the disk in vain.
   void too_late() {
-    if (trouble_.empty()) trouble_ = "the disk does not end a write that is under way";
+    if (trouble_.empty()) trouble_ = "a disk write is stalled";
   }
 
   /// Why what is written now is lost with the process; empty: it is not.

@@ -24,8 +24,8 @@ Result<cluster::RowStamp> DurableTables::load(std::string_view key, std::string_
   ByteReader r(value);
   const std::uint8_t version = r.u8();
   const cluster::RowStamp stamp{r.u64(), r.u64()};
-  if (!r.ok() || key.empty()) return fail(Errc::malformed, "a row on disk is cut short");
-  if (version != row_version) return fail(Errc::unsupported, "a row on disk has an unknown form");
+  if (!r.ok() || key.empty()) return fail(Errc::malformed, "a row on disk is truncated");
+  if (version != row_version) return fail(Errc::unsupported, "a row on disk has an unknown format");
   if (!kept(key)) {
     writer_.erase(StoreArea::rows, key);
   } else if (!tables_.load(key, stamp, r.rest())) {

@@ -43,16 +43,15 @@ void Quarantine::loaded(Now now) {
   if (reason_.empty() &&
       !std::includes(given_up_.begin(), given_up_.end(), unreadable_.begin(), unreadable_.end())) {
     reason_ = fmt::format(
-        "{} rows of users, rules, bans, accounts, settings or sessions on disk are of a later version and "
-        "cannot be read",
+        "{} rows of users, ACL rules, bans, accounts, settings or sessions on disk were written by a later "
+        "version and cannot be read",
         unreadable_.size());
   }
   alarms_.set(store_damaged_alarm, reason_, now);
   if (reason_.empty()) return;
   log_.critical(
-      "No client may come in: {}. This ends when another node has given the tables back. Without one: look "
-      "at "
-      "what is there, import a back-up, and say `meshmq_ctl alarms deactivate store_damaged`",
+      "Refusing all clients: {}. The node recovers when another node has restored its tables. If there is "
+      "none, inspect the data, import a backup and run `meshmq_ctl alarms deactivate store_damaged`",
       reason_);
 }
 
@@ -70,7 +69,7 @@ void Quarantine::end() {
 
 void Quarantine::accept() {
   if (reason_.empty()) return;
-  log_.warning("An operator takes what could be read of the store for the whole: clients may come in");
+  log_.warning("An operator accepted the recovered store as complete: accepting clients");
   end();
 }
 
@@ -111,7 +110,7 @@ void Quarantine::verified(const cluster::VerifyReport& report, Now now) {
   const std::string node = giver();
   const bool compared = std::find(report.nodes.begin(), report.nodes.end(), node) != report.nodes.end();
   if (reason_.empty() || !compared || !report.silent.empty() || !report.differences.empty()) return;
-  log_.warning("{} has given the tables back: clients may come in", node);
+  log_.warning("Restored the tables from {}: accepting clients", node);
   end();
 }
 

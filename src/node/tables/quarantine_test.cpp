@@ -105,7 +105,7 @@ TEST_F(QuarantineTest, RowsOfALaterVersionThatDecideWhoMayComeInAreNotPassedOver
   EXPECT_EQ(reason(), "") << "a message decides nothing";
   disk[user] = row_of_version('\x02');
   restart();
-  EXPECT_EQ(reason().find("1 rows of users, rules, bans"), 0U) << reason();
+  EXPECT_EQ(reason().find("1 rows of users, ACL rules, bans"), 0U) << reason();
   EXPECT_TRUE(control->alarms().deactivate("store_damaged", now));
   later();
   EXPECT_EQ(reason(), "");

@@ -37,11 +37,11 @@ void StoreWriter::stored(StoreOutcome outcome, Now now) {
   const std::uint64_t number = std::exchange(under_way_, 0);
   if (outcome.result) {
     durable_ = number;
-    if (std::exchange(failing_, false)) log_.warning("The disk takes changes again");
+    if (std::exchange(failing_, false)) log_.warning("Disk writes have recovered");
     return;
   }
   if (!std::exchange(failing_, true)) {
-    log_.critical("Changes are not durable: {}. They are kept in memory and tried again",
+    log_.critical("Changes are not durable: {}. Keeping them in memory and retrying",
                   outcome.result.error().message);
   }
   not_before_ = now.mono + retry_pause;

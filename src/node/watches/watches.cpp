@@ -76,19 +76,21 @@ Watches::Watches(const Config& config, SharedTables& shared, SharedWriter& write
 Result<void> Watches::start(std::string_view name, TraceRow row, Duration duration, Now now) {
   if (!is_name(name))
     return fail(Errc::invalid_argument,
-                fmt::format("a trace's name has up to {} letters, digits, _ and -", name_bytes_max));
-  if (row.value.empty() || row.value.size() > 65535) return fail(Errc::invalid_argument, "nothing to trace");
+                fmt::format("the trace name must be 1 to {} letters, digits, _ or -", name_bytes_max));
+  if (row.value.empty() || row.value.size() > 65535)
+    return fail(Errc::invalid_argument,
+                "the client ID, topic or address to trace must be 1 to 65535 bytes long");
   if (row.kind == broker::TraceKind::topic && !topic::is_valid_filter(row.value))
-    return fail(Errc::invalid_argument, "not a topic filter: " + row.value);
+    return fail(Errc::invalid_argument, "invalid topic filter: " + row.value);
   if (traces_.find(name) != nullptr)
-    return fail(Errc::already_exists, fmt::format("there is a trace {}", name));
+    return fail(Errc::already_exists, fmt::format("a trace named {} already exists", name));
   if (traces_.size() >= limits_.traces_max)
     return fail(Errc::limit_exceeded,
-                fmt::format("there are {} traces (trace.max_traces)", limits_.traces_max));
+                fmt::format("the limit of {} traces is reached (trace.max_traces)", limits_.traces_max));
   if (duration.count() == 0) duration = limits_.duration;
   if (duration > limits_.duration_max) {
-    return fail(Errc::limit_exceeded,
-                fmt::format("longer than {} s (trace.max_duration)", limits_.duration_max.count() / 1000));
+    return fail(Errc::limit_exceeded, fmt::format("the duration exceeds {} s (trace.max_duration)",
+                                                  limits_.duration_max.count() / 1000));
   }
   if (row.start_at == 0) row.start_at = now.wall;
   row.end_at = row.start_at + duration.count();
@@ -133,11 +135,12 @@ std::vector<std::string> Watches::names() const {
 
 Result<void> Watches::count_topic(std::string_view topic, Now now) {
   if (!topic::is_valid_name(topic) || topic.size() > 65535)
-    return fail(Errc::invalid_argument, fmt::format("not a topic name: {}", topic));
+    return fail(Errc::invalid_argument, fmt::format("invalid topic name: {}", topic));
   if (topics_.find(topic) != nullptr) return fail(Errc::already_exists, "already existed");
   if (topics_.size() >= limits_.topics_max) {
     return fail(Errc::limit_exceeded,
-                fmt::format("{} topics are counted (module.topic_metrics.max_topics)", limits_.topics_max));
+                fmt::format("the limit of {} topics is reached (module.topic_metrics.max_topics)",
+                            limits_.topics_max));
   }
   std::string since;
   ByteWriter(since).u64(static_cast<std::uint64_t>(now.wall));

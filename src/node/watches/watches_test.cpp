@@ -64,22 +64,22 @@ TEST_F(WatchesTest, TheirNumberTimeAndNamesHaveLimits) {
     const auto started = start(name, duration);
     return started ? "ok" : started.error().message;
   };
-  EXPECT_EQ(why("../etc"), "a trace's name has up to 64 letters, digits, _ and -");
-  EXPECT_EQ(why(""), "a trace's name has up to 64 letters, digits, _ and -");
-  EXPECT_EQ(why("long", 25h), "longer than 86400 s (trace.max_duration)");
+  EXPECT_EQ(why("../etc"), "the trace name must be 1 to 64 letters, digits, _ or -");
+  EXPECT_EQ(why(""), "the trace name must be 1 to 64 letters, digits, _ or -");
+  EXPECT_EQ(why("long", 25h), "the duration exceeds 86400 s (trace.max_duration)");
   for (int i = 0; i < 30; ++i) EXPECT_EQ(why("t" + std::to_string(i)), "ok");
-  EXPECT_EQ(why("t0"), "there is a trace t0");
-  EXPECT_EQ(why("more"), "there are 30 traces (trace.max_traces)");
+  EXPECT_EQ(why("t0"), "a trace named t0 already exists");
+  EXPECT_EQ(why("more"), "the limit of 30 traces is reached (trace.max_traces)");
   EXPECT_EQ(
       watches().start("f", {.kind = broker::TraceKind::topic, .value = "a/#/b"}, 0ms, now).error().message,
-      "not a topic filter: a/#/b");
+      "invalid topic filter: a/#/b");
 }
 
 TEST_F(WatchesTest, TopicsAreRegisteredOnce) {
   told();
   EXPECT_TRUE(watches().count_topic("x", now));
   EXPECT_EQ(watches().count_topic("x", now).error().message, "already existed");
-  EXPECT_EQ(watches().count_topic("x/+", now).error().message, "not a topic name: x/+");
+  EXPECT_EQ(watches().count_topic("x/+", now).error().message, "invalid topic name: x/+");
   EXPECT_EQ(told(), "topic:x ");
   EXPECT_EQ(watches().counted_topics().front(), (std::pair<std::string, WallMillis>("x", now.wall)));
   EXPECT_TRUE(watches().count_no_more("x", now));

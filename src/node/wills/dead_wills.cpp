@@ -246,7 +246,8 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
   // Not before they have arrived: rather twice than never.
   if (!taken.empty()) dead_node.unsaid.emplace_back(now.mono, std::move(taken));
   published_ += count;
-  if (count > 0) log_.info("{} wills of clients of {}, which is dead, are published", count, life.first);
+  if (count > 0)
+    log_.info("Published {} will messages for the clients of the failed node {}", count, life.first);
 }
 
 void DeadWills::open(const Life& life, DeadNode& dead_node, Now now) {

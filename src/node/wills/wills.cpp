@@ -84,8 +84,8 @@ void Wills::handle(const WillLeft& m, Now) {
   write(m.client_id, {});
   if (std::exchange(full_, true)) return;
   log_.warning(
-      "The wills of clients have reached cluster.wills_bytes: further ones are not published if this node "
-      "dies");
+      "cluster.wills_bytes is reached: further will messages are not replicated and are lost if this node "
+      "fails");
 }
 
 void Wills::handle(const WillDropped& m, Now) {

@@ -18,7 +18,7 @@ namespace meshmq::server {
 namespace {
 
 tl::unexpected<Error> no_such_file(const std::string& name) {
-  return fail(Errc::not_found, "there is no exported file " + name);
+  return fail(Errc::not_found, "no such export file: " + name);
 }
 
 }  // namespace
@@ -59,10 +59,9 @@ Result<std::string> BackupDirectory::read_mosquitto(const std::string& path) con
   if (!file.is_open() || file.bad())
     return fail(Errc::io, fmt::format("cannot read {}: {}", whole.string(), std::strerror(errno)));
   if (!admin::is_of_mosquitto(content)) {
-    return fail(Errc::malformed,
-                whole.string() +
-                    " is neither an export, whose name ends in .json, nor a mosquitto.db or a file "
-                    "of mosquitto_passwd");
+    return fail(
+        Errc::malformed,
+        whole.string() + " is not an export file (.json), a mosquitto.db or a mosquitto password file");
   }
   return content;
 }
@@ -70,10 +69,10 @@ Result<std::string> BackupDirectory::read_mosquitto(const std::string& path) con
 Result<void> BackupDirectory::write(const std::string& name, std::string_view content) {
   if (!admin::is_backup_name(name))
     return fail(Errc::invalid_argument,
-                name + ": a name of letters, digits, - and _ that ends in .json is needed");
+                name + ": the file name must consist of letters, digits, - and _ and end in .json");
   std::error_code error;
   std::filesystem::create_directories(path_, error);
-  if (error) return fail(Errc::io, "cannot make " + path_.string() + ": " + error.message());
+  if (error) return fail(Errc::io, "cannot create " + path_.string() + ": " + error.message());
   // Hashes of passwords, and secrets.
   return replace_file((path_ / name).string(), content, 0600);
 }

@@ -77,7 +77,7 @@ Result<void> sync_directory(const std::filesystem::path& path) {
 Result<DataDir> DataDir::open(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
-  if (error) return fail(Errc::io, "cannot make the data directory " + path + ": " + error.message());
+  if (error) return fail(Errc::io, "cannot create the data directory " + path + ": " + error.message());
   const std::string lock_path = path + "/" + lock_name;
   Fd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
   if (lock.get() < 0) return system_failure("cannot use the data directory " + path);
@@ -100,8 +100,8 @@ Result<DataDir> DataDir::open(const std::string& path) {
 Result<long> DataDir::find_holder(const std::string& path) {
   const Fd lock(::open((path + "/" + lock_name).c_str(), O_RDONLY | O_CLOEXEC));
   if (lock.get() < 0 && errno == EACCES) {
-    return fail(Errc::refused, "no right to read the data directory " + path +
-                                   ": ask as root, or as the user that the node runs as");
+    return fail(Errc::refused, "permission denied reading the data directory " + path +
+                                   ": run as root or as the user that the node runs as");
   }
   if (lock.get() < 0) return 0;
   struct flock whole = whole_file();

@@ -29,7 +29,7 @@ Result<std::string> MembershipFile::adopt(const std::string& former) const {
 
 void MembershipFile::replace(const std::string& image) const {
   if (const auto saved = data_.replace(name_for(node_), image, 0640); !saved)
-    log_.critical("The membership is not durable: {}", saved.error().message);
+    log_.critical("Cannot save the cluster membership: {}", saved.error().message);
 }
 
 }  // namespace meshmq::server

@@ -46,16 +46,17 @@ Result<void> NodeStore::open(bool known) {
   if (!opened && opened.error().code == Errc::malformed) return repair(opened.error().message);
   if (opened && may_have(**opened)) {
     database_ = std::move(*opened);
-    return missing ? note(fmt::format("the store {} is missing, although {} has been here", path_, node_))
+    return missing ? note(fmt::format("the store {} is missing, although {} has used this data directory",
+                                      path_, node_))
                    : Result<void>();
   }
   store::forget_kept_files(path_);
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
-  return fail(Errc::refused,
-              fmt::format("the store {0} is that of node {1}, not of {2}. If {2} is the new name of {1}, say "
-                          "`meshmq adopt` with this configuration: it takes the data over. If not, it needs "
-                          "another node.data_dir",
-                          path_, (*opened)->owner(), node_));
+  return fail(
+      Errc::refused,
+      fmt::format("the store {0} belongs to node {1}, not to {2}. If {1} was renamed to {2}, run `meshmq "
+                  "adopt` with this configuration to take over the data. Otherwise use another node.data_dir",
+                  path_, (*opened)->owner(), node_));
 }
 
 bool NodeStore::may_have(const store::Database& database) const {
@@ -75,7 +76,7 @@ Result<void> NodeStore::note(const std::string& damage) {
 
 Result<std::string> NodeStore::adopt(const config::Config& config) {
   const std::string path = config.data_dir + "/store";
-  if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "there is no store " + path);
+  if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
   const auto opened = store::Database::open(path, config.node.name);
   if (!opened) return tl::unexpected<Error>(opened.error());
   const node::StoreBatch batch{{node::about_store, heir_note, config.node.name}};
@@ -88,8 +89,8 @@ Result<void> NodeStore::repair(const std::string& damage) {
   database_.reset();
   const auto repaired = store::repair(path_, node_, damage);
   if (!repaired) return fail(repaired.error().code, damage + "; " + repaired.error().message);
-  log_.critical("{}. It is kept as {}; a new one has what could be read: {} rows and {} sessions", damage,
-                repaired->kept, repaired->rows, repaired->sessions);
+  log_.critical("{}. The damaged store was moved to {}; recovered {} rows and {} sessions into a new one",
+                damage, repaired->kept, repaired->rows, repaired->sessions);
   auto opened = store::Database::open(path_, node_);
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
   database_ = std::move(*opened);
@@ -106,7 +107,7 @@ Result<void> NodeStore::load(node::Control& control) {
     complete = complete && *whole;
   }
   if (!former().empty()) {
-    log_.warning("The data of {} are those of {} now", former(), node_);
+    log_.warning("Adopted the data of {} as {}", former(), node_);
     if (auto taken = database_->set_owner(node_); !taken) return taken;
   }
   store::forget_kept_files(path_);

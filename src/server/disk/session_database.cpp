@@ -16,8 +16,9 @@ Result<void> SessionDatabase::set_aside() {
   std::filesystem::remove(reserve_, error);
   std::filesystem::rename(directory, aside, error);
   if (error) return fail(Errc::io, fmt::format("cannot rename the stale {}: {}", directory, error.message()));
-  log_.warning("{} is stale: a version without durable sessions has run here since. It is set aside as {}",
-               directory, aside);
+  log_.warning(
+      "{} is stale: a version without durable sessions has since used this data directory. Moved it to {}",
+      directory, aside);
   return {};
 }
 
@@ -46,7 +47,7 @@ Result<void> SessionDatabase::load(node::Control& control, const NoteDamage& not
     const auto repaired = store::repair(path_, node_, damage, store::Stamped::no);
     if (!repaired) return fail(repaired.error().code, damage + "; " + repaired.error().message);
     log_.critical(
-        "{}. It is kept as {}; a new one has what could be read: {} rows of sessions and their messages",
+        "{}. The damaged store was moved to {}; recovered {} rows of sessions and messages into a new one",
         damage, repaired->kept, repaired->sessions);
     result = read(control, last);
   }

@@ -59,7 +59,7 @@ class LogOutput::Writer {
         lines_([this](const Line& line) { write(line); }, [this](std::size_t count) { say_lost(count); }) {
     if (options.file.empty()) return;
     file_.emplace(options.file, options.rotation_bytes, options.rotation_count, [this](std::size_t lost) {
-      return warning(fmt::format("{} lines are missing here: the disk was full", lost));
+      return warning(fmt::format("{} log lines were lost because the disk was full", lost));
     });
   }
 

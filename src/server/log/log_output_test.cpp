@@ -175,7 +175,8 @@ TEST_F(LogOutputTest, TellsWhatIsMissingAfterAFullDisk) {
     log->reopen();
     log->write(LogLevel::error, "kept", {});
   }
-  EXPECT_NE(content().find("2 lines are missing here: the disk was full"), std::string::npos) << content();
+  EXPECT_NE(content().find("2 log lines were lost because the disk was full"), std::string::npos)
+      << content();
   EXPECT_NE(content().find("kept"), std::string::npos);
 }
 
@@ -186,7 +187,7 @@ TEST_F(LogOutputTest, WhatRepeatsItselfIsCounted) {
       log->write(LogLevel::warning, "client 'a' is refused", {"a", "10.0.0.1:5", {}});
     for (int i = 0; i < 2; ++i) log->write(LogLevel::warning, "about nobody", {});
   }
-  EXPECT_NE(content().find("4 more like this were left out"), std::string::npos) << content();
+  EXPECT_NE(content().find("4 similar messages were suppressed"), std::string::npos) << content();
   EXPECT_NE(content().find("nobody"), content().rfind("nobody"));
 }
 

@@ -25,7 +25,7 @@ ProcessRecords::ProcessRecords(LogOutput& log, const config::Config& config)
       traces_(log_path(config, "trace"), config.node.name, config.trace_bytes_max),
       audit_([this](const std::string& line) { audit_file_->write(line); },
              [this](std::size_t count) {
-               Logger(&log_).error("{} lines of the audit log are lost: the disk does not keep up", count);
+               Logger(&log_).error("{} audit log lines were lost because the disk is too slow", count);
              }) {
   log_.attach([this](std::string_view name, LogLevel level, std::string_view text, const LogContext& about) {
     traces_.write(name, level, text, about);

@@ -72,7 +72,8 @@ bool Repeats::is_new(LogLevel level, std::string_view text, const LogContext& ab
 void Repeats::tell(TimePoint now, bool all, const Tell& tell) {
   for (auto& [name, kind] : kinds_) {
     if (kind.left_out == 0 || (!all && now - kind.told < count_interval)) continue;
-    tell(kind.level, fmt::format("{} more like this were left out, the last: {}", kind.left_out, kind.last));
+    tell(kind.level,
+         fmt::format("{} similar messages were suppressed, the last: {}", kind.left_out, kind.last));
     kind.left_out = 0;
   }
   std::erase_if(kinds_, [now](const auto& item) {

@@ -43,9 +43,8 @@ TEST_F(RepeatsTest, WhatIsLeftOutIsCounted) {
   for (int i = 0; i < 5; ++i) refused("a", fmt::format("10.0.0.1:{}", i));
   EXPECT_TRUE(told().empty()) << "not at every line";
   now += minutes(1);
-  EXPECT_EQ(told(),
-            std::vector<std::string>{"5 more like this were left out, the last: client 'a' (10.0.0.1:4) is "
-                                     "refused: wrong password"});
+  EXPECT_EQ(told(), std::vector<std::string>{"5 similar messages were suppressed, the last: client 'a' "
+                                             "(10.0.0.1:4) is refused: wrong password"});
   EXPECT_TRUE(told(true).empty());
   refused("a");
   EXPECT_EQ(told(true).size(), 1U) << "at the end nothing is kept back";

@@ -73,9 +73,9 @@ std::string daemonise(const std::string& console_file, std::chrono::seconds wait
   ::close(ends[0]);
   if (line == "ready") return {};
   if (!in_time)
-    return "it is not ready within " + std::to_string(wait.count()) + " seconds, see " + console_file;
+    return "the node was not ready within " + std::to_string(wait.count()) + " seconds, see " + console_file;
   ::waitpid(pid, nullptr, 0);
-  return line.empty() ? "it ended without a word, see " + console_file : line;
+  return line.empty() ? "the node exited without an error message, see " + console_file : line;
 }
 
 }  // namespace meshmq::server

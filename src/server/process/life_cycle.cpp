@@ -231,7 +231,7 @@ int start(const Options& options) {
 /// The node has ended: whether it has kept everything.
 int tell_last_word(const config::Config& config) {
   const std::string lost = DataDir::last_word(config.data_dir);
-  return lost.empty() ? success : complain("The node has stopped, but: " + lost);
+  return lost.empty() ? success : complain("The node stopped with an error: " + lost);
 }
 
 /// Ends the node of the data directory. An empty text: it is gone.
@@ -245,7 +245,8 @@ std::string end_node(const config::Config& config) {
     return fmt::format("cannot stop process {}: {}", pid, std::strerror(errno));
   const auto deadline = std::chrono::steady_clock::now() + config.node.handover_wait + stop_wait;
   while (DataDir::holder(data_dir) == pid) {
-    if (std::chrono::steady_clock::now() > deadline) return fmt::format("process {} does not stop", pid);
+    if (std::chrono::steady_clock::now() > deadline)
+      return fmt::format("timed out waiting for process {} to stop", pid);
     std::this_thread::sleep_for(20ms);
   }
   return {};
@@ -321,7 +322,7 @@ Result<config::RunFile> find_node(const config::Config& config) {
 /// Asks the node, on this machine, whether it is alive; ten seconds at most.
 Result<void> ask(const config::Config& config, const config::RunFile& node) {
   if (const auto holder = DataDir::find_holder(config.data_dir); holder && *holder == 0)
-    return fail(Errc::not_found, "no node runs in " + config.data_dir);
+    return fail(Errc::not_found, "no node is running in " + config.data_dir);
   mesh::RpcTarget target{.node = node.node,
                          .cookie = node.cookie,
                          .ipv6 = node.ipv6,
@@ -389,7 +390,7 @@ int adopt(const Options& options) {
     if (!data) return complain(data.error().message);
     const auto owner = NodeStore::adopt(config);
     if (!owner) return complain(owner.error().message);
-    print(fmt::format("The data of {} are those of {} from its next start on.", *owner, config.node.name));
+    print(fmt::format("The data of {} will belong to {} from its next start.", *owner, config.node.name));
     return success;
   });
 }

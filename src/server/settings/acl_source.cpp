@@ -13,7 +13,7 @@ Result<std::size_t> AclSource::load() {
   access::AclFile file = read_acl(path_);
   // A full disk or an editor has emptied it.
   if (file.errors.empty() && file.rules->empty() && had_rules_)
-    file.errors.push_back(path_ + " has no rules any more: the old ones stay");
+    file.errors.push_back(path_ + " contains no rules: keeping the previous rules");
   if (!file.errors.empty()) {
     std::string lines;
     for (const std::string& error : file.errors) {

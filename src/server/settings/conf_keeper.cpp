@@ -151,11 +151,11 @@ std::vector<ConfigChange> ConfKeeper::outcome(const Plan& plan, const ConfigValu
       change.message = fmt::format("{}", fmt::join(plan.errors, "; "));
     } else if (plan.cold.contains(key)) {
       change.result = ConfigResult::restart;
-      change.message = "it counts after a restart of the node";
+      change.message = "takes effect after a restart of the node";
     } else if (!plan.hot.contains(key)) {
-      change.message = "as it was";
+      change.message = "unchanged";
     } else if (config::effect_of(key) == Effect::new_clients) {
-      change.message = "for clients that connect from now on";
+      change.message = "takes effect for new connections";
     }
     result.push_back(std::move(change));
   }
@@ -166,9 +166,9 @@ std::string ConfKeeper::obstacle(const std::string& key, const std::string& valu
   const config::Key* row = config::find_key(key);
   if (row == nullptr || key.find('*') != std::string::npos) return "unknown key" + hint(key);
   if (config::effect_of(key) == Effect::file_only)
-    return "it belongs into the configuration file, where other programs look for it too";
+    return "this key can only be set in the configuration file, because other programs read it there";
   if (!value.empty() && !config::can_be_saved(key, value))
-    return "the value is not one line of a file: it is more, or part of it looks like a comment";
+    return "the value must be a single line and must not contain a comment (#)";
   if (!value.empty()) {
     const auto parsed = config::parse_value(row->type, value, row->range, row->words);
     if (!parsed) return fmt::format("{} = {}: expected {}", key, shown(key, value), parsed.error().message);
@@ -176,7 +176,7 @@ std::string ConfKeeper::obstacle(const std::string& key, const std::string& valu
   for (const config::Source* source : {&layers_.environment, &layers_.arguments}) {
     for (const config::Setting& setting : source->settings) {
       if (setting.key == key)
-        return fmt::format("{} sets it, which overrides what is set here", setting.origin);
+        return fmt::format("the key is set by {}, which takes precedence", setting.origin);
     }
   }
   return "";
@@ -188,7 +188,7 @@ std::vector<ConfigChange> ConfKeeper::unusable(const ConfigValues& values) const
   for (const auto& [key, value] : values) {
     std::string why = obstacle(key, value);
     any = any || !why.empty();
-    if (why.empty()) why = "another one of them is refused";
+    if (why.empty()) why = "not applied because another key in the request was rejected";
     result.push_back({key, node_, ConfigResult::refused, std::move(why)});
   }
   if (!any) result.clear();
@@ -219,9 +219,9 @@ std::vector<ConfigChange> ConfKeeper::reload() {
   layers.saved = layers_.saved;
   // A full disk or an editor has emptied it; defaults would open doors.
   if (layers.file.errors.empty() && layers.file.settings.empty() && !layers_.file.settings.empty())
-    layers.file.errors.push_back(*request_.file + " says nothing any more");
+    layers.file.errors.push_back(*request_.file + " contains no settings");
   Plan planned = plan(std::move(layers));
-  for (const std::string& error : planned.errors) log_.error("The configuration stays as it is: {}", error);
+  for (const std::string& error : planned.errors) log_.error("Configuration not reloaded: {}", error);
   if (!planned.errors.empty()) return refused(planned.errors);
   ConfigValues changed;
   for (const auto* keys : {&planned.hot, &planned.cold}) {
@@ -248,7 +248,7 @@ bool ConfKeeper::take_for_cluster(const ConfigValues& values) {
   for (const auto& [key, value] : values) {
     const std::string why = obstacle(key, value);
     if (!why.empty() && values.size() == 1)
-      log_.error("conf set --cluster: {} is left out here: {}", key, why);
+      log_.error("conf set --cluster: {} is not applied on this node: {}", key, why);
     if (!why.empty()) return false;
   }
   config::Layers layers = layers_;
@@ -256,7 +256,8 @@ bool ConfKeeper::take_for_cluster(const ConfigValues& values) {
   Plan planned = plan(std::move(layers));
   if (!planned.errors.empty()) {
     if (values.size() == 1)
-      log_.error("conf set --cluster: {} is left out here: {}", values[0].first, planned.errors.front());
+      log_.error("conf set --cluster: {} is not applied on this node: {}", values[0].first,
+                 planned.errors.front());
     return false;
   }
   if (const auto done = carry_out(std::move(planned)); !done)
@@ -293,8 +294,8 @@ void ConfKeeper::tell(const Plan& plan) const {
           .after = value_or_default(plan.desired, key),
           .origin = setting == plan.desired.settings.end() ? std::string("default") : setting->second.origin,
           .now = now};
-      log_.log(LogLevel::notice, "{} = {} {}; it was {} ({})", key, change.after,
-               now ? "holds now" : "holds after a restart", change.before, change.origin);
+      log_.log(LogLevel::notice, "{} = {} {}; previous value: {} ({})", key, change.after,
+               now ? "is now in effect" : "takes effect after a restart", change.before, change.origin);
       if (on_change) on_change(change);
     }
   }

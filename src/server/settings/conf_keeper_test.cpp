@@ -74,7 +74,7 @@ TEST_F(ConfKeeperTest, GivesWhatIsHotToTheNodeAndKeepsIt) {
   const ConfigChange change = set("zone.external.max_inflight", "64");
   EXPECT_EQ(change.result, ConfigResult::changed);
   EXPECT_EQ(change.node, "n@127.0.0.1");
-  EXPECT_EQ(change.message, "for clients that connect from now on");
+  EXPECT_EQ(change.message, "takes effect for new connections");
   EXPECT_EQ(config_.node.broker.inflight_max, 64);
   EXPECT_GT(config_.node.workers, 0);
   EXPECT_EQ(keys_, (std::set<std::string>{"zone.external.max_inflight"}));
@@ -137,7 +137,7 @@ TEST_F(ConfKeeperTest, RefusesAsTheFileDoes) {
 TEST_F(ConfKeeperTest, TakesAllOfACallOrNothing) {
   const auto changes = keeper_->change({{"log.level", "debug"}, {"log.lvl", "debug"}});
   ASSERT_EQ(changes.size(), 2U);
-  EXPECT_EQ(changes[0].message, "another one of them is refused");
+  EXPECT_EQ(changes[0].message, "not applied because another key in the request was rejected");
   EXPECT_TRUE(admin::any_refused(changes));
   EXPECT_EQ(config_.log.level, LogLevel::info);
   // Each alone would be refused.
@@ -148,7 +148,7 @@ TEST_F(ConfKeeperTest, TakesAllOfACallOrNothing) {
 
 TEST_F(ConfKeeperTest, DoesNotPretendToOverrideTheCommandLine) {
   start({"log.level=error"});
-  EXPECT_EQ(set("log.level", "debug").message, "--set sets it, which overrides what is set here");
+  EXPECT_EQ(set("log.level", "debug").message, "the key is set by --set, which takes precedence");
 }
 
 TEST_F(ConfKeeperTest, ReloadSaysWhatBecameOfEachKey) {

@@ -20,16 +20,16 @@ namespace meshmq::server {
 namespace {
 
 constexpr Verb verbs[] = {
-    {"foreground", Action::foreground, "Run a node here until it is told to stop (docker, systemd)"},
-    {"console", Action::console, "The same, at a terminal"},
-    {"start", Action::start, "Start a node in the background; returns when it accepts clients"},
+    {"foreground", Action::foreground, "Run a node in the foreground (for Docker and systemd)"},
+    {"console", Action::console, "Run a node in the foreground, at a terminal"},
+    {"start", Action::start, "Start a node in the background and wait until it accepts clients"},
     {"stop", Action::stop, "Stop the node that runs in the data directory"},
-    {"restart", Action::restart, "Stop it, if it runs, and start it"},
-    {"ping", Action::ping, "Ask the node whether it is alive"},
-    {"pid", Action::pid, "Print its process id"},
+    {"restart", Action::restart, "Stop the node if it is running, then start it"},
+    {"ping", Action::ping, "Check that the node responds"},
+    {"pid", Action::pid, "Print the node's process ID"},
     {"version", Action::version, "Print the version"},
-    {"check-config", Action::check_config, "Check the configuration and start nothing"},
-    {"adopt", Action::adopt, "Give the data of a node that was renamed to its new node.name"},
+    {"check-config", Action::check_config, "Validate the configuration without starting a node"},
+    {"adopt", Action::adopt, "Assign the data directory of a renamed node to its new node.name"},
 };
 
 /// The first word is neither an option nor a verb.
@@ -37,6 +37,15 @@ bool is_no_verb(int argc, const char* const* argv) {
   if (argc < 2 || argv[1][0] == '-') return false;
   return std::none_of(std::begin(verbs), std::end(verbs),
                       [&](const Verb& verb) { return std::string_view(verb.word) == argv[1]; });
+}
+
+/// Rewrites `--version` to `version` and `help [COMMAND]` to `[COMMAND] --help`. Empty for anything else.
+std::vector<const char*> expand_alias(int argc, const char* const* argv) {
+  const std::string_view first = argc < 2 ? "" : argv[1];
+  if (first == "--version") return {argv[0], "version"};
+  if (first != "help") return {};
+  if (argc == 2) return {argv[0], "--help"};
+  return {argv[0], argv[2], "--help"};
 }
 
 bool sets_data_dir(const std::vector<std::string>& settings) {
@@ -51,10 +60,12 @@ std::span<const Verb> all_verbs() {
 }
 
 std::variant<Options, ExitStatus> parse_options(int argc, const char* const* argv) {
+  if (const auto words = expand_alias(argc, argv); !words.empty())
+    return parse_options(static_cast<int>(words.size()), words.data());
   if (is_no_verb(argc, argv)) {
     fmt::print(stderr, "Usage: meshmq {{");
     for (const Verb& verb : verbs) fmt::print(stderr, "{}{}", &verb == verbs ? "" : "|", verb.word);
-    fmt::print(stderr, "}}; there is no {}\n", argv[1]);
+    fmt::print(stderr, "}}\nunknown command {}; see `meshmq help`\n", argv[1]);
     return ExitStatus{2};
   }
   CLI::App app("MeshMQ, a clustered MQTT broker", "meshmq");
@@ -65,16 +76,17 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
   std::string pid_file;
   std::vector<std::string> settings;
   const auto add_options = [&](CLI::App& to) {
-    to.add_option(
-        "--config", config_file,
-        "Configuration file; without --config and --data-dir that of the package, if it is installed, "
-        "otherwise the built-in defaults");
-    to.add_option("--data-dir", data_dir, "Sets node.data_dir");
-    to.add_option("--set", settings, "key=value; overrides file and environment; may be repeated")
+    to.add_option("--config", config_file,
+                  "Configuration file. Default: that of the installed package, unless --data-dir is given; "
+                  "otherwise the built-in defaults");
+    to.add_option("--data-dir", data_dir, "Directory for persistent data (sets node.data_dir)");
+    to.add_option("--set", settings,
+                  "Set key=value, overriding the file and the environment; may be repeated")
         ->allow_extra_args(false);
-    to.add_option("--ports-file", ports_file, "Write the ports that the node listens on there, as JSON")
+    to.add_option("--ports-file", ports_file,
+                  "Write the ports that the node listens on to this file, as JSON")
         ->take_last();
-    to.add_option("--pid-file", pid_file, "Write the process id there while the node accepts clients")
+    to.add_option("--pid-file", pid_file, "Write the process ID to this file while the node accepts clients")
         ->take_last();
   };
   app.require_subcommand(1);
@@ -82,9 +94,11 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
     add_options(*sub);
     if (verb.action == Action::check_config) {
-      CLI::Option* emqx = sub->add_option("--from-emqx", options.from_emqx,
-                                          "Print what an emqx.conf of EMQ X 4.3 is here, and what it is not");
-      sub->add_option("--from-mosquitto", options.from_mosquitto, "The same of a mosquitto.conf")
+      CLI::Option* emqx =
+          sub->add_option("--from-emqx", options.from_emqx,
+                          "Translate an emqx.conf of EMQ X 4.3 and report the unsupported settings");
+      sub->add_option("--from-mosquitto", options.from_mosquitto,
+                      "Translate a mosquitto.conf and report the unsupported settings")
           ->excludes(emqx);
     }
     sub->callback([&options, action = verb.action] { options.action = action; });

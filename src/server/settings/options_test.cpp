@@ -36,14 +36,24 @@ TEST(Options, EveryVerbIsKnown) {
   }
 }
 
+TEST(Options, HelpAndVersionHaveTheirUsualSpellings) {
+  EXPECT_EQ(std::get<Options>(parse({"--version"})).action, Action::version);
+  ::testing::internal::CaptureStdout();
+  EXPECT_EQ(std::get<ExitStatus>(parse({"help"})).code, 0);
+  EXPECT_NE(::testing::internal::GetCapturedStdout().find("foreground"), std::string::npos);
+  ::testing::internal::CaptureStdout();
+  EXPECT_EQ(std::get<ExitStatus>(parse({"help", "check-config"})).code, 0);
+  EXPECT_NE(::testing::internal::GetCapturedStdout().find("--from-emqx"), std::string::npos);
+  EXPECT_EQ(std::get<ExitStatus>(parse({"help", "dance"})).code, 2);
+}
+
 TEST(Options, MistakesEndTheProgram) {
   EXPECT_EQ(std::get<ExitStatus>(parse({})).code, 2);
   ::testing::internal::CaptureStderr();
   EXPECT_EQ(std::get<ExitStatus>(parse({"dance"})).code, 2);
-  EXPECT_EQ(
-      ::testing::internal::GetCapturedStderr(),
-      "Usage: meshmq {foreground|console|start|stop|restart|ping|pid|version|check-config|adopt}; there is "
-      "no dance\n");
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(),
+            "Usage: meshmq {foreground|console|start|stop|restart|ping|pid|version|check-config|adopt}\n"
+            "unknown command dance; see `meshmq help`\n");
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--nonsense"})).code, 2);
   EXPECT_EQ(std::get<ExitStatus>(parse({"foreground", "--set"})).code, 2);
   EXPECT_EQ(std::get<ExitStatus>(parse({"--help"})).code, 0);

@@ -84,7 +84,7 @@ int translate_config(const Options& options) {
   fmt::print("{}", translation.text);
   complain(translation.dangers, "!!!! ");
   complain(translation.errors);
-  complain(problems, "a node does not start with the translation: ");
+  complain(problems, "the translated configuration is invalid: ");
   complain(translation.notes);
   return translation.dangers.empty() && translation.errors.empty() && problems.empty() ? 0 : 1;
 }

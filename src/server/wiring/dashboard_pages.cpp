@@ -58,7 +58,7 @@ std::optional<http::Response> DashboardPages::answer(const http::Request& reques
     return http::Response{.status = 404,
                           .content_type = "text/plain; charset=utf-8",
                           .body = fmt::format("MeshMQ: the management API is at /api/v4, described by "
-                                              "/api/v4/openapi.json. The dashboard is not here: {}.\n",
+                                              "/api/v4/openapi.json. The dashboard is not available: {}.\n",
                                               why)};
   }
   const bool browser = request.header("accept").find("text/html") != std::string_view::npos;

@@ -26,9 +26,11 @@ void FormerMember::tick(admin::Context& context) {
   if (status.running_nodes.size() < 2 && has(status.stopped_nodes, name_)) return;
   const std::string former = std::exchange(name_, {});
   if (has(status.running_nodes, former))
-    return log_.error("{} runs, although this node has taken over its data: one of them is a copy", former);
+    return log_.error(
+        "{} is running although this node has adopted its data: one of the two data directories is a copy",
+        former);
   const auto done = [log = log_, former](const Result<void>&) {
-    log.warning("{} is this node now, and no member any more", former);
+    log.warning("Removed {} from the cluster: it is this node's former name", former);
   };
   shell_.event(
       [&](node::Control& control) { control.force_leave(context.await(done), former, net::read_clock()); });

@@ -48,9 +48,8 @@ Result<std::optional<std::string>> read_secret_of(const std::string& path) {
   std::ifstream file(path);
   std::string secret;
   if (file >> secret) return secret;
-  return fail(
-      Errc::io,
-      fmt::format("management.default_application.secret_file: {} has no secret, or cannot be read", path));
+  return fail(Errc::io,
+              fmt::format("management.default_application.secret_file: {} is empty or cannot be read", path));
 }
 
 rest::Settings settings_of(const config::Config& config) {
@@ -128,7 +127,7 @@ Result<void> Management::read_secret(const std::function<void(const std::string&
       *known ? **known : sasl::to_base64(context.control.access().salt() + context.control.access().salt());
   if (!*known) {
     if (auto kept = replace_file(path, made_secret_ + "\n", 0600); !kept) return kept;
-    say(fmt::format("Made a secret for the management API: user {}, password {} (kept in {})",
+    say(fmt::format("Generated a secret for the management API: user {}, password {} (saved in {})",
                     from.application_id, made_secret_, path));
   }
   context.defaults = defaults_of(config_);
@@ -140,8 +139,9 @@ Result<void> Management::start(const std::function<void(const std::string&)>& sa
   for (HttpListener& door : doors_) {
     if (auto opened = open(door); !opened) {
       if (!dashboard_asked && door.id == "http:dashboard") {
-        log_.warning("No dashboard and no API: {}: {}. {} = ... names another address",
-                     address(door.config.host, door.port), opened.error().message, door.key);
+        log_.warning(
+            "The dashboard and the API are disabled: cannot listen on {}: {}. Set {} to another address",
+            address(door.config.host, door.port), opened.error().message, door.key);
         continue;
       }
       return fail(opened.error().code,
@@ -286,7 +286,7 @@ std::vector<admin::ListenerInfo> Management::stopped_listeners() const {
 Result<void> Management::start_listener(std::string_view id) {
   HttpListener* door = find(id);
   if (door == nullptr) return fail(Errc::not_found, "no such listener");
-  if (door->server) return fail(Errc::already_exists, "it runs already");
+  if (door->server) return fail(Errc::already_exists, "the listener is already running");
   return open(*door);
 }
 

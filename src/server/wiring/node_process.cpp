@@ -498,7 +498,7 @@ void NodeProcess::Impl::await_hangup() {
     }
     host_.reload_certificates();
     if (const auto loaded = host_.reload_acl())
-      log_.log(LogLevel::notice, "{} rules of acl_file hold now", *loaded);
+      log_.log(LogLevel::notice, "Loaded {} ACL rules from acl_file", *loaded);
     service_.ready(service_status());
     await_hangup();
   });
@@ -515,8 +515,8 @@ std::string NodeProcess::Impl::service_status() const {
   for (const auto& worker : workers_) connections += worker->stats().connections;
   const node::ClusterStatus status = control_->status();
   if (const std::string damage = control_->alarms().message(node::store_damaged_alarm); !damage.empty())
-    return fmt::format("{} lets no client in: {}", config_.node.name, damage);
-  return fmt::format("{} accepts clients, {} are connected; {} of {} nodes run", config_.node.name,
+    return fmt::format("{} refuses all clients: {}", config_.node.name, damage);
+  return fmt::format("{} is accepting clients, {} connected; {} of {} nodes running", config_.node.name,
                      connections, status.running_nodes.size(),
                      status.running_nodes.size() + status.stopped_nodes.size());
 }
@@ -556,7 +556,7 @@ void NodeProcess::Impl::stop_when_quiet(std::chrono::steady_clock::time_point de
     const bool late = std::chrono::steady_clock::now() >= deadline;
     const bool waits = !control_->stopped() || ((connections > 0 || links_ > 0) && !late);
     if (waits) return stop_when_quiet(deadline);
-    if (connections > 0) log_.warning("{} clients did not take their goodbye in time", connections);
+    if (connections > 0) log_.warning("Timed out sending DISCONNECT to {} clients", connections);
     stop_threads();
     io_.stop();
   });

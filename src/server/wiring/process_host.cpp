@@ -157,7 +157,7 @@ Result<void> ProcessHost::start_listener(std::string_view id) {
   if (manages(id)) return management_->start_listener(id);
   Entry* entry = find(id);
   if (entry == nullptr) return fail(Errc::not_found, "no such listener");
-  if (entry->listener) return fail(Errc::already_exists, "it runs already");
+  if (entry->listener) return fail(Errc::already_exists, "the listener is already running");
   if (entry->tls) {
     if (auto reloaded = reload(*entry->tls, "Listener " + entry->options.name); !reloaded) return reloaded;
   }
@@ -188,9 +188,9 @@ Result<void> ProcessHost::reload(Tls& tls, const std::string& whose) {
   auto reloaded = tls.reload(warnings);
   for (const std::string& warning : warnings) log.warning("{}", warning);
   if (reloaded) {
-    log.log(LogLevel::notice, "{}: certificates were read again", whose);
+    log.log(LogLevel::notice, "{}: certificates reloaded", whose);
   } else {
-    log.error("{}: keeps its old certificates: {}", whose, reloaded.error().message);
+    log.error("{}: reload failed, keeping the previous certificates: {}", whose, reloaded.error().message);
   }
   return reloaded;
 }

@@ -72,7 +72,7 @@ void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done) {
   } else {
     answer.refused = true;
     answer.reason =
-        fmt::format("{}:{}/{} cannot be called here", call.module, call.function, call.arguments.size());
+        fmt::format("{}:{}/{} is not supported", call.module, call.function, call.arguments.size());
   }
   done(std::move(answer));
 }
@@ -82,7 +82,7 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
   const auto options = call.arguments.size() == 2 ? words_of(call.arguments[1]) : std::vector<std::string>();
   if (!words || !options) {
     return done(
-        {.refused = true, .output = {}, .value = {}, .reason = "the words must be a list of strings"});
+        {.refused = true, .output = {}, .value = {}, .reason = "the arguments must be a list of strings"});
   }
   const bool json = std::find(options->begin(), options->end(), "json") != options->end();
   const bool emqx = call.module == "emqx_ctl";
@@ -115,7 +115,7 @@ Term RemoteCalls::publish(const std::vector<Term>& arguments, Now now) {
   const auto topic = erldist::text_of(arguments[0]);
   const auto payload = erldist::text_of(arguments[1]);
   const Term& qos = arguments[2];
-  if (!topic || !topic::is_valid_name(*topic)) return error_term("not a topic name");
+  if (!topic || !topic::is_valid_name(*topic)) return error_term("invalid topic name");
   if (!payload) return error_term("the payload must be a binary or a string");
   if (qos.kind != Kind::integer || qos.integer < 0 || qos.integer > 2)
     return error_term("QoS must be 0, 1 or 2");

@@ -143,7 +143,7 @@ TEST_F(RemoteCallsTest, PublishRefusesWhatIsNoMessage) {
   const auto reason = [&](const Term& topic, const Term& payload, const Term& qos) {
     return erldist::print(call("meshmq", "publish", {topic, payload, qos}).value);
   };
-  EXPECT_EQ(reason(Term::binary("t/#"), Term::binary(""), Term::of(0)), "{error,<<\"not a topic name\">>}");
+  EXPECT_EQ(reason(Term::binary("t/#"), Term::binary(""), Term::of(0)), "{error,<<\"invalid topic name\">>}");
   EXPECT_EQ(reason(Term::binary("t"), Term::of(5), Term::of(0)),
             "{error,<<\"the payload must be a binary or a string\">>}");
   EXPECT_EQ(reason(Term::binary("t"), Term::binary("x"), Term::of(3)),
@@ -159,7 +159,7 @@ TEST_F(RemoteCallsTest, StatusIsAMap) {
 TEST_F(RemoteCallsTest, EverythingElseIsRefused) {
   const RemoteAnswer answer = call("os", "cmd", {Term::string("id")});
   EXPECT_TRUE(answer.refused);
-  EXPECT_EQ(answer.reason, "os:cmd/1 cannot be called here");
+  EXPECT_EQ(answer.reason, "os:cmd/1 is not supported");
   EXPECT_TRUE(call("meshmq", "status", {Term::of(1)}).refused);
   EXPECT_TRUE(call("emqx_ctl", "run_command", {}).refused);
 }

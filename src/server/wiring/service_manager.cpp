@@ -70,11 +70,11 @@ void ServiceManager::ready(const std::string& status) {
 }
 
 void ServiceManager::reloading() {
-  notify("RELOADING=1\nSTATUS=Reading the configuration");
+  notify("RELOADING=1\nSTATUS=Reloading the configuration");
 }
 
 void ServiceManager::stopping() {
-  notify("STOPPING=1\nSTATUS=Sessions go to the other nodes or to the disk");
+  notify("STOPPING=1\nSTATUS=Handing over or saving sessions");
 }
 
 void ServiceManager::status(const std::string& text) {

@@ -1,0 +1,162 @@
+#include "admin/monitor/metric_help.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+namespace meshmq::admin {
+
+namespace {
+
+struct MetricHelp {
+  std::string_view name;
+  std::string_view text;
+};
+
+constexpr MetricHelp counter_texts[] = {
+    {"bytes.received", "Bytes of MQTT packets received from clients"},
+    {"bytes.sent", "Bytes of MQTT packets sent to clients"},
+    {"client.acl.allow", "ACL checks that allowed a publish or subscribe"},
+    {"client.acl.deny", "ACL checks that denied a publish or subscribe"},
+    {"client.auth.anonymous", "Clients accepted as anonymous"},
+    {"client.auth.banned", "Clients refused because of a ban"},
+    {"client.auth.failure", "Clients whose authentication failed"},
+    {"client.auth.success", "Clients that authenticated successfully"},
+    {"client.authenticate", "Authentication attempts"},
+    {"client.check_acl", "ACL checks performed"},
+    {"client.connack", "CONNACK packets sent"},
+    {"client.connect", "CONNECT packets received"},
+    {"client.connected", "Clients that connected successfully"},
+    {"client.disconnected", "Connected clients that disconnected, for any reason"},
+    {"client.subscribe", "SUBSCRIBE packets received"},
+    {"client.too_slow", "Slow subscribers disconnected after holding up publishers for slow_client_wait"},
+    {"client.unsubscribe", "UNSUBSCRIBE packets received"},
+    {"delivery.dropped", "Deliveries to a subscriber that were dropped, for any reason"},
+    {"delivery.dropped.expired", "Deliveries dropped because the message expired in the queue"},
+    {"delivery.dropped.no_local", "Deliveries skipped because of the No Local option"},
+    {"delivery.dropped.qos0_msg", "QoS 0 deliveries dropped because mqueue_store_qos0 is false"},
+    {"delivery.dropped.queue_full", "Deliveries dropped because the session's queue was full"},
+    {"delivery.dropped.too_large",
+     "Deliveries dropped because they exceeded the client's Maximum Packet Size"},
+    {"memory.refused", "Connections, subscriptions and publishes rejected above node.memory_mark"},
+    {"session_store.refused", "Publishes rejected because the session store was full"},
+    {"messages.acked", "QoS 1 and 2 deliveries acknowledged by subscribers"},
+    {"messages.delayed", "Messages accepted for delayed publishing"},
+    {"messages.delivered", "Messages delivered to subscribers, counted once per subscriber"},
+    {"messages.dropped", "Published messages dropped before delivery: expired or without subscribers"},
+    {"messages.dropped.expired", "Published messages that expired before they were routed"},
+    {"messages.dropped.no_subscribers", "Published messages that matched no subscription"},
+    {"messages.evicted.acknowledged", "Acknowledged QoS 1 and 2 messages evicted from a full session queue"},
+    {"messages.forward", "Messages forwarded to other nodes, counted once per node"},
+    {"messages.forward.dropped",
+     "Messages dropped because they could not be buffered for an unreachable node"},
+    {"messages.forward.received", "Forwarded messages received from other nodes"},
+    {"messages.publish", "Messages accepted for routing"},
+    {"messages.qos0.received", "QoS 0 messages received from clients"},
+    {"messages.qos0.sent", "QoS 0 messages sent to clients"},
+    {"messages.qos1.received", "QoS 1 messages received from clients"},
+    {"messages.qos1.sent", "QoS 1 messages sent to clients"},
+    {"messages.qos2.received", "QoS 2 messages received from clients"},
+    {"messages.qos2.sent", "QoS 2 messages sent to clients"},
+    {"messages.received", "Messages received from clients"},
+    {"messages.retained", "Messages published with the retain flag and a payload"},
+    {"messages.sent", "Messages sent to clients"},
+    {"packets.connack.auth_error", "CONNACK packets that refused a client for failed authentication"},
+    {"packets.connack.error", "CONNACK packets that refused a client, for any reason"},
+    {"packets.publish.auth_error", "PUBLISH packets denied by the ACL"},
+    {"packets.publish.dropped", "PUBLISH packets dropped because a limit was reached"},
+    {"packets.publish.error", "PUBLISH packets that were rejected"},
+    {"packets.publish.inuse", "QoS 2 PUBLISH packets whose packet ID was in use by another message"},
+    {"packets.received", "MQTT packets received from clients"},
+    {"packets.sent", "MQTT packets sent to clients"},
+    {"packets.subscribe.auth_error", "Subscriptions denied by the ACL"},
+    {"packets.subscribe.error", "Subscriptions that were rejected"},
+    {"packets.unsubscribe.error", "Unsubscribe requests that failed"},
+    {"quota.conn_messages_routing",
+     "Times that a client was throttled or rejected by quota.conn_messages_routing"},
+    {"quota.overall_messages_routing",
+     "Times that a client was throttled or rejected by quota.overall_messages_routing"},
+    {"rate_limit.conn_bytes_in", "Times that a client was throttled by rate_limit.conn_bytes_in"},
+    {"rate_limit.conn_messages_in", "Times that a client was throttled by rate_limit.conn_messages_in"},
+    {"session.created", "Sessions created"},
+    {"session.discarded", "Sessions discarded, for example by a clean start"},
+    {"session.resumed", "Sessions resumed by a reconnecting client"},
+    {"session.takeovered", "Sessions taken over by another connection or node"},
+    {"session.terminated", "Sessions that ended at disconnect or expired"},
+    {"subscriptions.exclusive.lost",
+     "Exclusive subscriptions revoked because another client held them first"},
+};
+
+/// The last part of `packets.<type>.*`.
+constexpr MetricHelp packet_counter_texts[] = {
+    {"received", "packets received"},
+    {"sent", "packets sent"},
+    {"inuse", "packets that did not match the state of their packet ID"},
+    {"missed", "packets with an unknown packet ID"},
+};
+
+/// The last part of `auth.<backend>.*`.
+constexpr MetricHelp backend_counter_texts[] = {
+    {"allow", "Clients accepted"},
+    {"deny", "Clients rejected"},
+    {"unknown", "Clients not recognized"},
+    {"failed", "Clients left without a result"},
+    {"queries", "Queries sent"},
+    {"cache_hits", "Lookups served from the cache"},
+    {"coalesced", "Lookups merged into a query in progress"},
+    {"errors", "Failed queries, including timeouts"},
+    {"timeouts", "Queries that timed out"},
+    {"query_ms", "Total query time in milliseconds"},
+};
+
+constexpr MetricHelp gauge_texts[] = {
+    {"channels", "Sessions on this node, connected or offline"},
+    {"connections", "Clients connected to this node"},
+    {"delayed", "Delayed messages waiting to be published"},
+    {"retained", "Retained messages stored"},
+    {"routes", "Routes (pairs of topic filter and node) in the cluster"},
+    {"sessions", "Sessions on this node, connected or offline"},
+    {"suboptions", "Subscriptions on this node (same value as subscriptions)"},
+    {"subscribers", "Non-shared subscriptions on this node"},
+    {"subscriptions", "Subscriptions on this node"},
+    {"subscriptions.shared", "Shared subscriptions on this node"},
+    {"topics", "Distinct topic filters with a route in the cluster"},
+};
+
+std::string_view help_in(std::span<const MetricHelp> texts, std::string_view name) {
+  const auto found =
+      std::find_if(texts.begin(), texts.end(), [&](const MetricHelp& help) { return help.name == name; });
+  return found == texts.end() ? std::string_view() : found->text;
+}
+
+/// Describes a counter of the families `packets.<type>.*` and `auth.<backend>.*`. Empty for any other.
+std::string family_help(std::string_view name) {
+  const std::size_t first_dot = name.find('.');
+  const std::size_t last_dot = name.rfind('.');
+  if (first_dot == last_dot) return {};
+  std::string member(name.substr(first_dot + 1, last_dot - first_dot - 1));
+  const std::string_view backend = help_in(backend_counter_texts, name.substr(last_dot + 1));
+  if (name.starts_with("auth.") && !backend.empty()) return fmt::format("{} ({} backend)", backend, member);
+  const std::string_view packet = help_in(packet_counter_texts, name.substr(last_dot + 1));
+  if (!name.starts_with("packets.") || packet.empty()) return {};
+  for (char& c : member) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  return fmt::format("{} {}", member, packet);
+}
+
+}  // namespace
+
+std::string counter_help(std::string_view name) {
+  std::string text(help_in(counter_texts, name));
+  if (text.empty()) text = family_help(name);
+  return text.empty() ? std::string(name) : text + "; counted since the node started";
+}
+
+std::string gauge_help(std::string_view name) {
+  const std::string_view text = help_in(gauge_texts, name.substr(0, name.rfind('.')));
+  if (text.empty()) return std::string(name);
+  return fmt::format("{}; {}", text,
+                     name.ends_with(".max") ? "peak since the node started" : "current value");
+}
+
+}  // namespace meshmq::admin
