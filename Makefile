@@ -8,8 +8,11 @@ JOBS ?= $(shell nproc)
 # End-to-end tests wait more than they work.
 TEST_JOBS ?= $(shell expr $(JOBS) \* 2)
 SECONDS ?= 60
+KUBE_BIN ?= build/kubernetes/bin
+WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BIN))
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
+.PHONY: kubernetes-tools chart-test kubernetes-test manifest
 
 help:
 	@echo "make run       one node in the foreground, on 1883"
@@ -43,6 +46,20 @@ package: deps
 package-test: deps
 	@packaging/test/test_archive.py $$(tools/package_portable.sh | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
 	@packaging/test/test_package.py $$(tools/package.sh | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
+
+# Helm and Kubernetes are not in Debian: they come from conda-forge, or from KUBE_BIN. Not part of `make test`.
+kubernetes-tools:
+	@tools/install_kubernetes.sh $(KUBE_BIN)
+
+chart-test: deps build kubernetes-tools
+	@$(WITH_KUBERNETES) python3 tests/kubernetes/test_chart.py
+
+# Needs root.
+kubernetes-test: chart-test
+	@$(WITH_KUBERNETES) python3 tests/kubernetes/test_cluster.py
+
+manifest: kubernetes-tools
+	@$(WITH_KUBERNETES) python3 tools/check_chart.py --update
 
 run: node-deps
 	@cmake --preset release >/dev/null

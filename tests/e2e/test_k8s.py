@@ -4,16 +4,16 @@ import functools
 import json
 import os
 import pathlib
-import subprocess
 import sys
 
 import pki
+import yaml
 from harness import BIN, PATIENCE, SceneTest, eventually, eventually_equal, main, wait_running
 
 ROUNDS = max(1, int(os.environ.get("MESHMQ_DISCOVERY_ROUNDS", "2")) // 4)
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 FAKE = ROOT / "tests/e2e/fake_kubernetes.py"
-CHART_TOOL = ROOT / "tools/helm_template.py"
+MANIFEST = ROOT / "packaging/kubernetes/meshmq.yaml"
 
 
 class WithApiServer(SceneTest):
@@ -173,14 +173,7 @@ class Kubernetes(WithApiServer):
 
 
 class Chart(WithApiServer):
-    """What the Helm chart makes, run without Kubernetes: its configuration, environment and commands."""
-
-    def render(self, *settings):
-        words = [sys.executable, CHART_TOOL, ROOT / "packaging/helm/meshmq", "--namespace", "mq", "--json"]
-        for setting in settings:
-            words += ["--set", setting]
-        done = subprocess.run(words, capture_output=True, text=True, check=True)
-        return {(one["kind"], one["metadata"]["name"]): one for one in json.loads(done.stdout)}
+    """The manifest that Helm rendered from the chart, run without Kubernetes: configuration, environment, commands."""
 
     def words(self, pod, command):
         return ["nsenter", f"--mount=/proc/{pod['holder'].pid}/ns/mnt", "--", BIN / command[0], *command[1:]]
@@ -199,7 +192,7 @@ class Chart(WithApiServer):
         container = stateful["spec"]["template"]["spec"]["containers"][0]
         service = stateful["spec"]["serviceName"]
         hosts = [self.scene.host() for _ in range(count)]
-        names = [f"meshmq-{number}.{service}.mq.svc.cluster.local" for number in range(count)]
+        names = [f"meshmq-{number}.{service}.default.svc.cluster.local" for number in range(count)]
         table = "127.0.0.1 localhost\n" + "".join(f"{h.address} {n}\n" for h, n in zip(hosts, names, strict=True))
         pods = []
         for host, name in zip(hosts, names, strict=True):
@@ -226,10 +219,8 @@ class Chart(WithApiServer):
 
     def fill(self, pod, directory, configuration, hosts_table):
         """A mount namespace with what Kubernetes mounts, upon this machine's own files."""
-        cert, key = self.authority.issue(pod["dns"], f"DNS:{pod['dns']}")
         ca = self.authority.cert.read_text()
-        tls = {"tls.crt": cert.read_text(), "tls.key": key.read_text(), "ca.crt": ca}
-        volumes = {"config": configuration, "data": {}, "dist-tls": tls}
+        volumes = {"config": configuration, "data": {}}
         mounts = {mount["mountPath"]: volumes[mount["name"]] for mount in pod["container"]["volumeMounts"]}
         mounts["/run/secrets/kubernetes.io/serviceaccount"] = {"token": "first-token", "ca.crt": ca}
         mounts["/etc"] = {"hosts": hosts_table}
@@ -249,13 +240,11 @@ class Chart(WithApiServer):
         pod["holder"] = self.scene.spawn(pod["host"], words)
         eventually((directory / "mounted").exists, f"{pod['dns']} has its volumes")
 
-    def check(self, *settings):
-        objects = self.render("cookie.value=of-the-chart", *settings)
-        configuration = objects["ConfigMap", "meshmq"]["data"]["meshmq.conf"]
-        self.assertEqual("cluster.proto_dist = inet_tls\n" in configuration, "distTls.enabled=true" in settings)
+    def test_its_pods_form_a_cluster(self):
+        objects = {(one["kind"], one["metadata"]["name"]): one for one in yaml.safe_load_all(MANIFEST.read_text())}
         pods = self.make_pods(objects, 3)
         self.control(pods=[[pod["host"].address, pod["environment"]["POD_NAME"], False] for pod in pods])
-        self.start_api(namespace="mq", service="meshmq-headless")
+        self.start_api(namespace="default", service="meshmq-headless")
         for pod in pods:
             pod["process"] = self.spawn_in(pod, pod["container"]["command"])
         for pod in pods:
@@ -273,12 +262,6 @@ class Chart(WithApiServer):
         status = self.run_in(pod, ["meshmq_ctl", "--data-dir", "/var/lib/meshmq", "cluster", "status"]).stdout
         running = status.split("stopped_nodes")[0]
         return all(f"meshmq@{one['dns']}" in running for one in pods)
-
-    def test_its_pods_form_a_cluster(self):
-        self.check()
-
-    def test_its_pods_form_a_cluster_with_tls(self):
-        self.check("distTls.enabled=true", "distTls.secret=nodes", "config={mqtt.max_packet_size: 2MB}")
 
 
 if __name__ == "__main__":

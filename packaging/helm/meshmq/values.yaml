@@ -1,85 +1,160 @@
-# Nodes of the cluster.
+# Number of MeshMQ nodes.
 replicaCount: 3
 
+# Replaces `meshmq` in the label app.kubernetes.io/name, and is appended to the names of the objects.
+nameOverride: ""
+# The name of the objects. Default: the release's name. Neither override can change after the installation.
+fullnameOverride: ""
+# Added to every object.
+commonLabels: {}
+
 image:
-  # Must hold meshmq and meshmq_ctl in its PATH.
+  # An image with meshmq and meshmq_ctl in its PATH.
   repository: meshmq/meshmq
-  # Empty: the chart's appVersion.
+  # Default: the chart's appVersion.
   tag: ""
+  # sha256:...; takes precedence over the tag.
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The secret that all nodes share (node.cookie): a value of your own, or a Secret with the key `cookie`. One of both is needed.
+# The secret with which nodes authenticate each other (node.cookie).
 cookie:
+  # Default: generated at the installation and kept by upgrades. Required where the chart is rendered without access to
+  # the cluster (helm template, Argo CD), unless existingSecret is set.
   value: ""
+  # The old cookie, during a rotation (node.previous_cookie).
+  previous: ""
+  # A Secret with the key `cookie` and, during a rotation, `previousCookie`.
   existingSecret: ""
 
-# More lines of meshmq.conf: `mqtt.max_packet_size: 1MB`.
+# Settings of meshmq.conf, as `mqtt.max_packet_size: 1MB` or as nested maps. A change restarts the pods one by one.
+# Passwords, secrets and HTTP headers go into a Secret, the others into a ConfigMap.
 config: {}
+# Like config, but all of them go into the Secret: for a URL that holds credentials, say.
+secretConfig: {}
 
-# As the cluster's DNS has it.
+# The ACL file (acl_file). Default: the built-in rules.
+acl:
+  # The text of the file. A change restarts the pods one by one.
+  rules: ""
+  # Or a ConfigMap that holds the file under `key`.
+  existingConfigMap: ""
+  key: acl.conf
+
+# Sets node.rack, so that the replica of a session is placed in another failure domain.
+rack:
+  # "zone": the zone label of the Kubernetes node. "node": its name. "": no racks.
+  from: ""
+  # The pod label that holds the zone. Kubernetes 1.35 and later copy this one from the node to the pod.
+  zoneLabel: topology.kubernetes.io/zone
+
+# The DNS domain of the Kubernetes cluster.
 clusterDomain: cluster.local
 
-# TLS between nodes. The Secret holds tls.crt, tls.key and ca.crt; the certificate must be for
-# *.<release>-headless.<namespace>.svc.<clusterDomain>.
+# TLS between nodes. The Secret holds tls.crt, tls.key and ca.crt. The certificate must be valid for
+# *.<name>-headless.<namespace>.svc.<clusterDomain>.
 distTls:
   enabled: false
   secret: ""
+  # Also accept nodes without TLS (cluster.allow_plaintext): for the one upgrade that turns TLS on or precedes turning
+  # it off.
+  allowPlaintext: false
 
-# TLS for clients, on port 8883: a Secret with tls.crt and tls.key.
+# MQTT over TLS on port 8883. The Secret holds tls.crt and tls.key.
 clientTls:
   enabled: false
   secret: ""
 
-# API, dashboard and metrics, on port 18083 of a service of their own. Secrets of your own: those of the API's application
-# `admin` and the dashboard's user `admin`, or a Secret with the keys `apiSecret` and `dashboardPassword`.
+# MQTT over WebSocket on port 8083, and with clientTls on port 8084.
+websocket:
+  enabled: false
+
+# REST API, dashboard and metrics, on port 18083 of a separate Service.
 management:
   enabled: false
+  # The passwords of the API application `admin` and of the dashboard user `admin`.
   apiSecret: ""
   dashboardPassword: ""
+  # Or a Secret with the keys `apiSecret` and `dashboardPassword`.
   existingSecret: ""
 
-# For Prometheus' operator and Grafana's sidecar; they need management.enabled.
+# Both need management.enabled.
 metrics:
+  # For the Prometheus Operator.
   serviceMonitor:
     enabled: false
     interval: 30s
-    # What your Prometheus selects by.
+    # The labels that your Prometheus selects.
     labels: {}
+  # For Grafana's dashboard sidecar.
   grafanaDashboard:
     enabled: false
-    # What the sidecar looks for.
     labels:
       grafana_dashboard: "1"
 
-# For clients.
+# The Service for MQTT clients.
 service:
   type: ClusterIP
   annotations: {}
+  labels: {}
+  # Ports of the Service by name, where they differ from mqtt: 1883, mqtts: 8883, ws: 8083, wss: 8084.
+  ports: {}
+  # Fixed node ports, by the same names.
+  nodePorts: {}
+  # "Local" preserves the clients' addresses, which ACL rules, bans and logs use. For NodePort and LoadBalancer.
+  externalTrafficPolicy: ""
+  loadBalancerClass: ""
+  loadBalancerIP: ""
+  loadBalancerSourceRanges: []
+  # Ports of further listeners in `config`, opened on pods and Service: [{name: internal, port: 11883}].
+  extraPorts: []
 
-# Membership and what else must survive a restart. Without it a pod that is moved joins anew.
+# The data directory: sessions, retained messages, users and membership. These values cannot change after the
+# installation.
 persistence:
   enabled: true
-  # Empty: the cluster's default class.
+  # Default: the cluster's default class.
   storageClass: ""
   size: 1Gi
+  accessModes: [ReadWriteOnce]
+  annotations: {}
+# Whether volumes are deleted with their pods: {whenScaled: Delete, whenDeleted: Retain}.
+persistentVolumeClaimRetentionPolicy: {}
 
-# How many nodes a drained machine may take away at once.
 podDisruptionBudget:
+  enabled: true
   maxUnavailable: 1
+updateStrategy: {}
+minReadySeconds: 0
 
-# Before a pod is stopped, so that no new client is sent to it any more; then its clients are told goodbye.
+# How long a terminating pod keeps serving, so that load balancers stop sending it new clients first.
 preStopSeconds: 5
 terminationGracePeriodSeconds: 60
 
+# Overrides for the timing of the probes: {periodSeconds: 5, failureThreshold: 2}.
+startupProbe: {}
+readinessProbe: {}
+livenessProbe: {}
+
 serviceAccount:
   create: true
-  # Empty: the release's name.
+  # Default: the name of the other objects.
   name: ""
   annotations: {}
+# The Role that lets nodes discover each other.
 rbac:
   create: true
 
+# Passed to the pod as they are. Every setting has a variable: MESHMQ_AUTH__PGSQL__PASSWORD is auth.pgsql.password.
+extraEnv: []
+envFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+extraContainers: []
+
+podLabels: {}
 podAnnotations: {}
 podSecurityContext:
   fsGroup: 1000
@@ -93,7 +168,10 @@ securityContext:
     drop: [ALL]
   readOnlyRootFilesystem: true
 resources: {}
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
-# Empty: pods prefer machines of their own.
+# Default: pods prefer different Kubernetes nodes.
 affinity: {}
+# A constraint without a labelSelector selects the pods of this release.
+topologySpreadConstraints: []

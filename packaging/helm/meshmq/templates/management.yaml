@@ -3,11 +3,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "meshmq.management" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
-    app.kubernetes.io/component: management
+  {{- include "meshmq.metadata" (list . (include "meshmq.management" .) (dict "app.kubernetes.io/component" "management" "meshmq/job" "meshmq")) | nindent 2 }}
 spec:
   selector:
     {{- include "meshmq.selector" . | nindent 4 }}
@@ -20,10 +16,7 @@ spec:
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ include "meshmq.managementSecret" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.managementSecret" .)) | nindent 2 }}
 type: Opaque
 stringData:
   apiSecret: {{ required "set management.apiSecret, or management.existingSecret" .Values.management.apiSecret | quote }}

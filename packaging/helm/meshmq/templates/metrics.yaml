@@ -2,16 +2,10 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "meshmq.name" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
-    {{- with .Values.metrics.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .) .Values.metrics.serviceMonitor.labels) | nindent 2 }}
 spec:
-  # The job is `meshmq`, whatever the release is called: alerts ask for it.
-  jobLabel: app.kubernetes.io/name
+  # The shipped alerts select job="meshmq", whatever the release is called.
+  jobLabel: meshmq/job
   selector:
     matchLabels:
       {{- include "meshmq.selector" . | nindent 6 }}
@@ -26,13 +20,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "meshmq.name" . }}-dashboard
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
-    {{- with .Values.metrics.grafanaDashboard.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "meshmq.metadata" (list . (print (include "meshmq.name" .) "-dashboard") .Values.metrics.grafanaDashboard.labels) | nindent 2 }}
 data:
   meshmq.json: |
     {{- .Files.Get "dashboards/meshmq.json" | nindent 4 }}

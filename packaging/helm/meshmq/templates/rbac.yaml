@@ -2,12 +2,9 @@
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ include "meshmq.name" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .)) | nindent 2 }}
 rules:
-  # Where the other nodes are; nothing else.
+  # Discovery reads the addresses of the other nodes.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [get, list, watch]
@@ -18,10 +15,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ include "meshmq.name" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .)) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -29,5 +23,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "meshmq.serviceAccount" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}

@@ -2,11 +2,19 @@
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ include "meshmq.cookieSecret" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .)) | nindent 2 }}
 type: Opaque
 stringData:
-  cookie: {{ required "set cookie.value to a secret of your own, or cookie.existingSecret" .Values.cookie.value | quote }}
+  cookie: {{ include "meshmq.cookie" . | quote }}
+  previousCookie: {{ default "" .Values.cookie.previous | quote }}
+{{- end }}
+{{- with include "meshmq.secretSettings" . }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  {{- include "meshmq.metadata" (list $ (print (include "meshmq.name" $) "-config")) | nindent 2 }}
+type: Opaque
+stringData:
+  secrets.conf: {{ toJson . }}
 {{- end }}

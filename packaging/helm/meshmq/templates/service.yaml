@@ -1,11 +1,8 @@
-# The nodes among each other: names of pods, and where discovery finds them, ready or not.
+# Gives the pods their names and lets nodes discover each other, also before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "meshmq.headless" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.headless" .)) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -16,28 +13,38 @@ spec:
       port: 6369
       targetPort: dist
 ---
-# Clients.
+# For MQTT clients.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "meshmq.name" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .) .Values.service.labels) | nindent 2 }}
   {{- with .Values.service.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
+  {{- with .Values.service.loadBalancerClass }}
+  loadBalancerClass: {{ quote . }}
+  {{- end }}
+  {{- with .Values.service.loadBalancerIP }}
+  loadBalancerIP: {{ quote . }}
+  {{- end }}
+  {{- with .Values.service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector:
     {{- include "meshmq.selector" . | nindent 4 }}
   ports:
-    - name: mqtt
-      port: 1883
-      targetPort: mqtt
-    {{- if .Values.clientTls.enabled }}
-    - name: mqtts
-      port: 8883
-      targetPort: mqtts
+    {{- range $name, $port := include "meshmq.clientPorts" . | fromYaml }}
+    - name: {{ $name }}
+      port: {{ get (default dict $.Values.service.ports) $name | default $port }}
+      targetPort: {{ $name }}
+      {{- with get (default dict $.Values.service.nodePorts) $name }}
+      nodePort: {{ . }}
+      {{- end }}
     {{- end }}

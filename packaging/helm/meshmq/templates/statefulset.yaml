@@ -1,30 +1,45 @@
+{{- include "meshmq.validate" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "meshmq.name" . }}
-  namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "meshmq.labels" . | nindent 4 }}
+  {{- include "meshmq.metadata" (list . (include "meshmq.name" .)) | nindent 2 }}
 spec:
   serviceName: {{ include "meshmq.headless" . }}
   replicas: {{ .Values.replicaCount }}
-  # Nobody waits for anybody: each node serves at once and finds its cluster.
+  # Nodes start in any order. Rolling updates still replace one pod at a time.
   podManagementPolicy: Parallel
+  {{- with .Values.minReadySeconds }}
+  minReadySeconds: {{ . }}
+  {{- end }}
+  {{- with .Values.updateStrategy }}
+  updateStrategy:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with .Values.persistentVolumeClaimRetentionPolicy }}
+  persistentVolumeClaimRetentionPolicy:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "meshmq.selector" . | nindent 6 }}
   template:
     metadata:
       labels:
-        {{- include "meshmq.selector" . | nindent 8 }}
+        {{- include "meshmq.selectorWith" (list . .Values.podLabels) | nindent 8 }}
       annotations:
-        # Pods are renewed when their configuration changes.
-        checksum/config: {{ toYaml .Values.config | sha256sum }}
+        # A change of the configuration or of a secret restarts the pods.
+        checksum/config: {{ include "meshmq.configFiles" . | sha256sum }}
+        checksum/secrets: {{ include "meshmq.secretsChecksum" . }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       serviceAccountName: {{ include "meshmq.serviceAccount" . }}
+      # The variables for a Service called meshmq or emqx would look like settings.
+      enableServiceLinks: false
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -32,9 +47,13 @@ spec:
       {{- end }}
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- with .Values.initContainers }}
+      initContainers:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: meshmq
-          image: "{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}"
+          image: {{ include "meshmq.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [meshmq, foreground, --config, /etc/meshmq/meshmq.conf]
           env:
@@ -49,6 +68,24 @@ spec:
                 secretKeyRef:
                   name: {{ include "meshmq.cookieSecret" . }}
                   key: cookie
+            {{- if or .Values.cookie.previous .Values.cookie.existingSecret }}
+            - name: MESHMQ_NODE__PREVIOUS_COOKIE
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "meshmq.cookieSecret" . }}
+                  key: previousCookie
+                  optional: true
+            {{- end }}
+            {{- with (.Values.rack).from }}
+            - name: MESHMQ_NODE__RACK
+              valueFrom:
+                fieldRef:
+                  {{- if eq . "node" }}
+                  fieldPath: spec.nodeName
+                  {{- else }}
+                  fieldPath: metadata.labels['{{ default "topology.kubernetes.io/zone" $.Values.rack.zoneLabel }}']
+                  {{- end }}
+            {{- end }}
             {{- if .Values.management.enabled }}
             - name: MESHMQ_MANAGEMENT__DEFAULT_APPLICATION__SECRET
               valueFrom:
@@ -61,12 +98,17 @@ spec:
                   name: {{ include "meshmq.managementSecret" . }}
                   key: dashboardPassword
             {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
-            - name: mqtt
-              containerPort: 1883
-            {{- if .Values.clientTls.enabled }}
-            - name: mqtts
-              containerPort: 8883
+            {{- range $name, $port := include "meshmq.clientPorts" . | fromYaml }}
+            - name: {{ $name }}
+              containerPort: {{ $port }}
             {{- end }}
             {{- if .Values.management.enabled }}
             - name: http
@@ -74,25 +116,20 @@ spec:
             {{- end }}
             - name: dist
               containerPort: 6369
-          # Ready is who has met the pods that can be reached, and has their routes; no pod waits for the others to be.
+          # The probes use the node's Unix socket, so an expired certificate or a changed cookie does not fail them.
+          # A start may take 300 seconds, as under systemd.
           startupProbe:
             exec:
               command: [meshmq, ping, --data-dir, /var/lib/meshmq]
-            periodSeconds: 2
-            timeoutSeconds: 12
-            # 300 seconds, as the systemd unit gives.
-            failureThreshold: 150
+            {{- mergeOverwrite (dict "periodSeconds" 2 "timeoutSeconds" 12 "failureThreshold" 150) (default dict .Values.startupProbe) | toYaml | nindent 12 }}
           readinessProbe:
             exec:
               command: [meshmq_ctl, --data-dir, /var/lib/meshmq, status, ready]
-            periodSeconds: 10
-            timeoutSeconds: 12
+            {{- mergeOverwrite (dict "periodSeconds" 10 "timeoutSeconds" 12) (default dict .Values.readinessProbe) | toYaml | nindent 12 }}
           livenessProbe:
             exec:
               command: [meshmq, ping, --data-dir, /var/lib/meshmq]
-            periodSeconds: 30
-            timeoutSeconds: 12
-            failureThreshold: 4
+            {{- mergeOverwrite (dict "periodSeconds" 30 "timeoutSeconds" 12 "failureThreshold" 4) (default dict .Values.livenessProbe) | toYaml | nindent 12 }}
           lifecycle:
             preStop:
               exec:
@@ -118,6 +155,29 @@ spec:
               mountPath: /etc/meshmq-client-tls
               readOnly: true
             {{- end }}
+            {{- if include "meshmq.secretSettings" . }}
+            - name: secret-config
+              mountPath: /etc/meshmq-secrets
+              readOnly: true
+            {{- end }}
+            {{- if (.Values.acl).existingConfigMap }}
+            - name: acl
+              mountPath: /etc/meshmq-acl
+              readOnly: true
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- $own := dict "matchLabels" (include "meshmq.selector" $ | fromYaml) }}
+        {{- range . }}
+        {{- list (set (deepCopy .) "labelSelector" (default $own .labelSelector)) | toYaml | nindent 8 }}
+        {{- end }}
+      {{- end }}
       affinity:
         {{- if .Values.affinity }}
         {{- toYaml .Values.affinity | nindent 8 }}
@@ -153,20 +213,37 @@ spec:
           secret:
             secretName: {{ .Values.clientTls.secret }}
         {{- end }}
+        {{- if include "meshmq.secretSettings" . }}
+        - name: secret-config
+          secret:
+            secretName: {{ include "meshmq.name" . }}-config
+        {{- end }}
+        {{- with (.Values.acl).existingConfigMap }}
+        - name: acl
+          configMap:
+            name: {{ quote . }}
+        {{- end }}
         {{- if not .Values.persistence.enabled }}
         - name: data
           emptyDir: {}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   {{- if .Values.persistence.enabled }}
   volumeClaimTemplates:
     - metadata:
         name: data
+        {{- with .Values.persistence.annotations }}
+        annotations:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
       spec:
-        accessModes: [ReadWriteOnce]
+        accessModes: {{ default (list "ReadWriteOnce") .Values.persistence.accessModes | toJson }}
         {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ . }}
+        storageClassName: {{ quote . }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.persistence.size }}
+            storage: {{ quote .Values.persistence.size }}
   {{- end }}
