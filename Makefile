@@ -1,4 +1,4 @@
-# Thin names over CMake presets. `make run` and `make test` do everything they need, from a fresh clone on.
+# Short names for the CMake presets. Every target installs and builds what it needs, starting from a fresh clone.
 
 SEEDS ?= 1000
 BIN = build/release/bin
@@ -12,21 +12,34 @@ KUBE_BIN ?= build/kubernetes/bin
 WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BIN))
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
-.PHONY: kubernetes-tools chart-test kubernetes-test manifest
+.PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest
 
 help:
-	@echo "make run       one node in the foreground, on 1883"
-	@echo "make check     unit tests, style and documents, in the tree of make build: what one runs all day"
-	@echo "make test      every test: unit, style, end-to-end under sanitizers; simulator"
-	@echo "make cluster   three nodes on this machine, joined; Ctrl-C stops them"
-	@echo "make build     $(BIN)/meshmq, meshmq_ctl, meshmq_bench"
-	@echo "make package   a Debian package, and an archive for any Linux;  make package-test: both in clean Debians"
-	@echo "make sim       SEEDS=N for N simulated clusters, SEED=n to replay one"
-	@echo "make chaos     five nodes under load while links and nodes fail: what is lost, how fast it heals"
-	@echo "make fuzz      every fuzzer for SECONDS=60 seconds"
-	@echo "make bench     MeshMQ and mosquitto under the same load"
-	@echo "make format    clang-format, biome;  make lint: these, clang-tidy, tsc, pyflakes and mypy as checks"
-	@echo "make deps      Debian packages (tools/deps.txt) and npm packages of the tests"
+	@echo "Build and run"
+	@echo "  make run              build and run one node in the foreground, on port 1883"
+	@echo "  make cluster          build and run a three-node cluster on this machine; Ctrl-C stops it"
+	@echo "  make build            build meshmq, meshmq_ctl and meshmq_bench into $(BIN)"
+	@echo "  make package          build a Debian package and a portable archive"
+	@echo "  make deps             install the Debian (tools/deps.txt) and npm packages that the tests need"
+	@echo "  make clean            remove build/"
+	@echo "Test"
+	@echo "  make check            unit tests and the checks of style and documentation"
+	@echo "  make test             test-asan, test-tsan and test-release"
+	@echo "  make test-asan        unit and end-to-end tests under AddressSanitizer and UBSan"
+	@echo "  make test-tsan        tests of the threaded parts under ThreadSanitizer"
+	@echo "  make test-release     cluster simulator and instruction budgets"
+	@echo "  make upgrade-test     rolling upgrade from the last release"
+	@echo "  make chart-test       the Helm chart, rendered by Helm (needs micromamba, or KUBE_BIN=DIR)"
+	@echo "  make kubernetes-test  chart-test, then install, upgrade and scale on a real control plane (needs root)"
+	@echo "  make package-test     install package and archive in clean Debian systems (needs root)"
+	@echo "  make sim              simulate SEEDS=N clusters with faults, or replay SEED=n"
+	@echo "  make chaos            five nodes under load while links and nodes fail; reports loss and recovery time"
+	@echo "  make fuzz             run every fuzzer for SECONDS=60 seconds"
+	@echo "  make bench            compare MeshMQ and mosquitto under the same load"
+	@echo "Maintain"
+	@echo "  make format           format the sources (clang-format, Biome)"
+	@echo "  make lint             check formatting; run clang-tidy, tsc, pyflakes and mypy"
+	@echo "  make manifest         render packaging/kubernetes/meshmq.yaml from the chart"
 
 deps:
 	@tools/install_deps.sh
@@ -74,15 +87,27 @@ check: deps
 	@cmake --build --preset release --target checks
 	@cd build/release && $(CTEST) -j$(TEST_JOBS) -L "unit|tidy"
 
-# End-to-end tests mostly wait: the next tree is built meanwhile, with the time that they leave.
+# End-to-end tests mostly wait, so the next tree is built meanwhile at low priority.
 test: deps
 	@cmake --preset asan >/dev/null
 	@cmake --build --preset asan
 	@cmake --preset tsan >/dev/null
 	@nice -n 19 cmake --build --preset tsan --target threaded_tests -j$(JOBS) >build/tsan/build.log 2>&1 & \
-	  (cd build/asan && $(CTEST) -j$(TEST_JOBS)); status=$$?; wait; exit $$status
+	  $(MAKE) --no-print-directory test-asan; status=$$?; wait; exit $$status
+	@$(MAKE) --no-print-directory test-tsan
+	@$(MAKE) --no-print-directory test-release
+
+test-asan: deps
+	@cmake --preset asan >/dev/null
+	@cmake --build --preset asan
+	@cd build/asan && $(CTEST) -j$(TEST_JOBS)
+
+test-tsan: deps
+	@cmake --preset tsan >/dev/null
 	@cmake --build --preset tsan --target threaded_tests
 	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
+
+test-release: deps
 	@cmake --preset release >/dev/null
 	@cmake --build --preset release --target meshmq_sim meshmq meshmq_bench
 	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"

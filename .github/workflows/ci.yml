@@ -1,0 +1,61 @@
+# Each job is one make target, so a failure can be reproduced locally. .ci/run does the same on a single machine,
+# without the upgrade and Kubernetes tests.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ["v*"]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  make:
+    name: ${{ matrix.target }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [lint, test-asan, test-tsan, test-release, upgrade-test, kubernetes-test]
+    container:
+      # The instruction budgets are those of Debian 12's compiler.
+      image: debian:12
+      # The tests create network and mount namespaces, and overlay mounts below /tmp.
+      options: --privileged --init
+      volumes: [/tmp]
+    env:
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 1G
+    steps:
+      - name: Prepare the container
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates git make procps zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          # The sanitizers of g++ 12 cannot start with more address randomization than this.
+          sysctl -w vm.mmap_rnd_bits=28
+      - uses: actions/checkout@v4
+        with:
+          # The linter and the upgrade tests read released versions from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/cache@v4
+        with:
+          path: ${{ env.CCACHE_DIR }}
+          key: ccache-${{ matrix.target }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.target }}-
+      - if: matrix.target == 'kubernetes-test'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: make deps
+      - run: make ${{ matrix.target }}
