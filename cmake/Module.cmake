@@ -1,10 +1,10 @@
 # meshmq_module(NAME n LAYER l [UNTHREADED] [DEPS modules...] [LIBS external targets...] [TEST_HELPERS files...])
 #
-# Declares one room of the house as a static library `meshmq_<n>` with its unit tests in `<n>_test`.
+# Declares one module as a static library `meshmq_<n>` with its unit tests in `<n>_test`.
 # Its sources are all .cpp files below it, but for tests (*_test.cpp), their helpers (testing/) and programs.
 # A module may use modules of a lower layer only; an upward or sideways dependency stops the configuration.
 # LAYER <= 3 marks the module as pure: the purity test inspects its archive (tools/check_purity.py).
-# Files of a room are compiled several as one (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
+# Files of a module are compiled several as one (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
 # Unit tests of higher layers carry the label `threads`: they also run under the thread sanitizer;
 # UNTHREADED: not those of this one, which has no threads.
 
@@ -34,7 +34,7 @@ function(meshmq_module)
       message(FATAL_ERROR "${M_NAME}: '${dep}' is not a module declared before it")
     endif()
     if(NOT layer LESS M_LAYER)
-      message(FATAL_ERROR "${M_NAME} (layer ${M_LAYER}) may not use ${dep} (layer ${layer}): arrows point down only")
+      message(FATAL_ERROR "${M_NAME} (layer ${M_LAYER}) may not use ${dep} (layer ${layer}): a module may depend only on lower layers")
     endif()
     target_link_libraries(${target} ${scope} meshmq_${dep})
   endforeach()
@@ -55,7 +55,7 @@ function(meshmq_module)
   endif()
 endfunction()
 
-# For rooms on the hot path. Inlining has a budget for each unit: with many files in one, cold code would use it up.
+# For modules on the hot path. Inlining has a budget for each unit: with many files in one, cold code would use it up.
 # g++ 12 then sees overlapping copies in std::string where there are none.
 function(meshmq_inline_freely name)
   target_compile_options(

@@ -142,7 +142,8 @@ class Objects:
         self.expect(rights == ROLE_NEEDS, f"the role allows {rights}")
         for binding in self.of("RoleBinding"):
             self.expect(binding["roleRef"]["name"] in self.names("Role"), "the binding is of an unknown role")
-            self.expect([one["name"] for one in binding["subjects"]] == [account], "the binding is for somebody else")
+            subjects = [one["name"] for one in binding["subjects"]]
+            self.expect(subjects == [account], "the binding is for another service account")
 
     def check_environment(self, container):
         known = set()
@@ -249,7 +250,7 @@ def self_test():
         "other pods": lambda by: by["Service", "meshmq"]["spec"]["selector"].update({"app.kubernetes.io/name": "x"}),
     }
     missed = [name for name, change in changes.items() if not broken(change)]
-    print("\n".join(f"not found: {name}" for name in missed) or "what is broken is found")
+    print("\n".join(f"not found: {name}" for name in missed) or "self-test passed")
     return 1 if missed else 0
 
 
@@ -259,7 +260,7 @@ def main():
     if "--update" in sys.argv:
         MANIFEST.write_text(render_manifest())
     problems = chart_problems() + manifest_problems()
-    print("\n".join(problems) or "the chart is sound")
+    print("\n".join(problems) or "the chart is consistent")
     return 1 if problems else 0
 
 

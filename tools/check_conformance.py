@@ -77,7 +77,7 @@ def check(text, tree):
         number, place, tests = row[1], row[3].strip(), row[4].strip()
         where = f"{version} {number}"
         if (version, number) in seen:
-            problems.append(f"{where}: stands there twice")
+            problems.append(f"{where}: is listed twice")
         if tests.startswith("gap: "):
             seen[(version, number)] = set()
             continue
@@ -116,7 +116,7 @@ def self_test():
         assert check(good.replace(old, new), tree), f"{old} -> {new} was not seen"
     tree.cited["3.1.0-9"] = "src/broker/broker.cpp"
     assert check(good, tree), "a citation was not seen"
-    print("sees what it should")
+    print("self-test passed")
     return 0
 
 

@@ -30,7 +30,7 @@ def image_problems(dockerfile):
     """Of the last stage: what a node is told by ENV no mounted file could change."""
     text = dockerfile.rpartition("\nFROM ")[2].replace("\\\n", " ")
     names = re.findall(r"\bMESHMQ_\w+", text)
-    problems = [f"the image sets {name} by ENV, which outranks every file" for name in names]
+    problems = [f"the image sets {name} by ENV, which overrides every file" for name in names]
     if not re.search(rf"^COPY {SETTINGS.relative_to(ROOT)} /etc/meshmq/meshmq.conf$", text, re.MULTILINE):
         problems.append(f"the image does not have {SETTINGS.relative_to(ROOT)} as its configuration")
     return problems
@@ -65,7 +65,7 @@ def compose_problems(meshmq):
         volumes |= {volume.split(":")[0] for volume in settings["volumes"]}
         host = given["MESHMQ_NODE__NAME"].partition("@")[2]
         if host not in settings["networks"]["mesh"]["aliases"]:
-            problems.append(f"{service}: nobody finds {host}: it is no alias")
+            problems.append(f"{service}: {host} does not resolve: it is not a network alias")
         if not (DOCKER / settings["build"]["context"] / settings["build"]["dockerfile"]).is_file():
             problems.append(f"{service}: there is no {settings['build']['dockerfile']}")
     if {",".join(sorted(names))} != seeds:
@@ -85,7 +85,7 @@ def main():
     problems += image_problems(dockerfile)
     problems += config_problems(meshmq, "image", {})
     problems += compose_problems(meshmq)
-    print("\n".join(problems) or "image and composition are as nodes want them")
+    print("\n".join(problems) or "the image and the Compose file are valid")
     return 1 if problems else 0
 
 

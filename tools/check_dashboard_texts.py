@@ -65,20 +65,20 @@ def main():
             problems.append(f"has no Chinese text: {text}")
     for key in settings:
         if key not in texts and not any(shape(key).fullmatch(text) for text in texts):
-            problems.append(f"zh_settings.ts: nothing says: {key}")
+            problems.append(f"zh_settings.ts: unused translation: {key}")
     for key in refusals:
         words = [part.strip() for part in PLACEHOLDER.split(key)[::2]]
         if not all(part in everything for part in words):
-            problems.append(f"zh_refusals.ts: nothing says: {key}")
+            problems.append(f"zh_refusals.ts: unused translation: {key}")
     for key, translation in {**settings, **refusals}.items():
         if set(PLACEHOLDER.findall(translation)) - set(PLACEHOLDER.findall(key)):
             problems.append(f"has names that its English text lacks: {translation}")
     for problem in problems:
         print(problem)
     if problems:
-        print("English: Chinese stands in dashboard/src/zh_settings.ts (keys), zh_refusals.ts (all else)")
+        print("Add the translations to dashboard/src/zh_settings.ts (keys), zh_refusals.ts (all else)")
     else:
-        print(f"{len(texts)} texts of the schema and {len(refusals)} others are there in Chinese")
+        print(f"{len(texts)} texts of the schema and {len(refusals)} others are translated")
     return 1 if problems else 0
 
 

@@ -99,14 +99,14 @@ def file_problems(path, layers, inner, modules):
 
 def main():
     layers, inner, modules = rooms(), inner_rooms(), declared_modules()
-    problems = [f"docs/architecture.md: src/{name} sees itself in the end" for name in circles(inner)]
+    problems = [f"docs/architecture.md: src/{name} has a circular dependency" for name in circles(inner)]
     for name, (layer, _) in sorted(modules.items()):
         if layers.get(name) != layer:
             problems.append(f"src/{name}: CMakeLists.txt says layer {layer}, docs/architecture.md {layers.get(name)}")
     for path in files(".cpp", ".hpp"):
         if path.parts[0] in ("src", "sim"):
             problems += filter(None, file_problems(path, layers, inner, modules))
-    print("\n".join(sorted(set(problems))) or "every include goes down")
+    print("\n".join(sorted(set(problems))) or "no layering violations")
     return 1 if problems else 0
 
 

@@ -45,7 +45,7 @@ def self_test() -> int:
     assert not list(broken("one/a.md", "[x](../b.md) [x](#one-two) `[x](no.md)` [x](https://c.d/e)", tree.get))
     for bad in ["[x](b.md)", "[x](a.md#two)", "![x](no.png)"]:
         assert list(broken("one/a.md", bad, tree.get)), bad
-    print("sees what it should")
+    print("self-test passed")
     return 0
 
 
@@ -58,7 +58,7 @@ def main() -> int:
         if path.suffix == ".md":
             problems += broken(str(path), text, read)
         problems += [f"{path}: there is no {page}" for page in NAMED.findall(text) if read(page) is None]
-    print("\n".join(problems) or "every link leads somewhere")
+    print("\n".join(problems) or "no broken links")
     return 1 if problems else 0
 
 

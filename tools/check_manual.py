@@ -92,10 +92,10 @@ def option_problems(directory, program):
     page = (directory / f"{name}.1").read_text().replace("\\-", "-")
     described = set(re.findall(r"--[a-z][a-z-]*", page)) | {"--help"}
     if wanted - described:
-        yield f"{name}.1 says nothing of {sorted(wanted - described)}"
+        yield f"{name}.1 does not describe {sorted(wanted - described)}"
     # The other page has the options of commands too.
     if name == "meshmq" and described - wanted:
-        yield f"{name}.1 describes {sorted(described - wanted)}, which it does not know"
+        yield f"{name}.1 describes {sorted(described - wanted)}, which the program does not have"
     offered, _ = offered_by_bash(directory, [name, "--"] if name == "meshmq_ctl" else [name, "foreground", "--"])
     if offered != wanted:
         yield f"bash offers {sorted(offered)}, {name} knows {sorted(wanted)}"

@@ -19,12 +19,12 @@ def main(page="docs/reference/rest-api.md"):
     first = reference.partition("\n")[0] + "\n"
     expected = path.read_text().partition(first)[0] + reference
     if path.read_text() == expected:
-        print(f"{page} has all of it")
+        print(f"{page} is up to date")
         return 0
     if "--update" in sys.argv:
         path.write_text(expected)
         return 0
-    print(f"{page} is behind the program: run {' '.join(sys.argv)} --update")
+    print(f"{page} is out of date: run {' '.join(sys.argv)} --update")
     return 1
 
 

@@ -136,7 +136,7 @@ def self_test():
     assert LEFTOVER.search("// TODO later") and not LEFTOVER.search("// TODO(#12) later")
     assert code_of('a("x//y"); // c') == 'a("    ");     '
     assert code_of("1'000 + 'x'") == "1'000 + \" \""
-    print("the checks catch what they should")
+    print("self-test passed")
 
 
 def main():
@@ -158,7 +158,7 @@ def main():
         if path.suffix in (".cpp", ".hpp"):
             found += check_cpp(path, text, layers)
         problems += [f"{path}:{line}: {what}" for line, what in found]
-    print("\n".join(problems) or "style is kept")
+    print("\n".join(problems) or "no style violations")
     return 1 if problems else 0
 
 

@@ -93,12 +93,12 @@ def run(options, directory, nodes):
         mqtt, api = mapping["listener.tcp.external"], mapping["dashboard.listener.http"]
         print(f"{node.name}: MQTT on 127.0.0.1:{mqtt}, dashboard on http://127.0.0.1:{api}, log {node.log}")
     ctl = options.bin / "meshmq_ctl"
-    print(f"Ask one: {ctl} --node {nodes[0].name} --cookie {COOKIE} routes list")
+    print(f"Query a node: {ctl} --node {nodes[0].name} --cookie {COOKIE} routes list")
     print("Ctrl-C stops them.", flush=True)
     while all(node.process.poll() is None for node in nodes):
         time.sleep(0.5)
     ended = next(node for node in nodes if node.process.poll() is not None)
-    raise SystemExit(f"{ended.name} ended:\n{ended.log.read_text(errors='replace')[-2000:]}")
+    raise SystemExit(f"{ended.name} exited:\n{ended.log.read_text(errors='replace')[-2000:]}")
 
 
 def main():
