@@ -56,6 +56,9 @@ void crash_repeatedly(Combined& run) {
 
 void lose_node_promptly(Combined& run) {
   run.bound_acknowledgements(Combined::latency_max);
+  // Other nodes then have messages that this one has not confirmed.
+  run.disk(run.node_of(0)).hang(1_s);
+  run.wait(300_ms);
   lose_subscribers_node(run);
 }
 

@@ -140,8 +140,7 @@ void Combined::submit(MessageId message, const std::string& topic) {
                                                        .retain = publication.retain,
                                                        .expiry_s = publication.expiry_s,
                                                        .created_at = now.wall});
-    control.messages().publish(made);
-    done(broker::PublishRefusal::none, now);
+    control.submissions().submit(made, broker::Origin::api, done, now);
   });
 }
 

@@ -98,6 +98,7 @@ class Control {
   RetainedAndDelayed& messages() { return managed_.messages; }
   OperatorWrites& operator_writes() { return managed_.operator_writes; }
   SharedSettings& shared_settings() { return managed_.settings; }
+  Submissions& submissions() { return managed_.submissions; }
   Watches& watches() { return managed_.watches; }
 
   // --- inspection

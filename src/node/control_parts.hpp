@@ -60,12 +60,13 @@ struct ControlParts {
   auto all() {
     return std::tie(clean_stop, events, restoring, meetings, journal, copies, store_limit, opening, access,
                     admissions, settings, watches, sessions, subscribes, flush_barriers, calls, queries,
-                    wills, evacuation, discovery, disk, quarantine, messages, operator_writes, quotas,
-                    upkeep);
+                    wills, evacuation, discovery, disk, quarantine, submissions, messages, operator_writes,
+                    quotas, upkeep);
   }
 
   ManagedParts managed() {
-    return {access, alarms, calls, evacuation, listing, messages, operator_writes, settings, watches};
+    return {access,   alarms,          calls,    evacuation,  listing,
+            messages, operator_writes, settings, submissions, watches};
   }
   ControlStats stats() const;
 
@@ -86,6 +87,7 @@ struct ControlParts {
   DiskWatch disk;
   Quarantine quarantine;
   MemoryGuard memory;
+  Submissions submissions{ports};
 
   // --- features
   RetainedAndDelayed messages;

@@ -275,6 +275,8 @@ TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenAllHaveItAndPublishedWhenItIsT
   now.wall += 1;
   control->tick(now);
   EXPECT_EQ(published(), 1);
+  EXPECT_EQ(control->stats().delayed, 1U) << "until the message is committed";
+  control->handle(PublishDone{1}, now);
   EXPECT_EQ(control->stats().delayed, 0U);
 }
 

@@ -22,6 +22,7 @@ struct ManagedParts {
   RetainedAndDelayed& messages;
   OperatorWrites& operator_writes;
   SharedSettings& settings;
+  Submissions& submissions;
   Watches& watches;
 };
 

@@ -20,12 +20,14 @@ TakersClocks takers_clocks(const cluster::Cluster& cluster) {
 
 RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                                        SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
-                                       const MemoryGuard& memory, Logger log, Now now)
+                                       const MemoryGuard& memory, Submissions& submissions, Logger log,
+                                       Now now)
     : config_(config),
       ports_(ports),
       cluster_(cluster),
       store_(store),
       memory_(memory),
+      submissions_(submissions),
       log_(log),
       retained_(config.retained_lifetime),
       retainer_(config, retained_, writer, log),
@@ -57,7 +59,15 @@ void RetainedAndDelayed::tick(Now now) {
   if (!delayed_.any_due(now)) return;
   delayed_.tick(
       cluster_status(config_.name, cluster_).running_nodes, cluster_.membership().alone(),
-      [this](const mqtt::MessagePtr& message) { publish(message); }, now);
+      [&](const mqtt::MessagePtr& message, const std::string& key) { publish_delayed(message, key, now); },
+      now);
+}
+
+void RetainedAndDelayed::publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now) {
+  const auto done = [this, key](PublishRefusal refusal, Now at) {
+    delayed_.published(key, refusal == PublishRefusal::none || refusal == PublishRefusal::invalid_delay, at);
+  };
+  submissions_.submit(message, broker::Origin::delayed, done, now);
 }
 
 bool RetainedAndDelayed::answer_waiting(Now now) {
@@ -97,10 +107,6 @@ bool RetainedAndDelayed::lacks_memory(const mqtt::Message& message) const {
 }
 
 // ---------------------------------------------------------------- messages of the node
-
-void RetainedAndDelayed::publish(const mqtt::MessagePtr& message) {
-  ports_.to_worker(WorkerIndex(0), PublishRequest{message});
-}
 
 void RetainedAndDelayed::publish_system(const mqtt::MessagePtr& message, Now now) {
   if (message->retain()) {

@@ -14,6 +14,7 @@
 #include "node/contract/messages.hpp"
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
+#include "node/contract/submissions.hpp"
 #include "node/memory_guard.hpp"
 #include "node/retained/delayed.hpp"
 #include "node/retained/retained_store.hpp"
@@ -30,7 +31,7 @@ class RetainedAndDelayed final : public ControlPart {
   /// Everything must outlive it.
   RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                      SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
-                     const MemoryGuard& memory, Logger log, Now now);
+                     const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
 
   void handle(const DelayRequest& m, Now now);
   void handle(const RetainRequest& m, Now now);
@@ -39,8 +40,6 @@ class RetainedAndDelayed final : public ControlPart {
   /// Answers those who have waited for the disk alone.
   void stored(Now now);
 
-  /// As if a client of this node had.
-  void publish(const mqtt::MessagePtr& message);
   /// What the broker says of itself, below `$SYS/brokers`. What is retained already is not stored again.
   void publish_system(const mqtt::MessagePtr& message, Now now);
 
@@ -63,6 +62,7 @@ class RetainedAndDelayed final : public ControlPart {
     TimePoint deadline{};
   };
 
+  void publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now);
   bool lacks_memory(const mqtt::Message& message) const;
 
   const Config& config_;
@@ -70,6 +70,7 @@ class RetainedAndDelayed final : public ControlPart {
   const cluster::Cluster& cluster_;
   const StoreWriter& store_;
   const MemoryGuard& memory_;
+  Submissions& submissions_;
   const Logger log_;
   RetainedStore retained_;
   RetainedWriter retainer_;

@@ -41,7 +41,6 @@ struct Worker::Parts {
 
   void handle(const ConfigChanged& m, Now) {
     config = *m.config;
-    routing.reconfigured();
     broker.reconfigure(broker_config(config));
   }
   void handle(const MemoryChanged& m, Now) { broker.set_memory_use(m.use); }
@@ -77,6 +76,8 @@ void Worker::begin_turn(Now now) {
 void Worker::handle(ToWorker message, Now now) {
   Parts& p = *parts_;
   p.routing.set_now(now);
+  // Sessions that are being saved take no more messages. The request stays unanswered, like a frame of a link.
+  if (p.sessions.frozen() && std::holds_alternative<PublishRequest>(message)) return;
   std::visit(
       [&](auto& m) {
         hand_out(m, now,

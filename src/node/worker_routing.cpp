@@ -39,7 +39,8 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   routes_.match(message->topic(), match_);
   const bool shared = match_.has_groups();
   if (shared) {
-    shared_.pick(match_, *message);
+    shared_.pick(match_, message, now_);
+    result.matched = true;
     result.nodes_and_groups = static_cast<std::uint32_t>(match_.group_count());
   }
   for_each_destination(shared, [&](Destination to) {
@@ -54,8 +55,9 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       ++confirmations;
     }
   });
-  const bool in_handoff =
-      lasts && (handoff_.has_unmet() || !match_.away.empty()) && keep(message, result) && waits != 0;
+  const bool needs_hints =
+      lasts && (handoff_.has_unmet() || !match_.away.empty() || !match_.away_groups.empty());
+  const bool in_handoff = needs_hints && keep(message, result) && waits != 0;
   if (in_handoff) waits_.wait_for_handoff(waits, now_);
   // Last, because it is borrowed until the next one.
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
@@ -68,16 +70,6 @@ bool WorkerRouting::may_route(std::string_view topic) {
   clear_match();
   routes_.peek(topic, match_);
   return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || handoff_.has_unmet();
-}
-
-bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {
-  bool saved = handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_);
-  match_.away.for_each([&](Slot slot) {
-    if (!links_.keep(slot, {message}, now_)) return;
-    result.matched = true;
-    if (handoff_.save(slot)) saved = true;
-  });
-  return saved;
 }
 
 bool WorkerRouting::awaits_journal(broker::PublishToken token) {
@@ -119,7 +111,12 @@ void WorkerRouting::slow_down(std::string_view client_id, std::uint16_t origin) 
 // ---------------------------------------------------------------- to their destinations
 
 bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
-  if (slot.value < worker_.config.workers) envelope.worker_ack = worker_acks_.ask();
+  const bool is_hint = is_hint_token(token);
+  if (slot.value < worker_.config.workers) {
+    // A worker without a member for a pick writes a hint, even on a node without durable sessions.
+    envelope.worker_ack = is_hint ? worker_acks_.ask_for({SenderKind::group_hint, token})
+                                  : worker_acks_.ask(envelope.picks && shared_.hints().durable());
+  }
   if (slot.value == worker_.self.value) {
     own_envelopes_.push_back(std::move(envelope));
   } else if (slot.value < worker_.config.workers) {
@@ -128,7 +125,7 @@ bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
   } else {
     return links_.forward(slot, envelope, token, now_, token == patient_) == Forwarded::tracked;
   }
-  return false;
+  return is_hint;
 }
 
 bool WorkerRouting::usable(Slot slot) const {
@@ -151,18 +148,18 @@ Envelope WorkerRouting::envelope_for(Destination to, const mqtt::MessagePtr& mes
 }
 
 bool WorkerRouting::handle_control_message(const Envelope& envelope) {
-  const mqtt::Message& word = *envelope.message;
+  const mqtt::Message& control = *envelope.message;
   if (is_flush_barrier(envelope)) {
-    if (flush_barriers_.add(word))
-      worker_.ports.to_control(FlushBarrierPassed{std::string(word.publisher()), word.id()});
+    if (flush_barriers_.add(control))
+      worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
   } else if (is_slow_down(envelope)) {
-    worker_.broker.pacing().slow_down(word.publisher(), now_);
+    worker_.broker.pacing().slow_down(control.publisher(), now_);
   } else if (is_stranded_signal(envelope)) {
-    handle_stranded_signal(word.payload());
+    handle_stranded_signal(control.payload());
   } else if (WorkerAcks::are_in(envelope)) {
     worker_acks_.take(envelope);
-  } else if (HintReplay::are_in(word)) {
-    hint_replay_.take(word, now_);
+  } else if (HintReplay::are_in(control)) {
+    hint_replay_.take(control, now_);
   } else {
     return false;
   }
@@ -270,12 +267,12 @@ void WorkerRouting::end_of_turn() {
 void WorkerRouting::tick() {
   confirmed_.clear();
   handed_back_.clear();
-  links_.tick(now_, confirmed_, handed_back_);
+  links_.tick(now_, confirmed_, handed_back_, hint_replay_.retention(now_));
   take_back();
+  stop_waiting_for_down_nodes();
   settle_confirmed();
-  shared_.tick(complete_, now_);
+  tick_hints();
   offer_stranded();
-  handoff_.tick(now_);
   waits_.tick(now_);
   resume_if_uncongested();
 }
@@ -289,48 +286,36 @@ void WorkerRouting::offer_stranded() {
     tell(StrandedSignal::offer, group);
 }
 
-/// A node without durable sessions knows no such word, and would count it as a dropped message.
-void WorkerRouting::tell(StrandedSignal word, std::string_view group) {
-  for (const Slot slot : shared_.concerned_by(word, group)) {
+/// A node without durable sessions knows no such signal, and would count it as a dropped message.
+void WorkerRouting::tell(StrandedSignal signal, std::string_view group) {
+  for (const Slot slot : shared_.concerned_by(signal, group)) {
     if (slot.value < worker_.config.workers) {
-      send(slot, make_stranded_signal(word, group), 0);
+      send(slot, make_stranded_signal(signal, group), 0);
     } else if (std::ranges::count(hint_replay_.replay_targets(), slot) != 0) {
-      links_.tell(slot, make_stranded_signal(word, group));
+      links_.tell(slot, make_stranded_signal(signal, group));
     }
   }
 }
 
 void WorkerRouting::handle_stranded_signal(std::string_view payload) {
   broker::StrandedMessages& stranded = worker_.broker.shared().stranded();
-  const auto word = static_cast<StrandedSignal>(payload.front());
+  const auto signal = static_cast<StrandedSignal>(payload.front());
   const std::string_view group = payload.substr(1);
-  if (word == StrandedSignal::want) stranded.give_back(group, now_);
-  if (word == StrandedSignal::offer && stranded.wants(group)) tell(StrandedSignal::want, group);
+  if (signal == StrandedSignal::want) stranded.give_back(group, now_);
+  if (signal == StrandedSignal::offer && stranded.wants(group)) tell(StrandedSignal::want, group);
 }
 
 // ---------------------------------------------------------------- what is confirmed, and what is not
 
 void WorkerRouting::committed(WorkerAcks::Sender sender) {
   if (sender.kind == SenderKind::late) return hint_replay_.committed_here();
+  if (sender.kind == SenderKind::group_hint) return shared_.hints().committed(sender.id);
   sender.kind == SenderKind::link ? links_.committed(sender.id) : waits_.committed(sender.id);
 }
 
 void WorkerRouting::settle_confirmed() {
-  for (const Token token : confirmed_) waits_.confirm(token);
-}
-
-/// Other members get what a node did not acknowledge.
-void WorkerRouting::take_back() {
-  for (const HandedBack& back : handed_back_) {
-    std::uint32_t confirmations = 0;
-    for (const broker::SharedPick& pick : back.envelope.picks->picks()) {
-      if (shared_.redispatch(back.envelope.message, pick.group, back.token, now_)) ++confirmations;
-    }
-    if (back.token == 0) continue;
-    if (confirmations > 0) waits_.add_nodes(back.token, confirmations);
-    confirmed_.push_back(back.token);
-  }
-  handed_back_.clear();
+  for (const Token token : confirmed_)
+    is_hint_token(token) ? shared_.hints().committed(token) : waits_.confirm(token);
 }
 
 void WorkerRouting::uncongested() {
@@ -355,19 +340,6 @@ void WorkerRouting::handle(SubscribeDone& m, Now now) {
   worker_.broker.subscribe_done(broker::SubscribeToken(m.token), std::move(m.retained), now, m.refused);
 }
 
-void WorkerRouting::handle(JournalOpened& m, Now now) {
-  handoff_.restore(std::move(m.handoff), now);
-  hint_replay_.restore(std::move(m.late));
-  if (m.restoring) too_early_.emplace();
-}
-
-void WorkerRouting::handle(const PlacementChanged& m, Now now) {
-  const std::vector<std::string> stale_before = hint_replay_.stale_routes();
-  hint_replay_.set_placement(m.now);
-  handoff_.save_for_stale_routes(stale_before);
-  if (!too_early_) handoff_.tick(now);
-}
-
 void WorkerRouting::handle(const RoutesRestored&, Now now) {
   const auto requests = std::exchange(too_early_, std::nullopt);
   if (!requests) return;
@@ -377,7 +349,11 @@ void WorkerRouting::handle(const RoutesRestored&, Now now) {
 void WorkerRouting::handle(const PublishRequest& m, Now now) {
   if (too_early_) return too_early_->push_back(m);
   broker::Publishing& publishing = worker_.broker.publishing();
-  m.system ? publishing.publish_system(m.message, now) : publishing.submit(m.message->parts(), now);
+  if (m.system) return publishing.publish_system(m.message, now);
+  const auto done = [this, token = m.token](broker::PublishRefusal refusal) {
+    if (token != 0) worker_.ports.to_control(PublishDone{token, refusal});
+  };
+  publishing.submit(m.message->parts(), m.origin, done, now);
 }
 
 void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
@@ -388,21 +364,6 @@ void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
 void WorkerRouting::handle(const PeerUp& m, Now now) {
   links_.peer_up(m, now);
   handoff_.peer_up(m, now);
-}
-
-void WorkerRouting::handle(const PeerDown& m, Now) {
-  confirmed_.clear();
-  links_.peer_down(m.slot, handed_back_);
-  handoff_.save(m.slot);
-  take_back();
-  settle_confirmed();
-}
-
-void WorkerRouting::handle(const PeerGone& m, Now) {
-  handoff_.peer_gone(m.slot);
-  confirmed_ = links_.peer_gone(m.slot, handed_back_);
-  take_back();
-  settle_confirmed();
 }
 
 void WorkerRouting::handle(const SendFlushBarrier& m, Now) {

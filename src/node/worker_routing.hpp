@@ -32,6 +32,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
                             bool stored) override;
   void allow_delayed_ack(broker::PublishToken token) override { patient_ = token.value; }
   bool may_route(std::string_view topic) override;
+  bool lacks_room_for_hints(std::string_view topic) override;
   bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
   void unroute(std::string_view filter) override;
@@ -55,7 +56,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const EnableWorkerAcks& m, Now now);
   void handle(const PlacementChanged& m, Now now);
   void handle(const ExpectStragglers&, Now now) { hint_replay_.expect_stragglers(now); }
-  void handle(HintsInherited& m, Now) { hint_replay_.restore(std::move(m.envelopes)); }
+  void handle(HintsInherited& m, Now now);
+  void handle(const DiscardRestored& m, Now now);
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
   void set_now(Now now) { now_ = now; }
@@ -67,7 +69,6 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void tick();
 
   ForwardLinks& links() { return links_; }
-  void reconfigured() { waits_.reconfigured(); }
   /// Messages that came for somebody who was not here any more.
   std::uint64_t dropped() const { return shared_.dropped() + handoff_.dropped() + unclaimed_; }
 
@@ -86,7 +87,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   template <class Visit>
   void for_each_destination(bool shared, Visit&& visit);
   Envelope envelope_for(Destination to, const mqtt::MessagePtr& message, bool shared);
-  /// Returns false for a word that this version does not know.
+  /// Returns false for a control message that this version does not know.
   bool handle_control_message(const Envelope& envelope);
   void deliver_own(const Envelope& envelope);
   void clear_match() {
@@ -98,15 +99,21 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void pass_on_slow_down(const Envelope& envelope);
   void to_workers(const Envelope& envelope);
   bool offer_here(const Envelope& late);
-  void take_back();
   void offer_stranded();
-  void tell(StrandedSignal word, std::string_view group);
+  void tell(StrandedSignal signal, std::string_view group);
   void handle_stranded_signal(std::string_view payload);
-  /// For members that are away. True: the outbox has written it.
-  bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   void committed(WorkerAcks::Sender sender);
   void settle_confirmed();
   void resume_if_uncongested();
+
+  // --- worker_routing_hints.cpp
+  /// Stores a message for the nodes that are away. True: HintedHandoff has written it.
+  bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
+  bool routes_are_unknown();
+  void watch_hint_limit();
+  void take_back();
+  void stop_waiting_for_down_nodes();
+  void tick_hints();
 
   const WorkerContext worker_;
   const cluster::RouteReader& routes_;
@@ -127,6 +134,9 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   std::vector<Token> confirmed_;
   /// Delayed messages that fall due while sessions come back from the disk; absent when these are there.
   std::optional<std::vector<PublishRequest>> too_early_;
+  /// From the disk, until the node knows that its replica has not been promoted.
+  std::vector<broker::JournalHint> restored_group_hints_;
+  TimePoint promotion_requested_at_{};
   FlushBarrierCount flush_barriers_;
   std::uint64_t unclaimed_ = 0;     ///< messages of other nodes for which nobody is here
   bool complete_ = true;            ///< all other nodes are reachable

@@ -73,6 +73,24 @@ Outcome outcome_of(const Body& body, std::string topic, std::string client_id) {
   return {body.code(), body.problem(), std::move(topic), std::move(client_id)};
 }
 
+/// To be called once for each topic. One refusal makes the whole item fail.
+node::Submissions::Done answer_when_committed(const std::vector<std::string>& topics,
+                                              const Finished& finished) {
+  struct Progress {
+    Outcome outcome;
+    std::size_t missing;
+  };
+  const auto progress = std::make_shared<Progress>(Progress{{.topic = joined(topics)}, topics.size()});
+  return [progress, finished](broker::PublishRefusal refusal, Now) {
+    if (refusal != broker::PublishRefusal::none) {
+      progress->outcome.code =
+          refusal == broker::PublishRefusal::invalid_delay ? Code::bad_topic : Code::unknown;
+      progress->outcome.message = to_string(refusal);
+    }
+    if (--progress->missing == 0) finished(std::move(progress->outcome));
+  };
+}
+
 void publish_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
   Body body(value);
   const std::vector<std::string> topics = topics_of(body);
@@ -84,17 +102,17 @@ void publish_one(ApiServer& api, const boost::json::value* value, Now now, const
   for (const std::string& topic : topics) valid = valid && topic::is_valid_name(topic);
   if (!valid) body.fail(Code::bad_topic, "bad_topic");
   if (client_id.size() > 0xFFFF) body.fail(Code::bad_parameter, "clientid must be at most 65535 bytes long");
-  if (body.good()) {
-    for (const std::string& topic : topics) {
-      api.context().control.messages().publish(mqtt::Message::make({.topic = topic,
-                                                                    .payload = payload,
-                                                                    .publisher = client_id,
-                                                                    .qos = static_cast<mqtt::QoS>(qos),
-                                                                    .retain = retain,
-                                                                    .created_at = now.wall}));
-    }
+  if (!body.good()) return finished(outcome_of(body, joined(topics), {}));
+  const auto answer = answer_when_committed(topics, finished);
+  for (const std::string& topic : topics) {
+    const mqtt::MessagePtr message = mqtt::Message::make({.topic = topic,
+                                                          .payload = payload,
+                                                          .publisher = client_id,
+                                                          .qos = static_cast<mqtt::QoS>(qos),
+                                                          .retain = retain,
+                                                          .created_at = now.wall});
+    api.context().control.submissions().submit(message, broker::Origin::api, answer, now);
   }
-  finished(outcome_of(body, joined(topics), {}));
 }
 
 /// The node where the client is connected does it.

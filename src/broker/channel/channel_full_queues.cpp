@@ -1,5 +1,5 @@
-// PUBLISH for queues that have no more room on disk. It is refused where it comes in, because nothing that
-// was acknowledged may be dropped.
+// Messages for which there is no more room on disk. They are refused on entry, because nothing that was
+// acknowledged may be dropped.
 
 #include "broker/channel/publishing.hpp"
 #include "topic/shared_filter.hpp"
@@ -29,14 +29,16 @@ void Publishing::set_full_queues(const std::vector<std::string>& filters, bool h
   for (const std::string& filter : filters) full_queues_->insert(filter);
 }
 
-bool Publishing::feeds_full_queue(std::string_view topic) const {
-  bool matched = false;
-  full_queues_->match(topic, [&](int) { matched = true; });
-  return matched;
+PublishRefusal Publishing::storage_refusal(const PublishTarget& target) const {
+  bool feeds_full_queue = false;
+  if (full_queues_) full_queues_->match(target.topic, [&](int) { feeds_full_queue = true; });
+  if (feeds_full_queue) return PublishRefusal::session_store_max;
+  const bool hints_full =
+      hints_near_limit_ && !target.due && world_.node.router.lacks_room_for_hints(target.topic);
+  return hints_full ? PublishRefusal::hints_full : PublishRefusal::none;
 }
 
-Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet) {
-  constexpr PublishRefusal why = PublishRefusal::session_store_max;
+Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {
   ++world_.metrics.session_store_refused;
   if (channel.version != mqtt::Version::v5)
     return Fatal{mqtt::ReasonCode::quota_exceeded, to_string(why), CloseReason::limit};

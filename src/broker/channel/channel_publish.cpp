@@ -65,8 +65,10 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const PublishTarget target = rules_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                                              {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
-  if (full_queues_ && acknowledged && feeds_full_queue(target.topic)) [[unlikely]]
-    return refuse_for_store(channel, packet);
+  if (acknowledged && (full_queues_ || hints_near_limit_)) [[unlikely]] {
+    const PublishRefusal why = storage_refusal(target);
+    if (why != PublishRefusal::none) return refuse_for_store(channel, packet, why);
+  }
   const bool qos2_record = packet.qos == QoS::exactly_once && session.journal;
   if (packet.qos == QoS::exactly_once)
     session.awaiting_rel.insert(packet.packet_id, now.mono, qos2_record ? fingerprint_of(packet) : 0);
@@ -88,7 +90,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     return std::nullopt;
   }
   if (acknowledged && is_patient(channel, now)) world_.node.router.allow_delayed_ack(token);
-  const RouteResult result = target.due ? delay(message, *target.due, token) : publish(message, token, now);
+  const RouteResult result = enter(message, target.due, token, now);
   pause_if_congested(channel, result);
   if (acknowledged) {
     // [MQTT5 3.4.2.1]
@@ -168,19 +170,6 @@ void Publishing::note_dropped(const mqtt::Message& message) {
                                    "PUBLISH dropped: no subscribers");
 }
 
-void Publishing::submit(mqtt::MessageParts parts, Now now) {
-  PublishTarget target{parts.topic};
-  if (!rules_.take_delay(target, now)) {
-    world_.log.info("message of client '{}' dropped: '{}' is not $delayed/<seconds>/<topic>", parts.publisher,
-                    parts.topic);
-    return;
-  }
-  parts.topic = target.topic;
-  parts.id = world_.next_message_id();
-  const mqtt::MessagePtr message = mqtt::Message::make(parts);
-  (void)(target.due ? delay(message, *target.due, {}) : publish(message, {}, now));
-}
-
 void Publishing::publish_system(const mqtt::MessagePtr& message, Now now) {
   (void)distribute(message->with_id(world_.next_message_id()), {}, false, now);
 }
@@ -211,11 +200,13 @@ Publishing::Owed Publishing::take(PublishToken token) {
 }
 
 void Publishing::settled(PublishToken token) {
-  if (const Owed owed = take(token); owed.channel != nullptr) flush(*owed.channel);
+  if (const Owed owed = take(token); owed.channel != nullptr) return flush(*owed.channel);
+  complete(token, PublishRefusal::none);
 }
 
 Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   const auto [channel, ack] = take(token);
+  complete(token, why);
   if (channel == nullptr || ack == nullptr) return nullptr;
   // MQTT 3 has no word for it. The message is in memory, and is tried until there is room.
   if (why == PublishRefusal::disk && channel->version != mqtt::Version::v5) {
@@ -242,8 +233,10 @@ void Publishing::overdue(PublishToken token) {
   const AckTokens::Target* target = tokens_.find(token);
   if (target == nullptr) return;
   const Channel* channel = world_.channels.find(target->conn, target->generation);
-  const bool can_hear =
-      channel != nullptr && channel->session != nullptr && channel->version == mqtt::Version::v5;
+  const auto submitted = submitted_.find(token);
+  const bool can_hear = submitted != submitted_.end() ? has_caller(submitted->second.origin)
+                                                      : channel != nullptr && channel->session != nullptr &&
+                                                            channel->version == mqtt::Version::v5;
   // An intake that is routed cannot be refused: a client that misses the refusal would have it routed again.
   if (!can_hear || unsettled_.contains(token)) return tokens_.set_aside(token);
   (void)refused(token, PublishRefusal::session_store);

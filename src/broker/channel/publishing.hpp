@@ -2,7 +2,9 @@
 // PUBLISH from clients: checks, routing, and acknowledgements in the right order at the right time.
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -12,15 +14,16 @@
 #include "broker/channel/pacing.hpp"
 #include "broker/channel/publish_checks.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/contract/origin.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/packet.hpp"
 #include "topic/topic_table.hpp"
 
 namespace meshmq::broker {
 
-/// The receiving half of sessions. Every message of this worker's clients leaves through publish(): retained
-/// first, then the rest of the node, then this worker's own subscribers. A PUBACK or PUBREC waits until the
-/// message is settled and until those before it have been sent. Thread rule: one owner.
+/// The receiving half of sessions. Every message of every origin goes through enter(), and is settled when all
+/// durable sessions that it matches, or hints for them, are committed. A client's PUBACK or PUBREC and the
+/// completion of submit() both wait for that. Thread rule: one owner.
 class Publishing {
  public:
   Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), rules_(world) {}
@@ -31,13 +34,12 @@ class Publishing {
   /// [MQTT-4.3.3-2] The sender knows that we have it; the id may be used again.
   void handle_pubrel(Channel& channel, const mqtt::Ack& packet);
 
-  /// No token: nobody waits for the outcome.
-  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   /// What the broker says of itself: no client's publish, not counted as one, and not retained here. It gets
   /// an id.
   void publish_system(const mqtt::MessagePtr& message, Now now);
-  /// A will, or what an operator sends: `$delayed/...` is kept for later. It gets an id.
-  void submit(mqtt::MessageParts parts, Now now);
+  using Completion = std::function<void(PublishRefusal)>;
+  /// Publishes a message that no PUBLISH packet carries. `done` may be called before this returns.
+  void submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now);
   /// Answer to an unsettled Router::route(): every node that needs the message has it (or the wait is over).
   void settled(PublishToken token);
   /// [MQTT-4.8.0-2] Nobody could keep the message now. The channel that has no other way to hear of it than
@@ -55,6 +57,8 @@ class Publishing {
   LongQueues long_queues(std::size_t bytes_min) const;
   /// Messages of QoS 1 and 2 that match these are refused. `here`: this node is among the full ones.
   void set_full_queues(const std::vector<std::string>& filters, bool here);
+  /// While this is set, Router::lacks_room_for_hints() is asked about each message of QoS 1 and 2.
+  void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
   /// Reads the client again, unless too many of its acknowledgements wait.
   void resume_reading(Channel& channel);
   /// What congested route() has room again.
@@ -63,6 +67,13 @@ class Publishing {
   static std::uint16_t receive_maximum(const Config& config);
 
  private:
+  /// The one way in. `due`: the message is delayed until then. Without a token nobody waits for the outcome.
+  RouteResult enter(const mqtt::MessagePtr& message, const std::optional<WallMillis>& due, PublishToken token,
+                    Now now) {
+    return due ? delay(message, *due, token) : publish(message, token, now);
+  }
+  /// Retained first, then the rest of the node, then this worker's own subscribers.
+  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token);
   /// What the topic is, with or without an alias.
   static Verdict resolve_alias(Channel& channel, const mqtt::Publish& packet, std::string_view& topic);
@@ -105,8 +116,17 @@ class Publishing {
   void end_inbound_qos2(PublishToken token, Session* publisher);
 
   // --- channel_full_queues.cpp
-  bool feeds_full_queue(std::string_view topic) const;
-  Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet);
+  /// Why a message of QoS 1 or 2 could not be stored for all who are owed it.
+  PublishRefusal storage_refusal(const PublishTarget& target) const;
+  Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
+
+  // --- channel_submit.cpp
+  struct Submitted {
+    Origin origin;
+    Completion done;
+  };
+  void record_until_settled(InboundQos2Record record, PublishToken token);
+  void complete(PublishToken token, PublishRefusal why);
 
   struct PausedPublisher {
     ConnId conn;
@@ -118,6 +138,8 @@ class Publishing {
   PublishChecks rules_;
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<int>> full_queues_;
+  bool hints_near_limit_ = false;
+  std::unordered_map<PublishToken, Submitted> submitted_;
   std::vector<PausedPublisher> paused_;
   std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
   std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< intakes by their ids, until they are resumed

@@ -223,9 +223,13 @@ void SessionLife::publish_will(Session& session, Now now) {
   // Its lifetime begins when it is published ([MQTT5 3.1.3.2.4]), not when it was left with us.
   mqtt::MessageParts parts = made->parts();
   parts.created_at = now.wall;
-  publishing_.submit(parts, now);
+  // The other nodes keep their replica of the will until it is committed, unless a new will has replaced it.
+  const auto committed = [this, client_id = session.client_id.str()](PublishRefusal) {
+    const Session* current = world_.sessions.find(client_id);
+    if (current == nullptr || !current->will) world_.node.wills.drop(client_id);
+  };
+  publishing_.submit(parts, Origin::will, committed, now);
   world_.journal.change_head(session);
-  world_.node.wills.drop(session.client_id);
 }
 
 }  // namespace meshmq::broker

@@ -107,6 +107,8 @@ class Router {
   virtual void allow_delayed_ack(PublishToken) {}
   /// Whether route() may find somebody for this topic; if not, the broker need not make a message of its own.
   virtual bool may_route(std::string_view /*topic*/) { return true; }
+  /// Whether a message of QoS 1 or 2 would have to be stored for an unreachable node beyond the limit.
+  virtual bool lacks_room_for_hints(std::string_view /*topic*/) { return false; }
   /// Follows route() with a token, when this worker's own sessions have the message. True: a disk does not
   /// have it yet, and it is not settled, whatever route() has said.
   virtual bool awaits_journal(PublishToken /*token*/) { return false; }

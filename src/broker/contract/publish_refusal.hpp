@@ -13,6 +13,8 @@ enum class PublishRefusal : std::uint8_t {
   disk,
   session_store,
   session_store_max,
+  hints_full,
+  invalid_delay,
   client_quota,
   overall_quota
 };
@@ -33,6 +35,10 @@ constexpr std::string_view to_string(PublishRefusal why) {
              "are too few replicas (cluster.session_copies_min)";
     case PublishRefusal::session_store_max:
       return "a subscriber's queue has reached the disk limit (node.session_store_max)";
+    case PublishRefusal::hints_full:
+      return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
+    case PublishRefusal::invalid_delay:
+      return "the topic of a delayed message must be $delayed/<seconds>/<topic>";
     case PublishRefusal::client_quota:
       return "zone.*.quota.conn_messages_routing is exceeded";
     case PublishRefusal::overall_quota:

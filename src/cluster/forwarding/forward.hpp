@@ -62,7 +62,13 @@ class ForwardSender {
   /// Drops everything (the node is no member any more).
   std::vector<ForwardToken> clear();
 
-  /// Takes the link for down. `change(Kept&, bool sent)` may take picks, message and token out of each
+  /// Calls visit(token), which may reset it, for each numbered message.
+  template <class Visit>
+  void for_each_token(Visit&& visit) {
+    for (Kept& kept : unacknowledged_) visit(kept.token);
+  }
+
+  /// Takes the link for down. `change(Kept&, number, bool sent)` may take picks, message and token out of each
   /// numbered message for groups; `sent`: the receiver may have it.
   template <class Change>
   void withdraw_shared(Change&& change) {
@@ -72,7 +78,7 @@ class ForwardSender {
       const bool sent = number++ <= sent_until_;
       if (kept.picks.empty()) continue;
       queued_bytes_ -= kept.size();
-      change(kept, sent);
+      change(kept, number - 1, sent);
       queued_bytes_ += kept.size();
     }
   }

@@ -27,8 +27,9 @@ struct GroupSlot {
 /// nothing once it has grown. Holds copies: it outlives the table's batch.
 class RouteMatch {
  public:
-  SlotSet slots;  ///< of ordinary subscribers
-  SlotSet away;   ///< would be in `slots`, but cannot be reached now
+  SlotSet slots;                         ///< of ordinary subscribers
+  SlotSet away;                          ///< would be in `slots`, but cannot be reached now
+  std::vector<std::string> away_groups;  ///< groups whose members are all on unreachable nodes
 
   struct Group {
     std::string_view name;  ///< `$share/<group>/<filter>`
@@ -38,6 +39,8 @@ class RouteMatch {
   void clear() {
     slots.clear();
     away.clear();
+    if (groups_.empty() && away_groups.empty()) return;
+    away_groups.clear();
     groups_.clear();
     names_.clear();
     group_slots_.clear();
@@ -60,9 +63,10 @@ class RouteMatch {
     group_slots_.push_back(slot);
     ++groups_.back().slots_count;
   }
-  /// Forgets the group again if it has no destination.
+  /// A group without a reachable destination is listed in `away_groups` instead.
   void end_group() {
     if (groups_.back().slots_count != 0) return;
+    away_groups.push_back(names_.substr(groups_.back().name_at));
     names_.resize(groups_.back().name_at);
     groups_.pop_back();
   }

@@ -4,12 +4,13 @@
 #include <cstdint>
 #include <string_view>
 
+#include "broker/contract/ports.hpp"
 #include "broker/contract/shared_pick.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::node {
 
-/// The worker that wants to hear when a parcel is kept, and its name for that.
+/// The worker that waits until the message is committed, and its id for that wait.
 struct WorkerAck {
   std::uint64_t id : 48 = 0;  ///< 0: nobody does
   std::uint64_t worker : 16 = 0;
@@ -24,7 +25,14 @@ struct Envelope {
   bool ordinary() const { return picks == nullptr || picks->ordinary(); }
 };
 
-/// Workers send each other words of their own, under topics that no client can publish to [MQTT-1.5.4-2].
+/// A destination confirms a message by its token. Those from here on name a hint for a shared group instead
+/// of a waiting publisher.
+inline constexpr broker::Token first_hint_token = broker::Token{1} << 63;
+inline bool is_hint_token(broker::Token token) {
+  return token >= first_hint_token;
+}
+
+/// Workers send each other control messages, under topics that no client can publish to [MQTT-1.5.4-2].
 inline bool is_control_message(const Envelope& envelope) {
   const std::string_view topic = envelope.message->topic();
   return topic.front() == '\0' || topic.starts_with(std::string_view("$\0", 2));

@@ -19,6 +19,7 @@
 #include "broker/contract/flapping.hpp"
 #include "broker/contract/memory_use.hpp"
 #include "broker/contract/metrics.hpp"
+#include "broker/contract/origin.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
 #include "broker/contract/slow_subscribers.hpp"
@@ -85,6 +86,13 @@ struct DelayRequest {
   mqtt::MessagePtr message;
   WallMillis due = 0;
 };
+/// Answer to a PublishRequest with a token: the message is committed, or refused.
+struct PublishDone {
+  Token token = 0;
+  broker::PublishRefusal refusal = broker::PublishRefusal::none;
+};
+/// A worker's hints approach cluster.forward_keep_bytes: the replicas of missing nodes should take over.
+struct PromotionWanted {};
 /// How long things take on one worker.
 struct WorkerTimes {
   Histogram delivery{};  ///< from a publish to its sending
@@ -220,12 +228,13 @@ struct QuotaUsed {
 };
 using ToControl =
     std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
-                 RetainRequest, DelayRequest, std::unique_ptr<QueryReply>, std::unique_ptr<AdmitRequest>,
-                 AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim, SessionUnclaimed, SessionRegistered,
-                 SessionReleased, SessionExported, SessionImported, SessionRelay, SessionAdopted,
-                 FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone, SessionsSnapshotted,
-                 SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled, SessionCommitted,
-                 JournalRead, PageTurn, JournalBarrier, LongQueuesListed, QuotaUsed>;
+                 RetainRequest, DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
+                 std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
+                 SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
+                 SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway,
+                 ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+                 WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+                 QuotaUsed>;
 // Every message takes the room of the largest, so large ones travel behind a pointer.
 static_assert(sizeof(ToControl) <= 128);
 
@@ -300,11 +309,13 @@ struct Admitted {
   Token token = 0;
   broker::Admission admission;
 };
-/// Publish as if a client of this node had (RPC, REST).
+/// A message that no client of this node has sent: see Submissions.
 struct PublishRequest {
   mqtt::MessagePtr message;
   /// The broker speaks of itself ($SYS): no client's publish, and stored already if it is to be retained.
   bool system = false;
+  broker::Origin origin = broker::Origin::api;
+  Token token = 0;  ///< answered by PublishDone; 0: nobody waits
 };
 /// How short this node's memory is.
 struct MemoryChanged {

@@ -63,9 +63,9 @@ bool ForwardLinks::usable(Slot slot) const {
 
 template <class Which>
 void ForwardLinks::hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back) {
-  out.sender.withdraw_shared([&](cluster::ForwardSender::Kept& kept, bool sent) {
+  out.sender.withdraw_shared([&](cluster::ForwardSender::Kept& kept, std::uint64_t number, bool sent) {
     if (!which(kept, sent)) return;
-    back.push_back({{kept.message, decode_picks(std::exchange(kept.picks, {}))}});
+    back.push_back({{kept.message, decode_picks(std::exchange(kept.picks, {}))}, 0, out.slot, number});
     if (back.back().envelope.ordinary()) return;
     back.back().token = std::exchange(kept.token, 0);
     kept.message = nullptr;
@@ -123,6 +123,7 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
   if (waiting > config_.link_bytes_max) congested_ = true;
   if (message->qos() != mqtt::QoS::at_most_once) {
     if (!patient) out->urgent = true;
+    out->has_tokens = true;
     out->sender.push_numbered(token, now, message, std::string(picks));
     count_sent(*out);
     return token == 0 ? Forwarded::sent : Forwarded::tracked;
@@ -137,9 +138,21 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
   return Forwarded::sent;
 }
 
-bool ForwardLinks::keep(Slot slot, const Envelope& envelope, Now now) {
+void ForwardLinks::take_tokens_of_down_nodes(
+    const std::function<void(Slot, const std::vector<Token>&)>& take) {
+  for (auto& [slot, out] : outbound_) {
+    if (out->peer_up || !std::exchange(out->has_tokens, false)) continue;
+    std::vector<Token> tokens;
+    out->sender.for_each_token([&](Token& token) {
+      if (token != 0 && !is_hint_token(token)) tokens.push_back(std::exchange(token, 0));
+    });
+    if (!tokens.empty()) take(slot, tokens);
+  }
+}
+
+bool ForwardLinks::keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed) {
   Outbound* out = outbound(slot);
-  if (out == nullptr || out->sender.queued_bytes() >= config_.forward_keep_bytes) {
+  if (out == nullptr || (!guaranteed && out->sender.queued_bytes() >= config_.forward_keep_bytes)) {
     ++counters_.dropped;
     if (out != nullptr && !std::exchange(out->keeps_no_more, true)) {
       log_.warning(
@@ -383,11 +396,16 @@ void ForwardLinks::acknowledge(LinkId link, Inbound& in, Now now) {
   send_frame(link, cluster::encode_forward_acknowledge(in.acknowledged));
 }
 
-void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back) {
-  const auto is_late = [&](const auto& kept, bool) { return kept.since + config_.forward_keep <= now.mono; };
+void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
+                        HintRetention retention) {
   for (auto& [slot, out] : outbound_) {
+    const bool failed_over = !out->peer_up && std::ranges::count(retention.promoted, out->node) != 0;
+    const auto is_late = [&](const auto& kept, bool) {
+      return failed_over || kept.since + config_.forward_keep <= now.mono;
+    };
     if (out->sender.unacknowledged() != 0 && !out->sender.ready()) hand_back(*out, is_late, back);
     if (out->peer_up && !out->connected && !out->dialing && out->next_dial <= now.mono) dial(*out, now);
+    if (!retention.expires) continue;
     for (const Token token : out->sender.expire(now)) {
       ++counters_.dropped;
       if (token != 0) dropped.push_back(token);

@@ -2,9 +2,11 @@
 // One worker's forwarding links: out to every other node, in from every other node's workers.
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -19,7 +21,6 @@
 #include "node/contract/config.hpp"
 #include "node/contract/envelope.hpp"
 #include "node/contract/ports.hpp"
-#include "node/contract/settle.hpp"
 #include "node/forwarding/ack_delay.hpp"
 #include "node/forwarding/forward_origin.hpp"
 
@@ -36,6 +37,14 @@ struct ForwardCounters {
 struct HandedBack {
   Envelope envelope;  ///< the picks; its ordinary part stays with the link
   Token token = 0;    ///< not 0: its wait is the owner's from now on
+  Slot slot{};
+  std::uint64_t number = 0;  ///< on the link to that slot
+};
+
+/// How long messages wait for a node that is away.
+struct HintRetention {
+  bool expires = true;                      ///< after cluster.forward_keep
+  std::span<const std::string> promoted{};  ///< nodes whose sessions have failed over
 };
 
 /// What became of one copy.
@@ -68,8 +77,11 @@ class ForwardLinks {
   Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
                     bool patient);
   /// Keeps a message of QoS 1 or 2 for a node that is away: it is sent when the node is back. False: dropped.
-  bool keep(Slot slot, const Envelope& envelope, Now now);
-  /// A word to the node itself, behind everything that has been forwarded there. Lost with the link.
+  /// `guaranteed`: the caller enforces cluster.forward_keep_bytes by refusing publishers.
+  bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);
+  /// Calls take(slot, tokens) with the publishers that still wait for a node that is down.
+  void take_tokens_of_down_nodes(const std::function<void(Slot, const std::vector<Token>&)>& take);
+  /// A control message for the node itself, behind everything that has been forwarded there. Lost with the link.
   void tell(Slot slot, const Envelope& word);
   /// Only of a node that has been up and is not gone.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
@@ -97,7 +109,8 @@ class ForwardLinks {
   bool settled() const;
   /// Appends the tokens of messages that waited too long for their node to come back, and hands back those
   /// for groups.
-  void tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back);
+  void tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
+            HintRetention retention = {});
 
   const ForwardCounters& counters() const { return counters_; }
   /// What each node was sent.
@@ -116,6 +129,7 @@ class ForwardLinks {
     bool dialing = false;
     bool connected = false;
     bool dirty = false;
+    bool has_tokens = false;     ///< a publisher may be waiting
     bool urgent = false;         ///< the next frame is to be acknowledged at once
     bool keeps_no_more = false;  ///< said in the log
     LinkId link;

@@ -17,38 +17,48 @@ bool is_among(const std::string& node, const std::vector<std::string>& nodes) {
 
 }  // namespace
 
-void HintReplay::add(broker::JournalHint envelope) {
-  Box& box = boxes_[envelope.node];
-  if (envelope.row == 0)
-    envelope.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(envelope));
-  box.ids.insert(envelope.message->id());
-  box.bytes += envelope.message->footprint();
-  box.envelopes.push_back(std::move(envelope));
+void HintReplay::add(broker::JournalHint hint) {
+  Box& box = boxes_[hint.node];
+  if (hint.row == 0) hint.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(hint));
+  box.ids.insert(hint.message->id());
+  box.bytes += hint.message->footprint();
+  box.hints.push_back(std::move(hint));
 }
 
-void HintReplay::restore(std::vector<broker::JournalHint> envelopes) {
-  for (broker::JournalHint& envelope : envelopes) add(std::move(envelope));
+bool HintReplay::is_guaranteed(const std::string& node) const {
+  return placement_->any_durable && !is_among(node, placement_->promoted);
+}
+
+HintRetention HintReplay::retention(Now now) const {
+  const bool lately = missing_until_ && now.mono < *missing_until_ + worker_.config.forward_keep;
+  return {.expires = !sessions_are_missing() && !lately, .promoted = placement_->promoted};
+}
+
+std::size_t HintReplay::bytes(const std::string& node) const {
+  const auto it = boxes_.find(node);
+  return it == boxes_.end() ? 0 : it->second.bytes;
 }
 
 bool HintReplay::keep(const std::string& node, const mqtt::MessagePtr& message) {
   const SessionPlacement& known = *placement_;
   if (!known.any_durable || (known.complete && is_among(node, known.promoted))) return false;
   const Box& box = boxes_[node];
-  if (box.bytes >= worker_.config.forward_keep_bytes) return false;
+  if (box.bytes >= worker_.config.forward_keep_bytes && !is_guaranteed(node)) return false;
   if (!box.ids.contains(message->id())) add({0, node, message});
   return true;
 }
 
 void HintReplay::erase_first(Box& box) {
-  const broker::JournalHint& first = box.envelopes.front();
+  const broker::JournalHint& first = box.hints.front();
   worker_.broker.journal().erase(broker::RowKind::hint, first.row);
   box.ids.erase(first.message->id());
   box.bytes -= first.message->footprint();
   box.offered -= box.offered == 0 ? 0 : 1;
-  box.envelopes.pop_front();
+  box.hints.pop_front();
 }
 
-void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
+void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement, Now now) {
+  if (sessions_are_missing()) missing_until_ = now.mono;
   placement_ = std::move(placement);
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;
@@ -65,23 +75,23 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
   if (boxes_.empty()) return;
   const SessionPlacement& known = *placement_;
   const bool done = known.complete && all_have_committed();
-  const WallMillis oldest = now.wall - worker_.config.forward_keep.count();
+  const WallMillis oldest = retention(now).expires ? now.wall - worker_.config.forward_keep.count() : 0;
   for (auto& [node, box] : boxes_) {
     while (done && box.offered != 0) erase_first(box);
-    while (!box.envelopes.empty() && box.envelopes.front().message->created_at() < oldest) erase_first(box);
+    while (!box.hints.empty() && box.hints.front().message->created_at() < oldest) erase_first(box);
     const bool sessions_run =
         is_among(node, known.promoted) || (!is_among(node, known.missing) && has_all(node));
-    while (sessions_run && box.offered < box.envelopes.size()) offer(box, now);
+    while (sessions_run && box.offered < box.hints.size()) offer(box, now);
   }
-  std::erase_if(boxes_, [](const auto& item) { return item.second.envelopes.empty(); });
+  std::erase_if(boxes_, [](const auto& item) { return item.second.hints.empty(); });
 }
 
 void HintReplay::offer(Box& box, Now now) {
   std::string payload;
   ByteWriter w(payload);
   w.u64(static_cast<std::uint64_t>(now.wall));
-  for (; box.offered < box.envelopes.size() && payload.size() < offer_bytes; ++box.offered)
-    w.bytes32(hint_value(box.envelopes[box.offered]));
+  for (; box.offered < box.hints.size() && payload.size() < offer_bytes; ++box.offered)
+    w.bytes32(hint_value(box.hints[box.offered]));
   const Envelope envelope{mqtt::Message::make(
       {.topic = hints_topic, .payload = payload, .qos = mqtt::QoS::at_least_once, .created_at = now.wall})};
   for (const Slot slot : placement_->replay_targets) {

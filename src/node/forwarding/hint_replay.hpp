@@ -1,11 +1,12 @@
 #pragma once
-// Messages that wait for a node, on their way to the sessions that have left it.
+// Replay of the hints for a node to the sessions that have left that node.
 
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -15,19 +16,27 @@
 
 namespace meshmq::node {
 
-/// A session may wake or move while a message waits for its node. So the message is also offered to all
-/// nodes, once that node's sessions run somewhere; sessions take it by their FormerOwners. It stays on disk until
-/// all have kept it while every session was in reach. The limits are those of HintedHandoff. Thread rule: one owner.
+/// A session may fail over or move while a message waits for its node. So the message is also offered to all
+/// nodes, once that node's sessions run somewhere; sessions take it by their FormerOwners. It stays on disk
+/// until all nodes have committed it while every session was reachable. Thread rule: one owner.
 class HintReplay {
  public:
-  /// `deliver_here` gives a parcel to this node's workers; true: committed_here() follows.
+  /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.
   HintReplay(const WorkerContext& worker, ForwardLinks& links,
              std::function<bool(const Envelope&)> deliver_here)
       : worker_(worker), links_(links), deliver_here_(std::move(deliver_here)) {}
 
-  /// Parcels without a row are written.
-  void restore(std::vector<broker::JournalHint> envelopes);
-  void set_placement(std::shared_ptr<const SessionPlacement> placement);
+  /// A hint without a row is written.
+  void add(broker::JournalHint hint);
+  void set_placement(std::shared_ptr<const SessionPlacement> placement, Now now);
+  bool any_durable() const { return placement_->any_durable; }
+  /// Durable sessions may exist that run on no reachable node.
+  bool sessions_are_missing() const { return placement_->any_durable && !placement_->complete; }
+  /// Hints may be the only way for messages to reach the durable sessions of this node.
+  bool is_guaranteed(const std::string& node) const;
+  /// No hint expires while sessions are missing, and cluster.forward_keep starts anew when they are back.
+  HintRetention retention(Now now) const;
+  std::size_t bytes(const std::string& node) const;
   bool complete() const { return placement_->complete; }
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
@@ -35,7 +44,7 @@ class HintReplay {
   /// A message that is written has to be waited for: true.
   bool keep(const std::string& node, const mqtt::MessagePtr& message);
   /// Sessions have left this node's disk while a link stood still. What is held up there now is late when it
-  /// comes: their stubs relay from memory only.
+  /// comes: their forwarders relay from memory only.
   void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
   bool keep_if_straggler(const mqtt::MessagePtr& message) {
     return message->created_at() < stragglers_before_ && !are_in(*message) &&
@@ -58,13 +67,12 @@ class HintReplay {
   static constexpr WallMillis held_up_min = 100;
 
   struct Box {
-    std::deque<broker::JournalHint> envelopes;
+    std::deque<broker::JournalHint> hints;
     std::unordered_set<std::uint64_t> ids;
     std::size_t bytes = 0;
-    std::size_t offered = 0;  ///< the first of them, since the whereabouts are as they are
+    std::size_t offered = 0;  ///< the first of them, since the placement last changed
   };
 
-  void add(broker::JournalHint envelope);
   void erase_first(Box& box);
   void offer(Box& box, Now now);
   bool all_have_committed() const;
@@ -78,6 +86,7 @@ class HintReplay {
   std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
   std::size_t uncommitted_here_ = 0;
   WallMillis stragglers_before_ = 0;
+  std::optional<TimePoint> missing_until_;  ///< when sessions were last missing
 };
 
 }  // namespace meshmq::node

@@ -46,22 +46,74 @@ void HintedHandoff::peer_gone(Slot slot) {
   std::erase_if(boxes_, [&](const auto& item) {
     if (item.second.slot != slot) return false;
     for (const auto& [number, row] : item.second.saved) erase(row);
+    for (const auto& [number, row] : item.second.group_rows)
+      worker_.broker.journal().erase(broker::RowKind::hint, row);
     return true;
   });
+}
+
+bool HintedHandoff::keep(Slot slot, const mqtt::MessagePtr& message, Now now) {
+  const auto box = std::ranges::find_if(boxes_, [&](const auto& item) { return item.second.slot == slot; });
+  return links_.keep(slot, {message}, now, box != boxes_.end() && hint_replay_.is_guaranteed(box->first));
+}
+
+std::size_t HintedHandoff::guaranteed_bytes(const std::string& node) const {
+  if (!hint_replay_.is_guaranteed(node)) return 0;
+  const auto it = boxes_.find(node);
+  if (it == boxes_.end()) return hint_replay_.bytes(node);
+  const Box& box = it->second;
+  return std::max(hint_replay_.bytes(node),
+                  box.slot ? links_.sender(*box.slot).queued_bytes() : box.unsent_bytes);
+}
+
+std::size_t HintedHandoff::guaranteed_bytes_max() const {
+  std::size_t bytes = 0;
+  for (const auto& [node, box] : boxes_) bytes = std::max(bytes, guaranteed_bytes(node));
+  for (const std::string& node : hint_replay_.stale_routes()) bytes = std::max(bytes, guaranteed_bytes(node));
+  return bytes;
+}
+
+bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
+  const auto is_full = [this](const std::string& node) {
+    return guaranteed_bytes(node) >= worker_.config.forward_keep_bytes;
+  };
+  const auto is_full_destination = [&](const auto& item) {
+    return item.second.slot && match.away.contains(*item.second.slot) && is_full(item.first);
+  };
+  return std::ranges::any_of(unmet_, is_full) || std::ranges::any_of(hint_replay_.stale_routes(), is_full) ||
+         std::ranges::any_of(boxes_, is_full_destination);
+}
+
+/// While this process lives, the link hands the picks back if their node fails. The rows are for a crash.
+void HintedHandoff::save_picks(Box& box, std::uint64_t number, const Envelope& envelope) {
+  if (!hint_replay_.any_durable()) return;
+  for (const broker::SharedPick& pick : envelope.picks->picks()) {
+    std::string value = broker::hint_value({0, std::string(pick.group), envelope.message});
+    box.group_rows.emplace(number, worker_.broker.journal().write(broker::RowKind::hint, std::move(value)));
+  }
+}
+
+void HintedHandoff::erase_group_rows(Slot slot, std::uint64_t number) {
+  for (auto& [node, box] : boxes_) {
+    if (box.slot != slot) continue;
+    while (const auto row = box.group_rows.extract(number))
+      worker_.broker.journal().erase(broker::RowKind::hint, row.mapped());
+  }
 }
 
 bool HintedHandoff::save(const std::string& node, Box& box) {
   if (!enabled()) return false;
   const cluster::ForwardSender& sender = links_.sender(*box.slot);
   sender.for_each_unacknowledged(box.saved_until, [&](std::uint64_t number, const auto& kept) {
-    // What is for a group goes to another member when its node is down.
     const Envelope envelope{kept.message, decode_picks(kept.picks)};
-    if (!envelope.message || !envelope.ordinary() || HintReplay::are_in(*envelope.message)) return;
+    if (!envelope.message || is_hint_token(kept.token) || HintReplay::are_in(*envelope.message)) return;
+    if (envelope.picks) save_picks(box, number, envelope);
+    if (!envelope.ordinary()) return;
     hint_replay_.keep(node, envelope.message);
     box.saved.emplace_back(number, write(node, *envelope.message));
   });
   box.saved_until = sender.last_number();
-  return !box.saved.empty();
+  return !box.saved.empty() || !box.group_rows.empty();
 }
 
 bool HintedHandoff::save(Slot slot) {
@@ -110,11 +162,11 @@ bool HintedHandoff::keep_unrouted(const std::string& node, const mqtt::MessagePt
   Box& box = boxes_[node];
   if (!box.slot) return keep_unsent(node, box, message) || late;
   const bool routed = match.slots.contains(*box.slot) || match.away.contains(*box.slot);
-  return (!routed && links_.keep(*box.slot, {message}, now) && save(node, box)) || late;
+  return (!routed && keep(*box.slot, message, now) && save(node, box)) || late;
 }
 
 bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message) {
-  if (box.unsent_bytes >= worker_.config.forward_keep_bytes) {
+  if (box.unsent_bytes >= worker_.config.forward_keep_bytes && !hint_replay_.is_guaranteed(node)) {
     if (dropped_++ == 0)
       worker_.log.warning(
           "{} has not connected yet and its buffer is full (cluster.forward_keep_bytes): further messages "
@@ -128,7 +180,8 @@ bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::M
 }
 
 void HintedHandoff::tick(Now now) {
-  const WallMillis oldest = now.wall - worker_.config.forward_keep.count();
+  const WallMillis oldest =
+      hint_replay_.retention(now).expires ? now.wall - worker_.config.forward_keep.count() : 0;
   for (auto& [node, box] : boxes_) {
     const bool is_member = box.slot || std::ranges::count(unmet_, node) != 0;
     for (; !box.unsent.empty() && (!is_member || box.unsent.front().second->created_at() < oldest);
@@ -141,6 +194,9 @@ void HintedHandoff::tick(Now now) {
       erase(box.saved.front().second);
       box.saved.pop_front();
     }
+    while (!box.group_rows.empty() &&
+           box.group_rows.begin()->first < links_.sender(*box.slot).first_unacknowledged())
+      erase_group_rows(*box.slot, box.group_rows.begin()->first);
   }
   hint_replay_.advance(
       [this](const std::string& node) { return !boxes_.contains(node) || boxes_[node].saved.empty(); }, now);

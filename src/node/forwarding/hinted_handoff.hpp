@@ -17,21 +17,32 @@
 
 namespace meshmq::node {
 
-/// A publisher may be answered for a node that is away once its own node's journal has the message. The rows
-/// mirror what ForwardLinks keeps, and have its limits. A process does not know the routes of a member it
-/// has not met: that one is kept everything. Functions that return true have written what is to be waited
-/// for. Thread rule: one owner.
+/// A publisher may be acknowledged for a node that is away once its own node's journal has a hint: a row that
+/// mirrors what ForwardLinks still holds. A process does not know the routes of a member that it has not met,
+/// so every message is stored for that member. Functions that return true have written something that the
+/// acknowledgement must wait for. Thread rule: one owner.
 class HintedHandoff {
  public:
   HintedHandoff(const WorkerContext& worker, ForwardLinks& links, HintReplay& late)
       : worker_(worker), links_(links), hint_replay_(late) {}
 
+  /// The node has a journal, and a zone with durable sessions.
+  bool enabled() const;
   void restore(std::vector<broker::JournalHint> envelopes, Now now);
   void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }
   bool has_unmet() const { return !unmet_.empty() || !hint_replay_.stale_routes().empty(); }
-  /// Behind ForwardLinks::peer_up().
+  /// After ForwardLinks::peer_up().
   void peer_up(const PeerUp& peer, Now now);
   void peer_gone(Slot slot);
+
+  /// Queues a message for a node that is away. False: it is dropped.
+  bool keep(Slot slot, const mqtt::MessagePtr& message, Now now);
+  /// The largest backlog that must not be dropped.
+  std::size_t guaranteed_bytes_max() const;
+  /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes.
+  bool lacks_room(const cluster::RouteMatch& match) const;
+  /// The picks of this message were withdrawn from the link.
+  void erase_group_rows(Slot slot, std::uint64_t number);
 
   /// Writes what this node has not acknowledged.
   bool save(Slot slot);
@@ -50,11 +61,13 @@ class HintedHandoff {
     std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until then
     std::size_t unsent_bytes = 0;
     std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by their numbers on the link
+    std::multimap<std::uint64_t, broker::RowNumber> group_rows;     ///< of picks, by the same numbers
     std::uint64_t saved_until = 0;
   };
 
-  bool enabled() const;
+  std::size_t guaranteed_bytes(const std::string& node) const;
   bool save(const std::string& node, Box& box);
+  void save_picks(Box& box, std::uint64_t number, const Envelope& envelope);
   bool keep_unrouted(const std::string& node, const mqtt::MessagePtr& message,
                      const cluster::RouteMatch& match, Now now);
   bool keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message);

@@ -1,5 +1,5 @@
 #pragma once
-// When a message is kept by all durable sessions of this node that have taken it.
+// When a message is committed by all durable sessions of this node that have taken it.
 
 #include <cstdint>
 #include <functional>
@@ -16,19 +16,19 @@
 namespace meshmq::node {
 
 /// A message is handed out between begin() and end(): to this worker's sessions, whose journal is waited for,
-/// and to other workers, which send a receipt. A node without durable sessions asks for none. Thread rule:
+/// and to other workers, which acknowledge it. A node without durable sessions asks for none. Thread rule:
 /// one owner.
 class WorkerAcks {
  public:
   /// Who waits for a message.
   struct Sender {
-    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late };
+    enum class Kind : std::uint8_t { nobody, publisher, link, worker, late, group_hint };
     Kind kind = Kind::nobody;
-    std::uint64_t id = 0;  ///< token, frame or receipt
+    std::uint64_t id = 0;  ///< token, frame or acknowledgement
     std::uint16_t worker = 0;
   };
 
-  /// `kept` hears of publishers and links; workers are answered from here.
+  /// `committed` is called for publishers, links and hints; workers are answered from here.
   WorkerAcks(const WorkerContext& worker, std::function<void(Sender)> committed)
       : worker_(worker), committed_(std::move(committed)) {}
 
@@ -39,10 +39,15 @@ class WorkerAcks {
     if (journal_ == nullptr) journal_ = &worker_.broker.journal();
     journal_->begin_message();
   }
-  /// For a parcel of the message that is handed out now.
-  WorkerAck ask() {
-    if (!asking_ || sender_.kind == Sender::Kind::nobody) return {};
+  /// For an envelope of the message that is handed out now. `always`: also on a node without durable sessions.
+  WorkerAck ask(bool always) {
+    if (!(asking_ || always) || sender_.kind == Sender::Kind::nobody) return {};
     return {expect(), worker_.self.value};
+  }
+  /// For an envelope that is sent on its own.
+  WorkerAck ask_for(Sender sender) {
+    open_.try_emplace(++last_id_, Open{sender, 1});
+    return {last_id_, worker_.self.value};
   }
   /// Senders have to wait if this is true.
   bool end() {
@@ -57,7 +62,7 @@ class WorkerAcks {
     return envelope.message->topic() == worker_acks_topic && envelope.message->publisher().empty();
   }
   void take(const Envelope& receipts);
-  /// Calls send(worker, parcel) for each worker that has receipts to get.
+  /// Calls send(worker, envelope) for each worker that is owed acknowledgements.
   template <class Send>
   void flush(Send&& send) {
     if (unsent_.empty()) return;

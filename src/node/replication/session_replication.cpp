@@ -166,6 +166,13 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
   }
 }
 
+void SessionReplication::handle(const PromotionWanted&, Now) {
+  if (!told_) return;
+  for (const std::string& node : told_->missing) {
+    if (!context_.cluster.running(node)) promote_replica(node);
+  }
+}
+
 bool SessionReplication::promote_replica(const std::string& primary) {
   if (!replica_reports_.any_durable() || !told_ || (primary.empty() && told_->complete)) return false;
   const cluster::Cluster& cluster = context_.cluster;

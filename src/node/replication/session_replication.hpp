@@ -37,6 +37,7 @@ class SessionReplication final : public ControlPart {
   /// The node is about to end, and wakes nothing more. True while others are replacing it as their keeper.
   bool wind_up();
 
+  void handle(const PromotionWanted& m, Now now);
   FrameOwner frames() const override { return FrameOwner::replicas; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;

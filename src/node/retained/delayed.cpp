@@ -14,6 +14,7 @@ namespace {
 
 /// Others are served in between.
 constexpr std::size_t per_tick_max = 5000;
+constexpr Duration retry_pause = std::chrono::seconds(1);
 
 std::string key_of(WallMillis due, std::uint64_t id) {
   std::string key;
@@ -60,6 +61,7 @@ Delayed::Delayed(const Config& config, Write write, Logger log, Now started, Tak
   rows_.on_change = [this](std::string_view key, std::string_view value) {
     if (value.empty()) {
       waiting_.erase(std::string(key));
+      refused_.erase(std::string(key));
     } else {
       waiting_.emplace(key);
     }
@@ -87,11 +89,12 @@ bool Delayed::any_due(Now now) const {
 void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish,
                    Now now) {
   if (!alone && now.mono - started_ < meeting_time) return;
-  std::size_t published = 0;
+  std::size_t count = publishing_.size();
   const bool first = running_nodes.empty() || running_nodes.front() == config_.name;
   const WallMillis last = now.wall + clocks_.behind();
-  for (auto it = waiting_.begin(); it != waiting_.end() && due_of(*it) <= last;) {
+  for (auto it = waiting_.begin(); it != waiting_.end() && due_of(*it) <= last && count < per_tick_max;) {
     const std::string key = *it++;
+    if (publishing_.contains(key) || (now.mono < retry_at_ && refused_.contains(key))) continue;
     const std::string* value = rows_.find(key);
     const auto waiting = value == nullptr ? std::nullopt : decode(key, *value);
     const bool of_others = waiting && waiting->node != config_.name;
@@ -103,17 +106,25 @@ void Delayed::tick(const std::vector<std::string>& running_nodes, bool alone, co
           due + grace.count() <= now.wall;
       if (!first || !left_alone) continue;
     }
-    write_(key, {}, now);
-    if (waiting) publish(republished(*waiting->message, now));
-    if (++published == per_tick_max) return;
+    ++count;
+    publishing_.insert(key);
+    waiting ? publish(republished(*waiting->message, now), key) : published(key, true, now);
   }
+}
+
+void Delayed::published(const std::string& key, bool committed, Now now) {
+  publishing_.erase(key);
+  if (!waiting_.contains(key)) return;
+  if (committed) return write_(key, {}, now);
+  refused_.insert(key);
+  retry_at_ = now.mono + retry_pause;
 }
 
 void Delayed::clock_stepped(WallMillis by, Now now) {
   for (const std::string& key : std::vector<std::string>(waiting_.begin(), waiting_.end())) {
     const std::string* value = rows_.find(key);
     const auto waiting = value == nullptr ? std::nullopt : decode(key, *value);
-    if (!waiting || waiting->node != config_.name) continue;
+    if (!waiting || waiting->node != config_.name || publishing_.contains(key)) continue;
     write_(key_of(std::max<WallMillis>(waiting->due + by, 0), waiting->message->id()), std::string(*value),
            now);
     write_(key, {}, now);

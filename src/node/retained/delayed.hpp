@@ -56,8 +56,10 @@ class Delayed {
   bool add(const mqtt::MessagePtr& message, WallMillis due, Now now);
   /// Hands out what is due. `running_nodes` is sorted and holds this one; `alone`: there are no other
   /// members. Call now and then, at least every second.
-  using Publish = std::function<void(const mqtt::MessagePtr&)>;
+  using Publish = std::function<void(const mqtt::MessagePtr&, const std::string& key)>;
   void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
+  /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
+  void published(const std::string& key, bool committed, Now now);
   /// Whether tick() may have something to do: cheap.
   bool any_due(Now now) const;
 
@@ -75,7 +77,10 @@ class Delayed {
   const Write write_;
   Logger log_;
   LwwRows rows_;
-  std::set<std::string> waiting_;  ///< keys of live rows: time, then id
+  std::set<std::string> waiting_;     ///< keys of live rows: time, then id
+  std::set<std::string> publishing_;  ///< of those: handed out, and not committed yet
+  std::set<std::string> refused_;     ///< of those: not tried again before retry_at_
+  TimePoint retry_at_{};
   const TimePoint started_;
   const TakersClocks clocks_;
 };

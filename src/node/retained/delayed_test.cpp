@@ -47,7 +47,8 @@ class DelayedTest : public ::testing::Test {
       if (!node) return;
       node->tick(
           running_, running_.size() == 1,
-          [&](const mqtt::MessagePtr& m) {
+          [&](const mqtt::MessagePtr& m, const std::string& key) {
+            node->published(key, true, now_);
             text += called + " " + std::string(m->topic()) + "\n";
             published_.push_back(m);
           },
@@ -122,12 +123,34 @@ TEST_F(DelayedTest, AfterAStartTheOthersAreHeardFirst) {
                       });
   now_.wall += 10'000;
   int published = 0;
-  const auto count = [&](const mqtt::MessagePtr&) { ++published; };
+  const auto count = [&](const mqtt::MessagePtr&, const std::string&) { ++published; };
   fresh.tick(running_, false, count, now_);
   EXPECT_EQ(published, 0);
   now_.mono += Delayed::meeting_time;
   fresh.tick(running_, false, count, now_);
   EXPECT_EQ(published, 1);
+}
+
+TEST_F(DelayedTest, ARowStaysUntilItsMessageIsCommitted) {
+  ASSERT_TRUE(a_->add(message("t", 1), now_.wall, now_));
+  now_.mono += Delayed::meeting_time;
+  std::vector<std::string> keys;
+  const auto tick = [&] {
+    a_->tick(
+        running_, false, [&](const mqtt::MessagePtr&, const std::string& key) { keys.push_back(key); }, now_);
+  };
+  tick();
+  tick();
+  ASSERT_EQ(keys.size(), 1U);
+  a_->published(keys[0], false, now_);
+  tick();
+  EXPECT_EQ(keys.size(), 1U) << "a refused message is retried after a pause";
+  now_.mono += 1s;
+  tick();
+  ASSERT_EQ(keys.size(), 2U);
+  EXPECT_EQ(b_->size(), 1U);
+  a_->published(keys[1], true, now_);
+  EXPECT_EQ(b_->size(), 0U);
 }
 
 TEST_F(DelayedTest, ThereIsALimit) {

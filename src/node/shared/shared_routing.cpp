@@ -1,5 +1,6 @@
 #include "node/shared/shared_routing.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -18,11 +19,12 @@ SharedRouting::SharedRouting(const Config& config, Slot self, const cluster::Rou
       port_(port),
       chooser_(config.broker.shared_strategy, config.workers, seed) {}
 
-void SharedRouting::pick(const cluster::RouteMatch& match, const mqtt::Message& message) {
+void SharedRouting::pick(const cluster::RouteMatch& match, const mqtt::MessagePtr& message, Now now) {
   choices_.clear();
   const auto usable = [this](Slot slot) { return port_.usable(slot); };
   for (std::size_t i = 0; i < match.group_count(); ++i) {
-    if (auto choice = chooser_.choose(match.group(i), message, usable)) choices_.push_back(*choice);
+    const auto choice = chooser_.choose(match.group(i), *message, usable);
+    choice ? choices_.push_back(*choice) : park(message, match.group(i).name, now);
   }
 }
 
@@ -62,6 +64,22 @@ bool SharedRouting::send(const SharedChoice& choice, const mqtt::MessagePtr& mes
                     {message, std::make_shared<const PickList>(false, std::span(&choice.pick, 1))}, token);
 }
 
+void SharedRouting::send(const SharedChoice& choice, GroupHints::Hint hint) {
+  const mqtt::MessagePtr message = hint.message;
+  if (hint.row == 0) {
+    hints_.erase(hint);
+    send(choice, message, 0);
+    return;
+  }
+  const Token token = hints_.begin_sending(choice.pick.group, std::move(hint));
+  if (!send(choice, message, token)) hints_.failed(token);
+}
+
+std::optional<SharedChoice> SharedRouting::any_member(const cluster::RouteMatch& match) {
+  if (!match.has_groups()) return std::nullopt;
+  return chooser_.any(match.group(0), {}, [this](Slot slot) { return port_.usable(slot); });
+}
+
 bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& pick, bool has_members,
                             Now now) {
   const bool again = pick.attempts < attempts_at_once;
@@ -75,10 +93,13 @@ bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& p
   std::optional<SharedChoice> choice;
   if (again && group_match_.has_groups()) choice = chooser_.any(group_match_.group(0), next, others);
   if (has_members && (!choice || choice->pick.last_resort)) return false;
-  if (choice) {
+  if (!choice) {
+    park(message, pick.group, now);
+  } else if (choice->slot.value < config_.workers || message->qos() == mqtt::QoS::at_most_once) {
     send(*choice, message, 0);
   } else {
-    park(message, pick.group, now);
+    // Links acknowledge in order: two nodes that passed messages on and waited for each other would deadlock.
+    send(*choice, hints_.create(pick.group, message, now));
   }
   return true;
 }
@@ -87,55 +108,65 @@ bool SharedRouting::redispatch(const mqtt::MessagePtr& message, std::string_view
                                Now now) {
   group_match_.clear();
   routes_.match_group(group, group_match_);
-  const auto usable = [this](Slot slot) { return port_.usable(slot); };
-  std::optional<SharedChoice> choice;
-  if (group_match_.has_groups()) choice = chooser_.any(group_match_.group(0), {}, usable);
-  if (choice) return send(*choice, message, token);
-  park(message, group, now);
+  const std::optional<SharedChoice> choice = any_member(group_match_);
+  if (choice && !hints_.durable()) return send(*choice, message, token);
+  choice ? send(*choice, hints_.create(group, message, now)) : park(message, group, now);
   return false;
 }
 
-std::vector<Slot> SharedRouting::concerned_by(StrandedSignal word, std::string_view group) {
+std::vector<Slot> SharedRouting::concerned_by(StrandedSignal signal, std::string_view group) {
   group_match_.clear();
   routes_.match_group(group, group_match_);
   std::vector<Slot> slots;
   if (!group_match_.has_groups()) return slots;
   for (const cluster::GroupSlot& one : group_match_.group(0).slots) {
     const std::uint32_t away = one.weight.total - one.weight.online;
-    if ((word == StrandedSignal::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
+    if ((signal == StrandedSignal::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
   }
   return slots;
 }
 
 void SharedRouting::park(const mqtt::MessagePtr& message, std::string_view group, Now now) {
-  if (message->qos() == mqtt::QoS::at_most_once) {
+  // For durable sessions the limit is enforced by refusing publishers.
+  const bool has_room = hints_.durable() || hints_.bytes() < config_.forward_keep_bytes;
+  if (message->qos() == mqtt::QoS::at_most_once || !has_room) {
     ++dropped_;
     return;
   }
-  if (parked_.size() >= parked_max) {
+  hints_.wait(group, hints_.create(group, message, now));
+}
+
+void SharedRouting::retry(const std::string& group, std::deque<GroupHints::Hint>& hints, bool complete,
+                          Now now) {
+  group_match_.clear();
+  const bool may_exist = routes_.match_group(group, group_match_) || !complete;
+  const Duration lifetime = may_exist ? config_.forward_keep : unknown_wait;
+  for (std::size_t left = hints.size(); left > 0; --left, hints.pop_front()) {
+    if (const std::optional<SharedChoice> choice = any_member(group_match_)) {
+      send(*choice, std::move(hints.front()));
+      continue;
+    }
+    if (sessions_are_missing_ || now.mono < std::max(hints.front().since, missing_at_) + lifetime) return;
+    hints_.erase(hints.front());
     ++dropped_;
-    parked_.pop_front();
   }
-  parked_.push_back({message, std::string(group), now.mono});
 }
 
 void SharedRouting::tick(bool complete, Now now) {
-  for (std::size_t left = parked_.size(); left > 0; --left) {
-    Parked parked = std::move(parked_.front());
-    parked_.pop_front();
+  if (sessions_are_missing_) missing_at_ = now.mono;
+  for (auto& [group, hints] : hints_.waiting()) retry(group, hints, complete, now);
+  std::erase_if(hints_.waiting(), [](const auto& item) { return item.second.empty(); });
+}
+
+void SharedRouting::replay_unmatched(bool all_known, Now now) {
+  if (!std::exchange(routes_changed_, false) && !all_known) return;
+  for (GroupHints::Unmatched& unmatched : hints_.unmatched()) {
     group_match_.clear();
-    const bool wait = routes_.match_group(parked.group, group_match_) || !complete;
-    const auto usable = [this](Slot slot) { return port_.usable(slot); };
-    std::optional<SharedChoice> choice;
-    if (group_match_.has_groups()) choice = chooser_.any(group_match_.group(0), {}, usable);
-    if (choice) {
-      send(*choice, parked.message, 0);
-    } else if (parked.since + (wait ? config_.forward_keep : unknown_wait) <= now.mono) {
-      ++dropped_;
-    } else {
-      parked_.push_back(std::move(parked));
-    }
+    routes_.match(unmatched.hint.message->topic(), group_match_);
+    hints_.match(unmatched, group_match_, now);
+    if (all_known) hints_.erase(unmatched.hint);
   }
+  if (all_known) hints_.unmatched().clear();
 }
 
 }  // namespace meshmq::node

@@ -241,11 +241,11 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
     const auto will = value == nullptr ? std::nullopt : decode_will(*value);
     if (!will || ports_.lives(client_id)) continue;
     ports_.publish(published_now(*will->message, now));
+    ++published_;
     ++count;
   }
   // Not before they have arrived: rather twice than never.
-  if (!taken.empty()) dead_node.unsaid.emplace_back(now.mono, std::move(taken));
-  published_ += count;
+  if (!taken.empty()) dead_node.unsaid.push_back({now.mono, published_, std::move(taken)});
   if (count > 0)
     log_.info("Published {} will messages for the clients of the failed node {}", count, life.first);
 }
@@ -270,8 +270,9 @@ void DeadWills::say_heir(const Life& life, const Heir& heir) {
 }
 
 void DeadWills::say_arrived(const Life& life, DeadNode& dead_node, Now now) {
-  while (!dead_node.unsaid.empty() && dead_node.unsaid.front().first + arrival_wait <= now.mono) {
-    say_taken(life, dead_node.unsaid.front().second);
+  while (!dead_node.unsaid.empty() && dead_node.unsaid.front().at + arrival_wait <= now.mono &&
+         dead_node.unsaid.front().published <= ports_.committed()) {
+    say_taken(life, dead_node.unsaid.front().clients);
     dead_node.unsaid.pop_front();
   }
 }

@@ -41,6 +41,8 @@ class DeadWillsPorts {
   /// A running node has the session of this client.
   virtual bool lives(std::string_view client_id) const = 0;
   virtual void publish(const mqtt::MessagePtr& will) = 0;
+  /// So many of the first wills that were published are committed, at least.
+  virtual std::uint64_t committed() const { return UINT64_MAX; }
   /// To all running nodes.
   virtual void broadcast(const std::string& bytes) = 0;
   virtual void send(const std::string& node, const std::string& bytes) = 0;
@@ -67,7 +69,7 @@ class DeadWills {
   static constexpr Duration noticed_by_all = std::chrono::seconds(10);
   /// How long the heirs wait for each other's word, all of them or those who have just come.
   static constexpr Duration heirs_wait = std::chrono::seconds(1);
-  /// A will that was published has arrived by then: only now it is said to be Taken.
+  /// A will of QoS 0 has arrived by then. Only after that, and after its commit, is a will announced as Taken.
   static constexpr Duration arrival_wait = std::chrono::seconds(1);
   /// Earlier lives of a node that are remembered.
   static constexpr std::size_t lives_max = 64;
@@ -104,6 +106,12 @@ class DeadWills {
     std::uint64_t position = 0;     ///< in the dead node's log
     std::uint64_t incarnation = 0;  ///< 0: it does not inherit
   };
+  /// Wills that were published together, and that the other nodes still hold.
+  struct Unannounced {
+    TimePoint at;
+    std::uint64_t published = 0;  ///< by this node, these included
+    std::vector<ClientKey> clients;
+  };
   struct DeadNode {
     Slot slot;
     cluster::ClusterId cluster;
@@ -122,8 +130,7 @@ class DeadWills {
     std::map<std::string, Heir> heirs;
     bool listed = false;
     std::vector<std::pair<TimePoint, std::string>> due;  ///< the next one last
-    /// Published then, and not said to be yet.
-    std::deque<std::pair<TimePoint, std::vector<ClientKey>>> unsaid;
+    std::deque<Unannounced> unsaid;
   };
 
   void note_over(const Life& life, std::uint64_t position);

@@ -11,10 +11,10 @@ constexpr Slot own_slot(0);
 
 }  // namespace
 
-Wills::Wills(const Config& config, std::uint64_t incarnation, ControlPorts& ports, cluster::Cluster& cluster,
-             SessionMoves& moves, Logger log)
+Wills::Wills(const Config& config, std::uint64_t incarnation, Submissions& submissions,
+             cluster::Cluster& cluster, SessionMoves& moves, Logger log)
     : config_(config),
-      ports_(ports),
+      submissions_(submissions),
       cluster_(cluster),
       moves_(moves),
       log_(log),
@@ -90,6 +90,14 @@ void Wills::handle(const WillLeft& m, Now) {
 
 void Wills::handle(const WillDropped& m, Now) {
   write(m.client_id, {});
+}
+
+void Wills::publish(const mqtt::MessagePtr& will) {
+  const std::uint64_t number = dead_.published();
+  uncommitted_.insert(number);
+  submissions_.submit(
+      will, broker::Origin::will, [this, number](broker::PublishRefusal, Now) { uncommitted_.erase(number); },
+      now_);
 }
 
 void Wills::broadcast(const std::string& bytes) {

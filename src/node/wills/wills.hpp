@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -12,7 +13,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
-#include "node/contract/ports.hpp"
+#include "node/contract/submissions.hpp"
 #include "node/sessions/session_moves.hpp"
 #include "node/wills/dead_wills.hpp"
 #include "node/wills/will_rows.hpp"
@@ -24,7 +25,7 @@ namespace meshmq::node {
 class Wills final : public ControlPart, private DeadWillsPorts {
  public:
   /// Everything must outlive it. Before any peer is up.
-  Wills(const Config& config, std::uint64_t incarnation, ControlPorts& ports, cluster::Cluster& cluster,
+  Wills(const Config& config, std::uint64_t incarnation, Submissions& submissions, cluster::Cluster& cluster,
         SessionMoves& moves, Logger log);
 
   void handle(const WillLeft& m, Now now);
@@ -33,6 +34,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   void frame(const std::string& node, std::string_view bytes, Now) override { dead_.message(node, bytes); }
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override {
+    now_ = now;
     dead_.tick(now);
     if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
   }
@@ -57,8 +59,9 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   cluster::ClusterId cluster_id() const override { return cluster_.membership().id(); }
   ClientKey key_of(std::string_view client_id) const override { return moves_.key_of(client_id); }
   bool lives(std::string_view client_id) const override;
-  void publish(const mqtt::MessagePtr& will) override {
-    ports_.to_worker(WorkerIndex(0), PublishRequest{will});
+  void publish(const mqtt::MessagePtr& will) override;
+  std::uint64_t committed() const override {
+    return uncommitted_.empty() ? UINT64_MAX : *uncommitted_.begin();
   }
   void broadcast(const std::string& bytes) override;
   void send(const std::string& node, const std::string& bytes) override {
@@ -73,7 +76,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   void write(const std::string& client_id, std::string value);
 
   const Config& config_;
-  ControlPorts& ports_;
+  Submissions& submissions_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;
   Logger log_;
@@ -87,6 +90,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   std::map<std::string, PeerLife, std::less<>> peers_;
   /// Sessions that came back from a disk, and when their node crashed. A hand-over leaves them older.
   std::unordered_map<ClientKey, RowStamp> restored_;
+  std::set<std::uint64_t> uncommitted_;  ///< wills of dead nodes, numbered as DeadWills::published() counts
+  Now now_;
   std::size_t own_bytes_ = 0;
   bool full_ = false;  ///< said in the log
 };

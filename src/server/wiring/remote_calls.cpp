@@ -64,10 +64,9 @@ void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done) {
       is(call, "meshmq_ctl", "run_command", 2)) {
     return run_command(call, now, std::move(done));
   }
+  if (is(call, "meshmq", "publish", 3)) return publish(call.arguments, now, done);
   RemoteAnswer answer;
-  if (is(call, "meshmq", "publish", 3)) {
-    answer.value = publish(call.arguments, now);
-  } else if (is(call, "meshmq", "status", 0)) {
+  if (is(call, "meshmq", "status", 0)) {
     answer.value = status();
   } else {
     answer.refused = true;
@@ -111,19 +110,27 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
                 });
 }
 
-Term RemoteCalls::publish(const std::vector<Term>& arguments, Now now) {
+void RemoteCalls::publish(const std::vector<Term>& arguments, Now now, const Done& done) {
+  const auto answer = [done](Term value) {
+    RemoteAnswer result;
+    result.value = std::move(value);
+    done(std::move(result));
+  };
   const auto topic = erldist::text_of(arguments[0]);
   const auto payload = erldist::text_of(arguments[1]);
   const Term& qos = arguments[2];
-  if (!topic || !topic::is_valid_name(*topic)) return error_term("invalid topic name");
-  if (!payload) return error_term("the payload must be a binary or a string");
+  if (!topic || !topic::is_valid_name(*topic)) return answer(error_term("invalid topic name"));
+  if (!payload) return answer(error_term("the payload must be a binary or a string"));
   if (qos.kind != Kind::integer || qos.integer < 0 || qos.integer > 2)
-    return error_term("QoS must be 0, 1 or 2");
-  control_.messages().publish(mqtt::Message::make({.topic = *topic,
-                                                   .payload = *payload,
-                                                   .qos = static_cast<mqtt::QoS>(qos.integer),
-                                                   .created_at = now.wall}));
-  return Term::atom("ok");
+    return answer(error_term("QoS must be 0, 1 or 2"));
+  const mqtt::MessagePtr message = mqtt::Message::make({.topic = *topic,
+                                                        .payload = *payload,
+                                                        .qos = static_cast<mqtt::QoS>(qos.integer),
+                                                        .created_at = now.wall});
+  const auto committed = [answer](broker::PublishRefusal refusal, Now) {
+    answer(refusal == broker::PublishRefusal::none ? Term::atom("ok") : error_term(to_string(refusal)));
+  };
+  control_.submissions().submit(message, broker::Origin::erlang, committed, now);
 }
 
 Term RemoteCalls::status() const {

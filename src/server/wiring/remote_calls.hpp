@@ -42,7 +42,7 @@ class RemoteCalls {
 
  private:
   void run_command(const erldist::RpcCall& call, Now now, Done done);
-  erldist::Term publish(const std::vector<erldist::Term>& arguments, Now now);
+  void publish(const std::vector<erldist::Term>& arguments, Now now, const Done& done);
   erldist::Term status() const;
 
   admin::CommandTable& commands_;

@@ -27,6 +27,10 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
     std::optional<RemoteAnswer> answer;
     const erldist::RpcCall request{1, module, function, std::move(arguments), "m@h"};
     calls_->call(request, now_, [&](RemoteAnswer given) { answer = std::move(given); });
+    if (const node::Token token = std::exchange(uncommitted_, 0)) {
+      EXPECT_FALSE(answer.has_value()) << "before the commit";
+      control_->handle(node::PublishDone{token}, now_);
+    }
     for (int turn = 0; turn < 2; ++turn) {
       (void)control_->end_of_turn(now_);
       if (std::exchange(writing_, false)) control_->stored({}, now_);
@@ -44,11 +48,14 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
   std::string last_author() const { return context_->audit.entries().front().who; }
 
   std::vector<mqtt::MessagePtr> published_;
+  node::Token uncommitted_ = 0;
 
  private:
   void to_worker(node::WorkerIndex, node::ToWorker message) override {
-    if (const auto* publish = std::get_if<node::PublishRequest>(&message))
+    if (const auto* publish = std::get_if<node::PublishRequest>(&message)) {
       published_.push_back(publish->message);
+      uncommitted_ = publish->token;
+    }
   }
   void dial(const std::string&) override {}
   void hang_up(const std::string&) override {}

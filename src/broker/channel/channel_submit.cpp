@@ -1,0 +1,52 @@
+// Messages that do not come in a PUBLISH: from the API, Erlang calls, wills and delays.
+
+#include <utility>
+
+#include "broker/channel/publishing.hpp"
+
+namespace meshmq::broker {
+
+void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
+  PublishTarget target{parts.topic};
+  if (!rules_.take_delay(target, now)) {
+    world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic", parts.publisher,
+                    parts.topic);
+    return done(PublishRefusal::invalid_delay);
+  }
+  const bool acknowledged = parts.qos != mqtt::QoS::at_most_once;
+  // A will cannot be sent again, and there is only one for each connection.
+  if (acknowledged && origin != Origin::will) {
+    if (const PublishRefusal why = storage_refusal(target); why != PublishRefusal::none) {
+      ++world_.metrics.session_store_refused;
+      return done(why);
+    }
+  }
+  parts.topic = target.topic;
+  // A delayed message keeps its id, by which durable sessions recognize it if a crash publishes it again.
+  if (origin != Origin::delayed) parts.id = world_.next_message_id();
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
+  if (enter(message, target.due, token, now).settled) return done(PublishRefusal::none);
+  tokens_.add({});
+  submitted_.emplace(token, Submitted{origin, std::move(done)});
+  if (origin == Origin::will) record_until_settled({0, message, target.due}, token);
+}
+
+/// The will leaves its session's row in the same batch, so after a crash it is routed again from this record.
+void Publishing::record_until_settled(InboundQos2Record record, PublishToken token) {
+  if (!world_.journal.begun() ||
+      !world_.config.in_any_zone([](const Config& zone) { return zone.durable_sessions; }))
+    return;
+  record.row = world_.journal.write(RowKind::qos2_record, qos2_record_value(record));
+  unsettled_[token] = std::move(record);
+}
+
+void Publishing::complete(PublishToken token, PublishRefusal why) {
+  const auto found = submitted_.extract(token);
+  if (!found) return;
+  // These two mean that the message was routed but not retained. Sending it again would only duplicate it.
+  const bool routed = why == PublishRefusal::disk || why == PublishRefusal::memory;
+  found.mapped().done(routed && !has_caller(found.mapped().origin) ? PublishRefusal::none : why);
+}
+
+}  // namespace meshmq::broker

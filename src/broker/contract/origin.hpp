@@ -1,0 +1,16 @@
+#pragma once
+// Where a published message comes from.
+
+#include <cstdint>
+
+namespace meshmq::broker {
+
+enum class Origin : std::uint8_t { client, api, erlang, will, delayed };
+
+/// Whether somebody waits for the outcome and can send the message again. For wills and delayed messages the
+/// broker is the publisher, so a slow commit is waited for instead of being reported.
+constexpr bool has_caller(Origin origin) {
+  return origin != Origin::will && origin != Origin::delayed;
+}
+
+}  // namespace meshmq::broker

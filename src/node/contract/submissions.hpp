@@ -1,0 +1,40 @@
+#pragma once
+// Messages that the control thread publishes: from the API, Erlang calls, delays and the wills of dead nodes.
+
+#include <cstdint>
+#include <functional>
+#include <unordered_map>
+#include <utility>
+
+#include "broker/contract/origin.hpp"
+#include "node/contract/control_part.hpp"
+#include "node/contract/messages.hpp"
+#include "node/contract/ports.hpp"
+
+namespace meshmq::node {
+
+/// Hands them to broker::Publishing::submit() on one worker, which keeps their order. Thread rule: one owner.
+class Submissions final : public ControlPart {
+ public:
+  using Done = std::function<void(broker::PublishRefusal, Now)>;
+
+  explicit Submissions(ControlPorts& ports) : ports_(ports) {}
+
+  /// `done` is called when a client would get its PUBACK, and at once for QoS 0.
+  void submit(const mqtt::MessagePtr& message, broker::Origin origin, Done done, Now now) {
+    const Token token = message->qos() == mqtt::QoS::at_most_once ? 0 : ++last_token_;
+    ports_.to_worker(WorkerIndex(0), PublishRequest{message, false, origin, token});
+    if (token == 0) return done(broker::PublishRefusal::none, now);
+    waiting_.emplace(token, std::move(done));
+  }
+  void handle(const PublishDone& m, Now now) {
+    if (const auto found = waiting_.extract(m.token)) found.mapped()(m.refusal, now);
+  }
+
+ private:
+  ControlPorts& ports_;
+  std::unordered_map<Token, Done> waiting_;
+  Token last_token_ = 0;
+};
+
+}  // namespace meshmq::node

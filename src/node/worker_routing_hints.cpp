@@ -1,0 +1,153 @@
+// The part of WorkerRouting that stores messages for unreachable nodes, and reroutes what they never confirmed.
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/channel/publishing.hpp"
+#include "node/worker_routing.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+constexpr Duration promotion_request_interval = std::chrono::seconds(1);
+
+}  // namespace
+
+// ---------------------------------------------------------------- storing
+
+bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& result) {
+  bool saved = handoff_.has_unmet() && handoff_.keep_for_unmet(message, match_, now_);
+  match_.away.for_each([&](Slot slot) {
+    if (!handoff_.keep(slot, message, now_)) return;
+    result.matched = true;
+    if (handoff_.save(slot)) saved = true;
+  });
+  for (const std::string& group : match_.away_groups) {
+    // When no durable session is missing, the members of such a group have clean sessions.
+    const bool is_full = shared_.hints().bytes() >= worker_.config.forward_keep_bytes;
+    if (is_full && !hint_replay_.sessions_are_missing()) continue;
+    shared_.park(message, group, now_);
+    result.matched = true;
+  }
+  if (routes_are_unknown()) shared_.hints().add_unmatched(message, match_, now_);
+  watch_hint_limit();
+  return saved;
+}
+
+bool WorkerRouting::routes_are_unknown() {
+  return shared_.hints().durable() && handoff_.has_unmet() && !hint_replay_.complete();
+}
+
+/// Hints for durable sessions are never dropped. From half of their limit on, the replicas of the missing nodes
+/// are asked to take over, and every publisher is checked against the limit.
+void WorkerRouting::watch_hint_limit() {
+  const std::size_t bytes = std::max(handoff_.guaranteed_bytes_max(), shared_.hints().bytes());
+  const bool near_limit =
+      hint_replay_.sessions_are_missing() && bytes >= worker_.config.forward_keep_bytes / 2;
+  worker_.broker.publishing().set_hints_near_limit(near_limit);
+  if (!near_limit || now_.mono < promotion_requested_at_ + promotion_request_interval) return;
+  promotion_requested_at_ = now_.mono;
+  worker_.ports.to_control(PromotionWanted{});
+}
+
+bool WorkerRouting::lacks_room_for_hints(std::string_view topic) {
+  clear_match();
+  routes_.peek(topic, match_);
+  const bool needs_group_hint = !match_.away_groups.empty() || routes_are_unknown();
+  return handoff_.lacks_room(match_) ||
+         (needs_group_hint && shared_.hints().bytes() >= worker_.config.forward_keep_bytes);
+}
+
+// ---------------------------------------------------------------- what a node has not confirmed
+
+/// Other members of their groups get these messages.
+void WorkerRouting::take_back() {
+  for (const HandedBack& back : std::exchange(handed_back_, {})) {
+    handoff_.erase_group_rows(back.slot, back.number);
+    if (is_hint_token(back.token)) {
+      shared_.hints().failed(back.token);
+      continue;
+    }
+    std::uint32_t confirmations = 0;
+    for (const broker::SharedPick& pick : back.envelope.picks->picks()) {
+      if (shared_.redispatch(back.envelope.message, pick.group, back.token, now_)) ++confirmations;
+    }
+    if (!waits_.is_pending(back.token)) continue;
+    waits_.add_nodes(back.token, confirmations);
+    if (shared_.hints().durable()) waits_.wait_for_handoff(back.token, now_);
+    confirmed_.push_back(back.token);
+  }
+}
+
+/// A node that is down will not confirm anything soon, so publishers wait for their hints instead.
+void WorkerRouting::stop_waiting_for_down_nodes() {
+  links_.take_tokens_of_down_nodes([this](Slot slot, const std::vector<Token>& tokens) {
+    handoff_.save(slot);
+    for (const Token token : tokens) {
+      if (handoff_.enabled() && waits_.is_pending(token)) waits_.wait_for_handoff(token, now_);
+      confirmed_.push_back(token);
+    }
+  });
+}
+
+void WorkerRouting::handle(const PeerDown& m, Now) {
+  confirmed_.clear();
+  links_.peer_down(m.slot, handed_back_);
+  take_back();
+  handoff_.save(m.slot);
+  stop_waiting_for_down_nodes();
+  settle_confirmed();
+}
+
+void WorkerRouting::handle(const PeerGone& m, Now) {
+  handoff_.peer_gone(m.slot);
+  confirmed_ = links_.peer_gone(m.slot, handed_back_);
+  take_back();
+  settle_confirmed();
+}
+
+// ---------------------------------------------------------------- replaying
+
+void WorkerRouting::handle(JournalOpened& m, Now now) {
+  shared_.hints().open(worker_.broker.journal());
+  handoff_.restore(std::move(m.handoff), now);
+  for (broker::JournalHint& hint : m.late)
+    GroupHints::owns(hint) ? restored_group_hints_.push_back(std::move(hint))
+                           : hint_replay_.add(std::move(hint));
+  if (m.restoring) too_early_.emplace();
+}
+
+void WorkerRouting::handle(HintsInherited& m, Now now) {
+  for (broker::JournalHint& hint : m.envelopes)
+    GroupHints::owns(hint) ? shared_.hints().restore(hint, now) : hint_replay_.add(std::move(hint));
+  shared_.placement_changed(hint_replay_.sessions_are_missing());
+}
+
+/// The promoted replica has these hints too, and a group would get them twice.
+void WorkerRouting::handle(const DiscardRestored&, Now) {
+  for (const broker::JournalHint& hint : std::exchange(restored_group_hints_, {}))
+    worker_.broker.journal().erase(broker::RowKind::hint, hint.row);
+}
+
+void WorkerRouting::handle(const PlacementChanged& m, Now now) {
+  const std::vector<std::string> stale_before = hint_replay_.stale_routes();
+  hint_replay_.set_placement(m.now, now);
+  shared_.hints().set_durable(m.now->any_durable && handoff_.enabled());
+  if (std::ranges::count(m.now->missing, worker_.config.name) == 0) {
+    for (const broker::JournalHint& hint : std::exchange(restored_group_hints_, {}))
+      shared_.hints().restore(hint, now);
+  }
+  shared_.placement_changed(hint_replay_.sessions_are_missing());
+  handoff_.save_for_stale_routes(stale_before);
+  if (!too_early_) handoff_.tick(now);
+}
+
+void WorkerRouting::tick_hints() {
+  shared_.replay_unmatched(!routes_are_unknown(), now_);
+  shared_.tick(complete_, now_);
+  handoff_.tick(now_);
+  watch_hint_limit();
+}
+
+}  // namespace meshmq::node
