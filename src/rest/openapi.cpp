@@ -196,7 +196,7 @@ std::string describe_endpoints() {
   text += "\n";
   for (const Shape& shape : shapes()) {
     text += "### " + std::string(shape.name) + "\n\n" + std::string(shape.help) + ".\n\n";
-    text += "| member | type | meaning |\n|---|---|---|\n";
+    text += "| field | type | description |\n|---|---|---|\n";
     for (const Field& field : shape.fields) {
       std::string type(field.type);
       if (const std::size_t bar = type.find('|'); bar != std::string::npos) type.replace(bar, 1, " or ");

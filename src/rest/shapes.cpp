@@ -91,7 +91,7 @@ constexpr Field explain_delivery[] = {
 };
 constexpr Field explain_step[] = {
     {"step", "string", "What was checked: topic, access, route, session, subscription, queue..."},
-    {"node", "string", "Where"},
+    {"node", "string", "Node that made the check"},
     {"ok", "boolean", "false if the message is dropped at this step"},
     {"text", "string", "Human-readable result, naming the relevant configuration key"},
 };
@@ -131,7 +131,7 @@ constexpr Field trace[] = {
 constexpr Field trace_log[] = {
     {"node", "string", "Node that wrote these lines"},
     {"position", "integer", "Offset for the next request"},
-    {"items", "string", "Lines"},
+    {"items", "string", "Log lines"},
 };
 constexpr Field username[] = {{"username", "string", ""}};
 constexpr Field new_username[] = {{"username", "string", ""}, {"password", "string", ""}};
@@ -158,6 +158,8 @@ constexpr Field config_entry[] = {
     {"group", "string", "mqtt, zone, cluster, ..."},
     {"help", "string", "Description of the key"},
     {"source", "string", "Source of the value, or `default`"},
+    {"editable", "boolean",
+     "false if the key can only be set in the configuration file, or is set by the environment or --set"},
     {"pending", "string", "Value after the next restart, if different", true},
 };
 constexpr Field config_change[] = {

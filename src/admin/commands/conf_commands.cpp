@@ -44,7 +44,7 @@ void get(const Context& context, const Call& call, const std::string& key) {
   for (const auto& [name, value] :
        {std::pair("key", entry->key), std::pair("value", entry->value), std::pair("pending", entry->pending),
         std::pair("default", entry->fallback), std::pair("expects", entry->expects),
-        std::pair("counts", entry->effect), std::pair("source", entry->source),
+        std::pair("effect", entry->effect), std::pair("source", entry->source),
         std::pair("help", entry->help)}) {
     if (!value.empty()) text += format_field(name, value, 10);
   }

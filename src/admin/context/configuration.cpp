@@ -132,6 +132,7 @@ Json entry_json(const ConfigEntry& entry) {
       {"type", entry.type},   {"unit", entry.unit},     {"expects", entry.expects},
       {"hot", entry.hot},     {"effect", entry.effect}, {"scope", entry.scope},
       {"group", entry.group}, {"help", entry.help},     {"source", entry.source}};
+  members.emplace_back("editable", entry.editable);
   if (!entry.pending.empty()) members.emplace_back("pending", entry.pending);
   return Json::object(members);
 }

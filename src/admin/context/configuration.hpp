@@ -31,6 +31,7 @@ struct ConfigEntry {
   std::string group{};
   std::string help{};
   std::string source{};  ///< a line of a file, an environment variable, ..., `default`
+  bool editable = true;  ///< false: `conf set` refuses the key, whatever the value
 };
 
 enum class ConfigResult : std::uint8_t {

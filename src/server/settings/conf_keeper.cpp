@@ -96,7 +96,8 @@ std::vector<admin::ConfigEntry> ConfKeeper::entries() const {
          .scope = std::string(config::scope_of(holding.key)),
          .group = std::string(config::group_of(holding.key)),
          .help = std::string(row.help),
-         .source = holding.origin});
+         .source = holding.origin,
+         .editable = obstacle(holding.key, "").empty()});
   }
   return result;
 }

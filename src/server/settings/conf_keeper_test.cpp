@@ -149,6 +149,9 @@ TEST_F(ConfKeeperTest, TakesAllOfACallOrNothing) {
 TEST_F(ConfKeeperTest, DoesNotPretendToOverrideTheCommandLine) {
   start({"log.level=error"});
   EXPECT_EQ(set("log.level", "debug").message, "the key is set by --set, which takes precedence");
+  EXPECT_FALSE(entry("log.level").editable);
+  EXPECT_FALSE(entry("node.name").editable);
+  EXPECT_TRUE(entry("alarm.size_limit").editable);
 }
 
 TEST_F(ConfKeeperTest, ReloadSaysWhatBecameOfEachKey) {
