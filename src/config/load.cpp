@@ -67,6 +67,7 @@ class Loader {
     make_zones();
     apply_keys();
     make_listener_zones();
+    name_zones();
     make_modules();
     read_api_server(environment);
     take_users();
@@ -156,6 +157,11 @@ class Loader {
                                                  : listener.zone);
       listener.zone_index = static_cast<std::uint16_t>(result_.config.zone_names.size() - 1);
     }
+  }
+
+  void name_zones() {
+    const std::vector<std::string>& names = result_.config.zone_names;
+    for (std::size_t i = 0; i < names.size(); ++i) zone(i).zone_name = names[i];
   }
 
   broker::Config& zone(std::size_t index) {

@@ -62,6 +62,8 @@ Verdict Acknowledging::handle_pubcomp(Channel& channel, const mqtt::Ack& packet,
     return std::nullopt;
   }
   if (entry->state != InflightState::awaiting_pubcomp) {
+    // The answer to a PUBREL that preceded the PUBLISH, here or at a former owner: see Qos2Ids.
+    if (channel.session->journal && channel.session->journal->qos2_ids) return std::nullopt;
     ++world_.metrics.packets_pubcomp_inuse;
     return Fatal{.text = "PUBCOMP without PUBREC"};
   }

@@ -76,6 +76,8 @@ void SessionLife::update_journal(Session& session) {
   if (!durable && !session.has_paged()) return close_journal(session);
   const bool is_new = !session.journal;
   is_new ? journal.open(session) : journal.change_head(session);
+  // A publisher's acknowledgement waits for this client's.
+  if (session.online) world_.output.read_promptly(session.conn);
   session.journal->zone = static_cast<std::uint16_t>(world_.zones.index_of(*session.zone));
   if (!is_new) return;
   for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions options) {
@@ -202,8 +204,23 @@ void SessionLife::give_back(const std::vector<Outgoing>& left) {
     world_.node.router.redispatch(outgoing.message, outgoing.group->text());
 }
 
+void SessionLife::assign_wills(WillOwner owner) {
+  std::vector<std::string> undecided;
+  world_.sessions.for_each([&](const Session& session) {
+    if (session.will && session.will->owner == WillOwner::undecided)
+      undecided.push_back(session.client_id.str());
+  });
+  std::sort(undecided.begin(), undecided.end());
+  for (const std::string& client_id : undecided) {
+    Session& session = *world_.sessions.find(client_id);
+    session.will->owner = owner;
+    leave_will(session);
+    world_.sessions.schedule(session);
+  }
+}
+
 void SessionLife::leave_will(const Session& session) {
-  if (!session.will) return;
+  if (!session.will || session.will->owner != WillOwner::session) return;
   // [MQTT5 3.1.3.2.2] The end of the session is the end of the delay.
   const std::uint32_t delay_s = std::min(session.will->delay_s, session.expiry_s);
   world_.node.wills.keep(session.client_id, session.will->message, delay_s,
@@ -218,6 +235,7 @@ void SessionLife::drop_will(Session& session) {
 }
 
 void SessionLife::publish_will(Session& session, Now now) {
+  drop_delegated_will(session);
   if (!session.will) return;
   const mqtt::MessagePtr made = std::exchange(session.will, nullptr)->message;
   // Its lifetime begins when it is published ([MQTT5 3.1.3.2.4]), not when it was left with us.

@@ -51,6 +51,12 @@ class SessionLife {
   void leave_will(const Session& session);
   /// [MQTT-3.1.2-10], [MQTT-3.1.3-9]
   void drop_will(Session& session);
+  /// Before the session goes where its will would count as its own.
+  void drop_delegated_will(Session& session) {
+    if (session.will && session.will->owner == WillOwner::peers) drop_will(session);
+  }
+  /// Gives all wills that are WillOwner::undecided to `owner`.
+  void assign_wills(WillOwner owner);
   /// Makes the session durable, or not, as its expiry and its zone say now.
   void update_journal(Session& session);
   /// Erases the session from the disk.

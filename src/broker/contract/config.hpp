@@ -88,7 +88,8 @@ struct Config {
   SlowSettings slow_subscribers = {};                       ///< node: slow_subs.*
   Duration tick_interval = std::chrono::milliseconds(200);  ///< node
   Duration late_messages_max =
-      std::chrono::seconds(60);         ///< node: cluster.forward_keep, how late one may come
+      std::chrono::seconds(60);  ///< node: cluster.forward_keep, how late one may come
+  std::string zone_name = {};    ///< identifies the zone across nodes and starts; empty: its number does
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
 
   /// Zone 0 if there is no such zone.

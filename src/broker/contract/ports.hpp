@@ -64,6 +64,8 @@ class Output {
   /// was paused is handed in again after the restart, whether more has come or not.
   virtual void pause_reading(ConnId conn) = 0;
   virtual void resume_reading(ConnId conn) = 0;
+  /// Somebody waits for this client's acknowledgements: its input is never read late to save wake-ups.
+  virtual void read_promptly(ConnId) {}
   /// What is queued is not written until resume_writing() or close().
   virtual void pause_writing(ConnId conn) = 0;
   virtual void resume_writing(ConnId conn) = 0;

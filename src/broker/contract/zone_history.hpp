@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
 
 #include "broker/contract/config.hpp"
+#include "broker/contract/saved_zone.hpp"
 
 namespace meshmq::broker {
 
@@ -15,19 +18,25 @@ namespace meshmq::broker {
 /// to the limits that they began with. Thread rule: one owner.
 class ZoneHistory {
  public:
+  static constexpr std::uint16_t unlisted = 0xFFFF;
+
   explicit ZoneHistory(const Config& config) { add(config); }
 
   /// For connections that begin now; zone 0 if there is no such zone.
   const Config& zone(std::size_t index) const { return settings_.back()->zone(index); }
-  /// The number of a zone, of now or of earlier.
+  /// The zone of a session that comes from a disk or another node. If there is none of its name, a substitute
+  /// with the saved limits applies until the client connects. Without a name, `index` is a guess, and the
+  /// widest limits of all zones apply.
+  const Config& resolve(const SavedZone& saved, std::size_t index = 0);
+  /// The number of a zone, of now or of earlier; `unlisted` for a substitute.
   std::size_t index_of(const Config& zone) const {
     for (const auto& settings : settings_) {
       if (has(*settings, &zone)) return &zone == settings.get() ? 0 : place(*settings, &zone) + 1;
     }
-    return 0;
+    return unlisted;
   }
   /// What earlier ones pointed to stays where it is.
-  void add(const Config& config) { settings_.push_back(std::make_unique<const Config>(config)); }
+  void add(const Config& config);
   /// Forgets what is not in use any more; what holds now stays.
   void keep_only(const std::set<const Config*>& used) {
     const auto unused = [&](const auto& settings) {
@@ -35,10 +44,12 @@ class ZoneHistory {
              std::none_of(used.begin(), used.end(), [&](const Config* zone) { return has(*settings, zone); });
     };
     std::erase_if(settings_, unused);
+    std::erase_if(substitutes_, [&](const auto& item) { return !used.contains(&item.second); });
   }
   std::size_t size() const { return settings_.size(); }
 
  private:
+  const Config& substitute(const SavedZone& saved);
   static std::size_t place(const Config& settings, const Config* zone) {
     return static_cast<std::size_t>(zone - settings.more_zones.data());
   }
@@ -49,6 +60,7 @@ class ZoneHistory {
   }
 
   std::vector<std::unique_ptr<const Config>> settings_;  ///< the last one holds
+  std::map<SavedZone, Config> substitutes_;
 };
 
 }  // namespace meshmq::broker

@@ -279,6 +279,16 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   ++metrics_.messages_delivered;
 }
 
+mqtt::PacketId Delivery::put_in_flight_durably(Session& session, Outgoing&& outgoing, Now now) {
+  Qos2Ids* const ids = outgoing.qos == QoS::exactly_once ? session.journal->qos2_ids.get() : nullptr;
+  const Qos2Ids::Added added =
+      ids != nullptr ? ids->add(session.inflight, std::move(outgoing), now.mono)
+                     : Qos2Ids::Added{session.inflight.add(std::move(outgoing), now.mono), false};
+  if (added.first_use) send_pubrel(session, added.entry.packet_id);
+  journal_.send(session, added.entry);
+  return added.entry.packet_id;
+}
+
 bool Delivery::send_again(Session& session, const InflightEntry& entry, Now now) {
   const Outgoing& outgoing = entry.outgoing;
   // [MQTT-3.3.1-1]

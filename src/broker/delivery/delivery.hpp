@@ -173,10 +173,10 @@ class Delivery {
   }
   /// Gives it a place in the window; returns its packet id.
   mqtt::PacketId put_in_flight(Session& session, Outgoing&& outgoing, Now now) {
-    InflightEntry& entry = session.inflight.add(std::move(outgoing), now.mono);
-    journal_.send(session, entry);
-    return entry.packet_id;
+    if (session.journal) return put_in_flight_durably(session, std::move(outgoing), now);
+    return session.inflight.add(std::move(outgoing), now.mono).packet_id;
   }
+  mqtt::PacketId put_in_flight_durably(Session& session, Outgoing&& outgoing, Now now);
   void defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
   void note_sent(const Session& session, const mqtt::Message& message, mqtt::QoS qos, Now now) {
     if (observation_.looks_at(message, now)) [[unlikely]]

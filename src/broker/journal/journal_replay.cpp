@@ -74,7 +74,9 @@ bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
   if (slice_ && hash_bytes(replayed.session->client_id) % slice_->parts != slice_->part) return true;
   replayed.state->number = number;
-  replayed.stamp = r.rest();
+  const std::string_view tail = r.rest();
+  replayed.stamp = tail.substr(0, JournalBatch::Head::stamp_bytes);
+  replayed.attributes = decode_attributes(tail.substr(replayed.stamp.size()));
   // An earlier head of the same client is the stub of a session that has left.
   discard(replayed.session->client_id);
   by_client_[replayed.session->client_id] = loaded.get();

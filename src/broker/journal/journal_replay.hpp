@@ -16,6 +16,7 @@
 #include "base/time.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "broker/journal/message_readers.hpp"
+#include "broker/session/session_attributes.hpp"
 
 namespace meshmq::broker {
 
@@ -24,6 +25,7 @@ struct ReplayedSession {
   std::unique_ptr<Session> session = std::make_unique<Session>();
   std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
+  SessionAttributes attributes;
   std::vector<DedupId> taken;
   std::vector<InboundQos2Record> qos2_records;  ///< of a copy: those of its client
   std::string stamp;                            ///< what the node has put behind its head

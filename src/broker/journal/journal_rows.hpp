@@ -44,11 +44,14 @@ struct JournalBatch {
     std::string key;
     std::optional<std::string> value{};  ///< none: erased
   };
-  /// A head lacks the session's stamp, which only the control thread knows.
+  /// The row is `value`, the session's timestamp, which only the control thread knows, and `attributes`.
   struct Head {
+    static constexpr std::size_t stamp_bytes = 24;
+
     RowNumber session = 0;
     std::string client_id;
     std::string value;
+    std::string attributes;
   };
 
   BatchNumber number = 0;

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+#include "broker/session/session_attributes.hpp"
+
 namespace meshmq::broker {
 
 namespace {
@@ -180,6 +183,7 @@ void SessionJournal::release(MessageRow message, bool acknowledged) {
     urgent_ = true;
     wait(std::exchange(stored->waiter, nullptr));
   }
+  MESHMQ_ASSERT(stored->readers != 0, "a row has as many readers as open references");
   if (--stored->readers != 0) return;
   stored->message = {};
   if (acknowledged && stored->batch == next_.number) ++next_.spared;
@@ -247,7 +251,8 @@ void SessionJournal::write_sessions() {
     JournalState& state = *session->journal;
     state.listed_urgent = false;
     if (std::exchange(state.head_changed, false))
-      next_.heads.push_back({number, session->client_id.str(), head_value(*session)});
+      next_.heads.push_back(
+          {number, session->client_id.str(), head_value(*session), encode_attributes(*session)});
     if (std::exchange(state.window_changed, false))
       next_.rows.push_back({row_key(RowKind::window, number), window_value(*session)});
     if (state.open.empty()) state.open.reset();
@@ -286,6 +291,8 @@ JournalBatch SessionJournal::take_last_batch(Now now) {
 }
 
 void SessionJournal::confirm(BatchNumber batch) {
+  MESHMQ_ASSERT(batch > written_, "batches are confirmed in order");
+  MESHMQ_ASSERT(batch < next_.number, "only a batch that was taken is confirmed");
   written_ = batch;
   stuck_ = false;
   for (; !unwritten_.empty() && unwritten_.front().batch <= batch; unwritten_.pop_front()) {

@@ -33,7 +33,8 @@ class Journal : public ::testing::Test {
       if (row.value) disk[row.key] = *row.value;
     }
     for (const JournalBatch::Head& head : batch.heads)
-      disk[row_key(RowKind::head, head.session)] = head.value;
+      disk[row_key(RowKind::head, head.session)] =
+          head.value + std::string(JournalBatch::Head::stamp_bytes, '\0') + head.attributes;
     for (const auto& [row, count] : batch.readers) readers.set(row, count);
     for (const auto& [row, bytes] : batch.released) {
       if (readers.release(row)) disk.erase(row_key(RowKind::message, row));

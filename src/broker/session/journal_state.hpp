@@ -10,6 +10,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ring.hpp"
 #include "broker/session/dedup_window.hpp"
+#include "broker/session/qos2_ids.hpp"
 
 namespace meshmq::broker {
 
@@ -42,7 +43,8 @@ struct JournalState {
   std::vector<RowNumber> qos2_records;  ///< its client's messages of QoS 2 that are not routed yet
   BatchNumber cancelling = 0;           ///< the last one that erases such a message
   std::unique_ptr<DedupWindow> taken;
-  std::uint16_t zone = 0;  ///< whose limits its queue has after a start
+  std::unique_ptr<Qos2Ids> qos2_ids;  ///< set for the rest of the session's life after a failover
+  std::uint16_t zone = 0;             ///< its number, for version 0.1; see SessionAttributes
   bool head_changed = false;
   bool window_changed = false;
   bool listed_urgent = false;

@@ -39,10 +39,26 @@ struct SharedRef {
   std::uint32_t index = 0;  ///< in the group's list
 };
 
+/// Who publishes a will. After a crash the surviving nodes do (node::DeadWills), from their memory. The
+/// durable session keeps the will nevertheless, in case they crash too.
+enum class WillOwner : std::uint8_t {
+  session,
+  undecided,  ///< after a crash of this node, until it knows whether a peer has survived
+  peers,      ///< the session drops it when they must have published it
+};
+
 /// [MQTT-3.1.2-8] What is published if the client goes without a word.
 struct PendingWill {
   mqtt::MessagePtr message;
   std::uint32_t delay_s = 0;
+  WillOwner owner = WillOwner::session;
+
+  /// From the end of the connection until the session publishes or drops the will.
+  Duration wait() const {
+    constexpr std::chrono::seconds peers_need{3};
+    if (owner == WillOwner::undecided) return std::chrono::seconds(UINT32_MAX);
+    return std::chrono::seconds(delay_s) + (owner == WillOwner::peers ? peers_need : std::chrono::seconds(0));
+  }
 };
 
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;
@@ -109,7 +125,7 @@ struct Session {
     awaiting_rel.trim();
   }
   TimePoint expires_at() const { return detached_at + std::chrono::seconds(expiry_s); }
-  TimePoint will_due_at() const { return detached_at + std::chrono::seconds(will->delay_s); }
+  TimePoint will_due_at() const { return detached_at + will->wait(); }
 };
 
 // Allocations grow by 16 bytes.

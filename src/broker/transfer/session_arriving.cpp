@@ -23,10 +23,10 @@ bool is_due(const Session& session, Now now) {
 
 }  // namespace
 
-Session& SessionTransfer::install(const std::string& client_id, std::unique_ptr<Session> arriving, Now now) {
-  arriving->client_id = client_id;
-  Session& session = world_.sessions.adopt(std::move(arriving));
-  if (session.zone == nullptr) session.zone = &world_.zones.zone(0);  // until its client is here
+Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
+  Session& session = world_.sessions.adopt(std::move(incoming.session));
+  session.zone = &world_.zones.resolve(incoming.attributes.zone, incoming.zone_index);
+  if (session.has_waiting()) session.queue->arrange(session.zone->queue_priorities);
   if (session.disconnected_at == 0) {
     session.detached_at = now.mono;
     session.disconnected_at = now.wall;
@@ -34,9 +34,17 @@ Session& SessionTransfer::install(const std::string& client_id, std::unique_ptr<
   session.moving = Moving::arriving;
   remember_waiting(session);
   session.subscribed_at = world_.dispatcher.recent().end();
-  // Where a stub stands, what was meant for the session never stopped coming.
-  const auto forwarder = leaving_.find(client_id);
-  session.arrived_at = forwarder == leaving_.end() ? now.wall : forwarder->second.forwarder->arrived_at;
+  if (origin == Origin::move) {
+    // Where a forwarding entry stands, messages for the session never stopped coming.
+    const auto forwarder = leaving_.find(session.client_id.str());
+    session.arrived_at = forwarder == leaving_.end() ? now.wall : forwarder->second.forwarder->arrived_at;
+  } else if (origin == Origin::disk) {
+    // Nobody relays. Hints that other nodes have stored are delivered unless the session has them.
+    session.moving = Moving::settled;
+    session.arrival->buffering = false;
+    session.arrival->relaying = false;
+    linger(session, now);
+  }
   return session;
 }
 

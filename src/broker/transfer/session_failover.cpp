@@ -8,10 +8,10 @@
 namespace meshmq::broker {
 
 void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now) {
-  replayed.session->zone = &world_.zones.zone(replayed.state->zone);
   replayed.session->inflight.diverge(world_.random.next());
-  // No stub catches what was accepted earlier.
-  arrive(std::move(replayed.session), subscriptions_of(replayed), newer, now).arrived_at = 0;
+  replayed.attributes.packet_ids_uncertain = true;
+  // No forwarding entry catches what was accepted earlier.
+  arrive(decode(replayed), Origin::replica, newer, now).arrived_at = 0;
 }
 
 void SessionTransfer::strip_if_same_session(Session& session, Session& other,

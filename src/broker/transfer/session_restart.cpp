@@ -23,11 +23,16 @@ std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t 
     to_snapshot_->pop_back();
     arrival_over(client_id, now);  // who relayed is out of reach
     Session& session = *world_.sessions.find(client_id);
+    life_.drop_delegated_will(session);
     if (session.journal) {
       complete_journal(session);
-    } else {
-      result.push_back({client_id, offline_snapshot(session, nullptr, now)});
+      continue;
     }
+    std::string snapshot = offline_snapshot(session, nullptr, now);
+    // The only zone needs no name, and without it version 0.1 can still read the snapshot.
+    if (!world_.config.more_zones.empty() || world_.zones.index_of(*session.zone) != 0)
+      snapshot = with_attributes(snapshot, session);
+    result.push_back({client_id, std::move(snapshot)});
   }
   return result;
 }
@@ -42,35 +47,38 @@ void SessionTransfer::complete_journal(Session& session) {
 }
 
 Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace, Now now) {
-  auto restored = std::make_unique<Session>();
-  restored->client_id = snapshot_client_id(snapshot);
-  if (restored->client_id.empty()) return fail(Errc::malformed, "session snapshot without a client id");
-  if (world_.sessions.find(restored->client_id) != nullptr)
-    return fail(Errc::already_exists, "the session already exists");
-  const auto subscriptions = restore_session(snapshot, *restored, now);
-  if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
-  subscribe_all(wake(std::move(restored), grace, now), *subscriptions);
+  auto incoming = decode(snapshot, now);
+  if (!incoming) return tl::unexpected<Error>(incoming.error());
+  if (world_.sessions.find(incoming->session->client_id) != nullptr)
+    return fail(Errc::already_exists, "session is there already");
+  Session& session = install(*incoming, Origin::disk, now);
+  resume_timers(session, grace, now);
+  subscribe_all(session, incoming->subscriptions);
   return {};
 }
 
-std::vector<SavedSubscription> SessionTransfer::subscriptions_of(ReplayedSession& replayed) {
-  std::vector<SavedSubscription> subscriptions;
+SessionTransfer::Incoming SessionTransfer::decode(ReplayedSession& replayed) {
+  Incoming incoming{std::move(replayed.session), {}, replayed.attributes, replayed.state->zone};
   for (auto& [filter, options] : replayed.subscriptions)
-    subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
-  return subscriptions;
+    incoming.subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
+  return incoming;
 }
 
 void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grace, Now now) {
   const SubscribeToken token = world_.next_subscribe_token();
   std::vector<SubscribeFilter> filters;
   for (ReplayedSession& replayed : sessions) {
-    Session& session = wake(std::move(replayed.session), grace, now);
-    add_subscriptions(session, subscriptions_of(replayed), token, filters);
+    Incoming incoming = decode(replayed);
+    Session& session = install(incoming, Origin::disk, now);
+    resume_timers(session, grace, now);
+    add_subscriptions(session, incoming.subscriptions, token, filters);
     for (const SubscriptionRef& ref : session.subscriptions) ref.list->route_known(token);
-    session.zone = &world_.zones.zone(replayed.state->zone);
     if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
+    if (incoming.attributes.packet_ids_uncertain) replayed.state->qos2_ids = std::make_unique<Qos2Ids>();
     world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
-    if (replayed.head_changed) world_.journal.change_head(session);
+    // A head of version 0.1 gets the zone's name before the numbers can shift.
+    if (replayed.head_changed || incoming.attributes.zone.name != session.zone->zone_name)
+      world_.journal.change_head(session);
   }
   if (!filters.empty()) world_.node.router.subscribe(token, std::move(filters));
 }
@@ -81,15 +89,7 @@ void SessionTransfer::begin_journal(RowNumber first) {
     life_.update_journal(*world_.sessions.find(session->client_id));
 }
 
-Session& SessionTransfer::wake(std::unique_ptr<Session> restored, Duration grace, Now now) {
-  const std::string client_id = restored->client_id.str();
-  Session& session = install(client_id, std::move(restored), now);
-  // Nobody relays. What other nodes have kept for this one meanwhile is for it, but for what it had already.
-  session.arrived_at = 0;
-  session.moving = Moving::settled;
-  session.arrival->buffering = false;
-  session.arrival->relaying = false;
-  linger(session, now);
+void SessionTransfer::resume_timers(Session& session, Duration grace, Now now) {
   const auto age = std::chrono::ceil<std::chrono::seconds>(now.mono + grace - session.detached_at).count();
   const auto not_before = static_cast<std::uint32_t>(std::min<std::int64_t>(age, expiry_never - 1));
   if (grace > Duration(0)) session.expiry_s = std::max(session.expiry_s, not_before);
@@ -97,7 +97,6 @@ Session& SessionTransfer::wake(std::unique_ptr<Session> restored, Duration grace
     session.will->delay_s = std::max(session.will->delay_s, not_before);
   life_.leave_will(session);
   world_.sessions.schedule(session);
-  return session;
 }
 
 }  // namespace meshmq::broker

@@ -13,6 +13,7 @@ namespace {
 constexpr std::uint8_t snapshot_version = 1;
 constexpr std::uint8_t offline_version = 2;
 constexpr std::uint8_t former_owners_version = 3;
+constexpr std::uint8_t attributes_version = 4;
 constexpr std::uint8_t flag_clean_start = 1;
 constexpr std::uint8_t flag_bridge = 2;
 // Of a message; bits 0 and 1 are its QoS.
@@ -184,7 +185,7 @@ bool read_offline_state(ByteReader& r, Session& session, Now now, WallMillis clo
 }
 
 bool read_former_owners(std::string_view snapshot, Session& session, Now now, WallMillis clock_ahead) {
-  ByteReader whole(snapshot);
+  ByteReader whole(without_attributes(snapshot));
   if (whole.u8() != former_owners_version) return true;
   ByteReader r(whole.bytes32());
   session.arrival->former_owners.read(r);
@@ -241,7 +242,27 @@ std::string with_former_owners(std::string_view snapshot, const Session& session
   return whole;
 }
 
+std::string with_attributes(std::string_view snapshot, const Session& session) {
+  std::string whole(1, attributes_version);
+  ByteWriter(whole).bytes32(encode_attributes(session));
+  whole += snapshot;
+  return whole;
+}
+
+std::string_view without_attributes(std::string_view snapshot) {
+  ByteReader r(snapshot);
+  if (r.u8() != attributes_version) return snapshot;
+  (void)r.bytes32();
+  return r.rest();
+}
+
+SessionAttributes snapshot_attributes(std::string_view snapshot) {
+  ByteReader r(snapshot);
+  return r.u8() == attributes_version ? decode_attributes(r.bytes32()) : SessionAttributes();
+}
+
 std::string_view without_former_owners(std::string_view snapshot) {
+  snapshot = without_attributes(snapshot);
   ByteReader r(snapshot);
   if (r.u8() != former_owners_version) return snapshot;
   (void)r.bytes32();

@@ -12,6 +12,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/delivery/subscription_table.hpp"
 #include "broker/session/session.hpp"
+#include "broker/session/session_attributes.hpp"
 
 namespace meshmq::broker {
 
@@ -40,7 +41,12 @@ std::string session_snapshot(Session& session, const RecentMessages* recent, Now
 std::string offline_snapshot(Session& session, const RecentMessages* recent, Now now);
 /// The image of a durable session that leaves `home`, with where it has been and what it has taken.
 std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home);
-/// The image for a node that knows no lineage.
+/// The outermost layer of a snapshot.
+std::string with_attributes(std::string_view snapshot, const Session& session);
+/// For a node without cluster::wire::feature_attributes.
+std::string_view without_attributes(std::string_view snapshot);
+SessionAttributes snapshot_attributes(std::string_view snapshot);
+/// For a node without cluster::wire::feature_copies.
 std::string_view without_former_owners(std::string_view snapshot);
 /// The client id in an image; empty if it is none.
 std::string_view snapshot_client_id(std::string_view snapshot);

@@ -45,12 +45,14 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
     life_.drop_will(*session);
     snapshot = session_snapshot(*session, recent, now);
   } else {
+    life_.drop_delegated_will(*session);
     snapshot = offline_snapshot(*session, recent, now);
   }
   if (session->journal) {
     snapshot = with_former_owners(snapshot, *session, world_.config.node_name);
     session->journal->pinned = false;
   }
+  snapshot = with_attributes(snapshot, *session);
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
   // Of a group it is a member in one place only. What is picked for it here from now on finds another, or
   // waits until it is known where it went.
@@ -174,44 +176,53 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
 
 // ---------------------------------------------------------------- new home
 
-Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead) {
-  const std::string client_id(snapshot_client_id(snapshot));
-  if (client_id.empty()) return fail(Errc::malformed, "session snapshot without a client id");
-  auto arriving = std::make_unique<Session>();
-  const auto subscriptions = restore_session(snapshot, *arriving, now, clock_ahead);
+Result<SessionTransfer::Incoming> SessionTransfer::decode(std::string_view snapshot, Now now,
+                                                          WallMillis clock_ahead) {
+  Incoming incoming{.attributes = snapshot_attributes(snapshot)};
+  incoming.session->client_id = snapshot_client_id(snapshot);
+  if (incoming.session->client_id.empty()) return fail(Errc::malformed, "session image without a client id");
+  auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
-  arriving->client_id = client_id;
-  arrive(std::move(arriving), *subscriptions, newer, now);
-  return !subscriptions->empty();
+  incoming.subscriptions = std::move(*subscriptions);
+  return incoming;
 }
 
-Session& SessionTransfer::arrive(std::unique_ptr<Session> arriving,
-                                 std::vector<SavedSubscription> subscriptions, bool newer, Now now) {
-  const std::string client_id = arriving->client_id.str();
+Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead) {
+  auto incoming = decode(snapshot, now, clock_ahead);
+  if (!incoming) return tl::unexpected<Error>(incoming.error());
+  const bool subscribed = !incoming->subscriptions.empty();
+  arrive(std::move(*incoming), Origin::move, newer, now);
+  return subscribed;
+}
+
+Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, Now now) {
+  const std::string client_id = incoming.session->client_id.str();
+  bool ids_uncertain = incoming.attributes.packet_ids_uncertain;
   std::optional<std::string> older;
   if (newer) older = export_snapshot(client_id, now);
   Session* local = world_.sessions.find(client_id);
   if (local != nullptr) {
-    strip_if_same_session(*local, *arriving, subscriptions);
-    merge(*local, *arriving, subscriptions, now);
+    strip_if_same_session(*local, *incoming.session, incoming.subscriptions);
+    merge(*local, *incoming.session, incoming.subscriptions, now);
   } else {
-    local = &install(client_id, std::move(arriving), now);
+    local = &install(incoming, origin, now);
   }
   Session& session = *local;
   session.arrival->due = now.mono + buffering_max;
   buffering_.emplace_back(session.arrival->due, client_id);
   // It may have been here before: once its filters have a subscriber again, the stub may go.
-  subscribe_all(session, subscriptions);
+  subscribe_all(session, incoming.subscriptions);
   if (older) {
-    Session other;
-    auto others = restore_session(*older, other, now);
-    MESHMQ_ASSERT(others, "it was written a moment ago");
-    strip_if_same_session(session, other, *others);
-    merge(session, other, *others, now);
-    subscribe_all(session, *others);
+    auto other = decode(*older, now);
+    MESHMQ_ASSERT(other, "it was written a moment ago");
+    ids_uncertain = ids_uncertain || other->attributes.packet_ids_uncertain;
+    strip_if_same_session(session, *other->session, other->subscriptions);
+    merge(session, *other->session, other->subscriptions, now);
+    subscribe_all(session, other->subscriptions);
   }
   end_leaving(client_id);
   life_.update_journal(session);
+  if (ids_uncertain && session.journal) session.journal->qos2_ids = std::make_unique<Qos2Ids>();
   world_.journal.inherit(session);
   if (!session.online) {
     life_.leave_will(session);

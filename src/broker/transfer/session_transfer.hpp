@@ -118,11 +118,26 @@ class SessionTransfer final : public Diversion {
   }
 
  private:
-  Session& arrive(std::unique_ptr<Session> arriving, std::vector<SavedSubscription> subscriptions, bool newer,
-                  Now now);
-  static std::vector<SavedSubscription> subscriptions_of(ReplayedSession& replayed);
-  Session& install(const std::string& client_id, std::unique_ptr<Session> arriving, Now now);
-  Session& wake(std::unique_ptr<Session> restored, Duration grace, Now now);
+  /// A session that belongs to no worker yet, whether it was a snapshot or rows of a journal.
+  struct Incoming {
+    std::unique_ptr<Session> session = std::make_unique<Session>();
+    std::vector<SavedSubscription> subscriptions{};
+    SessionAttributes attributes{};
+    std::size_t zone_index = 0;  ///< in a journal of version 0.1
+  };
+  enum class Origin : std::uint8_t {
+    move,     ///< its former owner relays messages
+    replica,  ///< hints that were stored for its primary follow
+    disk,     ///< this node's own, at a start
+  };
+  static Result<Incoming> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0);
+  static Incoming decode(ReplayedSession& replayed);
+  /// The one way into the registry. The subscriptions are left to the caller.
+  Session& install(Incoming& incoming, Origin origin, Now now);
+  /// Installs the session, or merges it with the one that is here.
+  Session& arrive(Incoming incoming, Origin origin, bool newer, Now now);
+  /// Schedules the will and the expiry of a session from the disk, for no sooner than after `grace`.
+  void resume_timers(Session& session, Duration grace, Now now);
   void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
   void subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions);

@@ -31,7 +31,9 @@ inline constexpr std::uint64_t feature_heard = 1;
 inline constexpr std::uint64_t feature_kept = 2;
 /// Copies of journals, images with a lineage, late messages.
 inline constexpr std::uint64_t feature_copies = 4;
-inline constexpr std::uint64_t features = feature_heard | feature_kept | feature_copies;
+/// Snapshots of sessions with their attributes, such as the zone.
+inline constexpr std::uint64_t feature_attributes = 8;
+inline constexpr std::uint64_t features = feature_attributes | feature_heard | feature_kept | feature_copies;
 
 /// First frame of both sides.
 struct Hello {

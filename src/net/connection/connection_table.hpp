@@ -124,6 +124,7 @@ class ConnectionTable final : public broker::Output {
   void close(broker::ConnId conn, broker::CloseReason reason) override;
   void pause_reading(broker::ConnId conn) override;
   void resume_reading(broker::ConnId conn) override;
+  void read_promptly(broker::ConnId conn) override { at(conn).habit = Habit::speaks; }
   void pause_writing(broker::ConnId conn) override { at(conn).writing_paused = true; }
   void resume_writing(broker::ConnId conn) override;
   void move(broker::ConnId conn, broker::WorkerIndex home) override;

@@ -10,10 +10,10 @@
 
 namespace meshmq::net {
 
-/// A message of QoS 1 wakes a worker twice, and nobody waits for the second time: the subscriber's PUBACK.
-/// Subscribers that say nothing else are therefore watched in a set of their own. While it is active, that
-/// set is polled when the worker is awake anyway. Otherwise it wakes the worker like any descriptor. Thread
-/// rule: its worker.
+/// A message of QoS 1 wakes a worker twice, and unless the subscriber's session is durable, nobody waits for
+/// the second time: its PUBACK. Such subscribers, if they send nothing else, are watched in a set of their
+/// own. While it is active, that set is polled when the worker is awake anyway. Otherwise it wakes the worker
+/// like any descriptor. Thread rule: its worker.
 class DeferredAcks {
  public:
   /// A turn polls after this time.

@@ -104,6 +104,10 @@ struct HintsInherited {
 };
 /// The sessions that came from this node's disk have woken elsewhere.
 struct DiscardRestored {};
+/// Decides on the wills that came from the disk after a crash: see broker::WillOwner.
+struct AssignWills {
+  bool to_peers = false;
+};
 /// See Dispatcher::expect_duplicates().
 struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;

@@ -427,6 +427,6 @@ using ToWorker = std::variant<
     SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed,
     RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
     SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored,
-    ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, FullQueues, QuotaUsed>;
+    AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, FullQueues, QuotaUsed>;
 
 }  // namespace meshmq::node

@@ -53,6 +53,12 @@ class FailoverPolicy {
     return (node.dead && current) || silent || now.mono < node.requested_until ||
            !context_.cluster.membership().is_member(name);
   }
+  /// A member that this process has not met yet, and that may simply be slower to start.
+  bool is_expected_back(const std::string& name, Now now) {
+    const Duration silence = context_.config.dead_node_wills;
+    return incarnation_of(name) == 0 && context_.cluster.membership().is_member(name) &&
+           (silence == Duration(0) || age_of(name, now) < silence);
+  }
   /// The incarnation that was last met; 0: this process has not met the node.
   std::uint64_t incarnation_of(const std::string& name) const {
     const auto it = nodes_.find(name);

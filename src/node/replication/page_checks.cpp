@@ -1,5 +1,6 @@
 #include "node/replication/page_checks.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/hash.hpp"
@@ -32,7 +33,15 @@ void PageChecks::read(const Check& check, const std::string& from) {
   const auto has_come = [this, number = check.sums.page](const StorePage& page, Now) {
     if (const auto it = checks_.find(number); it != checks_.end()) compare(it->second, page);
   };
-  context_.journal.reads().read({StoreArea::replicas, from, check.prefix + check.sums.to}, has_come);
+  // The primary rebuilds a replica that differs.
+  const auto on_damage = [this, number = check.sums.page](Now) {
+    const auto failed = checks_.extract(number);
+    if (!failed) return;
+    const std::uint64_t rows = std::max<std::uint64_t>(failed.mapped().sums.rows.size(), 1);
+    context_.send(failed.mapped().primary, replica_wire::Unequal{number, rows});
+  };
+  context_.journal.reads().read({StoreArea::replicas, from, check.prefix + check.sums.to}, has_come,
+                                on_damage);
 }
 
 void PageChecks::compare(Check& check, const StorePage& page) {

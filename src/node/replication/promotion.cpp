@@ -1,11 +1,16 @@
 #include "node/replication/promotion.hpp"
 
+#include "base/assert.hpp"
 #include "broker/contract/home_worker.hpp"
 
 namespace meshmq::node {
 
-void Promotion::begin(ReplicaId id) {
+void Promotion::begin(ReplicaId id, bool owns_wills) {
+  MESHMQ_ASSERT(!busy(), "one replica is promoted at a time");
   id_ = id;
+  MESHMQ_ASSERT(replica().state == ReplicaInfo::State::detached && replica().is_usable(),
+                "only a complete, readable replica that gets no more rows is promoted");
+  owns_wills_ = owns_wills;
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
   readable_ = true;
@@ -24,10 +29,24 @@ void Promotion::begin_slice() {
 }
 
 void Promotion::read(StoreQuery query) {
-  context_.journal.reads().read(std::move(query),
-                                [this, slice = slices_begun_](const StorePage& page, Now now) {
-                                  if (slice == slices_begun_) take_page(page, now);
-                                });
+  const auto on_page = [this, slice = slices_begun_](const StorePage& page, Now now) {
+    if (slice == slices_begun_) take_page(page, now);
+  };
+  const auto on_damage = [this, slice = slices_begun_](Now now) {
+    if (slice == slices_begun_) abandon(now);
+  };
+  context_.journal.reads().read(std::move(query), on_page, on_damage);
+}
+
+void Promotion::abandon(Now now) {
+  context_.log.critical("The replica of {} is damaged and cannot be promoted", replica().primary);
+  ++slices_begun_;
+  replay_.reset();
+  moves_.end_promotion(now);
+  replica().state = ReplicaInfo::State::detached;
+  replica().damaged = true;
+  context_.changed = true;
+  stage_ = Stage::idle;
 }
 
 void Promotion::take_page(const StorePage& page, Now now) {
@@ -48,8 +67,9 @@ void Promotion::end_slice(Now now) {
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
   slices_.pop_back();
   for (broker::ReplayedSession& promoted : replayed.sessions) {
-    // Wills are the business of DeadWills, or of a home that comes back from a clean stop.
-    promoted.session->will.reset();
+    // A client that was connected may still be, to a primary that is only unreachable.
+    if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
+      promoted.session->will->owner = broker::WillOwner::peers;
     promoted.session->arrival->former_owners.promote_from(replica().primary);
     unoffered_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
   }

@@ -40,7 +40,8 @@ class Promotion {
   bool busy() const { return stage_ != Stage::idle; }
   /// Another turn is to follow at once.
   bool has_work() const { return !unoffered_.empty(); }
-  void begin(ReplicaId id);
+  /// `owns_wills`: no running node holds the wills of the primary's clients.
+  void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
   std::uint64_t sessions_woken() const { return sessions_promoted_; }
 
@@ -57,6 +58,7 @@ class Promotion {
   void announce_routes(Now now);
   void route_qos2_records(Now now);
   void finish();
+  void abandon(Now now);
 
   ReplicationContext& context_;
   ReplicaStore& held_;
@@ -73,6 +75,7 @@ class Promotion {
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves
   std::vector<broker::InboundQos2Record> qos2_records_;
   bool readable_ = true;
+  bool owns_wills_ = false;
   std::uint64_t flush_barrier_ = 0;
   TimePoint hints_until_{};
   std::uint64_t promoted_before_ = 0;

@@ -7,6 +7,11 @@ namespace meshmq::node {
 bool ReplicaReports::load(ByteReader& r) {
   any_durable_ = r.u8() != 0;
   statuses_ = replica_wire::read_statuses(r);
+  while (r.ok() && !r.at_end()) {
+    const std::string node(r.bytes16());
+    peers_[node] = r.u64();
+    earlier_peers_ = peers_;
+  }
   return r.ok();
 }
 
@@ -24,16 +29,35 @@ void ReplicaReports::note(const JournalStatuses& statuses, bool any_durable) {
   const auto is_older = [](const auto& a, const auto& b) { return a.second.term < b.second.term; };
   while (statuses_.size() > statuses_max)
     statuses_.erase(std::min_element(statuses_.begin(), statuses_.end(), is_older));
+  save();
+}
+
+void ReplicaReports::note_peer(const std::string& node, std::uint64_t incarnation) {
+  if (earlier_peers_ && earlier_peers_->contains(node) && earlier_peers_->at(node) == incarnation)
+    has_survivor_ = true;
+  if (std::exchange(peers_[node], incarnation) == incarnation) return;
+  std::erase_if(peers_, [&](const auto& peer) {
+    return peer.first != node && !context_.cluster.membership().is_member(peer.first);
+  });
+  save();
+}
+
+void ReplicaReports::save() {
   std::string value = broker::new_row_value();
   ByteWriter w(value);
   w.u8(any_durable_ ? 1 : 0);
   replica_wire::write_statuses(w, statuses_);
+  for (const auto& [node, incarnation] : peers_) {
+    w.bytes16(node);
+    w.u64(incarnation);
+  }
   context_.journal.writer().write(StoreArea::journal, row_key(broker::RowKind::statuses, 0),
                                   std::move(value));
 }
 
 void ReplicaReports::receive(const std::string& node, replica_wire::Report report) {
   note(std::exchange(report.statuses, {}), report.any_durable);
+  if (node != context_.config.name) note_peer(node, report.incarnation);
   reports_[node] = std::move(report);
 }
 

@@ -2,6 +2,7 @@
 // Who has which copy and what has woken, by the reports of all running nodes.
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "node/replication/replication_context.hpp"
@@ -22,6 +23,9 @@ class ReplicaReports {
   void peer_down(const std::string& node) { reports_.erase(node); }
   void note(const JournalStatuses& statuses, bool any_durable);
 
+  /// A peer has kept running since this node's previous process, and so holds the wills of its clients. Also
+  /// true if the disk has no record of the peers.
+  bool has_survivor() const { return !earlier_peers_ || has_survivor_; }
   const JournalStatuses& statuses() const { return statuses_; }
   bool any_durable() const { return any_durable_; }
   const std::map<std::string, replica_wire::Report>& reports() const { return reports_; }
@@ -48,7 +52,15 @@ class ReplicaReports {
   }
 
  private:
+  using Incarnations = std::map<std::string, std::uint64_t>;
+
+  void note_peer(const std::string& node, std::uint64_t incarnation);
+  void save();
+
   ReplicationContext& context_;
+  Incarnations peers_;
+  std::optional<Incarnations> earlier_peers_;  ///< as the previous process knew them
+  bool has_survivor_ = false;
   std::map<std::string, replica_wire::Report> reports_;
   JournalStatuses statuses_;
   bool any_durable_ = false;

@@ -16,6 +16,7 @@ bool ReplicaStore::load(ReplicaId id, ByteReader& r) {
   replica.cluster = cluster::ClusterId(r.u64());
   replica.included_by = r.u64();
   replica.complete = r.u8() != 0;
+  replica.held_back = replica.left_behind = !r.at_end() && r.u8() != 0;
   if (r.ok()) replicas_[id] = std::move(replica);
   return r.ok();
 }
@@ -28,6 +29,7 @@ void ReplicaStore::write_head(ReplicaId id, StoredReplica& replica) {
   w.u64(replica.cluster.value);
   w.u64(replica.included_by);
   w.u8(replica.complete ? 1 : 0);
+  w.u8(replica.left_behind ? 1 : 0);
   replica.last_change = context_.journal.writer().write(
       StoreArea::journal, row_key(broker::RowKind::replica, id), std::move(value));
 }
@@ -100,6 +102,11 @@ void ReplicaStore::detach(const std::string& node, ReplicaId id) {
   }
 }
 
+void ReplicaStore::mark_left_behind(ReplicaId id) {
+  StoredReplica& replica = replicas_.at(id);
+  if (!std::exchange(replica.left_behind, true)) write_head(id, replica);
+}
+
 void ReplicaStore::erase(ReplicaId id) {
   StoredReplica& replica = replicas_.at(id);
   replica.complete = false;
@@ -111,7 +118,7 @@ void ReplicaStore::erase(ReplicaId id) {
 
 void ReplicaStore::erase_page() {
   erasing_.front().after_change = UINT64_MAX;
-  context_.journal.reads().read(erasing_.front().rest, [this](const StorePage& page, Now) {
+  const auto on_page = [this](const StorePage& page, Now) {
     StoreWriter& writer = context_.journal.writer();
     Erasing& first = erasing_.front();
     for (const StoreChange& row : page.rows) first.after_change = writer.erase(StoreArea::replicas, row.key);
@@ -121,7 +128,10 @@ void ReplicaStore::erase_page() {
     }
     writer.erase(StoreArea::journal, row_key(broker::RowKind::replica, first.id));
     erasing_.pop_front();
-  });
+  };
+  // The head stays, marked incomplete: the next start repairs the store and erases the rest.
+  const auto on_damage = [this](Now) { erasing_.pop_front(); };
+  context_.journal.reads().read(erasing_.front().rest, on_page, on_damage);
 }
 
 void ReplicaStore::advance(Now now) {

@@ -17,6 +17,15 @@ struct StoredReplica : ReplicaInfo {
   std::string pieces{};           ///< of a batch whose end has not come
   std::uint64_t received = 0;
   std::uint64_t answered = 0;
+  /// A read has hit damage. The rows stay, because a restart salvages what is readable.
+  bool damaged = false;
+  /// This node was stopped while the primary kept running, so the replica is outdated by design. It is held
+  /// back after the restart: promoting it would repeat what the primary has delivered since.
+  bool left_behind = false;
+  bool held_back = false;
+
+  /// It is reported to the other nodes, and may be promoted.
+  bool is_usable() const { return complete && !damaged && !held_back; }
 };
 
 /// Rows are answered from memory, because their home's disk has them; this one follows. Thread rule: one
@@ -36,6 +45,7 @@ class ReplicaStore {
   /// Nothing more comes from this node, for one copy or (0) for any.
   void detach(const std::string& node, ReplicaId id = 0);
   void erase(ReplicaId id);
+  void mark_left_behind(ReplicaId id);
   void advance(Now now);
 
   std::map<ReplicaId, StoredReplica>& all() { return replicas_; }

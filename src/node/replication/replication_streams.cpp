@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -29,6 +31,7 @@ bool ReplicationStreams::load(ByteReader& r) {
 }
 
 void ReplicationStreams::begin(Now now) {
+  MESHMQ_ASSERT(!begun(), "a process continues its journal once");
   next_ = start_;
   // A directory that was cloned for another node must not share the fate of its original.
   if (owner_ != context_.config.name) next_.log = context_.random.next();
@@ -163,7 +166,10 @@ void ReplicationStreams::handle(const std::string& node, const replica_wire::Rep
   Stream& stream = it->second;
   for (; !stream.unanswered.empty() && stream.unanswered.front().number <= f.number;
        stream.unanswered.pop_front()) {
+    MESHMQ_ASSERT(stream.unanswered.front().change >= stream.replicated, "batches are confirmed in order");
     stream.replicated = stream.unanswered.front().change;
+    MESHMQ_ASSERT(stream.replicated <= context_.journal.writer().durable(),
+                  "a replica is never ahead of its primary's disk");
     if (stream.stage == Stage::syncing && stream.unanswered.front().number == stream.page_number)
       read_page(node, stream);
   }
@@ -189,6 +195,7 @@ void ReplicationStreams::writing(StoreBatch& batch) {
 
 void ReplicationStreams::written(Now now) {
   if (written_ == writing_) return;
+  MESHMQ_ASSERT(written_.term == 0 || writing_.includes(written_), "a journal's position only advances");
   if (written_.term != writing_.term) context_.changed = true;
   written_ = writing_;
   const std::string rows = std::exchange(rows_, {});

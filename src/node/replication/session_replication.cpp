@@ -80,11 +80,18 @@ void SessionReplication::settle(Now now) {
 void SessionReplication::serve(Now now) {
   if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
   streams_.begin(now);
+  if (context_.journal.size() != 0)
+    tell_workers(context_.ports, context_.config.workers, AssignWills{replica_reports_.has_survivor()});
   moves_.resume(now);
 }
 
 bool SessionReplication::wind_up() {
   ending_ = true;
+  for (const auto& [id, replica] : held_.all()) {
+    const bool outdated =
+        context_.cluster.said_goodbye(replica.primary) && replica_reports_.is_outdated(replica);
+    if (outdated || context_.cluster.running(replica.primary)) held_.mark_left_behind(id);
+  }
   const std::vector<std::string> lasting = context_.cluster.lasting();
   return promotion_.busy() || std::ranges::any_of(held_.all(), [&](const auto& item) {
            return item.second.state == ReplicaInfo::State::streaming &&
@@ -228,6 +235,7 @@ void SessionReplication::review(Now now) {
   reviewed_at_ = now.mono;
   streams_.choose(candidates(), now);
   partitions_.review(now);
+  end_holding_back(now);
   if (context_.changed) report();
   for (auto it = held_.all().begin(); it != held_.all().end();) {
     auto& [id, replica] = *it++;
@@ -253,6 +261,14 @@ std::vector<std::string> SessionReplication::candidates() const {
   return nodes;
 }
 
+void SessionReplication::end_holding_back(Now now) {
+  for (auto& [id, replica] : held_.all()) {
+    if (!replica.held_back || failover_.is_expected_back(replica.primary, now)) continue;
+    replica.held_back = false;
+    context_.changed = true;
+  }
+}
+
 void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   if (replica_reports_.is_promoted(replica.position) || replica.cluster != context_.cluster.membership().id())
     return held_.erase(id);
@@ -271,9 +287,10 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
-  const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && held_.is_on_disk(replica);
+  const bool able = stage_ == Stage::serving && !ending_ && !promotion_.busy() && replica.is_usable() &&
+                    held_.is_on_disk(replica);
   if (due && able && replica_reports_.all_have_reported() && replica_reports_.is_best(replica))
-    promotion_.begin(id);
+    promotion_.begin(id, !replica_reports_.has_survivor() && failover_.incarnation_of(replica.primary) == 0);
 }
 
 void SessionReplication::report() {
@@ -287,7 +304,7 @@ void SessionReplication::report() {
   // A damaged disk may lack rows of any term, so it makes no copy needless.
   if (damaged_) report.start.term = 0;
   for (const auto& [id, replica] : held_.all()) {
-    if (replica.complete) report.replicas.push_back(replica);
+    if (replica.is_usable()) report.replicas.push_back(replica);
   }
   report.broken_links = partitions_.known();
   replica_reports_.receive(context_.config.name, report);
@@ -299,7 +316,11 @@ void SessionReplication::tick(Now now) {
   if (stage_ == Stage::off) return;
   if (!told_->complete || reviewed_at_ + std::chrono::seconds(1) <= now.mono) review_due_ = true;
   if (!partitions_.known().empty() || !context_.cluster.replicator().late_peers().empty()) review_due_ = true;
-  const bool has_room = !ending_ && context_.journal.disk().complaint().empty();
+  // A damaged store takes replicas only as long as its peers have no other choice.
+  const bool avoided = context_.journal.reads().found_damage() &&
+                       context_.cluster.lasting().size() >
+                           std::max(context_.config.session_copies, context_.config.session_copies_min);
+  const bool has_room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
   if (std::exchange(has_room_, has_room) != has_room) context_.changed = true;
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     receive({}, replica_wire::Duplicates{}, now);

@@ -77,6 +77,7 @@ class SessionReplication final : public ControlPart {
   void settle(Now now);
   void serve(Now now);
   std::vector<std::string> candidates() const;
+  void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
   void report();
   bool promote_replica(const std::string& primary);

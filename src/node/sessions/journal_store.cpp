@@ -51,6 +51,7 @@ void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   arrival.former_owners.promote_from(config_.name);
   arrival.seen.clear();
   replayed.taken.clear();
+  replayed.attributes.packet_ids_uncertain = true;
   replayed.head_changed = true;
   remember_waiting(*replayed.session);
 }
@@ -63,8 +64,8 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   if (!cluster_.membership().alone()) {
     for (broker::ReplayedSession& session : replayed.sessions) {
       if (damaged) distrust(session);
-      // The other members publish the wills of a node that has crashed: see DeadWills.
-      if (!replayed.stopped && std::exchange(session.session->will, nullptr)) session.head_changed = true;
+      if (!replayed.stopped && session.session->will)
+        session.session->will->owner = broker::WillOwner::undecided;
     }
   }
   restore(std::move(replayed.sessions), grace);
@@ -149,6 +150,7 @@ void JournalStore::write_head(broker::JournalBatch::Head& head) {
   w.u64(row.stamp.time);
   w.u64(row.stamp.writer);
   w.u64(row.void_before);
+  w.bytes(head.attributes);
   writer_.write(StoreArea::journal, row_key(RowKind::head, head.session), std::move(head.value));
 }
 

@@ -34,6 +34,7 @@ class SessionMovesPorts {
   /// The node understands wire::Committed.
   virtual bool confirms_commits(const std::string&) const { return false; }
   virtual bool supports_former_owners(const std::string&) const { return false; }
+  virtual bool supports_attributes(const std::string&) const { return false; }
   /// Every running node has a link to this one, and so gets its routes.
   virtual bool seen_by_all(const std::string&) const { return true; }
   /// Requests a failover for a node that does not answer; without a name, for any node that this process has

@@ -22,7 +22,10 @@ void OutgoingMoves::handle(const std::string& node, const wire::TakeOver& f, Now
   if (const auto it = exports_.find(f.client_id); it != exports_.end()) {
     Export& out = it->second;
     if (!out.has_left()) return (void)out.deferred.emplace_back(node, f);
-    if (out.to.node == node) return context_.answer(node, f.request, Outcome::none);
+    // After a confirmed move, the new owner withdraws its row only if the session has ended there.
+    const bool ended =
+        out.phase >= Phase::adopted && !out.awaits_commit && !context_.directory.newer_elsewhere(f.client_id);
+    if (ended || out.to.node == node) return context_.answer(node, f.request, Outcome::none);
     return context_.answer(node, f.request, Outcome::moved, out.to.node);
   }
   const auto own = context_.directory.own(f.client_id);
@@ -113,6 +116,7 @@ void OutgoingMoves::handle(SessionExported& m, Now now) {
 
 bool OutgoingMoves::send_snapshot(const MoveId& to, std::string_view snapshot) {
   SessionMovesPorts& ports = context_.ports;
+  if (!ports.supports_attributes(to.node)) snapshot = broker::without_attributes(snapshot);
   if (!ports.supports_former_owners(to.node)) snapshot = broker::without_former_owners(snapshot);
   bool sent = true;
   do {

@@ -71,6 +71,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   bool supports_former_owners(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_copies);
   }
+  bool supports_attributes(const std::string& node) const override {
+    return cluster_.has_feature(node, cluster::wire::feature_attributes);
+  }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
   bool promote_replica(const std::string& node) override {
     return on_replica_wanted && on_replica_wanted(node);

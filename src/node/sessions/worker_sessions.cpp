@@ -231,6 +231,11 @@ void WorkerSessions::handle(const DiscardRestored&, Now now) {
   if (!frozen_) worker_.broker.transfer().discard_restored(first_row_, now);
 }
 
+void WorkerSessions::handle(const AssignWills& m, Now) {
+  if (!frozen_)
+    worker_.broker.life().assign_wills(m.to_peers ? broker::WillOwner::peers : broker::WillOwner::session);
+}
+
 void WorkerSessions::handle(const ExpectDuplicates& m, Now) {
   worker_.broker.dispatcher().expect_duplicates(m.ids);
 }
