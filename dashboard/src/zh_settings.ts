@@ -363,6 +363,11 @@ export const zhSettings: Record<string, string> = {
   "Field of the CONNECT packet that carries the JWT": "CONNECT 中携带令牌的字段",
   "HTTP proxy for the backend's requests, as `http://[user:password@]host:port`; not set: none":
     "后端请求使用的 HTTP 代理，格式为 `http://[user:password@]host:port`；未设置则不使用代理",
+  "Reject a login whose name differs from the stored one, such as in case or trailing spaces":
+    "登录名与存储的名称不完全一致（如大小写或末尾空格不同）时是否拒绝登录",
+  "Username for the Redis Sentinels; if unset, their default user": "连接 Sentinel 的用户名；未设置则使用其默认用户",
+  "Password for the Redis Sentinels; if unset, the master's credentials are used if required":
+    "连接 Sentinel 的密码；未设置则在其要求认证时使用主节点的凭据",
   "Clock skew that is tolerated in the claims `exp` and `nbf`": "校验 `exp` 和 `nbf` 声明时允许的时钟偏差",
   "Enforce the claims configured in auth.jwt.verify_claims.*": "auth.jwt.verify_claims.* 是否生效",
   "Required value of this JWT claim; `%u` is the username, `%c` the client ID":

@@ -100,8 +100,10 @@ class DatabaseBackend final : public node::AuthBackend {
                        options_.timeout.count());
   }
   node::AuthAnswer failure(const Error& error) const {
-    return error.code == Errc::invalid_argument ? node::AuthAnswer::provoked_error(printable(error.message))
-                                                : node::AuthAnswer::failed(describe(error));
+    if (error.code == Errc::invalid_argument)
+      return node::AuthAnswer::provoked_error(printable(error.message));
+    if (error.code == Errc::refused) return node::AuthAnswer::unusable(printable(error.message));
+    return node::AuthAnswer::failed(describe(error));
   }
 
   // --- on the control thread

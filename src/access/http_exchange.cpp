@@ -57,12 +57,11 @@ std::optional<Duration> cache_lifetime(const http::Headers& headers) {
 AuthAnswer answer_of_status(AuthQuestion::About about, unsigned status) {
   using enum mqtt::ReasonCode;
   const std::string why = fmt::format("status {}", status);
-  if (status >= 502 && status <= 504) {
-    AuthAnswer answer = AuthAnswer::failed(why);
+  if (status >= 500) {
+    AuthAnswer answer = AuthAnswer::unusable(why);
     if (status == 504) answer.reason = server_busy;
     return answer;
   }
-  if (status >= 500) return AuthAnswer::unusable(why);
   if (status == 403 || about != AuthQuestion::About::connect) return AuthAnswer::deny(not_authorized, why);
   if (status == 400 || status == 401) return AuthAnswer::deny(bad_user_name_or_password, why);
   // No failure, which on_error = ignore would pass over: a service may well mean "no" by 404.

@@ -7,6 +7,7 @@
 
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
+#include "access/exact_names.hpp"
 
 namespace meshmq::access {
 
@@ -64,6 +65,7 @@ Result<std::string> ldap_filter(const BackendSettings& settings) {
 struct LdapSearch {
   std::string base;
   std::string filter;
+  std::vector<std::string> names{};  ///< attributes of which one must hold the exact user name
 
   std::string text() const { return with_variable(filter + " below " + base, user_variable, "%u"); }
 
@@ -82,11 +84,14 @@ Result<node::AuthAnswer> ldap_user_answer(const LdapSearch& search, const std::s
   using Code = mqtt::ReasonCode;
   std::vector<std::string> attributes{"isEnabled"};
   if (!password_attribute.empty()) attributes.push_back(password_attribute);
+  attributes.insert(attributes.end(), search.names.begin(), search.names.end());
   const auto entries = search.find(connection, question, std::move(attributes));
   if (!entries) return db::error_of(entries);
   if (entries->empty()) return node::AuthAnswer::unknown();
   if (entries->size() > 1) return node::AuthAnswer::deny(Code::not_authorized, "more than one entry matches");
   const db::Row& entry = entries->front();
+  if (lacks_name(std::span(entry).last(search.names.size()), question.username))
+    return inexact_name_answer("ldap");
   if (const db::Cell& enabled = entry[1]; !enabled.empty() && ::strcasecmp(enabled[0].c_str(), "true") != 0)
     return node::AuthAnswer::deny(Code::not_authorized, "the user's entry is not enabled");
   if (!password_attribute.empty()) return directory_password_answer(entry[2]);
@@ -118,9 +123,10 @@ Result<std::unique_ptr<node::AuthBackend>> make_ldap_backend(const BackendContex
   options->password = settings.text("bind_password");
   const auto filter = ldap_filter(settings);
   if (!filter) return db::error_of(filter);
-  const LdapSearch search{ldap_template(settings, "custom_base_dn"), *filter};
+  LdapSearch search{ldap_template(settings, "custom_base_dn"), *filter};
   if ((search.base + search.filter).find(user_variable) == std::string::npos)
     return settings.wrong("custom_base_dn", "must contain ${user}, unless a filter does");
+  if (settings.flag("exact_names")) search.names = name_attributes(search.filter + search.base);
   const bool binds = settings.flag("bind_as_user");
   const std::string attribute = binds ? "" : settings.text("password.attributetype");
   Lookups lookups;

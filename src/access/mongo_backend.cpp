@@ -6,6 +6,7 @@
 
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
+#include "access/exact_names.hpp"
 #include "base/text.hpp"
 #include "node/access/auth_placeholders.hpp"
 
@@ -61,6 +62,25 @@ struct MongoQuestion {
   std::function<node::AuthAnswer(const db::Rows&)> read;
 };
 
+/// A collection may have a collation that ignores case, so the fields of the selector are fetched too.
+Result<node::AuthAnswer> find_exact_user(db::Query query,
+                                         const std::function<node::AuthAnswer(const db::Rows&)>& read,
+                                         db::Connection& connection, const node::AuthQuestion& question) {
+  const std::size_t wanted = query.fields.size();
+  query.fields.insert(query.fields.end(), query.names.begin(), query.names.end());
+  auto documents = find_documents(connection, {query}, question);
+  if (!documents) return db::error_of(documents);
+  if (documents->empty()) return read(*documents);
+  db::Row& user = documents->front();
+  for (std::size_t i = 0; i < query.names.size(); ++i) {
+    const auto letter = node::whole_placeholder(*query.arguments[i], "uc");
+    if (letter && lacks_name({&user[wanted + i], 1}, letter == 'u' ? question.username : question.client_id))
+      return inexact_name_answer("mongo");
+  }
+  user.resize(wanted);
+  return read(*documents);
+}
+
 /// Adds nothing without a selector.
 Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuestion& asked, Lookups& lookups) {
   const std::string key = asked.key + ".selector";
@@ -82,6 +102,8 @@ Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuesti
   };
   const std::string letters = letters_of(queries);
   lookups[asked.about] = {{text, letters}, queries.size() == 1 ? letters : "", run};
+  if (asked.about == node::AuthQuestion::About::connect && settings.flag("exact_names"))
+    lookups[asked.about].run = std::bind_front(find_exact_user, queries.front(), asked.read);
   return {};
 }
 

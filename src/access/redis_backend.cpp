@@ -36,6 +36,12 @@ Result<db::Options> redis_options(const BackendSettings& settings) {
   auto options = read_database_options(settings, "redis", settings.has("sentinel") ? 26379 : 6379);
   if (!options) return options;
   options->group = settings.text("sentinel");
+  options->sentinel_username = settings.text("sentinel_username");
+  options->sentinel_password = settings.text("sentinel_password");
+  if (settings.has("sentinel_password") && options->group.empty())
+    return settings.wrong("sentinel_password", "needs auth.redis.sentinel");
+  if (settings.has("sentinel_username") && options->sentinel_password.empty())
+    return settings.wrong("sentinel_username", "needs auth.redis.sentinel_password");
   options->database = std::to_string(settings.number("database"));
   if (options->type == "sentinel" && options->group.empty())
     return settings.wrong("sentinel", "the master name is required for type = sentinel");

@@ -4,6 +4,7 @@
 
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
+#include "access/exact_names.hpp"
 #include "node/access/auth_placeholders.hpp"
 
 namespace meshmq::access {
@@ -15,8 +16,9 @@ constexpr std::string_view sql_letters = "ucaCd";
 struct SqlDialect {
   const char* name;
   std::uint16_t port;
-  const char* parameter;  ///< a format for its number
-  const char* yes;        ///< true as text
+  const char* parameter;   ///< a format for its number
+  const char* yes;         ///< true as text
+  const char* same_bytes;  ///< a format for a condition on a column and a parameter
 };
 
 struct SqlStatement {
@@ -38,8 +40,17 @@ SqlStatement parse_statement(std::string_view text, const SqlDialect& dialect) {
   return statement;
 }
 
+db::Query bound_query(const SqlStatement& statement, const node::AuthQuestion& question) {
+  db::Query query{.text = statement.text};
+  for (const char letter : statement.letters)
+    query.arguments.push_back(node::placeholder_value(letter, question));
+  return query;
+}
+
+using ReadRows = std::function<node::AuthAnswer(const db::Rows&)>;
+
 Lookup sql_lookup(const BackendContext& context, std::string_view key, const SqlDialect& dialect,
-                  const std::function<node::AuthAnswer(const db::Rows&)>& read) {
+                  const ReadRows& read) {
   const std::string text = context.settings.text(key);
   const SqlStatement statement = parse_statement(text, dialect);
   for (const char letter : node::placeholders_in(statement.text, "ucaCdP"))
@@ -48,12 +59,56 @@ Lookup sql_lookup(const BackendContext& context, std::string_view key, const Sql
         "quotes",
         context.settings.key(key), letter);
   const auto run = [statement, read](db::Connection& connection, const node::AuthQuestion& question) {
-    db::Query query{.text = statement.text};
-    for (const char letter : statement.letters)
-      query.arguments.push_back(node::placeholder_value(letter, question));
-    return connection.run(query).map(read);
+    return connection.run(bound_query(statement, question)).map(read);
   };
   return {{text, statement.letters}, statement.letters, run};
+}
+
+/// Looks a user up by the exact name, and refuses a client that the statement finds by another spelling.
+struct ExactUserLookup {
+  const char* backend;
+  SqlStatement written;
+  SqlStatement exact;
+  ReadRows read;
+
+  Result<node::AuthAnswer> operator()(db::Connection& connection, const node::AuthQuestion& question) const {
+    const auto rows = connection.run(bound_query(exact, question));
+    if (!rows) return db::error_of(rows);
+    const auto inexact =
+        rows->empty() ? is_found_loosely(connection, question) : ignores_padding(connection, question, *rows);
+    if (!inexact) return db::error_of(inexact);
+    return *inexact ? inexact_name_answer(backend) : read(*rows);
+  }
+
+  Result<bool> is_found_loosely(db::Connection& connection, const node::AuthQuestion& question) const {
+    if (exact.text == written.text) return false;
+    return connection.run(bound_query(written, question)).map([](const db::Rows& rows) {
+      return !rows.empty();
+    });
+  }
+
+  /// A procedure or a function hides its comparison, but one that ignores trailing spaces gives itself away.
+  Result<bool> ignores_padding(db::Connection& connection, const node::AuthQuestion& question,
+                               const db::Rows& found) const {
+    if (exact.text != written.text || !question.username.ends_with(' ')) return false;
+    if (written.letters.find('u') == std::string::npos) return false;
+    node::AuthQuestion unpadded = question;
+    unpadded.username.erase(unpadded.username.find_last_not_of(' ') + 1);
+    return connection.run(bound_query(written, unpadded)).map([&](const db::Rows& rows) {
+      return rows == found;
+    });
+  }
+};
+
+/// A deny row holds for every spelling by which the statement finds it.
+Result<node::AuthAnswer> sql_rules_of(const SqlStatement& statement, db::Connection& connection,
+                                      const node::AuthQuestion& question) {
+  auto rows = connection.run(bound_query(statement, question));
+  if (!rows) return db::error_of(rows);
+  const auto selects_by = [&](char letter) { return statement.letters.find(letter) != std::string::npos; };
+  widen_deny_rows(*rows, selects_by('u') ? &question.username : nullptr,
+                  selects_by('c') ? &question.client_id : nullptr);
+  return sql_rules_answer(*rows);
 }
 
 node::AuthAnswer sql_user_answer(const std::string& scheme, const db::Rows& rows) {
@@ -75,14 +130,20 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
   if (settings.has("auth_query")) {
     const auto scheme = read_password_scheme(settings, "password_hash");
     if (!scheme) return db::error_of(scheme);
-    lookups[About::connect] =
-        sql_lookup(context, "auth_query", dialect, std::bind_front(sql_user_answer, *scheme));
+    const ReadRows read_user = std::bind_front(sql_user_answer, *scheme);
+    lookups[About::connect] = sql_lookup(context, "auth_query", dialect, read_user);
+    if (const std::string text = settings.text("auth_query"); settings.flag("exact_names"))
+      lookups[About::connect].run = ExactUserLookup{
+          dialect.name, parse_statement(text, dialect),
+          parse_statement(with_exact_conditions(text, dialect.same_bytes), dialect), read_user};
     const auto read = [yes = dialect.yes](const db::Rows& rows) { return superuser_answer(rows, yes); };
     if (settings.has("super_query"))
       lookups[About::superuser] = sql_lookup(context, "super_query", dialect, read);
   }
   if (settings.has("acl_query")) {
     lookups[About::rules] = sql_lookup(context, "acl_query", dialect, sql_rules_answer);
+    lookups[About::rules].run =
+        std::bind_front(sql_rules_of, parse_statement(settings.text("acl_query"), dialect));
     // Rows for $all and for its address hold for a client without a name too.
     lookups[About::rules].required.clear();
   }
@@ -93,11 +154,20 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
 }  // namespace
 
 Result<std::unique_ptr<node::AuthBackend>> make_pgsql_backend(const BackendContext& context) {
-  return make_sql_backend(context, {.name = "pgsql", .port = 5432, .parameter = "${}", .yes = "t"});
+  return make_sql_backend(context, {.name = "pgsql",
+                                    .port = 5432,
+                                    .parameter = "${}",
+                                    .yes = "t",
+                                    .same_bytes = R"({}::text collate "C" = {})"});
 }
 
 Result<std::unique_ptr<node::AuthBackend>> make_mysql_backend(const BackendContext& context) {
-  return make_sql_backend(context, {.name = "mysql", .port = 3306, .parameter = "?", .yes = "1"});
+  return make_sql_backend(context,
+                          {.name = "mysql",
+                           .port = 3306,
+                           .parameter = "?",
+                           .yes = "1",
+                           .same_bytes = "cast(convert({} using utf8mb4) as binary) = cast({} as binary)"});
 }
 
 }  // namespace meshmq::access

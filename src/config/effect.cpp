@@ -27,8 +27,8 @@ bool is_secret(std::string_view key) {
   const std::string_view last = key.substr(key.rfind('.') + 1);
   // Headers carry the keys of services.
   if (matches("auth.http.*.headers.*", key)) return last != "content_type" && last != "content-type";
-  return last == "cookie" || last == "password" || last == "key_password" || last == "bind_password" ||
-         last == "secret" || matches("auth.*.proxy", key);
+  return last == "cookie" || last == "password" || last.ends_with("_password") || last == "secret" ||
+         matches("auth.*.proxy", key);
 }
 
 std::string_view scope_of(std::string_view key) {

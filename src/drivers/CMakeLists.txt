@@ -32,7 +32,7 @@ function(meshmq_driver name package)
   set_property(GLOBAL APPEND PROPERTY MESHMQ_DRIVERS ${name})
 endfunction()
 
-meshmq_driver(pgsql libpq)
+meshmq_driver(pgsql "libpq>=14")
 meshmq_driver(mysql libmariadb)
 meshmq_driver(ldap "ldap;lber")
 meshmq_driver(mongo libmongoc-1.0)

@@ -69,7 +69,9 @@ class Directory {
   }
 
   tl::unexpected<Error> error(int code) const {
-    return tl::unexpected(broken_.value_or(Error{Errc::refused, ldap_err2string(code)}));
+    const bool is_down = LDAP_API_ERROR(code) || code == LDAP_BUSY || code == LDAP_UNAVAILABLE;
+    return tl::unexpected(
+        broken_.value_or(Error{is_down ? Errc::unreachable : Errc::refused, ldap_err2string(code)}));
   }
 
  private:

@@ -101,13 +101,16 @@ class MongoConnection final : public Connection {
     transport_.last_error.clear();
     const Owned<mongoc_collection_t, mongoc_collection_destroy> collection(
         mongoc_client_get_collection(client_.get(), options().database.c_str(), query.text.c_str()));
+    // The server would run an abandoned query to its end.
+    const Document limit(BCON_NEW("maxTimeMS", BCON_INT64(network().time_left().count() + 1)));
     const Owned<mongoc_cursor_t, mongoc_cursor_destroy> cursor(
-        mongoc_collection_find_with_opts(collection.get(), selector->get(), nullptr, nullptr));
+        mongoc_collection_find_with_opts(collection.get(), selector->get(), limit.get(), nullptr));
     Rows rows;
     for (const bson_t* document = nullptr; mongoc_cursor_next(cursor.get(), &document);)
       rows.push_back(row_of(document, query.fields));
     bson_error_t error;
     if (!mongoc_cursor_error(cursor.get(), &error)) return rows;
+    if (error.domain == MONGOC_ERROR_QUERY) return fail(Errc::refused, error.message);
     return failure(error);
   }
 

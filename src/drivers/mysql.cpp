@@ -1,5 +1,6 @@
 // The driver of MySQL and MariaDB, on MariaDB's Connector/C.
 
+#include <errmsg.h>
 #include <mysql.h>
 #include <mysqld_error.h>
 #include <poll.h>
@@ -34,6 +35,15 @@ void see_traffic(int /*direction*/, MYSQL* handle, const unsigned char* /*bytes*
   if (on_greeting != nullptr && handle->host != nullptr) (*std::exchange(on_greeting, nullptr))();
 }
 
+/// Whether the server has answered, and has blamed neither a timeout nor its own shutdown.
+bool is_about_statement(unsigned code) {
+  constexpr unsigned timeout_of_mysql = 3024;
+  const bool of_library =
+      code == 0 || (code >= CR_MIN_ERROR && code <= CR_MAX_ERROR) || code >= CER_MIN_ERROR;
+  return !of_library && code != ER_SERVER_SHUTDOWN && code != ER_CONNECTION_KILLED &&
+         code != ER_STATEMENT_TIMEOUT && code != timeout_of_mysql;
+}
+
 /// A name with characters that its column cannot hold is the client's fault.
 tl::unexpected<Error> statement_error(MYSQL_STMT* statement) {
   constexpr unsigned impossible_conversion = 3988;  // MySQL 8
@@ -41,7 +51,8 @@ tl::unexpected<Error> statement_error(MYSQL_STMT* statement) {
   const bool of_values = code == ER_CANT_AGGREGATE_2COLLATIONS || code == ER_CANT_AGGREGATE_3COLLATIONS ||
                          code == ER_CANT_AGGREGATE_NCOLLATIONS || code == ER_INVALID_CHARACTER_STRING ||
                          code == impossible_conversion || blames_values(mysql_stmt_sqlstate(statement));
-  return fail(of_values ? Errc::invalid_argument : Errc::refused, mysql_stmt_error(statement));
+  if (of_values) return fail(Errc::invalid_argument, mysql_stmt_error(statement));
+  return fail(is_about_statement(code) ? Errc::refused : Errc::unreachable, mysql_stmt_error(statement));
 }
 
 void close_without_waiting(MYSQL* handle) {
@@ -55,6 +66,14 @@ MYSQL_BIND bound_to(std::string& text) {
   bind.buffer = text.data();
   bind.buffer_length = text.size();
   return bind;
+}
+
+/// A BIT column comes as big-endian bytes, and is read as the number that it is.
+std::string text_of(const MYSQL_FIELD& column, std::string bytes) {
+  if (column.type != MYSQL_TYPE_BIT) return bytes;
+  std::uint64_t number = 0;
+  for (const char byte : bytes) number = number << 8 | static_cast<unsigned char>(byte);
+  return std::to_string(number);
 }
 
 /// Numbers come as text too.
@@ -76,8 +95,12 @@ Result<Rows> fetch_rows(MYSQL_STMT* statement) {
   for (int code = mysql_stmt_fetch(statement); code != MYSQL_NO_DATA; code = mysql_stmt_fetch(statement)) {
     if (code != 0) return statement_error(statement);
     Row& row = rows.emplace_back();
-    for (std::size_t i = 0; i < binds.size(); ++i)
-      row.push_back(*binds[i].is_null != 0 ? Cell{} : Cell{buffers[i].substr(0, *binds[i].length)});
+    for (unsigned i = 0; i < binds.size(); ++i) {
+      Cell& cell = row.emplace_back();
+      if (*binds[i].is_null == 0)
+        cell.push_back(
+            text_of(*mysql_fetch_field_direct(columns.get(), i), buffers[i].substr(0, *binds[i].length)));
+    }
   }
   return rows;
 }
@@ -165,6 +188,20 @@ class MysqlConnection final : public Connection {
     if (options().tls.on && mysql_get_ssl_cipher(handle_.get()) == nullptr)
       return fail(Errc::refused, "the server does not support TLS, which auth.mysql.ssl requires");
     network().keep_alive(mysql_get_socket(handle_.get()));
+    return set_up_session();
+  }
+
+  Result<void> set_up_session() {
+    const auto watch = watch_tls();
+    // In a transaction that never ends, every query would see the snapshot of the first.
+    if (mysql_autocommit(handle_.get(), 1) != 0) return fail(Errc::unreachable, mysql_error(handle_.get()));
+    // The server would run an abandoned query to its end. Servers that lack the variable do without it.
+    const bool is_mariadb = mariadb_connection(handle_.get()) != 0;
+    const std::string limit =
+        std::string(is_mariadb ? "set max_statement_time = 0.001 * " : "set max_execution_time = ") +
+        std::to_string(options().timeout.count());
+    if (mysql_query(handle_.get(), limit.c_str()) != 0 && !is_about_statement(mysql_errno(handle_.get())))
+      return fail(Errc::unreachable, mysql_error(handle_.get()));
     return {};
   }
 
@@ -174,7 +211,8 @@ class MysqlConnection final : public Connection {
     const my_bool on = 1;
     mysql_stmt_attr_set(statement.get(), STMT_ATTR_UPDATE_MAX_LENGTH, &on);
     if (mysql_stmt_prepare(statement.get(), text.data(), text.size()) != 0)
-      return fail(Errc::refused, mysql_stmt_error(statement.get()));
+      return fail(is_about_statement(mysql_stmt_errno(statement.get())) ? Errc::refused : Errc::unreachable,
+                  mysql_stmt_error(statement.get()));
     return statements_.emplace(text, std::move(statement)).first->second.get();
   }
 

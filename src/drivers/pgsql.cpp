@@ -17,19 +17,42 @@ const char* ssl_mode(const TlsOptions& tls) {
   return tls.checks_name() ? "verify-full" : "verify-ca";
 }
 
+Errc errc_of(const char* sqlstate) {
+  if (sqlstate == nullptr) return Errc::unreachable;
+  const std::string_view state = sqlstate;
+  if (blames_values(state)) return Errc::invalid_argument;
+  // A broken connection, exhausted resources, a timeout or a shutdown.
+  const bool of_server = state.starts_with("08") || state.starts_with("53") || state.starts_with("57");
+  return of_server ? Errc::unreachable : Errc::refused;
+}
+
+Cell cell_of(const PGresult* result, int line, int column) {
+  constexpr Oid bytea = 17;
+  constexpr Oid padded_char = 1042;
+  if (PQgetisnull(result, line, column) != 0) return {};
+  const char* const value = PQgetvalue(result, line, column);
+  if (PQftype(result, column) == bytea) {
+    std::size_t size = 0;
+    const Owned<unsigned char, PQfreemem> bytes(
+        PQunescapeBytea(reinterpret_cast<const unsigned char*>(value), &size));
+    return {std::string(bytes.get(), bytes.get() + size)};
+  }
+  std::string text = value;
+  // The padding of char(n) is not part of the value.
+  if (PQftype(result, column) == padded_char) text.erase(text.find_last_not_of(' ') + 1);
+  return {std::move(text)};
+}
+
 Result<Rows> rows_of(const PGresult* result) {
   if (PQresultStatus(result) != PGRES_TUPLES_OK) {
-    const char* state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
     const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-    const bool of_values = state != nullptr && blames_values(state);
-    return fail(of_values ? Errc::invalid_argument : Errc::refused,
+    return fail(errc_of(PQresultErrorField(result, PG_DIAG_SQLSTATE)),
                 message != nullptr ? message : "the query returned no result set");
   }
   Rows rows;
   for (int line = 0; line < PQntuples(result); ++line) {
     Row& row = rows.emplace_back();
-    for (int column = 0; column < PQnfields(result); ++column)
-      row.push_back(PQgetisnull(result, line, column) != 0 ? Cell{} : Cell{PQgetvalue(result, line, column)});
+    for (int column = 0; column < PQnfields(result); ++column) row.push_back(cell_of(result, line, column));
   }
   return rows;
 }
@@ -50,22 +73,39 @@ class PgsqlConnection final : public Connection {
         return fail(Errc::invalid_argument, "a value contains a NUL character");
       values.push_back(value ? value->c_str() : nullptr);
     }
-    if (PQsendQueryParams(handle_.get(), query.text.c_str(), static_cast<int>(values.size()), nullptr,
-                          values.data(), nullptr, nullptr, 0) == 0)
+    // The server does not notice a closed connection while a query waits for a lock, so it gets the deadline.
+    // The setting lasts for this pipeline's transaction only, which suits PgBouncer too.
+    const std::string timeout = std::to_string(network().time_left().count() + 1);
+    if (!send("select set_config('statement_timeout', $1, true)", {timeout.c_str()}) ||
+        !send(query.text.c_str(), values) || PQpipelineSync(handle_.get()) == 0)
       return last_error();
+    return receive_rows();
+  }
+
+ private:
+  bool send(const char* statement, const std::vector<const char*>& values) {
+    return PQsendQueryParams(handle_.get(), statement, static_cast<int>(values.size()), nullptr,
+                             values.data(), nullptr, nullptr, 0) != 0;
+  }
+
+  /// The result of the pipeline's last statement, or its error.
+  Result<Rows> receive_rows() {
     PgResult last;
     while (true) {
       if (auto ready = await_result(); !ready) return error_of(ready);
       PgResult next(PQgetResult(handle_.get()));
-      if (!next) return rows_of(last.get());
+      if (PQstatus(handle_.get()) == CONNECTION_BAD) return last_error();
+      if (!next) continue;
+      const ExecStatusType status = PQresultStatus(next.get());
+      if (status == PGRES_PIPELINE_SYNC) return rows_of(last.get());
+      if (status == PGRES_PIPELINE_ABORTED) continue;
       last = std::move(next);
-      // The results of a COPY never end.
-      const ExecStatusType status = PQresultStatus(last.get());
-      if (status != PGRES_TUPLES_OK && status != PGRES_FATAL_ERROR) return rows_of(last.get());
+      // The results of a COPY never end, and an error of libpq itself is followed by nothing.
+      const bool of_server = PQresultErrorField(last.get(), PG_DIAG_SQLSTATE) != nullptr;
+      if (status != PGRES_TUPLES_OK && !of_server) return rows_of(last.get());
     }
   }
 
- private:
   PGconn* start(const Server& server, const std::string& address) const {
     const TlsOptions& tls = options().tls;
     const auto speaks = [&](const char* version) { return tls.versions.find(version) != std::string::npos; };
@@ -106,7 +146,8 @@ class PgsqlConnection final : public Connection {
       if (auto ready = wait(state == PGRES_POLLING_READING ? POLLIN : POLLOUT); !ready) return ready;
     }
     network().keep_alive(PQsocket(handle_.get()));
-    if (PQsetnonblocking(handle_.get(), 1) != 0) return last_error();
+    if (PQsetnonblocking(handle_.get(), 1) != 0 || PQenterPipelineMode(handle_.get()) == 0)
+      return last_error();
     return {};
   }
 

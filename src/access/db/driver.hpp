@@ -72,7 +72,8 @@ class Network {
 };
 
 /// Errc::invalid_argument says that this client's values do not fit the query, and the database is well.
-/// After any other error the connection is destroyed.
+/// Errc::refused says that the server has answered one query with an error, which does not open the circuit
+/// breaker. After any error but the first kind the connection is destroyed.
 class Connection {
  public:
   Connection(const Options& options, Network& network) : options_(options), network_(network) {}

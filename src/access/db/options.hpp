@@ -49,6 +49,8 @@ struct Options {
   std::string group;  ///< Sentinel's master, MongoDB's replica set
   std::string username;
   std::string password;
+  std::string sentinel_username;
+  std::string sentinel_password;
   std::string database;
   std::size_t pool = 1;
   Duration timeout{};

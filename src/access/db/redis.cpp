@@ -60,10 +60,12 @@ class RedisConnection final : public Connection {
  private:
   bool is_cluster() const { return options().type == "cluster"; }
 
+  static Result<Reply> log_in(RespClient& client, const std::string& username, const std::string& password) {
+    if (password.empty()) return Reply{};
+    return username.empty() ? client.demand({"AUTH", password}) : client.demand({"AUTH", username, password});
+  }
   Result<Reply> log_in(RespClient& client) const {
-    if (options().password.empty()) return Reply{};
-    if (options().username.empty()) return client.demand({"AUTH", options().password});
-    return client.demand({"AUTH", options().username, options().password});
+    return log_in(client, options().username, options().password);
   }
 
   Result<void> connect(const Server& server, const std::string& address) {
@@ -99,6 +101,8 @@ class RedisConnection final : public Connection {
     auto stream = network().dial(server, address);
     if (!stream) return error_of(stream);
     RespClient sentinel(std::move(*stream));
+    if (const auto own = log_in(sentinel, options().sentinel_username, options().sentinel_password); !own)
+      return fail(own.error().code, own.error().message + " (auth.redis.sentinel_password)");
     const RespClient::Command question{"SENTINEL", "get-master-addr-by-name", options().group};
     auto master = sentinel.demand(question);
     if (!master && master.error().message.starts_with("NOAUTH") && log_in(sentinel))

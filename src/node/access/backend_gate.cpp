@@ -14,6 +14,14 @@ namespace meshmq::node {
 using About = AuthQuestion::About;
 using Says = AuthAnswer::Says;
 
+namespace {
+
+const std::string& user_asked_about(const AuthQuestion& question) {
+  return question.username.empty() ? question.client_id : question.username;
+}
+
+}  // namespace
+
 std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion& question) {
   const auto key = key_of(question);
   if (!key) return AuthAnswer::unknown("the client lacks a value that the query requires");
@@ -89,8 +97,9 @@ void BackendGate::run_queued() {
   while (!queue_.empty()) {
     const AuthQuestionId id = queue_.begin()->second;
     const bool has_room = running_.size() < traits_.parallel;
-    if (!has_room && !breaker_.is_open()) return;
-    if (!has_room || !breaker_.lets_pass(context_.now.mono)) {
+    const std::string& user = user_asked_about(queries_.at(id).question);
+    if (!has_room && !breaker_.is_open_for(user)) return;
+    if (!has_room || !breaker_.lets_pass(user, context_.now.mono)) {
       finish(id, AuthAnswer::failed(stats_.last_error + " (not retried yet)"));
       continue;
     }
@@ -111,7 +120,8 @@ void BackendGate::settle(AuthQuestionId id, AuthAnswer answer) {
   answer.password.serial = id.value;
   answer.fresh_until = now.mono;
   const bool failed = answer.says == Says::failed;
-  failed && !answer.reached ? breaker_.failed(now.mono) : breaker_.succeeded();
+  failed && !answer.reached ? breaker_.failed(user_asked_about(query.question), now.mono)
+                            : breaker_.succeeded();
   int& unusable = unusable_in_a_row_[query.question.about];
   if (!failed) unusable = 0;
   if (answer.reached && !answer.provoked) unusable = std::min(unusable + 1, CircuitBreaker::failures_max);
@@ -182,6 +192,8 @@ std::string BackendGate::describe(const AuthQuestion& question) const {
     if (!value || traits_.secrets.find(letter) != std::string::npos) continue;
     text += fmt::format("{} %{} = '{:.100}'", std::exchange(joint, ","), letter, *value);
   }
+  // Viewers are kept from the rest of a line only (rest/redaction.hpp).
+  std::ranges::replace(text, '\n', ' ');
   return text;
 }
 
