@@ -11,6 +11,7 @@
 #include "node/access/access_admin.hpp"
 #include "rest/body.hpp"
 #include "rest/call_audit.hpp"
+#include "rest/redaction.hpp"
 #include "sasl/same_secret.hpp"
 
 namespace meshmq::rest {
@@ -210,6 +211,12 @@ void ApiServer::run(const http::Request& request, Call call) {
   const admin::Audit::Acting acting(context_.audit, {call.who, call.peer});
   if (changes_something(*call.endpoint)) audit_call(context_.audit, request, call);
   if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
+  if (!call.all_rights) {
+    call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
+      redact(response, context.configuration);
+      respond(std::move(response));
+    };
+  }
   if (!call.endpoint->body.empty()) {
     auto body = parse_body(request.body);
     if (!body) {

@@ -17,7 +17,8 @@ constexpr std::size_t detail_bytes_max = 1024;
 constexpr std::string_view secrets[] = {"password", "pwd", "secret", "cookie", "token", ".headers."};
 
 bool is_secret(std::string_view name) {
-  return std::any_of(std::begin(secrets), std::end(secrets),
+  return name.ends_with(".proxy") ||
+         std::any_of(std::begin(secrets), std::end(secrets),
                      [&](std::string_view part) { return name.find(part) != std::string_view::npos; });
 }
 

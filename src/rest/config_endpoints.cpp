@@ -6,6 +6,7 @@
 #include "admin/context/configuration.hpp"
 #include "rest/api_server.hpp"
 #include "rest/body.hpp"
+#include "rest/redaction.hpp"
 
 namespace meshmq::rest {
 
@@ -18,15 +19,13 @@ admin::Configuration* configuration(ApiServer& api, const Call& call) {
   return found;
 }
 
-/// Secret keys are hidden from everybody. A header, query or URL may hold a secret too, whatever its key is
-/// called.
+/// Secret keys are already hidden from everybody.
 std::vector<admin::ConfigEntry> entries_for(const Call& call, const admin::Configuration& all) {
   auto entries = all.entries();
   if (call.all_rights) return entries;
   for (admin::ConfigEntry& entry : entries) {
-    const bool of_backend = entry.key.starts_with("auth.") && entry.type == "string";
     for (std::string* value : {&entry.value, &entry.pending}) {
-      if (!value->empty() && (of_backend || value->find("://") != std::string::npos)) *value = "******";
+      if (is_hidden_from_viewers(entry, *value)) *value = redacted;
     }
   }
   return entries;

@@ -1,0 +1,21 @@
+#pragma once
+// What viewers must not read. A URL, a statement or a backend's error may hold a secret, whatever its key is
+// called. ApiServer passes every response to a viewer through redact().
+
+#include <string_view>
+
+#include "admin/context/configuration.hpp"
+#include "http/message.hpp"
+
+namespace meshmq::rest {
+
+inline constexpr std::string_view redacted = "******";
+
+/// Whether viewers see `redacted` in the place of `value`, a present or pending value of the setting.
+bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view value);
+
+/// Removes the servers, queries and errors of backends, also those that other nodes report, and the URLs of
+/// `configuration` (may be nullptr). Payloads are left alone.
+void redact(http::Response& response, const admin::Configuration* configuration);
+
+}  // namespace meshmq::rest
