@@ -148,6 +148,16 @@ export const zhSettings: Record<string, string> = {
     "本进程占系统内存的比例超过此值时产生告警 high_process_memory_usage",
   "Share of the file descriptor limit above which the alarm too_many_descriptors is activated":
     "本进程使用的文件描述符占上限的比例超过此值时产生告警 too_many_descriptors",
+  "How long before a certificate expires the alarm certificate_expiry is activated":
+    "在证书到期前多长时间产生告警 certificate_expiry",
+  "Comma-separated keys that may differ between nodes without the alarm config_drift; * matches one level, ** the rest":
+    "允许在节点之间不同而不产生告警 config_drift 的配置项，以逗号分隔；* 匹配一级，** 匹配其余各级",
+  "A second cookie that is accepted, and tried when a peer rejects node.cookie; for changing the cookie by a rolling restart":
+    "同样被接受的第二个 cookie，对端拒绝 node.cookie 时会改用它；用于通过滚动重启更换 cookie",
+  "Rack or availability zone of this node; session replicas go to another one where there is one":
+    "本节点所在的机架或可用区；如有其他机架，会话副本会放到其他机架",
+  "With TLS between nodes, also link with nodes that do not use TLS; for turning TLS on or off by a rolling restart":
+    "节点间启用 TLS 时，也与未启用 TLS 的节点建立连接；用于通过滚动重启开启或关闭 TLS",
   "Share of a listener's max_connections above which the alarm listener_full/<id> is activated":
     "监听器的连接数占 max_connections 的比例超过此值时产生告警 listener_full/<id>",
   "Track the slowest subscribers": "是否列出最慢的订阅者",

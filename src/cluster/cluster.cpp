@@ -92,6 +92,10 @@ bool Cluster::end_of_turn(Now now) {
 
 void Cluster::shut_down() {
   world_.shutting_down = true;
+  if (!world_.membership.alone()) {
+    world_.membership.set_stopped(true, world_.clock.next(world_.clocks.wall()));
+    world_.broadcast(world_.view());
+  }
   world_.broadcast(wire::Goodbye{});
   links_.hang_up_all();
 }
@@ -99,11 +103,13 @@ void Cluster::shut_down() {
 // ---------------------------------------------------------------- meeting
 
 void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now) {
-  if (!frame.is_understood()) return refuse_version(node, frame);
+  if (!frame.is_understood()) return refuse_version(node, frame, now);
   Peer& p = world_.peer(node);
   world_.ports.met(node, meeting(frame));
   p.incarnation = frame.incarnation;
   p.cluster = frame.cluster;
+  p.rack = frame.rack;
+  p.rejection.reset();
   p.features = frame.features & wire::features;
   if (frame.sent_at != 0) world_.clocks.told(node, frame.sent_at);
   for (const auto& [name, record] : frame.records) world_.clock.observe(record.stamp);
@@ -113,14 +119,17 @@ void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now)
   if (!joining_.met_other_cluster(node)) meet_other_cluster(node, frame, now);
 }
 
-void Cluster::refuse_version(const std::string& node, const wire::Hello& hello) {
+void Cluster::refuse_version(const std::string& node, const wire::Hello& hello, Now now) {
   const std::string reason = "it supports control protocol versions " + std::to_string(hello.version_min) +
                              ".." + std::to_string(hello.version_max) + ", this node " +
                              std::to_string(wire::version_min) + ".." + std::to_string(wire::version_max);
   world_.log.error("Refusing node {}: {}", node, reason);
+  Peer& p = world_.peer(node);
+  p.rejection = Trouble{{LinkError::version_mismatch, reason}, now.mono};
+  p.trouble = Trouble{p.rejection->failure, p.trouble ? p.trouble->since : now.mono};
   joining_.refused_version(node, reason);
   world_.ports.met(node, {.error = LinkError::version_mismatch});
-  links_.hang_up(node, world_.peer(node));
+  links_.hang_up(node, p);
 }
 
 void Cluster::meet_other_cluster(const std::string& node, const wire::Hello& hello, Now now) {
@@ -191,7 +200,7 @@ std::vector<std::string> Cluster::heal(Now now) {
 // ---------------------------------------------------------------- discovery
 
 void Cluster::probe(const std::string& node, Now now) {
-  if (world_.shutting_down || node == world_.settings.self) return;
+  if (world_.shutting_down || world_.stopped_dialing || node == world_.settings.self) return;
   Peer& p = world_.peer(node);
   if (p.link == LinkState::none && p.next_dial <= now.mono) links_.dial(node, p, now);
 }
@@ -222,6 +231,19 @@ std::vector<std::string> Cluster::lasting() const {
     if (peer != nullptr && peer->is_up() && !peer->ends_soon) result.push_back(node);
   }
   return result;
+}
+
+std::string_view Cluster::rack_of(const std::string& node) const {
+  if (node == world_.settings.self) return world_.settings.rack;
+  const Peer* peer = world_.find(node);
+  return peer == nullptr ? std::string_view() : std::string_view(peer->rack);
+}
+
+void Cluster::clock_stepped(WallMillis by, Now now) {
+  world_.clocks.set(now.wall);
+  world_.clocks.stepped(by);
+  // Peers convert the times in our rows: replace all their samples before the next row reaches them.
+  for (std::size_t i = 0; i < Clocks::sample_count; ++i) world_.shared_sync.announce_to_all();
 }
 
 std::string Cluster::oldest_running() const {

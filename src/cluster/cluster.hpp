@@ -120,9 +120,11 @@ class Cluster {
   // --- inspection
   const Clocks& clocks() const { return world_.clocks; }
   /// This node's clock was put forward by so much.
-  void clock_stepped(WallMillis by) { world_.clocks.stepped(by); }
+  void clock_stepped(WallMillis by, Now now);
   const Membership& membership() const { return world_.membership; }
   bool running(const std::string& node) const { return world_.running(node); }
+  /// At any time since the start.
+  bool has_reached_member() const { return world_.reached_member; }
   /// No member is out of reach.
   bool everybody_runs() const;
   /// A running node has an established link to it.
@@ -139,6 +141,8 @@ class Cluster {
     const Peer* peer = world_.find(node);
     return peer != nullptr && (peer->features & feature) != 0;
   }
+  /// node.rack of a node, as it last said; empty: none, or unknown.
+  std::string_view rack_of(const std::string& node) const;
   /// Running members that will stay, as far as is known; not this node.
   std::vector<std::string> lasting() const;
   const Contact& contact() const { return contact_; }
@@ -147,6 +151,8 @@ class Cluster {
   /// Of the members that run: who was started first. All that see each other agree.
   std::string oldest_running() const;
   PartitionStatus partition() const { return healing_.status(); }
+  /// Not counting nodes that were cleaned away.
+  bool members_are_partitioned() const { return healing_.affects_members(); }
   const std::deque<HealRecord>& heal_log() const { return healing_.log(); }
   /// Name of the node behind a slot; empty for workers and unknown slots.
   std::string_view node_of(Slot slot) const;
@@ -213,7 +219,7 @@ class Cluster {
   }
 
   Meeting meeting(const wire::Hello& hello) const;
-  void refuse_version(const std::string& node, const wire::Hello& hello);
+  void refuse_version(const std::string& node, const wire::Hello& hello, Now now);
   void meet_other_cluster(const std::string& node, const wire::Hello& hello, Now now);
 
   World world_;

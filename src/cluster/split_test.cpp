@@ -83,6 +83,26 @@ TEST_F(SplitTest, ANodeThatStaysAwayIsCleanedAway) {
   EXPECT_TRUE(world["a"].gone.contains("c"));
 }
 
+TEST_F(SplitTest, ANodeIsMissingUnlessItsLastRunEndedCleanly) {
+  cluster({"a", "b", "c"}, seconds(60));
+  const auto missing = [this] { return world["a"].machine->membership().missing(); };
+  world["c"].machine->shut_down();
+  world.settle(seconds(1));
+  world["c"].crash();
+  world["a"].crash();
+  world["a"].start();
+  world.settle(seconds(70));
+  ASSERT_EQ(world["a"].members(), "a,b");
+  EXPECT_TRUE(missing().empty());
+  world["c"].start();
+  world.settle(seconds(10));
+  world["c"].crash();
+  world.settle(seconds(70));
+  EXPECT_EQ(missing(), std::vector<std::string>{"c"});
+  EXPECT_EQ(world.force_leave("b", "c"), "ok");
+  EXPECT_TRUE(missing().empty());
+}
+
 TEST_F(SplitTest, WhoComesBackAfterItWasCleanedAwayIsAMemberAgain) {
   cluster({"a", "b", "c"}, seconds(60));
   world["c"].crash();

@@ -21,7 +21,8 @@ bool is_open(const Config& config, const Listener& listener) {
 }  // namespace
 
 bool is_loopback(std::string_view host) {
-  return host.starts_with("127.") || host == "::1" || host == "localhost";
+  const bool numeric = host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return (numeric && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
 std::string anonymous_access(const Config& config) {

@@ -85,12 +85,14 @@ struct Listener {
 /// Links to other nodes.
 struct Mesh {
   std::string cookie;
+  std::string previous_cookie;        ///< empty: none
   std::string proto_dist;             ///< inet_tcp, inet6_tcp, inet_tls, inet6_tls
   std::string ssl_dist_optfile;       ///< of ..._tls
   std::uint16_t dist_listen_min = 0;  ///< 0: any free port
   std::uint16_t dist_listen_max = 0;
   Duration net_ticktime{};
   Duration net_setuptime{};
+  bool allow_plaintext = false;
   bool epmd = true;
   std::uint16_t epmd_port = 4369;  ///< ERL_EPMD_PORT of the environment
 
@@ -124,6 +126,8 @@ struct Monitoring {
   unsigned procmem_high_watermark = 0;
   unsigned fd_high_watermark = 0;
   unsigned listener_high_watermark = 0;
+  Duration certificate_warning{};
+  std::string drift_ignore;
 };
 
 /// dashboard.listener.http, .https, management.listener.http, .https

@@ -27,7 +27,7 @@ bool is_secret(std::string_view key) {
   const std::string_view last = key.substr(key.rfind('.') + 1);
   // Headers carry the keys of services.
   if (matches("auth.http.*.headers.*", key)) return last != "content_type" && last != "content-type";
-  return last == "cookie" || last == "password" || last.ends_with("_password") || last == "secret" ||
+  return last.ends_with("cookie") || last == "password" || last.ends_with("_password") || last == "secret" ||
          matches("auth.*.proxy", key);
 }
 

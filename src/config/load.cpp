@@ -419,6 +419,16 @@ class Loader {
         error_at(key, error);
     }
     warn_of_default_secret(config.management);
+    if (config.node.rack.size() > 255) error_at("node.rack", "longer than 255 bytes");
+    if (!config.mesh.previous_cookie.empty()) {
+      result_.warnings.emplace_back(
+          "node.previous_cookie is still accepted: remove it once all nodes have the new node.cookie");
+    }
+    if (config.mesh.allow_plaintext && !config.mesh.tls_file().empty()) {
+      result_.warnings.emplace_back(
+          "cluster.allow_plaintext is on, so nodes without a certificate can link: turn it off once all "
+          "nodes use TLS");
+    }
     const std::string& name = config.node.name;
     if (config.mesh.cookie == default_cookie && !is_loopback(name.substr(name.find('@') + 1))) {
       result_.warnings.push_back(fmt::format(

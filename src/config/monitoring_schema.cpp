@@ -72,6 +72,13 @@ constexpr Key monitoring_table[] = {
     {"os_mon.listener_high_watermark", Type::percent, at_once, "95%",
      "Share of a listener's max_connections above which the alarm listener_full/<id> is activated",
      set_monitoring<&Monitoring::listener_high_watermark>, percent},
+    {"os_mon.certificate_warning", Type::duration_s, at_once, "14d",
+     "How long before a certificate expires the alarm certificate_expiry is activated",
+     set_monitoring<&Monitoring::certificate_warning>},
+    {"cluster.drift_ignore", Type::text, at_once, "",
+     "Comma-separated keys that may differ between nodes without the alarm config_drift; * matches one "
+     "level, ** the rest",
+     set_monitoring<&Monitoring::drift_ignore>},
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <map>
@@ -13,8 +14,8 @@ namespace meshmq::config {
 std::string RunFile::text() const {
   return fmt::format(
       "pid = {}\nnode.name = {}\nnode.cookie = {}\nipv6 = {}\nepmd = {}\nepmd_port = {}\ndist_port = {}\n"
-      "tls_file = {}\n",
-      pid, node, cookie, ipv6, epmd, epmd_port, dist_port, tls_file);
+      "tls_file = {}\nlocal_port = {}\nlocal_key = {}\nports = {}\n",
+      pid, node, cookie, ipv6, epmd, epmd_port, dist_port, tls_file, local_port, local_key, ports);
 }
 
 Result<RunFile> RunFile::read(const std::string& data_dir) {
@@ -36,11 +37,15 @@ Result<RunFile> RunFile::read(const std::string& data_dir) {
     const auto value = parse_value(Type::integer, values[key], {0, max}, {});
     return value ? value->number : -1;
   };
-  RunFile result{.node = values["node.name"],
-                 .cookie = values["node.cookie"],
-                 .ipv6 = values["ipv6"] == "true",
-                 .epmd = values["epmd"] == "true",
-                 .tls_file = values["tls_file"]};
+  RunFile result{
+      .node = values["node.name"],
+      .cookie = values["node.cookie"],
+      .ipv6 = values["ipv6"] == "true",
+      .epmd = values["epmd"] == "true",
+      .tls_file = values["tls_file"],
+      .local_port = static_cast<std::uint16_t>(std::max<std::int64_t>(number("local_port", 65535), 0)),
+      .local_key = values["local_key"],
+      .ports = values["ports"]};
   const std::int64_t pid = number("pid", INT32_MAX);
   const std::int64_t epmd_port = number("epmd_port", 65535);
   const std::int64_t dist_port = number("dist_port", 65535);

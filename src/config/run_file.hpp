@@ -20,7 +20,11 @@ struct RunFile {
   bool epmd = true;
   std::uint16_t epmd_port = 0;
   std::uint16_t dist_port = 0;
-  std::string tls_file = {};  ///< Mesh::tls_file(), absolute
+  std::string tls_file = {};     ///< Mesh::tls_file(), absolute
+  std::uint16_t local_port = 0;  ///< with TLS between nodes: a loopback port that needs no certificate
+  std::string local_key = {};    ///< the cookie for that port
+  /// The configured ports of the node's listeners, comma separated; `-` for none, empty if not recorded.
+  std::string ports = {};
 
   std::string text() const;
   /// Fails if no node runs there (not_found), the file may not be read (refused) or is damaged.

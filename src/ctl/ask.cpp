@@ -65,8 +65,8 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
   if (!request.tls_file.empty()) {
     net::DistTls::Warnings unsaid;  // the node says them
     auto tls = net::DistTls::open(request.tls_file, unsaid);
-    if (!tls) return give_up(tls.error().message);
-    target.tls = std::move(*tls);
+    if (!tls && target.local.port == 0) return give_up(tls.error().message);
+    if (tls) target.tls = std::move(*tls);
   }
   const auto answer =
       mesh::rpc_call(target, "meshmq_ctl", "run_command",

@@ -35,7 +35,8 @@ CtlRequest to_running(const config::RunFile& file) {
                      .epmd = file.epmd,
                      .dist_port = file.dist_port,
                      .here = true,
-                     .port_here = file.dist_port},
+                     .port_here = file.dist_port,
+                     .local = {file.local_port, file.local_key}},
           .tls_file = file.tls_file};
 }
 
@@ -46,7 +47,9 @@ CtlRequest to_configured(const config::Config& config) {
                      .ipv6 = mesh.ipv6(),
                      .epmd_port = mesh.epmd_port,
                      .epmd = mesh.epmd,
-                     .dist_port = mesh.dist_listen_min},
+                     .dist_port = mesh.dist_listen_min,
+                     .previous_cookie = mesh.previous_cookie,
+                     .allow_plaintext = mesh.allow_plaintext},
           .tls_file = mesh.tls_file()};
 }
 
@@ -63,7 +66,9 @@ CtlRequest to_own(const config::Loaded& loaded, const std::string& cookie) {
   const bool is_named = loaded.merged.settings.contains("node.name");
   if (is_named && file->node != loaded.config.node.name) return request;
   request = to_running(*file);
-  if (!cookie.empty()) request.target.cookie = cookie;
+  if (cookie.empty()) return request;
+  request.target.cookie = cookie;
+  request.target.local = {};
   return request;
 }
 

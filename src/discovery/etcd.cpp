@@ -193,18 +193,19 @@ void Etcd::refused(const http::Response& answer, const std::string& why) {
   }
   failed(fmt::format("{}: HTTP {}: {}", servers_[server_].origin(), answer.status,
                      why.empty() ? answer.body.substr(0, 200) : why),
-         true);
+         true, answer.status == 400 || answer.status == 401 || answer.status == 403);
 }
 
 /// `spoke`: there was an answer, so that it is etcd that is not content.
-void Etcd::failed(const std::string& why, bool spoke) {
+void Etcd::failed(const std::string& why, bool spoke, bool rejected) {
+  rejected_ = rejected || (rejected_ && !failures_.empty());
   server_ = (server_ + 1) % servers_.size();
   failures_.push_back(why);
   if (failures_.size() < servers_.size()) return begin();
   // Whatever is wrong with what was granted, something new is not.
   if (spoke && api_) api_->forget();
   choose_again_ = spoke;
-  answer(fail(Errc::unreachable, fmt::format("{}", fmt::join(failures_, "; "))));
+  answer(fail(rejected_ ? Errc::refused : Errc::unreachable, fmt::format("{}", fmt::join(failures_, "; "))));
 }
 
 void Etcd::answer(const Result<Discovered>& found) {

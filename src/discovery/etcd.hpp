@@ -41,7 +41,7 @@ class Etcd : public std::enable_shared_from_this<Etcd>, private EtcdCaller {
   void lock();
   void enroll();
   void listed(std::vector<std::string> nodes);
-  void failed(const std::string& why, bool spoke);
+  void failed(const std::string& why, bool spoke, bool rejected = false);
   void answer(const Result<Discovered>& found);
 
   // --- EtcdCaller
@@ -65,6 +65,7 @@ class Etcd : public std::enable_shared_from_this<Etcd>, private EtcdCaller {
   int lock_tries_left_ = lock_tries;   ///< 0: nobody waits for it any more
   bool holds_lock_ = false;
   bool asking_ = false;
+  bool rejected_ = false;  ///< the credentials, by some server, in this question
   bool stopped_ = false;
 };
 

@@ -164,16 +164,18 @@ void K8s::refused(const http::Response& got) {
       fmt::format("{}: HTTP {}: {}", servers_[server_].origin(), got.status, k8s_message(got.body));
   switch (got.status) {
     case 401:
-      return failed(fmt::format("{}: the token in {} was rejected", said, o.token_file));
+      return failed(fmt::format("{}: the token in {} was rejected", said, o.token_file), Errc::refused);
     case 403:
       if (source_ != Source::one_object) return next_source(said);
       return failed(said +
-                    ": the service account needs a Role that allows get, list and watch on endpoints and "
-                    "endpointslices");
+                        ": the service account needs a Role that allows get, list and watch on endpoints and "
+                        "endpointslices",
+                    Errc::refused);
     case 404:
       if (source_ == Source::slices) return next_source(said);
       return failed(fmt::format("{}: check that the service '{}' exists in the namespace '{}'", said,
-                                o.service_name, o.ns));
+                                o.service_name, o.ns),
+                    Errc::refused);
     case 410:
       version_.clear();
       return failed(said);
@@ -190,14 +192,15 @@ void K8s::next_source(const std::string& why) {
   list();
 }
 
-void K8s::failed(const std::string& why) {
+void K8s::failed(const std::string& why, Errc code) {
+  rejected_ = code == Errc::refused || (rejected_ && !failures_.empty());
   server_ = (server_ + 1) % servers_.size();
   failures_.push_back(why);
   if (failures_.size() < servers_.size()) return list();
   // Rights may have been given meanwhile.
   source_ = Source::slices;
   may_watch_ = true;
-  answer(fail(Errc::unreachable, fmt::format("{}", fmt::join(failures_, "; "))));
+  answer(fail(rejected_ ? Errc::refused : Errc::unreachable, fmt::format("{}", fmt::join(failures_, "; "))));
 }
 
 // ---------------------------------------------------------------- watching

@@ -38,7 +38,8 @@ class K8s : public std::enable_shared_from_this<K8s> {
   void listed(const Result<http::Response>& got);
   void refused(const http::Response& got);
   void next_source(const std::string& why);
-  void failed(const std::string& why);
+  /// Errc::refused: the server has rejected the request, so trying again is unlikely to help.
+  void failed(const std::string& why, Errc code = Errc::unreachable);
   void watch();
   void watched(std::string_view line);
   void watch_ended(const Result<http::Response>& got);
@@ -67,6 +68,7 @@ class K8s : public std::enable_shared_from_this<K8s> {
   std::string version_;                       ///< the newest that was seen
   Duration pause_{0};                         ///< before the next list or watch
   TimePoint watch_began_{};
+  bool rejected_ = false;  ///< by some server, in this question
   bool listing_ = false;
   bool watching_ = false;
   bool stopped_ = false;

@@ -165,7 +165,9 @@ void Mcast::receive() {
 }
 
 void Mcast::heard(std::string_view bytes) {
-  const auto datagram = McastDatagram::decode(bytes, options_.sources.cluster, options_.cookie);
+  auto datagram = McastDatagram::decode(bytes, options_.sources.cluster, options_.cookie);
+  if (!datagram && !options_.previous_cookie.empty())
+    datagram = McastDatagram::decode(bytes, options_.sources.cluster, options_.previous_cookie);
   if (!datagram) {
     if (datagram.error().code == Errc::refused && !std::exchange(told_cookie_, true)) {
       log_.warning("Discovery by mcast: {} sends datagrams {}", from_.address().to_string(),
@@ -181,8 +183,13 @@ void Mcast::heard(std::string_view bytes) {
 }
 
 void Mcast::send(McastDatagram::Kind kind, std::uint16_t port) {
-  auto bytes = std::make_shared<std::string>(
-      McastDatagram{kind, options_.sources.cluster, options_.node}.encode(options_.cookie));
+  const McastDatagram datagram{kind, options_.sources.cluster, options_.node};
+  send(datagram.encode(options_.cookie), port);
+  if (!options_.previous_cookie.empty()) send(datagram.encode(options_.previous_cookie), port);
+}
+
+void Mcast::send(std::string datagram, std::uint16_t port) {
+  auto bytes = std::make_shared<std::string>(std::move(datagram));
   const asio::ip::udp::endpoint to(group_.address, port);
   socket_.async_send_to(
       asio::buffer(*bytes), to, [self = shared_from_this(), bytes](error_code error, std::size_t) {

@@ -39,6 +39,7 @@ class Mcast final : public Provider, public std::enable_shared_from_this<Mcast> 
   void receive();
   void heard(std::string_view bytes);
   void send(McastDatagram::Kind kind, std::uint16_t port);
+  void send(std::string datagram, std::uint16_t port);
   void answer_later(Clock::duration delay);
   void answer();
 

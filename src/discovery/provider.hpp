@@ -40,6 +40,7 @@ struct Options {
   std::string cookie;    ///< node.cookie
   Duration interval{0};  ///< cluster.discovery_interval
   cluster::DiscoverySources sources;
+  std::string previous_cookie{};  ///< node.previous_cookie; empty: none
 };
 
 /// The entry to a strategy, defined in its source file. The error says what is wrong with the options.

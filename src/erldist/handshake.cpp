@@ -332,6 +332,8 @@ void Handshake::handle_reply(std::string_view message) {
   if (kind != 'r' || !r.ok()) {
     return fail_with(HandshakeError::malformed, "handshake of '" + peer_.name + "': malformed reply");
   }
+  if (!self_.previous_cookie.empty() && same_digest(answer, digest(self_.previous_cookie, challenge_)))
+    self_.cookie = self_.previous_cookie;
   if (!same_digest(answer, digest(self_.cookie, challenge_))) {
     return fail_with(HandshakeError::cookie_refused,
                      "** Connection attempt from node '" + peer_.name +

@@ -16,6 +16,7 @@ struct Identity {
   std::string cookie;
   std::uint64_t flags = 0;
   std::uint32_t creation = 0;
+  std::string previous_cookie{};  ///< also accepted from a node that connects; empty: none
 };
 
 /// What the other side said about itself.

@@ -24,6 +24,22 @@ std::string stranger(const asio::ip::address& address) {
 
 }  // namespace
 
+Result<std::uint16_t> Acceptor::listen(const asio::ip::address& address, std::uint16_t port_min,
+                                       std::uint16_t port_max) {
+  error_code error;
+  for (std::uint32_t port = port_min; port <= port_max; ++port) {
+    const tcp::endpoint endpoint(address, static_cast<std::uint16_t>(port));
+    error_code ignored;
+    acceptor_.close(ignored);
+    acceptor_.open(endpoint.protocol(), error);
+    if (!error) acceptor_.set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) acceptor_.bind(endpoint, error);
+    if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
+    if (!error) return acceptor_.local_endpoint(error).port();
+  }
+  return fail(Errc::io, error.message());
+}
+
 void Acceptor::open(Events events) {
   events_ = std::move(events);
   accept();

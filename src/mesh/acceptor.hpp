@@ -11,6 +11,7 @@
 
 #include "base/fair_slots.hpp"
 #include "base/log.hpp"
+#include "base/result.hpp"
 
 namespace meshmq::mesh {
 
@@ -26,16 +27,22 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
     std::function<void(Caller)> goes;
   };
   /// `name` is for the log. A descriptor of number `scarce_from` or above is one of the last.
-  Acceptor(boost::asio::io_context& io, std::string name, std::size_t places, int scarce_from, Logger log)
+  /// Callers are numbered from `last` + 1.
+  Acceptor(boost::asio::io_context& io, std::string name, std::size_t places, int scarce_from, Logger log,
+           Caller last = 0)
       : name_(std::move(name)),
         scarce_from_(scarce_from),
         log_(log),
         acceptor_(io),
         pause_(io),
-        slots_(places) {}
+        slots_(places),
+        last_(last) {}
 
   /// To be bound and told to listen by its owner.
   boost::asio::ip::tcp::acceptor& socket() { return acceptor_; }
+  /// Listens on the first free port of the range (0..0: any) and returns it.
+  Result<std::uint16_t> listen(const boost::asio::ip::address& address, std::uint16_t port_min,
+                               std::uint16_t port_max);
   void open(Events events);
   void close();
   /// The caller is gone, or no stranger any more.
@@ -53,7 +60,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   boost::asio::steady_timer pause_;
   FairSlots<Caller> slots_;
   Events events_;
-  Caller last_ = 0;
+  Caller last_;
   bool told_ = false;  ///< that nobody can be accepted
 };
 

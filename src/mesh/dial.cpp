@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <chrono>
+#include <utility>
 
 #include "base/assert.hpp"
 #include "erldist/epmd.hpp"
@@ -30,6 +31,16 @@ std::uint32_t random_challenge() {
   const ssize_t got = getrandom(&value, sizeof value, 0);
   MESHMQ_ASSERT(got == static_cast<ssize_t>(sizeof value), "the kernel has no randomness");
   return value;
+}
+
+asio::ip::address listen_address(const MeshOptions& options) {
+  using asio::ip::address_v4;
+  using asio::ip::address_v6;
+  if (options.ipv6) return options.loopback_only ? address_v6::loopback() : address_v6::any();
+  if (!options.loopback_only) return address_v4::any();
+  error_code error;
+  const address_v4 named = asio::ip::make_address_v4(options.node.substr(options.node.find('@') + 1), error);
+  return error ? address_v4::loopback() : named;
 }
 
 LinkError to_link_error(erldist::HandshakeError error) {
@@ -161,6 +172,12 @@ void Dial::connect(std::uint16_t port) {
       });
 }
 
+void Dial::reconnect() {
+  ++turn_;
+  handshake_.reset();
+  connect(port_);
+}
+
 void Dial::secure() {
   if (!options_.tls) return shake_hands();
   arm("'" + node_ + "' at " + where(port_) + " did not complete the TLS handshake");
@@ -168,6 +185,12 @@ void Dial::secure() {
                 [self = shared_from_this()](error_code error) {
                   if (!self->done_) return;
                   if (!error) return self->shake_hands();
+                  // A node without TLS hangs up; one that rejects a certificate sends an alert.
+                  const bool hung_up = error == asio::error::eof || error == asio::error::connection_reset;
+                  if (hung_up && self->options_.allow_plaintext) {
+                    self->options_.tls.reset();
+                    return self->reconnect();
+                  }
                   const std::string& why = self->wire_->tls_error();
                   self->fail(LinkError::tls_failed,
                              self->where(self->port_) + ": " + (why.empty() ? error.message() : why));
@@ -183,6 +206,10 @@ void Dial::shake_hands() {
 
 void Dial::step() {
   if (handshake_->done()) return finish(Called{wire_, handshake_->peer(), handshake_->take_rest()});
+  if (handshake_->error() == erldist::HandshakeError::cookie_refused && !self_.previous_cookie.empty()) {
+    self_.cookie = std::exchange(self_.previous_cookie, {});
+    return reconnect();
+  }
   if (handshake_->failed())
     return fail(to_link_error(handshake_->error()), where(port_) + ": " + handshake_->reason());
   output_ = handshake_->take_output();

@@ -21,6 +21,9 @@ Now read_now();
 /// Unpredictable 32 bits.
 std::uint32_t random_challenge();
 
+/// Where the port for other nodes is bound.
+boost::asio::ip::address listen_address(const MeshOptions& options);
+
 /// What a successful call gives.
 struct Called {
   std::shared_ptr<Wire> wire;
@@ -31,7 +34,7 @@ using CallDone = std::function<void(tl::expected<Called, DialError>)>;
 
 /// One attempt; keeps itself alive until `done` was called, exactly once, from the loop. Limit:
 /// MeshOptions::setup_time for each step. The addresses of a name are tried in turn, until the node's port
-/// answers at one.
+/// answers at one. The previous cookie and plain TCP are tried after a rejection, if the options allow them.
 class Dial : public std::enable_shared_from_this<Dial> {
  public:
   Dial(boost::asio::io_context& io, const MeshOptions& options, erldist::Identity self, std::string node,
@@ -40,6 +43,9 @@ class Dial : public std::enable_shared_from_this<Dial> {
   /// Ends it; `done` hears `reason`.
   void cancel(DialError reason) { finish(tl::unexpected<DialError>(std::move(reason))); }
   const std::string& node() const { return node_; }
+  /// Whether the peer may have seen this attempt. One that has not got so far may be going to a stale
+  /// address.
+  bool has_reached_peer() const { return handshake_.has_value(); }
 
  private:
   using Endpoints = boost::asio::ip::tcp::resolver::results_type;
@@ -60,6 +66,8 @@ class Dial : public std::enable_shared_from_this<Dial> {
   void ask_epmd();
   void read_epmd();
   void connect(std::uint16_t port);
+  /// Connects once more, after a change of cookie or transport.
+  void reconnect();
   void secure();
   void shake_hands();
   void read_handshake();

@@ -1,13 +1,13 @@
 #include "mesh/mesh.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -35,13 +35,12 @@ constexpr auto easy_tick_interval = std::chrono::seconds(1);
 /// A real Erlang node ticks every quarter of its own net_ticktime (60 s unless told otherwise).
 constexpr Duration foreign_tick_time = std::chrono::seconds(75);
 constexpr std::size_t handshakes_max = 256;
+/// Callers of the loopback port are numbered above this.
+constexpr Acceptor::Caller local_callers = Acceptor::Caller{1} << 63;
+constexpr char tls_handshake_record = 0x16;
 using CalledBack = Mesh::CalledBack;
 
 }  // namespace
-
-AdoptedSocket::~AdoptedSocket() {
-  if (fd >= 0) ::close(fd);
-}
 
 class Mesh::Impl : public std::enable_shared_from_this<Impl> {
  public:
@@ -49,12 +48,15 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
       : io_(io), options_(std::move(options)), handler_(handler), log_(log), timer_(io) {
     acceptor_ =
         std::make_shared<Acceptor>(io, "Inter-node listener", handshakes_max, options_.scarce_from, log);
+    local_acceptor_ = std::make_shared<Acceptor>(io, "Local listener", handshakes_max, options_.scarce_from,
+                                                 log, local_callers);
   }
 
   void secure(std::shared_ptr<erldist::SecureChannels> tls) { options_.tls = std::move(tls); }
   Result<void> start();
   void stop();
   std::uint16_t port() const { return port_; }
+  const LocalAccess& local_access() const { return local_; }
   bool serves_epmd() const { return epmd_ != nullptr && epmd_->serving(); }
 
   void dial(const std::string& node);
@@ -75,6 +77,9 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
     std::optional<erldist::Handshake> handshake;
     std::string from;
     std::string output;
+    char first_byte = 0;
+
+    bool is_local() const { return caller > local_callers; }
   };
   using IncomingPtr = std::shared_ptr<Incoming>;
   struct Foreign {
@@ -84,6 +89,10 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   };
 
   Result<void> listen();
+  Result<void> listen_locally();
+  void open(Acceptor& acceptor);
+  void forget(const Incoming& incoming);
+  void detect_tls(const IncomingPtr& incoming);
   void accept(Acceptor::Caller caller, tcp::socket socket);
   void make_room(Acceptor::Caller caller);
   void secure(const IncomingPtr& incoming);
@@ -101,7 +110,8 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   Duration tick_pace(Now now) const;
   void arm_timer();
   erldist::Identity identity(const std::string& name, std::uint64_t extra_flags) const {
-    return {name, options_.cookie, erldist::flag::ours | extra_flags, epmd_ ? epmd_->creation() : creation_};
+    return {name, options_.cookie, erldist::flag::ours | extra_flags, epmd_ ? epmd_->creation() : creation_,
+            options_.previous_cookie};
   }
 
   asio::io_context& io_;
@@ -109,6 +119,8 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   MeshHandler& handler_;
   Logger log_;
   std::shared_ptr<Acceptor> acceptor_;
+  std::shared_ptr<Acceptor> local_acceptor_;
+  LocalAccess local_;
   asio::steady_timer timer_;
   std::unique_ptr<EpmdService> epmd_;
   std::uint16_t port_ = 0;
@@ -117,6 +129,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   std::map<std::string, std::shared_ptr<Link>> links_;
   std::map<std::string, erldist::BinarySender> senders_;
   std::map<std::string, std::shared_ptr<Dial>> dials_;
+  std::set<std::string> yielded_;  ///< nodes whose simultaneous dial goes on instead of ours
   std::map<std::uint64_t, Foreign> foreign_;
   std::map<Acceptor::Caller, IncomingPtr> incoming_;
   std::uint64_t last_foreign_ = 0;
@@ -133,34 +146,38 @@ Result<void> Mesh::Impl::start() {
     epmd_ = std::make_unique<EpmdService>(io_, options_, name->alive, port_, log_);
     if (auto result = epmd_->start(); !result) return result;
   }
-  acceptor_->open(
-      {.comes = [this](Acceptor::Caller caller, tcp::socket socket) { accept(caller, std::move(socket)); },
-       .goes = [this](Acceptor::Caller caller) { make_room(caller); }});
-  return {};
+  open(*acceptor_);
+  return options_.tls ? listen_locally() : Result<void>();
 }
 
 Result<void> Mesh::Impl::listen() {
-  error_code error;
-  const auto protocol = options_.ipv6 ? tcp::v6() : tcp::v4();
-  tcp::acceptor& acceptor = acceptor_->socket();
-  for (std::uint32_t port = options_.port_min; port <= options_.port_max; ++port) {
-    error_code ignored;
-    acceptor.close(ignored);
-    acceptor.open(protocol, error);
-    if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-    if (!error) acceptor.bind({protocol, static_cast<std::uint16_t>(port)}, error);
-    if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
-    if (error) continue;
-    port_ = acceptor.local_endpoint(error).port();
-    return {};
-  }
+  const auto port = acceptor_->listen(listen_address(options_), options_.port_min, options_.port_max);
+  if (port) port_ = *port;
+  if (port) return {};
   return fail(Errc::io, fmt::format("no free port for other nodes in node.dist_listen_min..max = {}..{}: {}",
-                                    options_.port_min, options_.port_max, error.message()));
+                                    options_.port_min, options_.port_max, port.error().message));
+}
+
+Result<void> Mesh::Impl::listen_locally() {
+  const auto port = local_acceptor_->listen(
+      listen_address({.node = "", .cookie = "", .loopback_only = true, .ipv6 = options_.ipv6}), 0, 0);
+  if (!port) return fail(Errc::io, "cannot open a loopback port for meshmq_ctl: " + port.error().message);
+  local_.port = *port;
+  for (int i = 0; i < 4; ++i) local_.key += fmt::format("{:08x}", random_challenge());
+  open(*local_acceptor_);
+  return {};
+}
+
+void Mesh::Impl::open(Acceptor& acceptor) {
+  acceptor.open(
+      {.comes = [this](Acceptor::Caller caller, tcp::socket socket) { accept(caller, std::move(socket)); },
+       .goes = [this](Acceptor::Caller caller) { make_room(caller); }});
 }
 
 void Mesh::Impl::stop() {
   stopped_ = true;
   acceptor_->close();
+  local_acceptor_->close();
   timer_.cancel();
   if (epmd_) epmd_->stop();
   for (const auto& [node, link] : links_) link->close(LinkError::closed, "this node is stopping");
@@ -211,7 +228,24 @@ void Mesh::Impl::accept(Acceptor::Caller caller, tcp::socket socket) {
   incoming_[caller] = incoming;
   arm_timer();
   begin_handshake(incoming);
-  options_.tls ? secure(incoming) : read_handshake(incoming);
+  if (!options_.tls || incoming->is_local()) return read_handshake(incoming);
+  options_.allow_plaintext ? detect_tls(incoming) : secure(incoming);
+}
+
+void Mesh::Impl::detect_tls(const IncomingPtr& incoming) {
+  incoming->wire->socket().async_receive(asio::buffer(&incoming->first_byte, 1), tcp::socket::message_peek,
+                                         [self = shared_from_this(), incoming](error_code, std::size_t) {
+                                           if (self->stopped_ || !self->incoming_.contains(incoming->caller))
+                                             return;
+                                           incoming->first_byte == tls_handshake_record
+                                               ? self->secure(incoming)
+                                               : self->read_handshake(incoming);
+                                         });
+}
+
+void Mesh::Impl::forget(const Incoming& incoming) {
+  (incoming.is_local() ? local_acceptor_ : acceptor_)->leave(incoming.caller);
+  incoming_.erase(incoming.caller);
 }
 
 void Mesh::Impl::make_room(Acceptor::Caller caller) {
@@ -225,9 +259,10 @@ void Mesh::Impl::make_room(Acceptor::Caller caller) {
 
 /// Its time begins now.
 void Mesh::Impl::begin_handshake(const IncomingPtr& incoming) {
-  incoming->handshake =
-      erldist::Handshake::accept(identity(options_.node, erldist::flag::meshmq), random_challenge(),
-                                 options_.tls != nullptr, read_now(), options_.setup_time);
+  erldist::Identity self = identity(options_.node, erldist::flag::meshmq);
+  if (incoming->is_local()) self = {self.name, local_.key, self.flags, self.creation};
+  incoming->handshake = erldist::Handshake::accept(
+      std::move(self), random_challenge(), incoming->wire->is_secure(), read_now(), options_.setup_time);
 }
 
 void Mesh::Impl::secure(const IncomingPtr& incoming) {
@@ -253,7 +288,10 @@ void Mesh::Impl::read_handshake(const IncomingPtr& incoming) {
 
 void Mesh::Impl::step_handshake(const IncomingPtr& incoming) {
   erldist::Handshake& handshake = *incoming->handshake;
-  if (handshake.wants_welcome()) handshake.welcome(welcome(handshake.peer()), read_now());
+  if (handshake.wants_welcome()) {
+    const bool wrong_port = incoming->is_local() && (handshake.peer().flags & erldist::flag::meshmq) != 0;
+    handshake.welcome(wrong_port ? erldist::Welcome::not_allowed : welcome(handshake.peer()), read_now());
+  }
   incoming->output = handshake.take_output();
   if (incoming->output.empty()) {
     if (handshake.failed()) return refused(incoming);
@@ -285,8 +323,8 @@ erldist::Welcome Mesh::Impl::welcome(const erldist::RemoteIdentity& caller) {
                                                          : erldist::Welcome::alive;
   }
   if (const auto it = dials_.find(caller.name); it != dials_.end()) {
-    // [otp] Of two calls at once the one of the greater name goes on.
-    if (options_.node > caller.name) return erldist::Welcome::nok;
+    // [otp] Of two calls at once the one of the greater name goes on, but only if it has got through.
+    if (options_.node > caller.name && it->second->has_reached_peer()) return erldist::Welcome::nok;
     const auto dial = it->second;
     dials_.erase(it);
     dial->cancel({LinkError::closed, ""});
@@ -296,20 +334,20 @@ erldist::Welcome Mesh::Impl::welcome(const erldist::RemoteIdentity& caller) {
 }
 
 void Mesh::Impl::refused(const IncomingPtr& incoming) {
-  incoming_.erase(incoming->caller);
-  acceptor_->leave(incoming->caller);
+  forget(*incoming);
   incoming->wire->close();
   const LogContext whom{{}, incoming->from, {}};
   if (const std::string& why = incoming->wire->tls_error(); !why.empty())
     return log_.about(whom, LogLevel::warning, "Refused {}: TLS: {}", incoming->from, why);
   const auto error = incoming->handshake->error();
   if (error == erldist::HandshakeError::simultaneous) return;
+  // Our own dial finds out why the two nodes cannot link.
+  if (const std::string& node = incoming->handshake->peer().name; yielded_.erase(node) != 0) dial(node);
   log_.about(whom, LogLevel::warning, "Refused {}: {}", incoming->from, incoming->handshake->reason());
 }
 
 void Mesh::Impl::settled(const IncomingPtr& incoming) {
-  incoming_.erase(incoming->caller);
-  acceptor_->leave(incoming->caller);
+  forget(*incoming);
   const erldist::RemoteIdentity& peer = incoming->handshake->peer();
   std::string rest = incoming->handshake->take_rest();
   if ((peer.flags & erldist::flag::meshmq) == 0) return add_foreign(incoming->wire, peer, std::move(rest));
@@ -326,6 +364,7 @@ void Mesh::Impl::settled(const IncomingPtr& incoming) {
 void Mesh::Impl::add_control(std::shared_ptr<Wire> wire, const erldist::RemoteIdentity& peer,
                              std::string rest) {
   const std::string node = peer.name;
+  yielded_.erase(node);
   if (const auto old = links_.find(node); old != links_.end()) {
     // Replaced on the caller's word: its end of the old one is gone.
     const auto link = old->second;
@@ -394,9 +433,10 @@ void Mesh::Impl::dial_done(const std::string& node, tl::expected<Called, DialErr
   const bool simultaneous = error.detail.empty() || error.detail.find("same time") != std::string::npos;
   if (!simultaneous) return handler_.link_down(node, error.error, error.detail);
   // Both called; if the other call comes to nothing, the owner must not wait for ever.
+  yielded_.insert(node);
   auto timer = std::make_shared<asio::steady_timer>(io_, options_.setup_time + std::chrono::seconds(1));
   timer->async_wait([self = shared_from_this(), node, timer](error_code) {
-    if (self->stopped_ || self->links_.contains(node) || self->dials_.contains(node)) return;
+    if (self->stopped_ || self->yielded_.erase(node) == 0 || self->dials_.contains(node)) return;
     self->handler_.link_down(node, LinkError::timed_out,
                              "both nodes connected simultaneously and neither attempt succeeded");
   });
@@ -524,6 +564,9 @@ void Mesh::stop() {
 }
 std::uint16_t Mesh::port() const {
   return impl_->port();
+}
+const LocalAccess& Mesh::local_access() const {
+  return impl_->local_access();
 }
 bool Mesh::serves_epmd() const {
   return impl_->serves_epmd();

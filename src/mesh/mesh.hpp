@@ -28,6 +28,10 @@ namespace meshmq::mesh {
 struct MeshOptions {
   std::string node;    ///< node.name
   std::string cookie;  ///< node.cookie
+  /// node.previous_cookie: accepted too, and tried when a peer rejects `cookie`; empty: none.
+  std::string previous_cookie{};
+  bool loopback_only = false;    ///< the node's name is a loopback address, so no other host needs the port
+  bool allow_plaintext = false;  ///< cluster.allow_plaintext: with `tls`, peers without TLS may link too
   /// node.dist_listen_min/max: the first free port of the range; 0..0: any free port.
   std::uint16_t port_min = 6369;
   std::uint16_t port_max = 6389;
@@ -58,6 +62,13 @@ struct AdoptedSocket {
   int fd;
   std::string rest;                                   ///< plain bytes that came behind the handshake
   std::unique_ptr<erldist::SecureChannel> channel{};  ///< nullptr: plain TCP
+};
+
+/// How tools on this machine reach a node that requires TLS, without a certificate: plain TCP on a loopback
+/// port, with a cookie that is valid there only and for this process only.
+struct LocalAccess {
+  std::uint16_t port = 0;  ///< 0: there is none
+  std::string key{};
 };
 
 /// Why a dial failed, for branching and for people.
@@ -98,6 +109,7 @@ class Mesh {
   void stop();
   /// Where other nodes connect to.
   std::uint16_t port() const;
+  const LocalAccess& local_access() const;
   /// True if this node serves EPMD for its host.
   bool serves_epmd() const;
 

@@ -42,6 +42,7 @@ Answer call_once(const RpcTarget& target, const std::string& address, std::strin
   options.port_min = target.dist_port;
   options.ipv6 = target.ipv6;
   options.tls = target.tls;
+  options.allow_plaintext = target.allow_plaintext;
   options.dial_address = address;
   if (!address.empty() && target.port_here != 0) {
     options.epmd = false;
@@ -86,7 +87,8 @@ Answer call_once(const RpcTarget& target, const std::string& address, std::strin
     ticker.async_wait(tick);
   };
   tick({});
-  const erldist::Identity identity{self, target.cookie, erldist::flag::ours, creation};
+  const erldist::Identity identity{self, target.cookie, erldist::flag::ours, creation,
+                                   target.previous_cookie};
   std::make_shared<Dial>(io, options, identity, target.node, connected)->start();
   io.run();
   if (link) link->close(LinkError::closed, "done");
@@ -99,6 +101,12 @@ Answer rpc_call(const RpcTarget& target, std::string_view module, std::string_vi
                 const std::vector<erldist::Term>& arguments, Duration wait) {
   if (!target.here) return call_once(target, {}, module, function, arguments, wait);
   const char* loopback = target.ipv6 ? "::1" : "127.0.0.1";
+  if (target.local.port != 0) {
+    const RpcTarget local{
+        .node = target.node, .cookie = target.local.key, .ipv6 = target.ipv6, .port_here = target.local.port};
+    Answer answer = call_once(local, loopback, module, function, arguments, wait);
+    if (was_reached(answer)) return answer;
+  }
   Answer here = call_once(target, loopback, module, function, arguments, wait);
   if (was_reached(here)) return here;
   // Its data directory may be seen from outside of a container that has a network of its own.

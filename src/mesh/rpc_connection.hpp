@@ -23,6 +23,9 @@ struct RpcTarget {
   /// The node runs on this machine: it is asked over loopback first, whatever its name resolves to by now.
   bool here = false;
   std::uint16_t port_here = 0;  ///< where it listens for other nodes; 0: EPMD knows
+  LocalAccess local{};          ///< tried first, if the node has it
+  std::string previous_cookie{};
+  bool allow_plaintext = false;
 };
 
 /// Connects as `meshmq_ctl<pid>@<host of the target>`, calls module:function(arguments), returns what it

@@ -1,5 +1,7 @@
 #include "mesh/wire.hpp"
 
+#include <unistd.h>
+
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
@@ -11,6 +13,10 @@ namespace meshmq::mesh {
 namespace asio = boost::asio;
 using boost::system::error_code;
 using Status = erldist::SecureChannel::Status;
+
+AdoptedSocket::~AdoptedSocket() {
+  if (fd >= 0) ::close(fd);
+}
 
 void Wire::secure(std::unique_ptr<erldist::SecureChannel> channel, Done done) {
   channel_ = std::move(channel);

@@ -18,7 +18,8 @@ inline cluster::Settings cluster_settings(const Config& config, std::uint64_t in
           .join_wait = config.join_wait,
           .autoclean = config.autoclean,
           .autoheal = config.autoheal,
-          .finds_others = config.discovery.enabled()};
+          .finds_others = config.discovery.enabled(),
+          .rack = config.rack};
 }
 
 }  // namespace meshmq::node

@@ -1,6 +1,7 @@
 #include "node/cluster_status.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -37,7 +38,17 @@ ClusterStatus cluster_status(const std::string& self, const cluster::Cluster& cl
   result.partitions = std::move(partition.views);
   result.apart = std::move(partition.apart);
   result.obstacles = cluster.contact().obstacles();
+  result.missing = cluster.membership().missing();
   return result;
+}
+
+std::string missing_alarm(const cluster::Cluster& cluster) {
+  const std::vector<std::string> missing = cluster.membership().missing();
+  if (missing.empty()) return {};
+  return fmt::format(
+      "unreachable for longer than cluster.autoclean without a clean shutdown: {}. Remove a node that is "
+      "gone for good with `meshmq_ctl cluster force-leave`",
+      fmt::join(missing, ", "));
 }
 
 std::string links_alarm(const cluster::Cluster& cluster) {

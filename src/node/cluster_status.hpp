@@ -29,6 +29,7 @@ struct ClusterStatus {
   /// Members that this node does not reach although they have not just stopped, and why.
   std::vector<cluster::Obstacle> obstacles{};
   std::vector<ClockDifference> clocks{};
+  std::vector<std::string> missing{};  ///< see Membership::missing()
 };
 
 /// Of running members.
@@ -36,5 +37,7 @@ std::vector<ClockDifference> clocks_apart(const cluster::Cluster& cluster);
 ClusterStatus cluster_status(const std::string& self, const cluster::Cluster& cluster);
 /// For operators: what does not mend itself by a restart of the other node. Empty: nothing.
 std::string links_alarm(const cluster::Cluster& cluster);
+/// Nodes that have vanished without leaving the cluster. Empty: none.
+std::string missing_alarm(const cluster::Cluster& cluster);
 
 }  // namespace meshmq::node

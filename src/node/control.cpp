@@ -134,6 +134,12 @@ bool Control::ready() const {
 std::string Control::hindrance() const {
   return parts_->opening.hindrance();
 }
+void Control::set_copy_of(std::string original) {
+  parts_->opening.set_copy_of(std::move(original));
+}
+bool Control::is_copy() const {
+  return !parts_->opening.copy_notice().empty();
+}
 void Control::reconfigure(const Config& config) {
   parts_->config = config;
   parts_->cluster.reconfigure(cluster_settings(config, 0));

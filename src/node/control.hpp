@@ -84,6 +84,9 @@ class Control {
   bool ready() const;
   /// Why load balancers are to send no clients, now; empty: they are to.
   std::string hindrance() const;
+  /// See Opening::set_copy_of().
+  void set_copy_of(std::string original);
+  bool is_copy() const;
   /// Other settings, the workers are told. What needs a restart must be as it was: names, numbers of workers
   /// and zones, what is kept where.
   void reconfigure(const Config& config);
@@ -97,6 +100,7 @@ class Control {
   const RouteListing& listing() const { return managed_.listing; }
   RetainedAndDelayed& messages() { return managed_.messages; }
   OperatorWrites& operator_writes() { return managed_.operator_writes; }
+  Profiles& profiles() { return managed_.profiles; }
   SharedSettings& shared_settings() { return managed_.settings; }
   Submissions& submissions() { return managed_.submissions; }
   Watches& watches() { return managed_.watches; }

@@ -46,7 +46,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
              flush_barriers, alarms),
       restoring(config, ports, cluster, durable, sessions.keeper(), journal, copies, quarantine, log),
-      opening(config, cluster, restoring, quarantine, discovery, evacuation, log, now),
+      opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), alarms, log, now),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
@@ -55,7 +55,10 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     durable.save(key, stamp, value);
   };
   store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
-  events.on_verified = std::bind_front(&SessionReplication::verify, &copies);
+  events.on_verified = [this](OperationId operation, cluster::VerifyReport report, Now at) {
+    report.config_drift = profiles.describe_drift();
+    copies.verify(operation, report, at);
+  };
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   events.write_rows(now);

@@ -24,6 +24,7 @@
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
 #include "node/peer_events.hpp"
+#include "node/profiles.hpp"
 #include "node/quotas/quota_relay.hpp"
 #include "node/replication/session_replication.hpp"
 #include "node/restoring.hpp"
@@ -58,15 +59,15 @@ struct ControlParts {
 
   /// In the order of the calls. Messages of workers find the part that handles them here, too.
   auto all() {
-    return std::tie(clean_stop, events, restoring, meetings, journal, copies, store_limit, opening, access,
-                    admissions, settings, watches, sessions, subscribes, flush_barriers, calls, queries,
-                    wills, evacuation, discovery, disk, quarantine, submissions, messages, operator_writes,
-                    quotas, upkeep);
+    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit, opening,
+                    access, admissions, settings, watches, sessions, subscribes, flush_barriers, calls,
+                    queries, wills, evacuation, discovery, disk, quarantine, submissions, messages,
+                    operator_writes, quotas, upkeep);
   }
 
   ManagedParts managed() {
-    return {access,   alarms,          calls,    evacuation,  listing,
-            messages, operator_writes, settings, submissions, watches};
+    return {access,          alarms,   calls,       evacuation, listing, messages,
+            operator_writes, settings, submissions, watches,    profiles};
   }
   ControlStats stats() const;
 
@@ -108,6 +109,7 @@ struct ControlParts {
   SessionReplication copies;
   StoreLimit store_limit{config, ports, cluster, journal};
   FirstMeetings meetings{config, ports, cluster};
+  Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 
   // --- the beginning and the end
   Restoring restoring;

@@ -38,6 +38,7 @@ class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts
   }
   void answer(const Result<cluster::Discovered>& found, Now now) { discovery_.answer(found, now); }
   cluster::DiscoveryStatus status() const { return discovery_.status(); }
+  const cluster::Discovery& machine() const { return discovery_; }
   bool has_searched() const { return discovery_.has_searched(); }
   void tick(Now now) override {
     tick_ = now;

@@ -4,6 +4,7 @@
 #include "node/access/access_admin.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/contract/alarms.hpp"
+#include "node/profiles.hpp"
 #include "node/retained_and_delayed.hpp"
 #include "node/route_listing.hpp"
 #include "node/sessions/evacuation.hpp"
@@ -24,6 +25,7 @@ struct ManagedParts {
   SharedSettings& settings;
   Submissions& submissions;
   Watches& watches;
+  Profiles& profiles;
 };
 
 }  // namespace meshmq::node

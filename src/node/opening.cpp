@@ -37,7 +37,39 @@ void Opening::advance(Now now) {
 void Opening::open() {
   awaits_.clear();
   over_ = true;
+  rejected_ = rejection();
+  if (!rejected_.empty()) log_.error("This node is not ready: {}", rejected_);
   cluster_.start_is_over();
+}
+
+std::string Opening::rejection() const {
+  if (cluster_.has_reached_member() || cluster_.membership().stays_out()) return {};
+  const cluster::Discovery& discovery = discovery_.machine();
+  if (const std::string why = cluster_.contact().rejection(discovery.found()); !why.empty())
+    return "it has reached no member and is refused by " + why;
+  if (discovery.rejection().empty()) return {};
+  return "it has reached no member and discovery is refused: " + discovery.rejection();
+}
+
+std::string Opening::copy_notice() const {
+  if (copy_of_.empty() || !cluster_.membership().was_removed()) return {};
+  return fmt::format(
+      "its data are a copy of those of {}, which is running, so it stays out of that cluster. "
+      "`meshmq_ctl cluster leave` makes it a standalone broker; `meshmq_ctl cluster join` adds it to the "
+      "cluster",
+      copy_of_);
+}
+
+void Opening::tick(Now now) {
+  if (!rejected_.empty()) {
+    // Discovery that answers again has yet to find the others.
+    std::string why = rejection();
+    if (!why.empty() || discovery_.has_searched() || cluster_.has_reached_member())
+      rejected_ = std::move(why);
+  }
+  if (!cluster_.membership().was_removed()) copy_of_.clear();
+  alarms_.set("restored_copy", copy_notice(), now);
+  alarms_.set("discovery", discovery_.machine().alarm(now), now);
 }
 
 std::string Opening::hindrance() const {
@@ -47,6 +79,9 @@ std::string Opening::hindrance() const {
   if (!over_) return awaits_.empty() ? "starting" : "waiting for " + awaits_;
   if (!restoring_.settled()) return "sessions are being restored from disk";
   if (evacuation_.status().what == Shedding::evacuation) return "the node is being evacuated";
+  if (evacuation_.refuses_clients()) return "the node is shedding clients to rebalance the cluster";
+  if (!rejected_.empty()) return rejected_;
+  if (std::string copy = copy_notice(); !copy.empty()) return copy;
   if (cluster_.contact().is_impostor()) return "another node with this name is in the cluster";
   if (membership.was_removed() || (membership.stays_out() && config_.discovery.enabled()))
     return "an operator removed this node from its cluster";

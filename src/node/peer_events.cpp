@@ -17,7 +17,7 @@ void PeerEvents::pass_on(const PartList& parts, Now now) {
 
 void PeerEvents::write_rows(Now) {
   // Messages also wait for a cut between two other nodes to end.
-  const bool complete = node_.cluster.everybody_runs() && !node_.alarms.is_active("partition");
+  const bool complete = node_.cluster.everybody_runs() && !node_.cluster.members_are_partitioned();
   const MembersChanged now{node_.cluster.membership().alone(), complete};
   if (now != std::exchange(told_, now)) tell_workers(now);
 }

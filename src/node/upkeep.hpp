@@ -1,9 +1,11 @@
 #pragma once
 // What time does to shared tables: rows that are over, marks that nobody needs, clocks that are put right.
 
+#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/time.hpp"
@@ -24,6 +26,9 @@ class Upkeep final : public ControlPart {
   static constexpr WallMillis clock_step = 5000;
   /// After a start the clock is set for the first time: what comes from the disk has better times than that.
   static constexpr Duration clock_settles = std::chrono::minutes(5);
+  /// A clock that agreed with a peer's was set already, unless the step is this large: machines without a
+  /// hardware clock all boot with the same wrong date.
+  static constexpr WallMillis first_setting_min = 24LL * 3600 * 1000;
 
   Upkeep(cluster::Cluster& cluster, DurableTables& tables, Delayed& delayed, Alarms& alarms, Logger log,
          Now now)
@@ -40,13 +45,15 @@ class Upkeep final : public ControlPart {
     const WallMillis by = base_of(now) - std::exchange(clock_base_, base_of(now));
     if (by > -clock_step && by < clock_step) return;
     log_.warning("The system clock jumped {} by {} s", by < 0 ? "back" : "forward", std::abs(by) / 1000);
-    cluster_.clock_stepped(by);
+    if (std::abs(by) < first_setting_min && agrees_with_a_peer()) settled_ = now.mono;
+    cluster_.clock_stepped(by, now);
     if (now.mono < settled_) return;
     tables_.clock_stepped(by);
     delayed_.clock_stepped(by, now);
   }
   void tick(Now now) override {
     alarms_.set("cluster_links", links_alarm(cluster_), now);
+    alarms_.set("nodes_missing", missing_alarm(cluster_), now);
     if (now.mono < next_sweep_) return;
     next_sweep_ = now.mono + sweep_interval;
     tables_.expire(now.wall, cluster_.deletions(now));
@@ -55,6 +62,12 @@ class Upkeep final : public ControlPart {
   }
 
  private:
+  bool agrees_with_a_peer() const {
+    const std::vector<std::string> others = cluster_.membership().others();
+    return std::any_of(others.begin(), others.end(), [this](const std::string& node) {
+      return cluster_.running(node) && !cluster_.clocks().is_apart_from(node);
+    });
+  }
   /// The difference of the clock to monotonic time.
   static WallMillis base_of(Now now) { return now.wall - now.mono.time_since_epoch().count(); }
 
@@ -63,7 +76,7 @@ class Upkeep final : public ControlPart {
   Delayed& delayed_;
   Alarms& alarms_;
   const Logger log_;
-  const TimePoint settled_;
+  TimePoint settled_;
   WallMillis clock_base_;
   TimePoint next_sweep_{};
 };

@@ -25,8 +25,8 @@ void document(ApiServer& api, const Call& call) {
 /// As EMQ X 4.3 has it: its health check looks for the words.
 void status(ApiServer& api, const Call& call) {
   const admin::Context& context = api.context();
-  const std::string reason = context.control.hindrance();
-  const bool ready = !context.host.stopping() && reason.empty();
+  const std::string reason = context.hindrance();
+  const bool ready = reason.empty();
   const std::string state = ready ? "started" : context.host.stopping() ? "stopping" : "not ready: " + reason;
   call.raw(fmt::format("Node {} is {}\nmeshmq is {}", context.name, state, ready ? "running" : "not_running"),
            ready ? 200 : 503);

@@ -27,7 +27,7 @@ void verify(ApiServer& api, const Call& call) {
   api.context().verify(call.now, [call](const cluster::VerifyReport& report) {
     call.ok(Json::object({{"nodes", Json::strings(report.nodes)},
                           {"silent", Json::strings(report.silent)},
-                          {"differences", Json::strings(report.differences)},
+                          {"differences", Json::strings(report.all_differences())},
                           {"busy", Json::strings(report.busy)},
                           {"rows", report.rows},
                           {"shared_rows", report.shared_rows},

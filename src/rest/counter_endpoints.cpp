@@ -63,7 +63,11 @@ void expose(ApiServer& api, const Call& call, PrometheusNames names) {
                                        .cpu_use = api.cpu_use(system),
                                        .times = times_of(replies),
                                        .route_lag = context.control.route_lag(),
-                                       .uptime = call.now.mono - context.started.mono},
+                                       .uptime = call.now.mono - context.started.mono,
+                                       .ready = context.hindrance().empty(),
+                                       .partitioned = context.control.alarms().is_active("partition"),
+                                       .drift = context.control.profiles().drift(),
+                                       .certificates = context.host.certificates()},
                                       names));
                 });
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -126,9 +127,9 @@ void add_cluster(Exposition& page, const Exposed& exposed) {
   page.family("meshmq_cluster_nodes", "gauge", "Cluster members by state, as seen from this node");
   page.sample(exposed.cluster.running_nodes.size(), {{"state", "running"}});
   page.sample(exposed.cluster.stopped_nodes.size(), {{"state", "stopped"}});
-  page.gauge("meshmq_cluster_partitions",
-             "Number of differing views of the running members; 0 when there is no network partition",
-             exposed.cluster.partitions.size());
+  // A node that is cut off sees its own side only; the others are at least one more.
+  page.gauge("meshmq_cluster_partitions", "Sides of a network partition; 0 when there is none",
+             std::max<std::size_t>(exposed.cluster.partitions.size(), exposed.partitioned ? 2 : 0));
   page.counter("meshmq_replicated_sent_bytes_total", "Bytes of replicated tables sent to other nodes",
                exposed.control.replicated_bytes_sent);
   page.counter("meshmq_replicated_received_bytes_total",
@@ -141,6 +142,29 @@ void add_cluster(Exposition& page, const Exposed& exposed) {
   page.gauge("meshmq_store_failing",
              "1 while disk writes fail or only the reserved space is left, otherwise 0",
              exposed.control.store_failing ? 1 : 0);
+}
+
+void add_health(Exposition& page, const Exposed& exposed) {
+  page.gauge("meshmq_ready", "1 while load balancers should send clients to this node",
+             exposed.ready ? 1 : 0);
+  page.gauge("meshmq_cluster_nodes_missing",
+             "Nodes unreachable for longer than cluster.autoclean without a clean shutdown",
+             exposed.cluster.missing.size());
+  std::set<std::string> drifting;
+  for (const auto& [node, keys] : exposed.drift) drifting.insert(keys.begin(), keys.end());
+  page.gauge("meshmq_cluster_config_drift", "Configuration keys that differ on some running member",
+             drifting.size());
+  const auto expiries = [&](std::string_view name, std::string_view help, bool revocation_lists) {
+    page.family(name, "gauge", help);
+    for (const admin::CertificateExpiry& file : exposed.certificates) {
+      if (file.revocation_list == revocation_lists)
+        page.sample(file.at_s, {{"setting", file.setting}, {"file", file.path}});
+    }
+  };
+  if (exposed.certificates.empty()) return;
+  expiries("meshmq_certificate_expiry_timestamp_seconds", "When the first certificate of a file expires",
+           false);
+  expiries("meshmq_crl_expiry_timestamp_seconds", "When the first revocation list of a file expires", true);
 }
 
 void add_listeners(Exposition& page, const Exposed& exposed) {
@@ -233,6 +257,7 @@ std::string exposition(const Exposed& exposed, PrometheusNames names) {
     add_counters(page, exposed);
     add_sizes(page, exposed);
     add_cluster(page, exposed);
+    add_health(page, exposed);
     add_listeners(page, exposed);
     add_process(page, exposed);
     add_times(page, exposed);

@@ -27,6 +27,10 @@ struct Exposed {
   node::WorkerTimes times;  ///< of all workers together
   Histogram route_lag;
   Duration uptime{};
+  bool ready = true;
+  bool partitioned = false;  ///< the alarm is active
+  node::Profiles::Drift drift{};
+  std::vector<admin::CertificateExpiry> certificates{};
 };
 
 enum class PrometheusNames { own, emqx };

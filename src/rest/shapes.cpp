@@ -245,6 +245,8 @@ constexpr Field cluster[] = {
     {"partitions", "[[string]]", "During a network partition: the differing views of the running nodes",
      true},
     {"apart", "[string]", "Reachable nodes that await `cluster heal` (cluster.autoheal = off)", true},
+    {"missing", "[string]", "Nodes unreachable for longer than cluster.autoclean without a clean shutdown",
+     true},
     {"obstacles", "[Obstacle]", "Unreachable members, with the reason", true},
 };
 constexpr Field obstacle[] = {

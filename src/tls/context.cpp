@@ -95,6 +95,8 @@ Result<void> Context::load_all(Warnings& warnings) {
   }
   const auto trust = load_trust(warnings);
   if (!trust) return tl::unexpected(trust.error());
+  add_expiry({setting("cacertfile"), options_.cacertfile}, trust->authorities, trust_expiries_);
+  add_expiry({setting("crlfile"), options_.crlfile}, trust->revocations, trust_expiries_);
   auto first = load_identity(options_.certificate, *trust, warnings);
   if (!first) return tl::unexpected(first.error());
   main_ = std::move(*first);
@@ -109,6 +111,13 @@ Result<void> Context::load_all(Warnings& warnings) {
   SSL_CTX_set_tlsext_servername_arg(context, this);
   if (!options_.psk_file.empty()) SSL_CTX_set_psk_server_callback(context, find_psk);
   return {};
+}
+
+std::vector<Expiry> Context::expiries() const {
+  std::vector<Expiry> all = trust_expiries_;
+  all.insert(all.end(), main_->expiries.begin(), main_->expiries.end());
+  for (const auto& other : others_) all.insert(all.end(), other->expiries.begin(), other->expiries.end());
+  return all;
 }
 
 Result<Context::Trust> Context::load_trust(Warnings& warnings) const {
@@ -187,7 +196,7 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
   for (const File* file : {&cert_file, &key_file}) {
     if (file->path.empty()) return tl::unexpected(setting_error(file->setting, "is not set"));
   }
-  const auto chain = read_chain(cert_file);
+  auto chain = read_chain(cert_file);
   if (!chain) return tl::unexpected(chain.error());
   const auto key = read_private_key(key_file, certificate.key_password);
   if (!key) return tl::unexpected(key.error());
@@ -213,6 +222,9 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
     warnings.push_back(fmt::format("{}: {}: the certificate is not valid before {}", cert_file.setting,
                                    cert_file.path, day(X509_get0_notBefore(leaf))));
   }
+  std::vector<X509Ptr> whole_chain = std::move(chain->intermediates);
+  whole_chain.push_back(std::move(chain->leaf));
+  add_expiry(cert_file, whole_chain, identity.expiries);
   identity.hosts = host_names(leaf);
   if (!certificate.hostname.empty()) identity.hosts.assign(1, certificate.hostname);
   for (std::string& host : identity.hosts) host = lower(host);

@@ -32,6 +32,8 @@ class Context {
   /// Likewise the client certificate, if there is one.
   bool share_certificate(SSL_CTX* other) const;
   const Options& options() const { return options_; }
+  /// Of the files as they were loaded.
+  std::vector<Expiry> expiries() const;
   /// Whose pre-shared key the handshake used; empty: none.
   static std::string psk_identity(const SSL* ssl);
 
@@ -41,6 +43,7 @@ class Context {
     SslCtxPtr context;
     std::vector<std::string> hosts;  ///< lower case
     OcspStaple ocsp;
+    std::vector<Expiry> expiries;
   };
   /// What the certificates of a listener have in common.
   struct Trust {
@@ -75,6 +78,7 @@ class Context {
   std::vector<std::unique_ptr<Identity>> others_;  ///< by SNI
   std::string protocols_;                          ///< ALPN's own form
   PskTable psk_;
+  std::vector<Expiry> trust_expiries_;
 };
 
 struct Context::Loaded {

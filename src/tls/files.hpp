@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "tls/expiry.hpp"
 #include "tls/openssl_ptr.hpp"
 #include "tls/options.hpp"
 
@@ -37,6 +38,10 @@ Result<CertificateChain> read_chain(const File& file);
 /// Also of a folder as `openssl rehash` makes it.
 Result<std::vector<X509Ptr>> read_certificates(const File& file);
 Result<std::vector<X509CrlPtr>> read_crls(const File& file);
+/// Appends when the first of these certificates expires; of several with one subject the newest counts. A
+/// bundle of public CAs is left out: it always has roots that nobody relies on any more.
+void add_expiry(const File& file, const std::vector<X509Ptr>& certificates, std::vector<Expiry>& to);
+void add_expiry(const File& file, const std::vector<X509CrlPtr>& lists, std::vector<Expiry>& to);
 Result<KeyPtr> read_private_key(const File& file, const std::string& password);
 Result<KeyPtr> read_dh_parameters(const File& file);
 enum class PskKeys : std::uint8_t {

@@ -35,6 +35,7 @@ void answer_status(const Context& context, const Call& call, const std::string& 
   if (!status.partitions.empty())
     json.emplace_back("partitions", Json::array(status.partitions, Json::strings));
   if (!status.apart.empty()) json.emplace_back("apart", Json::strings(status.apart));
+  if (!status.missing.empty()) json.emplace_back("missing", Json::strings(status.missing));
   const auto obstacle = [](const cluster::Obstacle& found) {
     return Json::object({{"node", found.node},
                          {"messages_only", found.messages_only},
@@ -177,7 +178,8 @@ std::string describe(const cluster::VerifyReport& report) {
   if (!report.busy.empty()) text += "Some tables were changing too quickly to be compared.\n";
   for (const std::string& node : report.clocks)
     text += fmt::format("The clock of {} differs: see `cluster status`.\n", node);
-  if (!report.differences.empty() || !report.silent.empty()) return text;
+  for (const std::string& line : report.config_drift) text += line + "\n";
+  if (!report.all_differences().empty() || !report.silent.empty()) return text;
   return text + (report.busy.empty() ? "All nodes are consistent.\n" : "All other tables are consistent.\n");
 }
 
@@ -186,14 +188,14 @@ void verify(Context& context, const Call& call) {
   context.verify(call.now, [call](const cluster::VerifyReport& report) {
     const Json json = Json::object({{"nodes", Json::strings(report.nodes)},
                                     {"silent", Json::strings(report.silent)},
-                                    {"differences", Json::strings(report.differences)},
+                                    {"differences", Json::strings(report.all_differences())},
                                     {"busy", Json::strings(report.busy)},
                                     {"clocks", Json::strings(report.clocks)},
                                     {"rows", report.rows},
                                     {"shared_rows", report.shared_rows},
                                     {"copies", report.copies},
                                     {"copied_rows", report.copied_rows}});
-    const bool good = report.silent.empty() && report.differences.empty();
+    const bool good = report.silent.empty() && report.all_differences().empty();
     call.done({good ? Outcome::done : Outcome::refused, call.json ? json.text() + "\n" : describe(report)});
   });
 }

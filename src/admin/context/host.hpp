@@ -31,6 +31,14 @@ struct CertificateReload {
   Result<void> result;
 };
 
+/// When the first certificate in a file expires, or a revocation list is due for replacement.
+struct CertificateExpiry {
+  std::string setting;
+  std::string path;
+  std::int64_t at_s = 0;  ///< seconds since 1970
+  bool revocation_list = false;
+};
+
 struct RuntimeInfo {
   double load1 = 0;
   double load5 = 0;
@@ -72,6 +80,8 @@ class Host {
   virtual Result<void> restart_listener(std::string_view id) = 0;
   /// Reads the certificates of all TLS listeners again; a listener whose files are bad keeps what it has.
   virtual std::vector<CertificateReload> reload_certificates() = 0;
+  /// Of all files that TLS uses.
+  virtual std::vector<CertificateExpiry> certificates() const { return {}; }
   /// Reads acl_file again; returns how many rules there are. If the file is bad its lines say why, and the
   /// rules stay as they are.
   virtual Result<std::size_t> reload_acl() = 0;

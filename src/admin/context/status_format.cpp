@@ -82,6 +82,8 @@ std::string format_split(const node::ClusterStatus& status) {
   if (!status.apart.empty()) text += "Awaiting heal : " + one_line_list(quote(status.apart)) + "\n";
   for (const cluster::Obstacle& obstacle : status.obstacles)
     text += "Unreachable   : " + erldist::print_atom(obstacle.node) + ": " + explain(obstacle) + "\n";
+  for (const std::string& node : status.missing)
+    text += "Unreachable   : " + erldist::print_atom(node) + ": missing for longer than cluster.autoclean\n";
   if (!status.clocks.empty()) text += "Clock skew    : " + node::text_of(status.clocks) + "\n";
   return text;
 }

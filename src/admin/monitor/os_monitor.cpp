@@ -4,12 +4,15 @@
 
 #include <cmath>
 
+#include "admin/context/formats.hpp"
+
 namespace meshmq::admin {
 
 namespace {
 
 constexpr const char* cpu_alarm = "high_cpu_usage";
 constexpr const char* memory_alarm = "high_system_memory_usage";
+constexpr Duration certificate_check_interval = std::chrono::seconds(2);
 
 /// With one decimal.
 double percent(std::uint64_t part, std::uint64_t whole) {
@@ -19,6 +22,7 @@ double percent(std::uint64_t part, std::uint64_t whole) {
 }  // namespace
 
 void OsMonitor::tick(Now now) {
+  if (next_certificates_ <= now.mono) check_certificates(now);
   const bool cpu = next_cpu_ <= now.mono;
   const bool memory = next_memory_ <= now.mono;
   if (!cpu && !memory) return;
@@ -33,6 +37,20 @@ void OsMonitor::tick(Now now) {
     check_process(load, now);
     check_listeners(now);
   }
+}
+
+void OsMonitor::check_certificates(Now now) {
+  next_certificates_ = now.mono + certificate_check_interval;
+  std::string text;
+  for (const CertificateExpiry& file : host_.certificates()) {
+    const WallMillis left = file.at_s * 1000 - now.wall;
+    // Revocation lists are short-lived by design.
+    if (left > (file.revocation_list ? 0 : settings_.certificate_warning.count())) continue;
+    text += fmt::format("{}{}: {} in {} {} on {}", text.empty() ? "" : "; ", file.setting,
+                        file.revocation_list ? "a revocation list" : "a certificate", file.path,
+                        left > 0 ? "expires" : "expired", format_datetime(file.at_s * 1000));
+  }
+  alarms_.set("certificate_expiry", text, now);
 }
 
 void OsMonitor::check_cpu(const SystemLoad& load, Now now) {

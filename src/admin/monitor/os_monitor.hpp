@@ -22,12 +22,13 @@ struct OsMonitorSettings {
   unsigned procmem_high_watermark = 60;                    ///< os_mon.process_memory_high_watermark
   unsigned fd_high_watermark = 80;                         ///< os_mon.fd_high_watermark
   unsigned listener_high_watermark = 95;                   ///< os_mon.listener_high_watermark
+  Duration certificate_warning = std::chrono::days(14);    ///< os_mon.certificate_warning
 };
 
 /// `high_cpu_usage` from above the high watermark until below the low one; `high_system_memory_usage` above
 /// its watermark, and so `high_process_memory_usage`, `too_many_descriptors` and `listener_full/<id>`, looked
-/// at together with the memory. What the machine does not tell raises nothing. Thread rule: one owner, the
-/// control thread.
+/// at together with the memory; `certificate_expiry`. What the machine does not tell raises nothing. Thread
+/// rule: one owner, the control thread.
 class OsMonitor {
  public:
   /// Both must outlive it.
@@ -44,6 +45,7 @@ class OsMonitor {
   void check_memory(const SystemLoad& load, Now now);
   void check_process(const SystemLoad& load, Now now);
   void check_listeners(Now now);
+  void check_certificates(Now now);
   /// `part` of `whole` against a watermark in percent; 0 of either is not known.
   void check(const std::string& alarm, std::string_view what, std::uint64_t part, std::uint64_t whole,
              unsigned watermark, Now now);
@@ -55,6 +57,7 @@ class OsMonitor {
   std::optional<SystemLoad> last_;        ///< when the processors were looked at
   TimePoint next_cpu_{};
   TimePoint next_memory_{};
+  TimePoint next_certificates_{};
 };
 
 }  // namespace meshmq::admin

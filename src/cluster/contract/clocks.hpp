@@ -20,10 +20,19 @@ class Clocks {
   static constexpr WallMillis noticed = 1000;
   /// Operators hear of more than this.
   static constexpr WallMillis apart = 5000;
+  static constexpr std::size_t sample_count = 3;
 
   /// The time here; of the event that is handled.
-  void set(WallMillis wall) { wall_ = wall; }
+  void set(WallMillis wall) {
+    wall_ = wall;
+    has_shown(wall);
+  }
   WallMillis wall() const { return wall_; }
+  /// The latest time that this node's clock has shown, also before a restart.
+  WallMillis latest() const { return latest_; }
+  void has_shown(WallMillis wall) { latest_ = std::max(latest_, wall); }
+  /// The clock was ahead of where it is now, so rows may have expired here too early.
+  bool went_back() const { return latest_ - wall_ > apart; }
 
   void told(const std::string& node, WallMillis theirs) {
     Samples& samples = samples_[node];
@@ -57,11 +66,12 @@ class Clocks {
 
  private:
   struct Samples {
-    std::array<WallMillis, 3> last{};
+    std::array<WallMillis, sample_count> last{};
     std::size_t count = 0;
   };
 
   WallMillis wall_ = 0;
+  WallMillis latest_ = 0;
   std::map<std::string, Samples> samples_;
 };
 

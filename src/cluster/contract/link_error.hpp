@@ -22,6 +22,11 @@ enum class LinkError : std::uint8_t {
 };
 
 std::string_view to_string(LinkError error);
+/// The peer is running and has rejected the link; waiting does not help.
+constexpr bool is_rejection(LinkError error) {
+  return error == LinkError::tls_failed || error == LinkError::cookie_refused ||
+         error == LinkError::not_allowed || error == LinkError::version_mismatch;
+}
 
 /// Why a call came to nothing; the detail names the address.
 struct LinkFailure {

@@ -59,6 +59,17 @@ std::vector<std::string> Membership::cleaned() const {
   return result;
 }
 
+std::vector<std::string> Membership::missing() const {
+  std::vector<std::string> result = cleaned();
+  std::erase_if(result, [this](const std::string& node) { return was_stopped(node); });
+  return result;
+}
+
+bool Membership::was_stopped(const std::string& node) const {
+  const auto it = records_.find(node);
+  return it != records_.end() && it->second.was_stopped();
+}
+
 void Membership::set(const std::string& node, MemberStatus standing, std::uint32_t term, Stamp stamp) {
   MemberRecord& record = records_[node];
   MESHMQ_ASSERT(record.stamp < stamp, "a row is never set with an older stamp");
@@ -76,12 +87,18 @@ void Membership::remove(const std::string& node, Stamp stamp) {
 
 void Membership::clean(const std::string& node, Stamp stamp) {
   MESHMQ_ASSERT(is_member(node), "only members are cleaned away");
+  if (was_stopped(node)) stamp.writer += MemberRecord::stopped_mark;
   set(node, MemberStatus::cleaned, records_.at(node).term, std::move(stamp));
 }
 
 void Membership::revive(const std::string& node, Stamp stamp) {
   MESHMQ_ASSERT(is_cleaned(node), "only who was cleaned away is revived");
   set(node, MemberStatus::member, records_.at(node).term, std::move(stamp));
+}
+
+void Membership::set_stopped(bool stopped, Stamp stamp) {
+  if (stopped) stamp.writer += MemberRecord::stopped_mark;
+  set(self_, MemberStatus::member, records_.at(self_).term, std::move(stamp));
 }
 
 bool Membership::merge(const MemberRecords& records) {

@@ -30,7 +30,11 @@ struct MemberRecord {
   std::uint32_t term = 1;
   Stamp stamp{};
 
+  /// Ends the stamp's writer if the node was shut down cleanly. Earlier versions store it and pass it on.
+  static constexpr std::string_view stopped_mark = " (stopped)";
+
   bool is_member() const { return standing == MemberStatus::member; }
+  bool was_stopped() const { return stamp.writer.ends_with(stopped_mark); }
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
 using MemberRecords = std::map<std::string, MemberRecord>;
@@ -60,6 +64,9 @@ class Membership {
   std::vector<std::string> others() const;
   /// Sorted.
   std::vector<std::string> cleaned() const;
+  /// Cleaned away without a clean shutdown: crashed, or on the other side of a partition. Sorted.
+  std::vector<std::string> missing() const;
+  bool was_stopped(const std::string& node) const;
 
   // --- what happens to one node; the stamp must be later than the row's
   /// A new term begins.
@@ -68,6 +75,8 @@ class Membership {
   void clean(const std::string& node, Stamp stamp);
   /// It was cleaned away, and is there.
   void revive(const std::string& node, Stamp stamp);
+  /// This node shuts down cleanly, or runs again.
+  void set_stopped(bool stopped, Stamp stamp);
   /// Returns true if anything changed.
   bool merge(const MemberRecords& records);
 

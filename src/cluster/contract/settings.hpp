@@ -23,6 +23,7 @@ struct Settings {
   bool finds_others = false;  ///< there is automatic discovery
   /// The newest protocol version to speak; for tests of mixed clusters.
   std::uint16_t wire_version_max = wire::version_max;
+  std::string rack{};
 };
 
 }  // namespace meshmq::cluster

@@ -18,6 +18,13 @@ struct VerifyReport {
   std::uint64_t shared_rows = 0;      ///< on each node
   std::uint64_t copies = 0;           ///< of durable sessions, that were compared with their homes
   std::uint64_t copied_rows = 0;
+  std::vector<std::string> config_drift{};  ///< unlike rows, it is not repaired
+
+  std::vector<std::string> all_differences() const {
+    std::vector<std::string> all = differences;
+    all.insert(all.end(), config_drift.begin(), config_drift.end());
+    return all;
+  }
 };
 
 }  // namespace meshmq::cluster

@@ -137,7 +137,8 @@ struct Encoder {
     wire::write(w, f.records);
     w.u8(f.open ? 1 : 0);
     w.u64(f.features);
-    if (f.sent_at != 0) w.u64(static_cast<std::uint64_t>(f.sent_at));
+    if (f.sent_at != 0 || !f.rack.empty()) w.u64(static_cast<std::uint64_t>(f.sent_at));
+    if (!f.rack.empty()) w.bytes16(f.rack);
   }
   void operator()(const View& f) const {
     w.u64(f.cluster.value);
@@ -319,6 +320,10 @@ void read(ByteReader& r, Hello& f) {
   f.open = r.u8() != 0;
   f.features = r.u64();
   if (r.ok() && !r.at_end()) f.sent_at = r.time();
+  if (!r.ok()) return;
+  // Trailing bytes that are no rack are skipped like any unknown field.
+  ByteReader rest(r.rest());
+  f.rack = rest.bytes16();
 }
 void read(ByteReader& r, View& f) {
   f.cluster = ClusterId(r.u64());

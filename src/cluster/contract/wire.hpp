@@ -33,7 +33,10 @@ inline constexpr std::uint64_t feature_kept = 2;
 inline constexpr std::uint64_t feature_copies = 4;
 /// Snapshots of sessions with their attributes, such as the zone.
 inline constexpr std::uint64_t feature_attributes = 8;
-inline constexpr std::uint64_t features = feature_attributes | feature_heard | feature_kept | feature_copies;
+/// Nodes exchange their profiles: settings that should agree, and the seed of client keys.
+inline constexpr std::uint64_t feature_profile = 64;
+inline constexpr std::uint64_t features =
+    feature_profile | feature_attributes | feature_heard | feature_kept | feature_copies;
 
 /// First frame of both sides.
 struct Hello {
@@ -45,6 +48,7 @@ struct Hello {
   bool open = true;  ///< no operator has sent this node away
   std::uint64_t features = wire::features;
   WallMillis sent_at = 0;  ///< by the sender's clock; 0: it does not say
+  std::string rack{};      ///< node.rack
 
   /// Both sides know one version; otherwise only the two version numbers have a meaning.
   [[nodiscard]] bool is_understood() const {

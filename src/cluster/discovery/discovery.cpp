@@ -20,6 +20,9 @@ constexpr Duration self_wait = std::chrono::seconds(60);
 /// Who should come to a node that starts may not look for others.
 constexpr Duration patience = std::chrono::seconds(3);
 
+/// A provider that fails for less is no alarm: DNS records of a new cluster take a moment to appear.
+constexpr Duration provider_grace = std::chrono::seconds(15);
+
 /// The order of clusters that all nodes agree on, best first.
 auto rank(std::size_t members, ClusterId id) {
   return std::tuple(-static_cast<std::int64_t>(members), id.value);
@@ -38,7 +41,9 @@ void Discovery::answer(const Result<Discovered>& found, Now now) {
   answered_ = now.wall;
   next_ask_ = now.mono + settings_.interval;
   if (!found) {
+    if (error_.empty()) failing_since_ = now.mono;
     error_ = found.error().message;
+    if (found.error().code == Errc::refused) rejection_ = error_;
     settle();
     if (std::exchange(told_error_, true)) return;
     return log_.warning(
@@ -46,6 +51,7 @@ void Discovery::answer(const Result<Discovered>& found, Now now) {
         membership_.others().empty() ? "This node runs standalone" : "The membership is unchanged");
   }
   error_.clear();
+  rejection_.clear();
   if (std::exchange(told_error_, false)) log_.info("Discovery by {} has recovered", settings_.provider);
   if (found->valid > Duration(0)) next_ask_ = now.mono + found->valid;
   std::map<std::string, Candidate> fresh;
@@ -216,6 +222,26 @@ std::string Discovery::standing(const std::string& node, const Candidate& candid
   if (!may_join(node, meeting)) return "removed by an operator";
   return "in another cluster, with " + std::to_string(meeting.members) +
          (meeting.members == 1 ? " member" : " members");
+}
+
+std::vector<std::string> Discovery::found() const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, candidate] : candidates_) nodes.push_back(node);
+  return nodes;
+}
+
+std::string Discovery::alarm(Now now) const {
+  if (!settings_.enabled() || membership_.stays_out()) return {};
+  if (!error_.empty() && (!rejection_.empty() || failing_since_ + provider_grace <= now.mono))
+    return "discovery by " + settings_.provider + " fails: " + error_;
+  std::string text;
+  for (const auto& [node, candidate] : candidates_) {
+    const auto error = candidate.meeting ? candidate.meeting->error : std::nullopt;
+    if (error && is_rejection(*error) && !membership_.is_member(node))
+      text += (text.empty() ? "cannot link with discovered nodes: " : "; ") + node + ": " +
+              std::string(to_string(*error));
+  }
+  return text;
 }
 
 DiscoveryStatus Discovery::status() const {

@@ -86,6 +86,12 @@ class Discovery {
   void tick(Now now);
 
   DiscoveryStatus status() const;
+  /// The other nodes in the provider's last answer.
+  std::vector<std::string> found() const;
+  /// How the provider has refused this node, unless it has answered since; empty: it has not.
+  const std::string& rejection() const { return rejection_; }
+  /// What an operator should fix: a provider that fails, found nodes that refuse this one. Empty: nothing.
+  std::string alarm(Now now) const;
   /// Whoever was found is in this node's cluster, or is none to be in one with: clients need not wait for
   /// that.
   bool has_searched() const { return searched_ || !settings_.enabled() || membership_.stays_out(); }
@@ -130,6 +136,8 @@ class Discovery {
   WallMillis asked_ = 0;
   WallMillis answered_ = 0;
   std::string error_;
+  std::string rejection_;
+  TimePoint failing_since_{};
   WallMillis acted_ = 0;
   std::string action_;
 };

@@ -6,6 +6,8 @@
 namespace meshmq::cluster {
 
 bool Obstacle::may_be_stopped() const {
+  // The name and the address of a pod that was scaled away are gone, or another pod's by now.
+  if (was_stopped && !messages_only && !is_rejection(failure.error)) return true;
   return !messages_only && (failure.error == LinkError::unreachable ||
                             failure.error == LinkError::not_registered || failure.error == LinkError::closed);
 }
@@ -75,26 +77,47 @@ bool Contact::is_impostor() const {
   });
 }
 
+std::string Contact::rejection(std::vector<std::string> nodes) const {
+  for (const auto& [node, record] : world_.membership.records()) nodes.push_back(node);
+  for (const std::string& node : nodes) {
+    const Peer* p = world_.find(node);
+    if (p != nullptr && p->rejection && !world_.membership.is_removed(node))
+      return node + ": " + explain(p->rejection->failure);
+  }
+  return {};
+}
+
 std::optional<Obstacle> Contact::look_at(const std::string& node, Now now) const {
   const Peer* p = world_.find(node);
   if (p == nullptr) return std::nullopt;
   const std::optional<Trouble>& trouble = p->is_up() ? p->forward_trouble : p->trouble;
   if (!trouble || now.mono - trouble->since < obstacle_settle) return std::nullopt;
-  Obstacle obstacle{node, p->is_up(), trouble->failure};
+  Obstacle obstacle{node, p->is_up(), trouble->failure, world_.membership.was_stopped(node)};
   // It was here, and has stopped: everybody sees that.
   const bool has_stopped = p->said_goodbye || (p->incarnation != 0 && obstacle.may_be_stopped());
-  if (!p->is_up() && has_stopped) return std::nullopt;
+  if (!p->is_up() && has_stopped && !is_rejection(trouble->failure.error)) return std::nullopt;
   return obstacle;
 }
 
 void Contact::tick(Now now) {
   if (now.mono < next_look_ || world_.shutting_down) return;
   next_look_ = now.mono + look_interval;
+  if (world_.reached_member || !is_impostor()) {
+    impostor_since_.reset();
+  } else if (!impostor_since_) {
+    impostor_since_ = now.mono;
+  } else if (*impostor_since_ + impostor_patience <= now.mono &&
+             !std::exchange(world_.stopped_dialing, true)) {
+    world_.log.error(
+        "Another running node is named {}: this node stays out of the cluster until it is restarted",
+        world_.settings.self);
+  }
   std::vector<Obstacle> found;
   std::set<std::string> names;
-  for (const std::string& node : world_.membership.others()) {
+  for (const auto& [node, record] : world_.membership.records()) {
+    if (record.standing == MemberStatus::removed) continue;
     auto obstacle = look_at(node, now);
-    if (!obstacle) continue;
+    if (!obstacle || !(record.is_member() || is_rejection(obstacle->failure.error))) continue;
     if (told_.emplace(node, obstacle->messages_only, obstacle->failure.error).second)
       world_.log.warning("Member {} is unreachable: {}", node, explain(*obstacle));
     names.insert(node);

@@ -19,6 +19,7 @@ struct Obstacle {
   std::string node;
   bool messages_only = false;  ///< the nodes see each other
   LinkFailure failure{};
+  bool was_stopped = false;  ///< cleanly, as the membership records
 
   /// As a node that was stopped looks from outside, too.
   bool may_be_stopped() const;
@@ -36,6 +37,9 @@ class Contact {
   static constexpr Duration start_settle = std::chrono::seconds(1);
   /// What lasts for less is a restart or a moment's trouble.
   static constexpr Duration obstacle_settle = std::chrono::seconds(3);
+  /// A starting node whose name has been taken for so long is a copy, not a quick restart. It stops dialing:
+  /// otherwise it would take the original's place as soon as that restarts.
+  static constexpr Duration impostor_patience = std::chrono::seconds(15);
   static constexpr Duration look_interval = std::chrono::milliseconds(500);
 
   Contact(World& world, const Members& members, Now now)
@@ -57,6 +61,8 @@ class Contact {
   const Trouble* trouble_with(const std::string& node) const;
   /// Another node has this one's name, and no member talks to this one.
   bool is_impostor() const;
+  /// Why one of these nodes, or a member, has refused this one; empty: none has.
+  std::string rejection(std::vector<std::string> nodes) const;
   void tick(Now now);
 
  private:
@@ -67,6 +73,7 @@ class Contact {
   const Members& members_;
   const TimePoint began_;
   TimePoint next_look_{};
+  std::optional<TimePoint> impostor_since_;
   std::vector<Obstacle> obstacles_;
   std::set<std::tuple<std::string, bool, LinkError>> told_;  ///< in the log, of obstacles that last
 };

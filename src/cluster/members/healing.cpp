@@ -27,7 +27,8 @@ std::string text_of(const std::vector<std::vector<std::string>>& views) {
 bool Healing::may_establish(const std::string& node, const Peer& peer) {
   if (world_.settings.autoheal) return true;
   const auto it = lost_.find(node);
-  return it == lost_.end() || !it->second.silent || it->second.incarnation != peer.incarnation;
+  return it == lost_.end() || !it->second.silent || it->second.cleaned ||
+         it->second.incarnation != peer.incarnation;
 }
 
 void Healing::lost(const std::string& node, const Peer& peer, LinkError error, Now now) {
@@ -270,8 +271,8 @@ PartitionStatus Healing::status() const {
   if (world_.settings.autoheal) return result;
   for (const auto& [node, lost] : lost_) {
     const Peer* p = world_.find(node);
-    const bool apart = lost.silent && p != nullptr && p->link == LinkState::linked && !p->hanging_up &&
-                       p->incarnation == lost.incarnation;
+    const bool apart = lost.silent && !lost.cleaned && p != nullptr && p->link == LinkState::linked &&
+                       !p->hanging_up && p->incarnation == lost.incarnation;
     if (apart) result.apart.push_back(node);
   }
   return result;
@@ -285,7 +286,11 @@ void Healing::end_of_turn() {
 }
 
 void Healing::tick(Now now) {
-  std::erase_if(lost_, [this](const auto& item) { return !world_.membership.is_member(item.first); });
+  const Membership& membership = world_.membership;
+  std::erase_if(lost_, [&](const auto& item) {
+    return !membership.is_member(item.first) && !membership.is_cleaned(item.first);
+  });
+  for (auto& [node, lost] : lost_) lost.cleaned = lost.cleaned || membership.is_cleaned(node);
   const bool forlorn = active_ && !active_->begun && now.mono - active_->changed >= 3 * stalled;
   if (active_ && (forlorn || members_running().size() == 1)) active_.reset();
   if (active_) lead(now);
@@ -313,9 +318,12 @@ void Healing::check_alarm(Now) {
   } else if (!now.views.empty()) {
     add("nodes see different members: " + text_of(now.views));
   }
+  affects_members_ = !alarm.empty();
   std::vector<std::string> silent;
   for (const auto& [node, lost] : lost_) {
-    if (lost.silent) silent.push_back(node);
+    if (!lost.silent || (lost.cleaned && world_.membership.was_stopped(node))) continue;
+    silent.push_back(node);
+    affects_members_ = affects_members_ || world_.membership.is_member(node);
   }
   if (!silent.empty()) add(fmt::format("no heartbeat from {}", fmt::join(silent, ", ")));
   if (alarm == alarm_) return;

@@ -72,6 +72,8 @@ class Healing final : public LinkObserver {
   void tick(Now now);
 
   PartitionStatus status() const;
+  /// The alarm is about current members, not only about nodes that were cleaned away.
+  bool affects_members() const { return affects_members_; }
   const std::deque<HealRecord>& log() const { return log_; }
   /// Of the members that run: who was started first.
   std::string oldest_running() const;
@@ -82,6 +84,7 @@ class Healing final : public LinkObserver {
     WallMillis at = 0;
     bool silent = false;  ///< nothing came any more, as if the network were cut
     bool goodbye = false;
+    bool cleaned = false;  ///< cluster.autoclean is over: the alarm stays, but it is not kept apart
   };
   struct Active {
     WallMillis split_at = 0;
@@ -112,10 +115,11 @@ class Healing final : public LinkObserver {
   void check_alarm(Now now);
 
   World& world_;
-  std::map<std::string, Lost> lost_;  ///< members that were running, until they are back or members no more
+  std::map<std::string, Lost> lost_;  ///< members that were running, until they are back or removed
   std::optional<Active> active_;
   std::deque<HealRecord> log_;
   bool sight_due_ = false;
+  bool affects_members_ = false;
   TimePoint views_differ_since_ = TimePoint::max();
   bool views_differ_ = false;
   TimePoint next_look_{};

@@ -12,7 +12,8 @@ void Links::say_hello(const std::string& node) {
                                 .cluster = membership.id(),
                                 .records = membership.records(),
                                 .open = !membership.stays_out(),
-                                .sent_at = world_.clocks.wall()});
+                                .sent_at = world_.clocks.wall(),
+                                .rack = world_.settings.rack});
 }
 
 void Links::say_hello_to_all() {
@@ -44,6 +45,11 @@ bool Links::down(const std::string& node, LinkError error, std::string_view deta
   if (p.link == LinkState::dialing) {
     world_.ports.met(node, {.error = error});
     p.trouble = Trouble{{error, std::string(detail)}, p.trouble ? p.trouble->since : now.mono};
+    if (is_rejection(error)) {
+      p.rejection = Trouble{p.trouble->failure, now.mono};
+    } else if (p.rejection && p.rejection->since + rejection_memory <= now.mono) {
+      p.rejection.reset();
+    }
   }
   if (was_up) {
     lose(node, p, error, now);
@@ -82,7 +88,7 @@ void Links::dial(const std::string& node, Peer& p, Now now) {
 }
 
 void Links::dial_members(Now now) {
-  if (world_.shutting_down) return;
+  if (world_.shutting_down || world_.stopped_dialing) return;
   for (const std::string& node : world_.membership.others()) {
     Peer& p = world_.peer(node);
     if (!p.is_up() && !p.away_since) p.away_since = now.mono;
@@ -100,6 +106,8 @@ bool Links::establish(const std::string& node, Peer& p, Now now) {
   if (p.is_up()) return true;
   if (p.link != LinkState::linked || p.hanging_up || !observer_->may_establish(node, p)) return false;
   p.link = LinkState::established;
+  world_.reached_member = true;
+  world_.stopped_dialing = false;
   p.pause = Duration(0);
   p.away_since.reset();
   p.trouble.reset();

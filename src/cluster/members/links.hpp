@@ -27,6 +27,8 @@ class Links {
   /// How long a linked node that is no member may take to say why it came.
   static constexpr Duration stranger_wait = std::chrono::seconds(5);
   static constexpr Duration cleaned_pause = std::chrono::seconds(30);
+  /// A peer that has rejected this node and is unreachable now may just be restarting.
+  static constexpr Duration rejection_memory = std::chrono::seconds(30);
 
   explicit Links(World& world) : world_(world) {}
   /// Before anything happens.

@@ -54,6 +54,8 @@ void Members::claimed_by_other(const std::string& node, const wire::Hello& hello
 bool Members::stand_up_for_self(Now now) {
   World& w = world_;
   const MemberRecord record = w.membership.records().at(w.settings.self);
+  if (record.is_member() && record.was_stopped() && !w.shutting_down)
+    w.membership.set_stopped(false, w.stamp(now));
   if (record.is_member()) return true;
   if (record.standing == MemberStatus::cleaned) {
     w.log.warning("This node was removed by autoclean on {} while it was unreachable; it has rejoined",

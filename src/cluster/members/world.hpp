@@ -48,6 +48,7 @@ struct Peer {
   std::uint64_t incarnation = 0;
   ClusterId cluster{};         ///< as its last Hello says
   std::uint64_t features = 0;  ///< those that both sides know
+  std::string rack{};
   TimePoint next_dial{};
   Duration pause{0};
   /// A linked node that is no member is hung up then, unless it asks to join.
@@ -58,6 +59,7 @@ struct Peer {
   // --- see Contact
   std::optional<Trouble> trouble{};          ///< of calls to it, until it is established
   std::optional<Trouble> forward_trouble{};  ///< the same of links for messages, until one is open
+  std::optional<Trouble> rejection{};        ///< the last time that it refused this node
   bool called = false;                       ///< since it is linked, this node has opened one to it
   bool calls_here = false;                   ///< and it has opened one to this node
   /// When the link to this member was lost; not set while it is established.
@@ -143,6 +145,8 @@ struct World {
   SharedSync shared_sync;
   std::map<std::string, Peer> peers;
   std::vector<std::string> names_by_slot;
+  bool reached_member = false;   ///< since the start
+  bool stopped_dialing = false;  ///< see Contact::impostor_patience
   bool shutting_down = false;
   bool serving = false;  ///< clients: the start is over
 };

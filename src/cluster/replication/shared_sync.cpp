@@ -138,7 +138,8 @@ bool SharedSync::was_deleted(const std::string& node, const wire::SharedRow& row
   if (!heard || rows_.holds(row.key)) return false;
   if (row.value.empty()) return true;
   const RowLife life = rows_.life_of(row.key, row.value);
-  return life == RowLife::lasting || (life == RowLife::ending && !clocks_.is_apart_from(node));
+  if (life != RowLife::ending) return life == RowLife::lasting;
+  return !clocks_.is_apart_from(node) && !clocks_.went_back();
 }
 
 // ---------------------------------------------------------------- marks of deletion
@@ -204,6 +205,7 @@ std::string SharedSync::image() const {
   w.u64(cluster_.value);
   w.u64(forgotten_until_);
   wire::write_heard(w, heard_);
+  w.u64(static_cast<std::uint64_t>(clocks_.latest()));
   return bytes;
 }
 
@@ -214,6 +216,7 @@ void SharedSync::restore(std::string_view image) {
   const VersionVector heard = wire::read_heard(r);
   if (!r.ok() || cluster != cluster_) return;
   forgotten_until_ = forgotten_until;
+  if (!r.at_end()) clocks_.has_shown(r.time());
   heard_.merge(heard);
 }
 
@@ -332,6 +335,10 @@ void SharedSync::tick(Now now) {
   }
   if (now.mono < next_round_) return;
   next_round_ = now.mono + interval;
+  announce_to_all();
+}
+
+void SharedSync::announce_to_all() {
   for (const auto& [node, peer] : peers_) {
     if (peer.log_begun) announce(node, peer);
   }

@@ -25,10 +25,11 @@ namespace meshmq::cluster {
 /// when it began to send its log, so that no row falls between the two. Later they compare now and then, and
 /// only a difference that has stood still on both sides counts: rows under way are no difference.
 ///
-/// With its sums a node says what it has heard of (VersionVector). A row that a peer brings, that this node has heard
-/// of and does not have, was deleted: it is not taken, and the peer is told. So a node that was away, or was
-/// restored from an old copy of its disk, takes over what was deleted; what is really new it brings along.
-/// docs/adr/0014-deleted-rows.md. Thread rule: one owner. Limit: one pull at a time, `part_bytes_max`.
+/// With its sums a node says what it has heard of (VersionVector). A row that a peer brings, that this node
+/// has heard of and does not have, was deleted: it is not taken, and the peer is told. So a node that was
+/// away, or was restored from an old copy of its disk, takes over what was deleted; what is really new it
+/// brings along. docs/adr/0014-deleted-rows.md. Thread rule: one owner. Limit: one pull at a time,
+/// `part_bytes_max`.
 class SharedSync final : public Deletions {
  public:
   static constexpr Duration interval = std::chrono::seconds(10);
@@ -69,6 +70,8 @@ class SharedSync final : public Deletions {
   void handle(const std::string& node, const wire::SharedRequest& frame);
   void handle(const std::string& node, const wire::SharedPart& frame, Now now);
   void tick(Now now);
+  /// Sends the sums, and with them this node's time.
+  void announce_to_all();
   /// Counts rows, by the first byte of their keys: what the answer to VerifyRequest says of them.
   void count(wire::VerifyReply& reply) const;
   /// Rows that came from peers and were newer.

@@ -4,6 +4,7 @@
 #include <openssl/sslerr.h>
 #include <openssl/x509_vfy.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "net/tls/tls_stage.hpp"
@@ -174,6 +175,19 @@ Result<void> DistTls::reload(Warnings& warnings) {
 std::shared_ptr<const DistTls::Loaded> DistTls::loaded() const {
   const std::lock_guard lock(mutex_);
   return loaded_;
+}
+
+std::vector<tls::Expiry> DistTls::expiries() const {
+  const auto now = loaded();
+  std::vector<tls::Expiry> all;
+  for (const tls::Context* role : {now->server.get(), now->client.get()}) {
+    for (tls::Expiry& expiry : role->expiries()) {
+      const auto same = [&](const tls::Expiry& known) { return known.path == expiry.path; };
+      expiry.setting = "node.ssl_dist_optfile";
+      if (std::none_of(all.begin(), all.end(), same)) all.push_back(std::move(expiry));
+    }
+  }
+  return all;
 }
 
 std::unique_ptr<erldist::SecureChannel> DistTls::accept() {

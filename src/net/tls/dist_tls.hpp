@@ -9,6 +9,7 @@
 #include "base/result.hpp"
 #include "erldist/secure_channel.hpp"
 #include "net/tls/dist_tls_file.hpp"
+#include "tls/expiry.hpp"
 #include "tls/file_stamps.hpp"
 
 namespace meshmq::tls {
@@ -33,6 +34,8 @@ class DistTls final : public erldist::SecureChannels {
   Result<void> reload(Warnings& warnings);
   /// Whether a file looks different from when it was read, or tried to be.
   bool files_changed() const { return stamps_.changed(); }
+  /// Each file once, under the key node.ssl_dist_optfile.
+  std::vector<tls::Expiry> expiries() const;
 
  private:
   struct Loaded {

@@ -32,6 +32,10 @@ std::pair<ssl_st*, std::shared_ptr<const void>> TlsListener::make_ssl() const {
   return {ssl, std::move(now)};
 }
 
+std::vector<tls::Expiry> TlsListener::expiries() const {
+  return context()->expiries();
+}
+
 Result<void> TlsListener::reload(Warnings& warnings) {
   stamps_.take(tls::files_of(options_));
   auto loaded = tls::Context::load(options_);

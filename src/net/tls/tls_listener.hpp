@@ -9,6 +9,7 @@
 
 #include "base/result.hpp"
 #include "net/stages/stage.hpp"
+#include "tls/expiry.hpp"
 #include "tls/file_stamps.hpp"
 #include "tls/options.hpp"
 
@@ -40,6 +41,7 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
   Result<void> reload(Warnings& warnings);
   /// Whether a file looks different from when it was read, or tried to be.
   bool files_changed() const { return stamps_.changed(); }
+  std::vector<tls::Expiry> expiries() const;
   const std::string& setting() const { return options_.setting; }
 
  private:

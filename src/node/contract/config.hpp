@@ -33,13 +33,22 @@ struct AuthCacheSettings {
   Duration acl_ttl = std::chrono::minutes(1);       ///< acl_cache_ttl
 };
 
+/// Derived from a cookie: hides a number from whoever lacks that cookie.
+struct CookieMask {
+  std::uint64_t id = 0;
+  std::uint64_t bits = 0;
+};
+
 struct Config {
   std::string name = "meshmq@127.0.0.1";  ///< node.name
   std::uint16_t workers = 1;              ///< node.workers
   broker::Config broker;
   cluster::DiscoverySettings discovery;
   AlarmSettings alarms;
-  std::uint64_t client_key_seed = 0;  ///< made from node.cookie: secret, the same on all nodes
+  std::string rack;  ///< node.rack; empty: none
+  /// Secret, derived from the cookie. After a change of the cookie the cluster's holds instead: see Profiles.
+  std::uint64_t client_key_seed = 0;
+  std::vector<CookieMask> cookie_masks;  ///< of node.cookie and node.previous_cookie
 
   Duration connack_wait = std::chrono::seconds(1);  ///< cluster.connack_wait
   Duration suback_wait = std::chrono::seconds(5);   ///< cluster.suback_wait

@@ -46,6 +46,7 @@ enum class PeerFrame : std::uint8_t {
   replica_verified = 113,
   replica_sums = 114,
   replica_unequal = 115,
+  profile = 120,
 };
 
 /// The part of the control thread to which a frame comes.
@@ -53,6 +54,7 @@ enum class FrameOwner : std::uint8_t {
   nobody,
   sessions,
   calls,
+  profiles,
   wills,
   loads,
   flush_barriers,
@@ -100,6 +102,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::replica_verified, FrameOwner::replicas},
     {PeerFrame::replica_sums, FrameOwner::replicas},
     {PeerFrame::replica_unequal, FrameOwner::replicas},
+    {PeerFrame::profile, FrameOwner::profiles},
 });
 
 /// nobody: the frame is empty, or of a later version.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "node/replication/rack_order.hpp"
+
 namespace meshmq::node {
 
 SessionReplication::SessionReplication(const ReplicationContext& context, std::uint64_t incarnation,
@@ -258,6 +260,7 @@ std::vector<std::string> SessionReplication::candidates() const {
     return !context_.supports_replicas(node) || (report != nullptr && !report->has_room);
   });
   std::rotate(nodes.begin(), std::upper_bound(nodes.begin(), nodes.end(), context_.config.name), nodes.end());
+  prefer_other_racks(nodes, context_.cluster);
   return nodes;
 }
 

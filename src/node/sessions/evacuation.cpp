@@ -48,13 +48,14 @@ void Evacuation::begin(Shedding what, std::size_t rate, Now now) {
   handover_.reset();
   loads_.clear();
   budget_.reset();
-  next_report_ = uneven_ = changed_ = now.mono;
+  next_report_ = busy_ = changed_ = now.mono;
   sent_before_ = 0;
   shedding_.begin(rate == 0 ? config_.evacuation_rate : rate, now);
 }
 
 void Evacuation::end() {
   what_ = Shedding::none;
+  sheds_ = false;
   moves_.decline_offers(false);
   shedding_.end();
 }
@@ -117,7 +118,8 @@ EvacuationStatus Evacuation::status() const {
 void Evacuation::frame(const std::string& node, std::string_view bytes, Now now) {
   ByteReader r(bytes);
   if (read_frame(r) == PeerFrame::load) {
-    const Load load{.connections = r.u64(), .evacuating = r.u8() != 0, .said = now.mono};
+    Load load{.connections = r.u64(), .evacuating = r.u8() != 0, .said = now.mono};
+    if (r.ok() && !r.at_end()) load.sheds = r.u8() != 0;
     if (r.ok() && what_ == Shedding::rebalancing) loads_[node] = load;
     return;
   }
@@ -136,6 +138,7 @@ void Evacuation::report_load(Now now) {
   write(w, PeerFrame::load);
   w.u64(shedding_.connections());
   w.u8(what_ == Shedding::evacuation ? 1 : 0);
+  w.u8(sheds_ ? 1 : 0);
   broadcast(bytes);
 }
 
@@ -159,8 +162,8 @@ void Evacuation::tick(Now now) {
   shedding_.tick(now);
   if (!shedding_.counted()) return;
   if (!at_start_) at_start_ = shedding_.connections();
-  report_load(now);
   what_ == Shedding::evacuation ? tick_evacuation(now) : tick_rebalancing(now);
+  report_load(now);
 }
 
 void Evacuation::tick_evacuation(Now now) {
@@ -185,6 +188,8 @@ void Evacuation::tick_evacuation(Now now) {
 void Evacuation::tick_rebalancing(Now now) {
   const auto mean = mean_load(now);
   if (!mean) {
+    sheds_ = false;
+    busy_ = now.mono;
     shedding_.allow(0, false);
     if (changed_ + give_up_wait <= now.mono) end();
     return;
@@ -195,17 +200,24 @@ void Evacuation::tick_rebalancing(Now now) {
   const auto excess = static_cast<std::size_t>(std::max(0.0, own - std::ceil(*mean)));
   if (!budget_) budget_ = too_many ? excess : 0;
   const std::size_t left = *budget_ - std::min(*budget_, shedding_.sent());
-  const bool sheds = too_many && left > 0;
-  shedding_.allow(sheds ? std::min(excess, left) : 0, sheds);
-  if (std::exchange(sent_before_, shedding_.sent()) != shedding_.sent()) changed_ = now.mono;
+  sheds_ = too_many && left > 0;
+  if (!sheds_) budget_ = 0;  // readiness must not flap
+  shedding_.allow(sheds_ ? std::min(excess, left) : 0, sheds_);
 
   bool uneven = too_many;
+  bool others_shed = false;
   for (const auto& [node, load] : loads_) {
-    uneven = uneven || (!load.evacuating && static_cast<double>(load.connections) > limit);
+    const bool over_limit = !load.evacuating && static_cast<double>(load.connections) > limit;
+    uneven = uneven || over_limit;
+    others_shed = others_shed || (cluster_.running(node) && load.sheds.value_or(over_limit));
   }
-  if (uneven) uneven_ = now.mono;
-  const bool over = uneven_ + even_wait <= now.mono || changed_ + give_up_wait <= now.mono;
-  if (!over) return;
+  if (sheds_ || others_shed) busy_ = now.mono;
+  // A node that sheds needs the loads of all others for as long as it makes progress.
+  const bool awaited = !sheds_ && std::any_of(loads_.begin(), loads_.end(), [](const auto& item) {
+    return item.second.sheds.value_or(false);
+  });
+  if (std::exchange(sent_before_, shedding_.sent()) != shedding_.sent() || awaited) changed_ = now.mono;
+  if (now.mono < busy_ + even_wait && now.mono < changed_ + give_up_wait) return;
   done_ = !uneven;
   log_.info("Rebalancing finished: {} clients moved, {} remain, the cluster average is {:.0f}",
             shedding_.sent(), shedding_.connections(), *mean);

@@ -44,8 +44,8 @@ struct EvacuationStatus {
 /// Rebalancing: an operator says it to one node, which tells all. Each says every second how many clients it
 /// has; one that has more than the mean and cluster.rebalance_tolerance percent sends the difference away,
 /// and refuses new ones meanwhile. No node sends more away than it had too many at the beginning: clients
-/// that come back to where they were do not go in circles. It ends when all are even, or nothing has changed
-/// for a while. Thread rule: one owner.
+/// that come back to where they were do not go in circles. It ends when no node sheds any more, or nothing
+/// has changed for a while. Thread rule: one owner.
 class Evacuation final : public ControlPart {
  public:
   static constexpr Duration report_interval = std::chrono::seconds(1);
@@ -65,6 +65,8 @@ class Evacuation final : public ControlPart {
   /// False: nothing of this kind was under way. Rebalancing ends on all nodes.
   bool stop(Shedding what);
   EvacuationStatus status() const;
+  /// While rebalancing: this node has too many clients and takes no new ones.
+  bool refuses_clients() const { return sheds_; }
 
   void handle(const SentAway& m, Now) { shedding_.handle(m); }
   FrameOwner frames() const override { return FrameOwner::loads; }
@@ -76,6 +78,7 @@ class Evacuation final : public ControlPart {
     std::size_t connections = 0;
     bool evacuating = false;
     TimePoint said{};
+    std::optional<bool> sheds{};  ///< version 0.1 does not say
   };
 
   std::vector<std::string> running() const;
@@ -104,7 +107,8 @@ class Evacuation final : public ControlPart {
   std::map<std::string, Load> loads_;
   std::optional<std::size_t> budget_;  ///< clients that may be sent away in all
   TimePoint next_report_{};
-  TimePoint uneven_{};   ///< for the last time
+  bool sheds_ = false;
+  TimePoint busy_{};     ///< some node was shedding clients
   TimePoint changed_{};  ///< somebody was sent away here
   std::size_t sent_before_ = 0;
 };

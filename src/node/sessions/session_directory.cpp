@@ -50,6 +50,17 @@ void SessionDirectory::republish(std::string_view client_id) {
   context_.ports.publish_row(key_of(client_id), row_of(client_id));
 }
 
+void SessionDirectory::rekey(std::uint64_t key_seed) {
+  const OwnSessions before = std::exchange(own_, {});
+  before.for_each([this](const OwnSession& own) { context_.ports.withdraw_row(key_of(own.client_id)); });
+  key_seed_ = key_seed;
+  before.for_each([this](const OwnSession& own) {
+    const ClientKey key = key_of(own.client_id);
+    if (table_.contains(key)) context_.merges.check(own.client_id);
+    publish(key, own);
+  });
+}
+
 void SessionDirectory::unregister_session(std::string_view client_id) {
   const ClientKey key = key_of(client_id);
   if (!own_.find(key)) return;

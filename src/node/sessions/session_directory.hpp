@@ -36,6 +36,9 @@ class SessionDirectory {
   std::function<void(ClientKey, std::string_view node, RowStamp)> on_row;
 
   ClientKey key_of(std::string_view client_id) const { return hash_bytes(client_id, key_seed_); }
+  std::uint64_t key_seed() const { return key_seed_; }
+  /// Publishes this node's rows again, under the keys of another seed.
+  void rekey(std::uint64_t key_seed);
 
   // --- this node's sessions
   /// Returns the session's timestamp, which never decreases.

@@ -58,6 +58,7 @@ std::string renamed_membership(const std::string& image, const std::string& form
   }
   result.join(name, std::move(when));
   result.set_stays_out(before->stays_out());
+  if (before->was_removed()) result.set_was_removed();
   return result.image();
 }
 

@@ -27,6 +27,22 @@ Result<std::string> MembershipFile::adopt(const std::string& former) const {
   return renamed;
 }
 
+std::vector<std::string> MembershipFile::peers_of(const std::string& former) const {
+  const auto before = cluster::Membership::restore(data_.read(name_for(former)).value_or(""), former);
+  std::vector<std::string> peers = before ? before->others() : std::vector<std::string>();
+  std::erase(peers, node_);
+  return peers;
+}
+
+Result<std::string> MembershipFile::detach_from(const std::string& former, std::uint64_t cluster_id) const {
+  cluster::Membership alone(node_, cluster::ClusterId(cluster_id));
+  alone.set_was_removed();
+  auto saved = data_.replace(copy_note, former, 0640);
+  if (saved) saved = data_.replace(name_for(node_), alone.image(), 0640);
+  if (!saved) return tl::unexpected<Error>(saved.error());
+  return alone.image();
+}
+
 void MembershipFile::replace(const std::string& image) const {
   if (const auto saved = data_.replace(name_for(node_), image, 0640); !saved)
     log_.critical("Cannot save the cluster membership: {}", saved.error().message);

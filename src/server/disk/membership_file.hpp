@@ -1,8 +1,10 @@
 #pragma once
 // Where a node has written down which cluster it is in.
 
+#include <cstdint>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/result.hpp"
@@ -19,10 +21,19 @@ class MembershipFile {
 
   /// Empty: there is none. With a `former` name the node takes the place that it had as that.
   Result<std::string> read(const std::string& former) const;
+  /// The other members of the cluster that the node was in as `former`.
+  std::vector<std::string> peers_of(const std::string& former) const;
+  /// Instead of read(): the node is a copy of `former`, and stays out until an operator decides.
+  Result<std::string> detach_from(const std::string& former, std::uint64_t cluster_id) const;
+  /// Whose copy the node is, while it stays out; empty: nobody's.
+  std::string copy_of() const { return data_.read(copy_note).value_or(""); }
+  void forget_copy() const { data_.remove(copy_note); }
   void replace(const std::string& image) const;
   void remove(const std::string& former) const { data_.remove(name_for(former)); }
 
  private:
+  static constexpr const char* copy_note = "copy-of";
+
   static std::string name_for(const std::string& node) { return "membership." + node; }
   Result<std::string> adopt(const std::string& former) const;
 

@@ -1,6 +1,7 @@
 #include "server/process/life_cycle.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -26,6 +27,7 @@
 #include "server/log/log_output.hpp"
 #include "server/process/daemon.hpp"
 #include "server/process/heap_trimmer.hpp"
+#include "server/process/restart_checks.hpp"
 #include "server/settings/configuration.hpp"
 #include "server/settings/descriptors.hpp"
 #include "server/settings/translate_config.hpp"
@@ -262,9 +264,12 @@ int stop(const Options& options) {
   });
 }
 
-/// Ends the node if it runs.
-std::string end_before_start(const config::Config& config) {
+/// Ends the node if it runs, unless it could not start again.
+std::string end_before_start(const config::Loaded& loaded) {
+  const config::Config& config = loaded.config;
   if (DataDir::holder(config.data_dir) == 0) return {};
+  if (const auto errors = restart_errors(loaded); !errors.empty())
+    return fmt::format("{}\nThe node was not restarted and keeps running.", fmt::join(errors, "\n"));
   std::string why = end_node(config);
   if (!why.empty()) return why;
   (void)tell_last_word(config);
@@ -284,7 +289,7 @@ int restart_as_it_runs(long pid, const Options& given) {
   const auto options = parse_options(static_cast<int>(arguments.size()), arguments.data());
   if (std::holds_alternative<ExitStatus>(options)) return exit_failure;
   return with_config(std::get<Options>(options), [&](const Configured& configured) {
-    const std::string why = end_before_start(configured.loaded.config);
+    const std::string why = end_before_start(configured.loaded);
     if (!why.empty()) return complain(why);
     arguments.push_back(nullptr);
     ::execv("/proc/self/exe", const_cast<char* const*>(arguments.data()));
@@ -296,7 +301,7 @@ int restart(const Options& options) {
   const long pid = options.config_file ? 0 : DataDir::holder(load(options).loaded.config.data_dir);
   if (pid != 0) return restart_as_it_runs(pid, options);
   return with_config(options, [&](const Configured& configured) {
-    const std::string why = end_before_start(configured.loaded.config);
+    const std::string why = end_before_start(configured.loaded);
     return why.empty() ? start(options) : complain(why);
   });
 }
@@ -330,12 +335,13 @@ Result<void> ask(const config::Config& config, const config::RunFile& node) {
                          .epmd = node.epmd,
                          .dist_port = node.dist_port,
                          .here = true,
-                         .port_here = node.dist_port};
+                         .port_here = node.dist_port,
+                         .local = {node.local_port, node.local_key}};
   if (!node.tls_file.empty()) {
     net::DistTls::Warnings unsaid;  // the node says them
     auto tls = net::DistTls::open(node.tls_file, unsaid);
-    if (!tls) return tl::unexpected<Error>(std::move(tls.error()));
-    target.tls = std::move(*tls);
+    if (!tls && node.local_port == 0) return tl::unexpected<Error>(std::move(tls.error()));
+    if (tls) target.tls = std::move(*tls);
   }
   const auto answer = mesh::rpc_call(target, "meshmq", "status", {}, 10s);
   if (answer) return {};

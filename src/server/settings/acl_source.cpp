@@ -24,6 +24,7 @@ Result<std::size_t> AclSource::load() {
   }
   had_rules_ = !file.rules->empty();
   admin_->set_file_acl(file.rules);
+  if (on_loaded) on_loaded(path_);
   return file.rules->size();
 }
 

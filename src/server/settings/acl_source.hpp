@@ -2,6 +2,7 @@
 // Where the rules of acl_file come from, at start and later.
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,8 @@ class AclSource {
   /// Reads the file and lets its rules hold; returns how many there are. Fails with a line for each mistake;
   /// the rules stay as they are then.
   Result<std::size_t> load();
+  /// Called with the path of rules that have been put in force.
+  std::function<void(const std::string&)> on_loaded;
   /// Another file; load() follows.
   void set_path(std::string path) {
     path_ = std::move(path);

@@ -45,6 +45,7 @@ class ConfKeeper final : public admin::Configuration {
   /// Before files are read again: there may be more to do then.
   std::function<void()> on_reload;
 
+  const config::Merged& running() const { return running_; }
   std::vector<admin::ConfigEntry> entries() const override;
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;
   std::vector<admin::ConfigChange> try_for_cluster(const admin::ConfigValues& values) const override;

@@ -6,10 +6,13 @@
 #include <utility>
 
 #include "access/backends.hpp"
+#include "base/bytes.hpp"
 #include "base/hash.hpp"
 #include "config/source.hpp"
 #include "net/tls/dist_tls.hpp"
+#include "sasl/digest.hpp"
 #include "server/settings/acl_source.hpp"
+#include "server/settings/cgroup.hpp"
 #include "server/settings/listener_setup.hpp"
 
 namespace meshmq::server {
@@ -20,7 +23,14 @@ std::uint16_t usable_cores() {
   cpu_set_t set;
   CPU_ZERO(&set);
   const int count = ::sched_getaffinity(0, sizeof set, &set) == 0 ? CPU_COUNT(&set) : 1;
-  return static_cast<std::uint16_t>(std::clamp(count, 1, 1024));
+  const std::int64_t usable = std::min<std::int64_t>(count, read_cpu_quota().value_or(count));
+  return static_cast<std::uint16_t>(std::clamp<std::int64_t>(usable, 1, 1024));
+}
+
+node::CookieMask mask_of(const std::string& cookie) {
+  const std::string bytes = sasl::hmac(sasl::Digest::sha256, cookie, "client key seed");
+  ByteReader r(bytes);
+  return {.id = r.u64(), .bits = r.u64()};
 }
 
 }  // namespace
@@ -40,7 +50,11 @@ void complete(config::Config& config) {
   node::Config& node = config.node;
   if (node.workers == 0) node.workers = usable_cores();
   node.broker.worker_count = node.workers;
-  node.client_key_seed = hash_bytes(config.mesh.cookie);
+  // While the cookie is being changed, the other nodes still use the seed of the previous one.
+  const config::Mesh& mesh = config.mesh;
+  node.client_key_seed = hash_bytes(mesh.previous_cookie.empty() ? mesh.cookie : mesh.previous_cookie);
+  node.cookie_masks = {mask_of(mesh.cookie)};
+  if (!mesh.previous_cookie.empty()) node.cookie_masks.push_back(mask_of(mesh.previous_cookie));
 }
 
 void check_files(config::Loaded& loaded) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "net/io/clock.hpp"
+#include "server/wiring/original_node.hpp"
 
 namespace meshmq::server {
 
@@ -20,7 +21,40 @@ bool has(const std::vector<std::string>& nodes, const std::string& node) {
 
 }  // namespace
 
+Result<void> FormerMember::decide(std::string former, const config::Config& config,
+                                  std::shared_ptr<erldist::SecureChannels> tls, std::uint64_t seed) {
+  name_ = std::move(former);
+  const config::Mesh& mesh = config.mesh;
+  const mesh::RpcTarget credentials{.node = name_,
+                                    .cookie = mesh.cookie,
+                                    .ipv6 = mesh.ipv6(),
+                                    .epmd_port = mesh.epmd_port,
+                                    .epmd = mesh.epmd,
+                                    .dist_port = mesh.dist_listen_min,
+                                    .tls = std::move(tls),
+                                    .previous_cookie = mesh.previous_cookie,
+                                    .allow_plaintext = mesh.allow_plaintext};
+  const bool is_copy = !name_.empty() && is_running({name_, read_data_id(data_), membership_.peers_of(name_)},
+                                                    credentials, mesh.net_ticktime);
+  auto image = is_copy ? membership_.detach_from(name_, seed) : membership_.read(name_);
+  if (!image) return tl::unexpected<Error>(std::move(image.error()));
+  image_ = std::move(*image);
+  return {};
+}
+
+void FormerMember::loaded(node::Control& control) {
+  if (!name_.empty()) membership_.remove(name_);
+  std::string original = membership_.copy_of();
+  is_copy_ = !original.empty();
+  control.set_copy_of(std::move(original));
+}
+
 void FormerMember::tick(admin::Context& context) {
+  if (is_copy_ && !context.control.is_copy()) {
+    is_copy_ = false;
+    membership_.forget_copy();
+  }
+  if (is_copy_) name_.clear();
   if (name_.empty() || net::read_clock().mono - context.started.mono < meeting_time) return;
   const node::ClusterStatus status = context.control.status();
   if (status.running_nodes.size() < 2 && has(status.stopped_nodes, name_)) return;

@@ -1,29 +1,43 @@
 #pragma once
-// The name that a node had before, among the members of its cluster.
+// A node that starts with the data of a node of another name.
 
+#include <memory>
 #include <string>
 
 #include "admin/context/context.hpp"
 #include "base/log.hpp"
+#include "config/config.hpp"
+#include "erldist/secure_channel.hpp"
+#include "server/disk/data_dir.hpp"
+#include "server/disk/membership_file.hpp"
 #include "server/wiring/control_shell.hpp"
 
 namespace meshmq::server {
 
-/// The data of the former name are here, so it leaves the cluster when the others have been met. If it runs
-/// all the same, somebody has copied them. Thread rule: the control thread.
+/// If the former node is gone, this one takes its place and removes the former name from the cluster. If it
+/// is still running, the data are a copy, and this node stays out. Thread rule: the control thread.
 class FormerMember {
  public:
-  FormerMember(ControlShell& shell, Logger log) : shell_(shell), log_(log) {}
+  FormerMember(const DataDir& data, const MembershipFile& membership, ControlShell& shell, Logger log)
+      : data_(data), membership_(membership), shell_(shell), log_(log) {}
 
-  /// Empty: the node has had no other name.
-  const std::string& name() const { return name_; }
-  void set_name(std::string name) { name_ = std::move(name); }
+  /// Decides which membership the node starts with. Call it before the node listens for others: it may block
+  /// for some seconds. `former` is empty if the node has had no other name.
+  Result<void> decide(std::string former, const config::Config& config,
+                      std::shared_ptr<erldist::SecureChannels> tls, std::uint64_t seed);
+  const std::string& membership_image() const { return image_; }
+  /// The data are this node's now.
+  void loaded(node::Control& control);
   void tick(admin::Context& context);
 
  private:
+  const DataDir& data_;
+  const MembershipFile& membership_;
   ControlShell& shell_;
   const Logger log_;
   std::string name_;
+  std::string image_;
+  bool is_copy_ = false;
 };
 
 }  // namespace meshmq::server

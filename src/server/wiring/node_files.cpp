@@ -10,6 +10,7 @@
 
 #include "base/json.hpp"
 #include "config/run_file.hpp"
+#include "server/settings/component_settings.hpp"
 #include "server/settings/listener_setup.hpp"
 
 namespace meshmq::server {
@@ -24,15 +25,21 @@ std::string absolute(const std::string& path) {
 
 }  // namespace
 
-Result<void> write_run_file(const DataDir& data, const config::Config& config, std::uint16_t dist_port) {
+Result<void> write_run_file(const DataDir& data, const config::Config& config, const mesh::Mesh& mesh) {
+  std::string ports;
+  for (const ListenAddress& address : listen_addresses(config))
+    ports += fmt::format("{}{}", ports.empty() ? "" : ",", address.port);
   const config::RunFile file{.pid = ::getpid(),
                              .node = config.node.name,
                              .cookie = config.mesh.cookie,
                              .ipv6 = config.mesh.ipv6(),
                              .epmd = config.mesh.epmd,
                              .epmd_port = config.mesh.epmd_port,
-                             .dist_port = dist_port,
-                             .tls_file = absolute(config.mesh.tls_file())};
+                             .dist_port = mesh.port(),
+                             .tls_file = absolute(config.mesh.tls_file()),
+                             .local_port = mesh.local_access().port,
+                             .local_key = mesh.local_access().key,
+                             .ports = ports.empty() ? "-" : ports};
   return data.replace(config::RunFile::name, file.text(), 0600);
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/result.hpp"
 #include "config/config.hpp"
+#include "mesh/mesh.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/wiring/management.hpp"
 #include "server/wiring/process_host.hpp"
@@ -13,7 +14,7 @@
 namespace meshmq::server {
 
 /// For the programs on this machine: config::RunFile.
-Result<void> write_run_file(const DataDir& data, const config::Config& config, std::uint16_t dist_port);
+Result<void> write_run_file(const DataDir& data, const config::Config& config, const mesh::Mesh& mesh);
 
 /// For whoever let the system choose the ports. One JSON object: the port of each listener, of the API, and
 /// of `dist_port` for other nodes.

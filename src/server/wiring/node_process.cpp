@@ -39,14 +39,17 @@
 #include "server/wiring/call_audit.hpp"
 #include "server/wiring/control_shell.hpp"
 #include "server/wiring/control_ticker.hpp"
+#include "server/wiring/drift_source.hpp"
 #include "server/wiring/former_member.hpp"
 #include "server/wiring/forward_bridge.hpp"
 #include "server/wiring/management.hpp"
 #include "server/wiring/node_files.hpp"
+#include "server/wiring/original_node.hpp"
 #include "server/wiring/process_host.hpp"
 #include "server/wiring/remote_calls.hpp"
 #include "server/wiring/service_manager.hpp"
 #include "server/wiring/statsd_push.hpp"
+#include "server/wiring/status_line.hpp"
 #include "server/wiring/system_load.hpp"
 
 namespace meshmq::server {
@@ -158,7 +161,8 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   void arm_sample();
   void arm_certificates();
   std::vector<std::uint64_t> turns() const;
-  std::string service_status() const;
+  std::size_t connections() const;
+  std::string service_status() const { return status_line(*context_, connections()); }
   void await_signal();
   void await_hangup();
   void say_goodbye();
@@ -190,7 +194,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ProcessHost host_;
   ControlShell shell_;
   ControlTicker ticker_{io_, worker_pointers_, [this](auto late) { tick(late); }};
-  FormerMember former_{shell_, log_};
+  FormerMember former_{data_, membership_, shell_, log_};
   std::unique_ptr<discovery::Provider> provider_;
   std::unique_ptr<NodeStore> store_;
   std::unique_ptr<node::Control> control_;
@@ -202,6 +206,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   Management management_{io_, config_, log_};
   ServiceManager service_{io_, [this] { return turns(); }};
   ConfKeeper conf_;
+  DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{config_.data_dir};
   StatsdPush statsd_{io_, config_, log_};
   std::ptrdiff_t links_ = 0;  ///< open control links
@@ -249,7 +254,7 @@ Result<void> NodeProcess::Impl::start() {
   // Operators can ask from here on, and are told that clients are not to come yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
-  if (auto written = write_run_file(data_, config_, mesh_.port()); !written) return written;
+  if (auto written = write_run_file(data_, config_, mesh_); !written) return written;
   shell_.on_event = [this] { ticker_.stir(); };
   ticker_.arm();
   await_signal();
@@ -285,22 +290,21 @@ Result<void> NodeProcess::Impl::start_store() {
   auto store = NodeStore::open(config_, log_);
   if (!store) return tl::unexpected<Error>(std::move(store.error()));
   store_ = std::move(*store);
-  former_.set_name(store_->former());
   shell_.attach(*store_);
-  return {};
+  return former_.decide(store_->former(), config_, host_.dist_tls(), unpredictable());
 }
 
 Result<void> NodeProcess::Impl::start_control() {
-  const auto image = membership_.read(former_.name());
-  if (!image) return tl::unexpected<Error>(image.error());
   const Now now = net::read_clock();
-  control_ = std::make_unique<node::Control>(config_.node, *image, incarnation_, routes_, shell_, log_,
-                                             unpredictable(), now);
+  control_ = std::make_unique<node::Control>(config_.node, former_.membership_image(), incarnation_, routes_,
+                                             shell_, log_, unpredictable(), now);
   shell_.attach(*control_);
+  drift_.attach(control_->profiles());
+  host_.client_certificates().watch(conf_.running());
   acl_.attach(control_->access());
   if (const auto loaded = acl_.load(); !loaded) return tl::unexpected<Error>(loaded.error());
   if (auto loaded = store_->load(*control_); !loaded) return loaded;
-  if (!former_.name().empty()) membership_.remove(former_.name());
+  former_.loaded(*control_);
   store_->begin(config_);
   context_ = std::make_unique<admin::Context>(config_.node.name, *control_, host_, now);
   context_->audit.configure(audit_settings(config_));
@@ -308,6 +312,7 @@ Result<void> NodeProcess::Impl::start_control() {
   sys_topics_ = std::make_unique<admin::SysTopics>(*context_, sys_intervals(config_));
   os_monitor_ = std::make_unique<admin::OsMonitor>(host_, control_->alarms(), os_monitor_settings(config_));
   remote_calls_ = std::make_unique<RemoteCalls>(*commands_, *control_, context_->audit);
+  remote_calls_->data_id = ensure_data_id(data_);
   management_.attach(
       *context_, [this](const std::function<void()>& run) { shell_.event([&](node::Control&) { run(); }); });
   host_.attach(management_);
@@ -339,13 +344,8 @@ Result<void> NodeProcess::Impl::start_control() {
 
 /// Before anything is asked of it: that is done by the first tick.
 Result<void> NodeProcess::Impl::start_discovery() {
-  discovery::Options options{.provider = config_.node.discovery.provider,
-                             .node = config_.node.name,
-                             .cookie = config_.mesh.cookie,
-                             .interval = config_.node.discovery.interval,
-                             .sources = config_.discovery};
   auto provider = discovery::make_provider(
-      io_, std::move(options),
+      io_, discovery_options(config_),
       [this](const Result<cluster::Discovered>& found) {
         shell_.event([&](node::Control& control) { control.discovered(found, net::read_clock()); });
       },
@@ -405,6 +405,7 @@ void NodeProcess::Impl::reconfigure(const ConfKeeper::Applied& applied) {
   host_.reconfigure(config.listeners);
   context_->audit.configure(audit_settings(config));
   statsd_.reconfigure(config);
+  drift_.reconfigure(config);
   if (applied.keys.contains("log.level") || applied.keys.contains("log.primary_log_level")) {
     host_.set_log_level(config.log.level);
     if (config.log.primary_level) host_.records().set_primary_level(*config.log.primary_level);
@@ -510,15 +511,10 @@ std::vector<std::uint64_t> NodeProcess::Impl::turns() const {
   return result;
 }
 
-std::string NodeProcess::Impl::service_status() const {
-  std::size_t connections = 0;
-  for (const auto& worker : workers_) connections += worker->stats().connections;
-  const node::ClusterStatus status = control_->status();
-  if (const std::string damage = control_->alarms().message(node::store_damaged_alarm); !damage.empty())
-    return fmt::format("{} refuses all clients: {}", config_.node.name, damage);
-  return fmt::format("{} is accepting clients, {} connected; {} of {} nodes running", config_.node.name,
-                     connections, status.running_nodes.size(),
-                     status.running_nodes.size() + status.stopped_nodes.size());
+std::size_t NodeProcess::Impl::connections() const {
+  std::size_t sum = 0;
+  for (const auto& worker : workers_) sum += worker->stats().connections;
+  return sum;
 }
 
 // ---------------------------------------------------------------- stop
@@ -550,8 +546,7 @@ void NodeProcess::Impl::stop_when_quiet(std::chrono::steady_clock::time_point de
   goodbye_timer_.expires_after(goodbye_interval);
   goodbye_timer_.async_wait([this, deadline](error_code error) {
     if (error) return;
-    std::size_t connections = 0;
-    for (const auto& worker : workers_) connections += worker->stats().connections;
+    const std::size_t connections = this->connections();
     // The core ends by itself, however long its sessions take.
     const bool late = std::chrono::steady_clock::now() >= deadline;
     const bool waits = !control_->stopped() || ((connections > 0 || links_ > 0) && !late);

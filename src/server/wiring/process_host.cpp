@@ -211,7 +211,24 @@ std::vector<admin::CertificateReload> ProcessHost::reload_certificates() {
   return results;
 }
 
+std::vector<admin::CertificateExpiry> ProcessHost::certificates() const {
+  std::vector<admin::CertificateExpiry> all;
+  const auto add = [&all](const std::vector<tls::Expiry>& expiries) {
+    for (const tls::Expiry& one : expiries)
+      all.push_back({one.setting, one.path, one.at_s, one.revocation_list});
+  };
+  for (const Entry& entry : entries_) {
+    if (entry.tls) add(entry.tls->expiries());
+  }
+  if (management_ != nullptr)
+    management_->for_each_tls([&](const std::string&, net::TlsListener& tls) { add(tls.expiries()); });
+  if (dist_tls_) add(dist_tls_->expiries());
+  add(client_certificates_.expiries());
+  return all;
+}
+
 void ProcessHost::reload_changed_certificates() {
+  client_certificates_.refresh_if_changed();
   for (Entry& entry : entries_) {
     if (entry.tls && entry.tls->files_changed()) reload(*entry.tls, "Listener " + entry.options.name);
   }

@@ -21,6 +21,7 @@
 #include "server/log/log_output.hpp"
 #include "server/settings/acl_source.hpp"
 #include "server/settings/listener_setup.hpp"
+#include "server/wiring/client_certificates.hpp"
 #include "server/wiring/management.hpp"
 #include "server/wiring/system_load.hpp"
 #include "server/wiring/work_pool.hpp"
@@ -39,6 +40,8 @@ class ProcessHost final : public admin::Host {
   Result<void> add_listener(ListenerSetup setup);
   /// TLS between nodes; its certificates are looked after as those of listeners.
   void add_dist_tls(std::shared_ptr<net::DistTls> tls) { dist_tls_ = std::move(tls); }
+  std::shared_ptr<net::DistTls> dist_tls() const { return dist_tls_; }
+  ClientCertificates& client_certificates() { return client_certificates_; }
   /// The listeners of the management API, shown and stopped with the others; it must outlive them.
   void attach(Management& management) { management_ = &management; }
   /// Limits that may change while a listener runs.
@@ -60,6 +63,7 @@ class ProcessHost final : public admin::Host {
   Result<void> start_listener(std::string_view id) override;
   Result<void> restart_listener(std::string_view id) override;
   std::vector<admin::CertificateReload> reload_certificates() override;
+  std::vector<admin::CertificateExpiry> certificates() const override;
   Result<std::size_t> reload_acl() override { return acl_.load(); }
   void offload(std::function<void()> work, std::function<void()> done) override {
     pool_.run(std::move(work), std::move(done));
@@ -96,6 +100,7 @@ class ProcessHost final : public admin::Host {
   WorkPool& pool_;
   std::vector<Entry> entries_;
   std::shared_ptr<net::DistTls> dist_tls_;
+  ClientCertificates client_certificates_;
   Management* management_ = nullptr;
   bool stopping_ = false;
 };

@@ -68,6 +68,8 @@ void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done) {
   RemoteAnswer answer;
   if (is(call, "meshmq", "status", 0)) {
     answer.value = status();
+  } else if (is(call, "meshmq", "data_id", 0)) {
+    answer.value = Term::binary(data_id);
   } else {
     answer.refused = true;
     answer.reason =

@@ -28,6 +28,7 @@ struct RemoteAnswer {
 ///                                             log; others are ignored
 ///     meshmq:publish(Topic, Payload, QoS)     ok | {error, Reason}
 ///     meshmq:status()                         #{running_nodes => [...], stopped_nodes => [...]}
+///     meshmq:data_id()                        a binary that copies of this node's data directory share
 ///
 /// Thread rule: one owner, the control thread.
 class RemoteCalls {
@@ -37,6 +38,8 @@ class RemoteCalls {
   /// All must outlive it.
   RemoteCalls(admin::CommandTable& commands, node::Control& control, admin::Audit& audit)
       : commands_(commands), control_(control), audit_(audit) {}
+  std::string data_id;
+
   /// `done` is called once, perhaps before call() returns.
   void call(const erldist::RpcCall& call, Now now, Done done);
 

@@ -1,6 +1,5 @@
 #include "server/wiring/system_load.hpp"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,6 +7,8 @@
 #include <fstream>
 #include <iterator>
 #include <string>
+
+#include "server/settings/cgroup.hpp"
 
 namespace meshmq::server {
 
@@ -65,22 +66,8 @@ admin::SystemLoad read_system_load() {
 
 std::vector<std::string> memory_limit_files(std::string_view cgroup) {
   std::vector<std::string> files;
-  while (!cgroup.empty()) {
-    const std::string_view line = cgroup.substr(0, cgroup.find('\n'));
-    cgroup.remove_prefix(std::min(line.size() + 1, cgroup.size()));
-    const std::size_t kinds = line.find(':');
-    const std::size_t path = kinds == std::string_view::npos ? kinds : line.find(':', kinds + 1);
-    if (path == std::string_view::npos) continue;
-    const std::string_view controllers = line.substr(kinds + 1, path - kinds - 1);
-    if (!controllers.empty() && controllers != "memory") continue;
-    const std::string root = controllers.empty() ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory";
-    const std::string name = controllers.empty() ? "/memory.max" : "/memory.limit_in_bytes";
-    for (std::string_view group = line.substr(path + 1); !group.empty() && group != "/";
-         group = group.substr(0, group.rfind('/'))) {
-      files.push_back(fmt::format("{}{}{}", root, group, name));
-    }
-    files.push_back(root + name);
-  }
+  for (const Cgroup& group : cgroups_of(cgroup, "memory"))
+    files.push_back(group.directory + (group.v2 ? "/memory.max" : "/memory.limit_in_bytes"));
   return files;
 }
 

@@ -1,0 +1,18 @@
+#pragma once
+// When certificates and revocation lists run out.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace meshmq::tls {
+
+/// The first date on which something in a file stops being valid.
+struct Expiry {
+  std::string setting;  ///< the key that names the file
+  std::string path;
+  std::int64_t at_s = 0;  ///< seconds since 1970
+  bool revocation_list = false;
+};
+
+}  // namespace meshmq::tls
