@@ -353,6 +353,16 @@ export const zhSettings: Record<string, string> = {
   "Whether to allow or deny a publish or subscribe that matches no ACL rule": "没有规则匹配时允许还是拒绝",
   "What happens when the ACL denies an operation. ignore: only the operation is rejected; disconnect: the client is also disconnected":
     "客户端进行未授权操作时：仅拒绝该操作，还是断开连接",
+  "Action when the ACL denies a client's will: reject the connection, or connect without the will":
+    "ACL 拒绝客户端遗嘱时的处理：拒绝连接，或允许连接但丢弃遗嘱",
+  "Apply the ACL to each delivered message instead of to SUBSCRIBE, as mosquitto does":
+    "像 mosquitto 那样对每条投递的消息而非 SUBSCRIBE 应用 ACL",
+  "Action on EMQX 5 variables and files under /opt/emqx that restrict access and cannot be applied: refuse to start, or warn":
+    "存在限制访问但无法应用的 EMQX 5 环境变量或 /opt/emqx 下的文件时的处理：拒绝启动，或仅警告",
+  "Authorize a session again when another user resumes it, and discard it if the mountpoint differs":
+    "其他用户恢复会话时重新授权；挂载点不同时丢弃该会话",
+  "Accept a slash in a client ID or username that is substituted into the mountpoint":
+    "允许代入挂载点的客户端 ID 或用户名包含斜杠",
   "ACL file, in EMQ X or mosquitto format; if unset, the rules of the bundled etc/acl.conf apply":
     "访问控制规则文件，也可使用 mosquitto 的格式；未设置：使用自带的 etc/acl.conf 中的规则",
   "Username of a static user, who authenticates with auth.user.*.password":

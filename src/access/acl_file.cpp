@@ -30,6 +30,7 @@ using erldist::Term;
 using Kind = Term::Kind;
 
 constexpr std::size_t shown_max = 80;
+constexpr std::size_t acl_file_megabytes_max = 32;
 
 /// The term as it is shown in errors.
 std::string shown(const Term& term) {
@@ -183,16 +184,27 @@ Result<std::vector<AclTopic>> RuleReader::topics(const Term& term) {
 Result<AclTopic> RuleReader::topic(const Term& term) {
   const bool exact = term.is_tuple(2) && term.items[0].is_atom("eq");
   const Term& filter = exact ? term.items[1] : term;
-  auto text = plain_text(filter);
-  if (!text || !topic::is_valid_filter(*text)) return expected("a topic filter as text, or {eq, _}", term);
-  return AclTopic{*std::move(text), exact};
+  const std::string text = plain_text(filter).value_or("");
+  AclTopic where = exact ? AclTopic{text, true} : AclTopic::from_text(text);
+  if (!topic::is_valid_filter(where.filter)) return expected("a topic filter as text, or {eq, _}", term);
+  if (!where.unknown_placeholder().empty()) return fail(Errc::malformed, unknown_placeholder_error(where));
+  return where;
+}
+
+/// A line that starts with `#` is a comment, as in the other configuration files.
+std::string with_erlang_comments(std::string text) {
+  for (std::size_t at = text.find_first_not_of(" \t\n"); at != std::string::npos;
+       at = text.find_first_not_of(" \t\n", text.find('\n', at))) {
+    if (text[at] == '#') text[at] = '%';
+  }
+  return text;
 }
 
 }  // namespace
 
 AclFile parse_acl(std::string_view text, const std::string& path) {
   AclFile file;
-  const auto terms = erldist::parse_terms(text);
+  const auto terms = erldist::parse_terms(with_erlang_comments(std::string(text)));
   if (!terms) {
     file.errors.push_back(path + ":" + compact_place(terms.error().message));
     return file;
@@ -213,12 +225,13 @@ AclFile parse_acl(std::string_view text, const std::string& path) {
 AclFile read_acl_file(const std::string& path) {
   errno = 0;
   std::ifstream input(path, std::ios::binary);
-  const std::string bytes = read_all(input);
+  const auto bytes = read_at_most(input, acl_file_megabytes_max, path);
+  if (!bytes) return {nullptr, {bytes.error().message}};
   if (!input.is_open() || input.bad()) {
     const int code = errno != 0 ? errno : EIO;
     return {nullptr, {fmt::format("cannot read {}: {}", path, std::strerror(code))}};
   }
-  const auto text = checked_text(bytes, path, '%');
+  const auto text = checked_text(*bytes, path, '%');
   if (!text) return {nullptr, {text.error().message}};
   return is_mosquitto_acl(*text) ? parse_mosquitto_acl(*text, path) : parse_acl(*text, path);
 }

@@ -20,14 +20,14 @@ struct AclFile {
 ///
 ///     Who    all | {user, Name} | {client, Id} | {ipaddr, "10.0.0.0/8"} | {ipaddrs, ["10.0.0.1", ...]}
 ///            | {'and', [Who]} | {'or', [Who]}; Name and Id: "text", all, {re, "expression"}
-///     Topic  "filter", with %c and %u as whole levels, or {eq, "filter"}
+///     Topic  "filter", with placeholders (topic/placeholders.hpp); {eq, "filter"} or "eq filter"
 ///
 /// `path` is for errors.
 AclFile parse_acl(std::string_view text, const std::string& path);
 /// Of either form, this or mosquitto's (mosquitto_acl.hpp).
 AclFile read_acl_file(const std::string& path);
 
-/// What holds without acl_file: EMQ X 4.3's shipped rules. Also the content of etc/acl.conf.
+/// EMQ X 4.3's shipped rules. They apply where acl_file is not set and acl_nomatch is allow.
 std::string_view default_acl();
 
 }  // namespace meshmq::access

@@ -34,6 +34,9 @@ class RowRules {
  public:
   void add(std::size_t index, AclRule rule, broker::AclTopic topic) {
     if (!topic::is_valid_filter(topic.filter)) return skip(topic.filter, "invalid topic filter");
+    if (!topic.unknown_placeholder().empty() && skipped_.empty())
+      skipped_ =
+          fmt::format("the rule for '{}' fails closed: {}", topic.filter, unknown_placeholder_error(topic));
     rule.row = static_cast<std::uint32_t>(index + 1);
     rule.topics.push_back(std::move(topic));
     rules_.push_back(std::move(rule));
@@ -156,8 +159,7 @@ AuthAnswer sql_rules_answer(const db::Rows& rows) {
   RowRules rules;
   for (std::size_t i = rows.size(); i-- > 0;) {
     const std::string filter = text_in(rows[i][SqlColumn::topic]);
-    const bool exact = filter.starts_with("eq ");
-    const broker::AclTopic topic{.filter = filter.substr(exact ? 3 : 0), .exact = exact};
+    const auto topic = broker::AclTopic::from_text(filter);
     if (const auto rule = rule_in(rows[i], topic)) {
       rules.add(i, *rule, topic);
     } else if (row_allows(rows[i]) || rule.error().code == Errc::not_found) {
@@ -177,8 +179,7 @@ AuthAnswer redis_rules_answer(const db::Row& fields) {
   RowRules rules;
   for (std::size_t i = 0; i < fields.size(); i += 2) {
     if (const auto action = action_in(fields[i + 1])) {
-      rules.add(i / 2, {.allow = true, .action = *action},
-                {.filter = text_in(fields[i]), .within_levels = true});
+      rules.add(i / 2, {.allow = true, .action = *action}, {.filter = text_in(fields[i])});
     } else {
       rules.skip(text_in(fields[i]), "its value is not 1, 2 or 3");
     }
@@ -189,8 +190,7 @@ AuthAnswer redis_rules_answer(const db::Row& fields) {
 AuthAnswer mongo_rules_answer(const db::Rows& documents) {
   if (documents.empty()) return AuthAnswer::unknown();
   RowRules rules;
-  for (std::size_t i = 0; i < documents.size(); ++i)
-    rules.allow_lists(i, documents[i], {.filter = {}, .within_levels = true});
+  for (std::size_t i = 0; i < documents.size(); ++i) rules.allow_lists(i, documents[i], {});
   return rules.whitelist();
 }
 

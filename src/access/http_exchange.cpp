@@ -29,12 +29,23 @@ std::string in_small_letters(std::string text) {
 }
 
 /// Services know EMQ X's words for a value that the client lacks.
-std::string parameter_value(const std::string& written, const AuthQuestion& question) {
-  const auto letter = node::whole_placeholder(written, http_letters);
-  if (!letter) return written;
+std::string http_placeholder_value(char letter, const AuthQuestion& question) {
   const bool is_undefined =
       letter == 'u' || letter == 'm' || (letter == 'P' && question.about != AuthQuestion::About::topic);
-  return node::placeholder_value(*letter, question).value_or(is_undefined ? "undefined" : "null");
+  return node::placeholder_value(letter, question).value_or(is_undefined ? "undefined" : "null");
+}
+
+/// Within other text only `%u` and `%c` have a short form: a constant with `%P` must not leak the password.
+template <class ValueOf>
+std::string fill_parameter(std::string_view written, ValueOf&& value_of) {
+  const bool whole = node::whole_placeholder(written, http_letters).has_value();
+  return node::replace_placeholders(written, http_letters, whole ? http_letters : topic::name_letters,
+                                    value_of)
+      .value_or("");
+}
+
+std::string parameter_value(const std::string& written, const AuthQuestion& question) {
+  return fill_parameter(written, [&](char letter) { return http_placeholder_value(letter, question); });
 }
 
 /// [RFC 9111 5.2.2]
@@ -182,7 +193,7 @@ Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const s
 node::AuthTemplate HttpQuestion::described() const {
   node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + shown_address(address_), {}};
   for (const auto& [name, value] : params_) {
-    if (const auto letter = node::whole_placeholder(value, http_letters)) asked.placeholders += *letter;
+    fill_parameter(value, [&](char letter) { return asked.placeholders += letter; });
   }
   return asked;
 }

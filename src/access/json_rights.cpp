@@ -20,19 +20,10 @@ std::optional<broker::AclAction> json_action(std::string_view word) {
   return std::nullopt;
 }
 
-/// Also with the placeholders of EMQX 5: a denial that names one must not come to nothing.
 std::optional<broker::AclTopic> json_topic(const boost::json::value* value) {
   if (value == nullptr || !value->is_string()) return std::nullopt;
-  broker::AclTopic where{std::string(value->get_string())};
-  if (where.filter.starts_with("eq ")) return broker::AclTopic{where.filter.substr(3), true};
-  using Names = std::pair<std::string_view, std::string_view>;
-  for (const auto& [theirs, ours] : {Names("${clientid}", "%c"), Names("${username}", "%u")}) {
-    for (std::size_t at = 0; (at = where.filter.find(theirs, at)) != std::string::npos;) {
-      where.filter.replace(at, theirs.size(), ours);
-      where.within_levels = true;
-    }
-  }
-  if (!topic::is_valid_filter(where.filter) || where.filter.find("${") != std::string::npos)
+  broker::AclTopic where = broker::AclTopic::from_text(value->get_string());
+  if (!where.exact && (!topic::is_valid_filter(where.filter) || !where.unknown_placeholder().empty()))
     return std::nullopt;
   return where;
 }

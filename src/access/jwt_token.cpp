@@ -60,8 +60,7 @@ node::AuthAnswer JwtPolicy::judge(std::string_view claims_json, const node::Auth
   }
   if (answer.until && *answer.until <= now) return bad_claim("exp", "the token has expired");
   for (const auto& [name, written] : expected) {
-    const auto letter = node::whole_placeholder(written, "uc");
-    const auto wanted = letter ? node::placeholder_value(*letter, client) : written;
+    const auto wanted = node::fill_placeholders(written, topic::name_letters, client);
     if (!wanted || !claim_is(*claims, name, *wanted))
       return bad_claim(name, "does not match auth.jwt.verify_claims.*");
   }

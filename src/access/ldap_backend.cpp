@@ -35,7 +35,9 @@ std::string ldap_escaped(std::string_view value) {
 
 /// The key's value with all variables but ${user}.
 std::string ldap_template(const BackendSettings& settings, const std::string& key) {
-  const std::string text = with_variable(settings.text(key), "${device_dn}", settings.text("device_dn"));
+  std::string text = with_variable(settings.text(key), "${device_dn}", settings.text("device_dn"));
+  for (const std::string_view username : {"${username}", "%u"})
+    text = with_variable(text, username, user_variable);
   return with_variable(text, "${username_attr}", settings.text("username.attributetype"));
 }
 

@@ -33,10 +33,7 @@ Result<db::Rows> find_documents(db::Connection& connection, std::vector<db::Quer
                                 const node::AuthQuestion& question) {
   db::Rows documents;
   for (db::Query& query : queries) {
-    for (auto& value : query.arguments) {
-      if (const auto letter = node::whole_placeholder(*value, mongo_letters))
-        value = node::placeholder_value(*letter, question);
-    }
+    for (auto& value : query.arguments) value = node::fill_placeholders(*value, mongo_letters, question);
     if (std::count(query.arguments.begin(), query.arguments.end(), std::nullopt) > 0) continue;
     auto found = connection.run(query);
     if (!found) return found;
@@ -48,9 +45,7 @@ Result<db::Rows> find_documents(db::Connection& connection, std::vector<db::Quer
 std::string letters_of(const std::vector<db::Query>& queries) {
   std::string letters;
   for (const db::Query& query : queries) {
-    for (const auto& value : query.arguments) {
-      if (const auto letter = node::whole_placeholder(*value, mongo_letters)) letters += *letter;
-    }
+    for (const auto& value : query.arguments) letters += node::placeholders_in(*value, mongo_letters);
   }
   return letters;
 }

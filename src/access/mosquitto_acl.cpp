@@ -81,6 +81,8 @@ class MosquittoRules {
       filter = rest;
     }
     if (!topic::is_valid_filter(filter)) return fmt::format("expected a topic filter, not '{}'", filter);
+    const broker::AclTopic where{std::string(filter)};
+    if (word == "pattern" && !where.unknown_placeholder().empty()) return unknown_placeholder_error(where);
     add(word == "pattern", access, filter);
     return {};
   }
@@ -148,16 +150,17 @@ class MosquittoRules {
 }  // namespace
 
 bool is_mosquitto_acl(std::string_view text) {
+  bool has_comment = false;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     std::string_view line = trim(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
-    if (line.empty()) continue;
-    if (line.front() == '#') return true;
+    has_comment = has_comment || line.starts_with('#');
+    if (line.empty() || line.front() == '#') continue;
     const std::string_view word = take_word(line);
     return !line.empty() && (word == "topic" || word == "pattern" || word == "user");
   }
-  return false;
+  return has_comment;
 }
 
 AclFile parse_mosquitto_acl(std::string_view text, const std::string& path) {

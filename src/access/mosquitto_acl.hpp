@@ -8,12 +8,12 @@
 
 namespace meshmq::access {
 
-/// Whether the first line that says something is one of mosquitto's: `topic`, `pattern` or `user`, or a
-/// comment that begins with `#`.
+/// Whether the first line that is not a `#` comment starts with `topic`, `pattern` or `user`. A file of such
+/// comments alone is mosquitto's too, and allows nothing.
 bool is_mosquitto_acl(std::string_view text);
 
-///     user NAME                                          whose the lines below are; before it, of those
-//without name /     topic [read | write | readwrite | deny] FILTER
+///     user NAME                                          lines before the first are for anonymous clients
+///     topic [read | write | readwrite | deny] FILTER
 ///     pattern [read | write | readwrite | deny] FILTER   of everybody, with %c and %u
 ///
 /// What no line allows is forbidden. `path` is for errors.

@@ -95,7 +95,8 @@ TEST(MosquittoAcl, SaysOfEveryMistakeWhereItIs) {
 TEST(MosquittoAcl, IsToldFromErlangTerms) {
   for (const char* text : {"# x\n", "\n\n topic x", "pattern read %c/#", "user joe"})
     EXPECT_TRUE(is_mosquitto_acl(text)) << text;
-  for (const char* text : {"", "% topic x", "{allow, all}.", "allow.", "topic", "user."})
+  for (const char* text :
+       {"", "% topic x", "# x\n{allow, all}.", "{allow, all}.", "allow.", "topic", "user."})
     EXPECT_FALSE(is_mosquitto_acl(text)) << text;
 }
 

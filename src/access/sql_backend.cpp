@@ -26,16 +26,31 @@ struct SqlStatement {
   std::string letters;  ///< of each parameter
 };
 
-/// Only `'%u'` with its quotes is a placeholder: in `like '%user'` the sign is SQL's.
+/// Removes a parameter from the front of `text`: `'%u'`, `'${username}'` or `${username}`. The short form
+/// needs its quotes, because in `like '%user'` the sign is SQL's.
+std::optional<char> take_sql_parameter(std::string_view& text, bool in_string) {
+  const bool quoted = text.starts_with('\'');
+  std::string_view rest = text.substr(quoted ? 1 : 0);
+  if (rest.empty() || (in_string && !quoted)) return std::nullopt;
+  const char letter = topic::take_token(rest, sql_letters, quoted ? sql_letters : "").letter;
+  if (sql_letters.find(letter) == std::string_view::npos || (quoted && !rest.starts_with('\'')))
+    return std::nullopt;
+  text = rest.substr(quoted ? 1 : 0);
+  return letter;
+}
+
 SqlStatement parse_statement(std::string_view text, const SqlDialect& dialect) {
   SqlStatement statement;
+  bool in_string = false;
   while (!text.empty()) {
-    const bool quoted = text.size() >= 4 && text[0] == '\'' && text[3] == '\'';
-    const auto letter = quoted ? node::whole_placeholder(text.substr(1, 2), sql_letters) : std::nullopt;
-    if (letter) statement.letters += *letter;
-    statement.text += letter ? fmt::format(fmt::runtime(dialect.parameter), statement.letters.size())
-                             : std::string(1, text[0]);
-    text.remove_prefix(letter ? 4 : 1);
+    if (const auto letter = take_sql_parameter(text, in_string)) {
+      statement.letters += *letter;
+      statement.text += fmt::format(fmt::runtime(dialect.parameter), statement.letters.size());
+      continue;
+    }
+    if (text.front() == '\'') in_string = !in_string;
+    statement.text += text.front();
+    text.remove_prefix(1);
   }
   return statement;
 }
@@ -126,6 +141,11 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
   auto options = read_database_options(settings, dialect.name, dialect.port);
   if (!options) return db::error_of(options);
   if (options->database.empty()) return settings.wrong("database", "needed");
+  for (const std::string_view key : {"auth_query", "super_query", "acl_query"}) {
+    if (parse_statement(settings.text(key), dialect).text.find("${") != std::string::npos)
+      return settings.wrong(key,
+                            "a placeholder cannot be part of an SQL string; use concat('x-', ${username})");
+  }
   Lookups lookups;
   if (settings.has("auth_query")) {
     const auto scheme = read_password_scheme(settings, "password_hash");

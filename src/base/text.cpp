@@ -82,8 +82,13 @@ void replace_invisible(std::string& text) {
   constexpr std::pair<std::string_view, std::string_view> invisible[] = {
       {"\xC2\xA0", " "}, {"\xE2\x80\xAF", " "}, {"\xE2\x80\x8B", ""}, {utf8_mark, ""}};
   for (const auto& [from, to] : invisible) {
-    for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-      text.replace(at, from.size(), to);
+    std::string replaced;
+    std::size_t done = 0;
+    for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, done)) {
+      replaced.append(text, done, at - done).append(to);
+      done = at + from.size();
+    }
+    if (done != 0) text = replaced.append(text, done);
   }
   if (text.ends_with('\x1A')) text.pop_back();
 }

@@ -12,6 +12,7 @@ namespace meshmq::config {
 
 struct Access {
   std::string acl_file;  ///< empty: the default rules
+  bool ignores_unsupported_emqx_settings = false;
   /// Keys of backends (backend_schema.cpp) that are set or have a default, by their whole names.
   std::map<std::string, Value, std::less<>> backends;
   std::set<std::string, std::less<>> named_backends;  ///< those of which a key is set

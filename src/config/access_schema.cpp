@@ -61,6 +61,13 @@ void acl_deny_action(Target& t, const Value& v) {
   t.zone->acl_deny_disconnect = v.text == "disconnect";
 }
 
+void acl_deny_will_action(Target& t, const Value& v) {
+  t.zone->acl_deny_will_disconnect = v.text == "disconnect";
+}
+void unsupported_emqx_settings(Target& t, const Value& v) {
+  t.config.access.ignores_unsupported_emqx_settings = v.text == "ignore";
+}
+
 using B = broker::Config;
 using N = node::Config;
 using H = sasl::PasswordHashing;
@@ -97,6 +104,26 @@ constexpr Key access_table[] = {
      acl_deny_action,
      {},
      deny_words},
+    {"acl_deny_will_action",
+     Type::word,
+     new_clients,
+     "disconnect",
+     "Action when the ACL denies a client's will: reject the connection, or connect without the will",
+     acl_deny_will_action,
+     {},
+     deny_words},
+    {"acl_filter_delivery", Type::flag, new_clients, "off",
+     "Apply the ACL to each delivered message instead of to SUBSCRIBE, as mosquitto does",
+     zone_access<&B::acl_filter_delivery>},
+    {"migration.unsupported_emqx_settings",
+     Type::word,
+     file_only,
+     "refuse",
+     "Action on EMQX 5 variables and files under /opt/emqx that restrict access and cannot be applied: "
+     "refuse to start, or warn",
+     unsupported_emqx_settings,
+     {},
+     "refuse ignore"},
     {"acl_file", Type::text, at_once, "",
      "ACL file, in EMQ X or mosquitto format; if unset, the rules of the bundled etc/acl.conf apply",
      access<&Access::acl_file>},
@@ -212,6 +239,22 @@ constexpr Key access_table[] = {
      "Skip password authentication for the clients of this zone", zone_access<&B::bypass_auth>},
     {"zone.*.enable_acl", Type::flag, new_clients, "on", "Enforce ACL rules for the clients of this zone",
      zone_access<&B::enable_acl>},
+    {"zone.*.acl_deny_will_action",
+     Type::word,
+     new_clients,
+     "",
+     "Overrides acl_deny_will_action for this zone",
+     acl_deny_will_action,
+     {},
+     deny_words},
+    {"zone.*.acl_filter_delivery", Type::flag, new_clients, "", "Overrides acl_filter_delivery for this zone",
+     zone_access<&B::acl_filter_delivery>},
+    {"zone.*.reauthorize_sessions", Type::flag, new_clients, "on",
+     "Authorize a session again when another user resumes it, and discard it if the mountpoint differs",
+     zone_access<&B::reauthorize_sessions>},
+    {"zone.*.mountpoint_allow_slash", Type::flag, new_clients, "off",
+     "Accept a slash in a client ID or username that is substituted into the mountpoint",
+     zone_access<&B::mountpoint_allow_slash>},
     {"zone.*.acl_nomatch",
      Type::word,
      new_clients,

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "config/emqx5_environment.hpp"
 #include "config/emqx_backends.hpp"
 #include "config/schema.hpp"
 #include "config/value.hpp"
@@ -325,6 +326,11 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
                                                : key_of_words(words);
     settings.push_back({std::move(key), value, "environment " + name, true});
   }
+  Emqx5Settings emqx5 = take_emqx5_settings(settings);
+  settings = std::move(emqx5.rest);
+  // The image of EMQX 5 has a default for EMQX_NAME.
+  const auto discovers = [](const Setting& setting) { return setting.key == "cluster.discovery"; };
+  if (image.name.empty() && std::ranges::any_of(emqx5.applied, discovers)) image.name = "emqx";
   const auto names_node = [](const Setting& setting) { return setting.key == "node.name"; };
   if (!image.name.empty() && !image.host.empty() &&
       std::none_of(settings.begin(), settings.end(), names_node))
@@ -335,6 +341,8 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
   source.settings = std::move(found.taken);
   source.backend_fallbacks = image.fallbacks(source.settings);
   for (Setting& setting : source.settings) setting.explicit_one = true;
+  source.settings.insert(source.settings.end(), emqx5.applied.begin(), emqx5.applied.end());
+  source.unsupported = std::move(emqx5.unsupported);
   for (std::string& line : found.shut)
     source.warnings.push_back("!!!! environment EMQX_...: " + std::move(line));
   std::string names;

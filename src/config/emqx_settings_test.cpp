@@ -39,6 +39,46 @@ TEST(EmqxEnvironmentTest, KeysOfAComposeFileCount) {
   EXPECT_EQ(loaded.config.listeners[0].port, 1884);
 }
 
+TEST(EmqxEnvironmentTest, AppliesVariablesOfEmqx5) {
+  const Loaded loaded =
+      load_with({{"EMQX_HOST", "127.0.0.2"},
+                 {"EMQX_CLUSTER__DISCOVERY_STRATEGY", "static"},
+                 {"EMQX_CLUSTER__STATIC__SEEDS", R"(["a@127.0.0.2", b@127.0.0.3])"},
+                 {"EMQX_CLUSTER__AUTOHEAL", "false"},
+                 {"EMQX_DASHBOARD__DEFAULT_PASSWORD", R"("secret")"},
+                 {"EMQX_AUTHORIZATION__NO_MATCH", "deny"},
+                 {"EMQX_LISTENERS__SSL__DEFAULT__ENABLE", "false"},
+                 {"EMQX_LISTENERS__SSL__DEFAULT__BIND", "8883"},
+                 {"EMQX_LISTENERS__TCP__DEFAULT__ACCESS_RULES", R"(["allow 10.0.0.0/8", "deny all"])"}});
+  EXPECT_EQ(loaded.errors, std::vector<std::string>());
+  EXPECT_EQ(loaded.warnings, std::vector<std::string>());
+  EXPECT_EQ(loaded.merged.unsupported, std::vector<std::string>());
+  EXPECT_EQ(loaded.config.node.name, "emqx@127.0.0.2");
+  EXPECT_EQ(loaded.config.discovery.seeds, "a@127.0.0.2,b@127.0.0.3");
+  EXPECT_FALSE(loaded.config.node.autoheal);
+  EXPECT_EQ(loaded.config.management.default_password, "secret");
+  EXPECT_FALSE(loaded.config.node.broker.acl_nomatch_allow);
+  ASSERT_EQ(loaded.config.listeners.size(), 1U);
+  ASSERT_EQ(loaded.config.listeners[0].access.size(), 2U);
+  EXPECT_EQ(loaded.config.listeners[0].access[1].rule, "deny all");
+  EXPECT_TRUE(load_with({{"EMQX_LISTENERS__TCP__DEFAULT", "marked_for_deletion"}}).config.listeners.empty());
+}
+
+TEST(EmqxEnvironmentTest, ReportsRestrictionsOfEmqx5ThatItCannotApply) {
+  for (const auto& variable : Variables{{"EMQX_LISTENERS__TCP__DEFAULT__AUTHENTICATION", "[]"},
+                                        {"EMQX_LISTENERS__SSL__DEFAULT__SSL_OPTIONS__VERIFY", "verify_peer"},
+                                        {"EMQX_AUTHENTICATION__1__BACKEND", "http"},
+                                        {"EMQX_AUTHORIZATION__SOURCES__1__TYPE", "file"},
+                                        {"EMQX_DASHBOARD__DEFAULT_PASSWORD", "file:///run/secret"}}) {
+    EXPECT_EQ(load_with({variable}).merged.unsupported,
+              std::vector<std::string>{"environment " + variable.first});
+  }
+  const Loaded kubernetes =
+      load_with({{"EMQX_LISTENERS_SERVICE_HOST", "127.0.0.2"}, {"EMQX_DASHBOARD_PORT", "tcp://127.0.0.2:1"}});
+  EXPECT_EQ(kubernetes.merged.unsupported, std::vector<std::string>());
+  EXPECT_EQ(kubernetes.errors, std::vector<std::string>());
+}
+
 TEST(EmqxEnvironmentTest, OwnVariablesCountMore) {
   const Loaded loaded = load_with({{"MESHMQ_NODE__NAME", "ours@10.0.0.1"},
                                    {"EMQX_NAME", "theirs"},

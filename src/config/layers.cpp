@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "config/emqx_backends.hpp"
+#include "config/installed.hpp"
 #include "config/schema.hpp"
 
 namespace meshmq::config {
@@ -31,7 +32,8 @@ void add(Merged& merged, const Source& source) {
   merged.errors.insert(merged.errors.end(), source.errors.begin(), source.errors.end());
   merged.warnings.insert(merged.warnings.end(), source.warnings.begin(), source.warnings.end());
   for (const Setting& setting : source.settings) {
-    merged.listener_named = merged.listener_named || names_listener(setting.key);
+    merged.listener_named =
+        merged.listener_named || (names_listener(setting.key) && !setting.keeps_default_listener);
     merged.dashboard_named = merged.dashboard_named || setting.key == "dashboard.listener.http" ||
                              (setting.explicit_one && names_listener(setting.key));
     if (setting.value.empty()) {
@@ -65,7 +67,39 @@ std::string data_dir(const Merged& merged) {
   return std::string(find_key("node.data_dir")->fallback);
 }
 
+/// `sources` are in the order of precedence, the lowest first.
+std::map<std::string, Override> overrides_of(const Source& file, std::span<const Source* const> sources) {
+  std::map<std::string_view, const Setting*> in_file;
+  for (const Setting& setting : file.settings) in_file[setting.key] = &setting;
+  std::map<std::string, Override> overridden;
+  for (const Source* source : sources) {
+    for (const Setting& setting : source->settings) {
+      const auto line = in_file.find(setting.key);
+      if (line == in_file.end() || line->second->value.empty()) continue;
+      overridden[setting.key] = {line->second->origin, setting.origin};
+      if (line->second->value == setting.value) overridden.erase(setting.key);
+    }
+  }
+  return overridden;
+}
+
+/// The acl.conf next to the installed configuration file is the default of acl_file.
+void add_installed_acl(const std::string& config_file, Source& source) {
+  std::error_code error;
+  const auto installed = installed_file();
+  if (!installed || !std::filesystem::equivalent(*installed, config_file, error)) return;
+  const std::filesystem::path acl = std::filesystem::path(*installed).replace_filename("acl.conf");
+  if (std::filesystem::exists(acl, error)) source.defaults.push_back({"acl_file", acl.string(), "installed"});
+}
+
 }  // namespace
+
+std::string Override::describe(std::string_view key) const {
+  const std::string text = fmt::format("{} is overridden by {}", file_line, by);
+  if (!by_saved_value()) return text;
+  return fmt::format("{}; `meshmq_ctl conf unset {}{}` applies the file's value", text, key,
+                     by.ends_with("--cluster") ? " --cluster" : "");
+}
 
 Layers read_layers(const Request& request) {
   Layers layers;
@@ -73,6 +107,7 @@ Layers read_layers(const Request& request) {
     auto source = read_file(*request.file);
     if (source) {
       layers.file = std::move(*source);
+      add_installed_acl(*request.file, layers.file);
     } else {
       layers.file.errors.push_back(source.error().message);
     }
@@ -106,12 +141,16 @@ bool can_be_saved(std::string_view key, std::string_view value) {
 
 Merged merge(const Layers& layers) {
   Merged merged;
+  for (const Setting& setting : layers.file.defaults) merged.settings[setting.key] = setting;
   add(merged, layers.file);
   add_fallbacks(merged, layers.environment.backend_fallbacks);
-  add(merged, source_of(layers.saved.cluster, "conf set --cluster"));
-  add(merged, source_of(layers.saved.node, "conf set"));
-  add(merged, layers.environment);
-  add(merged, layers.arguments);
+  const Source cluster = source_of(layers.saved.cluster, "conf set --cluster");
+  const Source node = source_of(layers.saved.node, "conf set");
+  const Source* const later[] = {&cluster, &node, &layers.environment, &layers.arguments};
+  for (const Source* source : later) add(merged, *source);
+  merged.overridden = overrides_of(layers.file, later);
+  merged.files = layers.file.files;
+  merged.unsupported = layers.environment.unsupported;
   return merged;
 }
 

@@ -52,6 +52,16 @@ std::string format_saved(const Values& values);
 /// Whether a file can hold the value: it is one line and nothing of it looks like a comment.
 bool can_be_saved(std::string_view key, std::string_view value);
 
+/// A key of the configuration file for which a later source has another value.
+struct Override {
+  std::string file_line;  ///< `etc/meshmq.conf:12`
+  std::string by;         ///< Setting::origin of what applies instead
+
+  bool by_saved_value() const { return by.starts_with("conf set"); }
+  /// For operators: both origins, and how to get the file's value back.
+  std::string describe(std::string_view key) const;
+};
+
 /// What holds, by key.
 struct Merged {
   std::map<std::string, Setting> settings;
@@ -61,6 +71,9 @@ struct Merged {
   /// By some source, also one that has it commented out: then it is nowhere by default. Whoever names
   /// listeners by the environment or the command line says where everything is, too.
   bool dashboard_named = false;
+  std::map<std::string, Override> overridden = {};
+  std::vector<std::string> files = {};        ///< see Source
+  std::vector<std::string> unsupported = {};  ///< see Source
 };
 
 Merged merge(const Layers& layers);

@@ -8,6 +8,7 @@
 #include <set>
 
 #include "config/anonymous.hpp"
+#include "config/backend_placeholders.hpp"
 #include "config/chain_order.hpp"
 #include "config/nearest.hpp"
 #include "config/schema.hpp"
@@ -29,8 +30,9 @@ auto find_pattern(const Table& table, std::string_view key) -> decltype(table.da
 
 /// Whether a key without name of a zone counts in all of them.
 bool counts_in_zones(std::string_view key) {
-  constexpr std::string_view keys_of_access[] = {"allow_anonymous", "acl_nomatch", "acl_deny_action",
-                                                 "auth_order", "acl_order"};
+  constexpr std::string_view keys_of_access[] = {"allow_anonymous",     "acl_nomatch", "acl_deny_action",
+                                                 "auth_order",          "acl_order",   "acl_filter_delivery",
+                                                 "acl_deny_will_action"};
   return key.starts_with("zone.") || key.starts_with("mqtt.") ||
          std::find(std::begin(keys_of_access), std::end(keys_of_access), key) != std::end(keys_of_access);
 }
@@ -106,8 +108,10 @@ class Loader {
   std::set<std::string> names_below(const Listener& listener, std::string_view pattern) const {
     std::set<std::string> names;
     const std::string whole = fmt::format("listener.{}.{}.{}", listener.kind, listener.name, pattern);
-    for (const auto& [key, setting] : settings_) {
-      if (matches(whole, key)) names.emplace(name_in(whole, key));
+    const std::string prefix = whole.substr(0, whole.find('*'));
+    for (auto it = settings_.lower_bound(prefix); it != settings_.end() && it->first.starts_with(prefix);
+         ++it) {
+      if (matches(whole, it->first)) names.emplace(name_in(whole, it->first));
     }
     return names;
   }
@@ -315,7 +319,9 @@ class Loader {
       } else if (const ForeignKey* foreign = find_pattern(foreign_keys(), key)) {
         check_foreign(*foreign, setting);
       } else {
-        const std::string near = nearest_key(key);
+        // A suggestion takes milliseconds, and the wrong file may have thousands of unknown keys.
+        constexpr std::size_t suggestions_max = 20;
+        const std::string near = result_.errors.size() < suggestions_max ? nearest_key(key) : std::string();
         result_.errors.push_back(fmt::format("{}: unknown key {}{}", setting.origin, key,
                                              near.empty() ? "" : "; did you mean " + near + "?"));
       }
@@ -416,6 +422,8 @@ class Loader {
     }
     for (const auto& [key, setting] : settings_) {
       if (const std::string error = chain_order_error(key, setting.value); !error.empty())
+        error_at(key, error);
+      if (const std::string error = backend_placeholder_error(key, setting.value); !error.empty())
         error_at(key, error);
     }
     warn_of_default_secret(config.management);

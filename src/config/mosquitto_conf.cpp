@@ -145,6 +145,14 @@ std::string_view value_of(std::string_view text) {
   return text;
 }
 
+bool is_of_bridge_or_plugin(std::string_view word) {
+  constexpr std::string_view prefixes[] = {"auth_opt_", "plugin_opt_", "plugin_load", "auth_plugin_",
+                                           "bridge_",   "remote_",     "local_"};
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return word.starts_with(prefix); }) ||
+         std::ranges::any_of(mosquitto_options,
+                             [&](const Option& one) { return one.of == Of::bridge && one.word == word; });
+}
+
 /// In the order in which mosquitto reads a folder: without regard to case, then capitals first.
 bool read_before(const std::string& a, const std::string& b) {
   const auto upper = [](char c) { return std::toupper(static_cast<unsigned char>(c)); };
@@ -231,6 +239,8 @@ class MosquittoReader {
   }
 
   void take(const MosquittoLine& line, bool main) {
+    // Checked first, because `#` is a value there: `topic # both 0`.
+    if (is_of_bridge_or_plugin(line.word)) return;
     if (line.value.empty()) return wrong(line, "has no value");
     if (line.word == "include_dir") return main ? include(line) : void();
     if (line.word == "listener") return begin_listener(line);
@@ -242,16 +252,11 @@ class MosquittoReader {
       return (result_.per_listener && line.word != "global_plugin" ? listener().plugins : result_.plugins)
           .push_back(line);
     if (line.word == "plugin_use") return listener().plugins.push_back(line);
-    constexpr std::string_view of_others[] = {"auth_opt_", "plugin_opt_", "plugin_load", "auth_plugin_",
-                                              "bridge_",   "remote_",     "local_"};
-    if (std::any_of(std::begin(of_others), std::end(of_others),
-                    [&](std::string_view begin) { return line.word.starts_with(begin); }))
-      return;
     const std::string_view word = line.word == "maximum_qos" ? "max_qos" : std::string_view(line.word);
     const auto* option = std::find_if(std::begin(mosquitto_options), std::end(mosquitto_options),
                                       [&](const Option& one) { return one.word == word; });
     if (option == std::end(mosquitto_options)) return result_.unknown.push_back(line);
-    if (option->of != Of::bridge) set(*option, line);
+    set(*option, line);
   }
 
   void set(const Option& option, const MosquittoLine& line) {

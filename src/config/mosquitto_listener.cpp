@@ -22,9 +22,9 @@ void add_tls(const MosquittoOptions& own, const MosquittoOptions& access, Mosqui
   same(own, "certfile", "certfile");
   same(own, "keyfile", "keyfile");
   same(own, own.find("cafile") != nullptr ? "cafile" : "capath", "cacertfile");
-  same(own, "crlfile", "crlfile");
   same(own, "dhparamfile", "dhfile");
   if (!own.says("require_certificate") && !names_by_certificate(own)) return;
+  same(own, "crlfile", "crlfile");
   settings.emplace_back("verify", "verify_peer");
   settings.emplace_back("fail_if_no_peer_cert", "true");
 }

@@ -16,6 +16,7 @@
 #include "base/read_all.hpp"
 #include "base/text.hpp"
 #include "config/emqx_settings.hpp"
+#include "config/nearest.hpp"
 #include "config/schema.hpp"
 #include "config/spelling.hpp"
 
@@ -24,6 +25,8 @@ namespace meshmq::config {
 namespace {
 
 constexpr std::string_view variable_prefix = "MESHMQ_";
+constexpr std::size_t config_file_megabytes_max = 16;
+constexpr std::size_t config_files_max = 4096;
 
 bool valid_key(std::string_view key) {
   if (key.empty() || key.front() == '.' || key.back() == '.' || key.find("..") != std::string_view::npos)
@@ -46,6 +49,17 @@ std::string key_of_variable(std::string_view name) {
   const bool known = std::any_of(keys().begin(), keys().end(), is_key) ||
                      std::any_of(foreign_keys().begin(), foreign_keys().end(), is_key);
   return dots || known ? key : std::string();
+}
+
+/// A variable without `__` may belong to someone else, such as Kubernetes, and is ignored. All keys without a
+/// dot are about access, so a near miss of one must not be. Returns the key that was meant, if any.
+std::string_view misspelt_key(std::string_view name) {
+  if (!name.starts_with(variable_prefix)) return {};
+  const std::string key = key_of_words(name.substr(variable_prefix.size()));
+  for (const Key& known : access_keys()) {
+    if (known.key.find('.') == std::string_view::npos && edit_distance(key, known.key) <= 2) return known.key;
+  }
+  return {};
 }
 
 /// A comment begins at a `#` that stands first or behind a blank: `a/#` is a topic filter.
@@ -113,14 +127,19 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
   if (depth > depth_max)
     return fail(Errc::invalid_argument,
                 fmt::format("{} is nested {} includes deep; check for an include loop", path, depth));
+  if (source.files.size() == config_files_max)
+    return fail(Errc::invalid_argument,
+                fmt::format("{}: more than {} files are included", path, config_files_max));
   errno = 0;
   std::ifstream file(path, std::ios::binary);
-  const std::string bytes = read_all(file);
+  const auto bytes = read_at_most(file, config_file_megabytes_max, path);
+  if (!bytes) return tl::unexpected<Error>(bytes.error());
   if (!file.is_open() || file.bad()) {
     const int code = errno != 0 ? errno : EIO;
     return fail(Errc::io, fmt::format("cannot read {}: {}", path, std::strerror(code)));
   }
-  const auto text = checked_text(bytes, path, '#');
+  source.files.push_back(path);
+  const auto text = checked_text(*bytes, path, '#');
   if (!text) return tl::unexpected<Error>(text.error());
   if (has_blocks(*text))
     return fail(
@@ -170,6 +189,9 @@ Source read_environment(std::span<const std::pair<std::string, std::string>> var
   Source source;
   for (const auto& [name, value] : variables) {
     std::string key = key_of_variable(name);
+    const std::string_view meant = key.empty() ? misspelt_key(name) : std::string_view();
+    if (!meant.empty())
+      source.errors.push_back(fmt::format("environment {}: unknown key; did you mean {}?", name, meant));
     if (key.empty()) continue;
     std::string text(canonical_spelling(key, value));
     source.settings.push_back({std::move(key), std::move(text), "environment " + name, true});
@@ -180,6 +202,7 @@ Source read_environment(std::span<const std::pair<std::string, std::string>> var
   // Those of EMQ X come first: MESHMQ_... counts where both say something.
   Source emqx = read_emqx_environment(variables);
   std::move(source.settings.begin(), source.settings.end(), std::back_inserter(emqx.settings));
+  emqx.errors = std::move(source.errors);
   return emqx;
 }
 

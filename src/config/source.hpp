@@ -16,8 +16,9 @@ namespace meshmq::config {
 struct Setting {
   std::string key;
   std::string value;
-  std::string origin;         ///< `etc/meshmq.conf:12`, `environment MESHMQ_NODE__NAME`, `--set`
-  bool explicit_one = false;  ///< from the environment or the command line
+  std::string origin;                   ///< `etc/meshmq.conf:12`, `environment MESHMQ_NODE__NAME`, `--set`
+  bool explicit_one = false;            ///< from the environment or the command line
+  bool keeps_default_listener = false;  ///< names a listener in addition to the default one
 };
 
 /// What was read, and the lines that could not be, each beginning with its place.
@@ -27,6 +28,10 @@ struct Source {
   std::vector<std::string> warnings = {};
   /// Of the environment: settings that take the place of the file for a backend of which the file is silent.
   std::vector<Setting> backend_fallbacks = {};
+  std::vector<Setting> defaults = {};   ///< of a file: they apply unless some source sets the key
+  std::vector<std::string> files = {};  ///< that were read, includes too
+  /// Names of EMQX 5 variables that restrict access or form the cluster, and cannot be applied.
+  std::vector<std::string> unsupported = {};
 };
 
 /// Without blanks at both ends.

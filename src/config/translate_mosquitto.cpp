@@ -97,7 +97,11 @@ class MosquittoTranslator {
     // Without acl_file everything is allowed: a file without rules, not the shipped one.
     set("acl_file", rules_.empty() ? "/dev/null" : rules_);
     // There an empty one allows nothing.
-    if (!rules_.empty()) set("acl_nomatch", "deny");
+    if (!rules_.empty()) {
+      set("acl_nomatch", "deny");
+      set("acl_filter_delivery", "on");
+      set("acl_deny_will_action", "ignore");
+    }
     write_zones();
     write_broker();
     write_log();
@@ -279,6 +283,8 @@ class MosquittoTranslator {
       settings.emplace_back("max_inflight", line->value == "0" ? "65535" : line->value);
     same(all, "max_queued_messages", "max_mqueue_len");
     settings.emplace_back("mqueue_store_qos0", all.says("queue_qos0_messages") ? "true" : "false");
+    // mosquitto resends only after a reconnect.
+    settings.emplace_back("retry_interval", "0");
     if (all.says("upgrade_outgoing_qos")) settings.emplace_back("upgrade_qos", "on");
     const MosquittoLine* expiry = all.find("persistent_client_expiration");
     const auto lifetime = expiry == nullptr ? std::nullopt : duration_of(expiry->value);
@@ -358,9 +364,9 @@ class MosquittoTranslator {
         note(*line, fmt::format("run `meshmq_ctl data import {}` on the running node to import its users",
                                 line->value));
       if (const auto* line = options->find("acl_file"))
-        note(*line,
-             "MeshMQ rejects a subscription that is broader than the ACL allows; mosquitto accepts it and "
-             "filters the messages");
+        note(
+            *line,
+            "MeshMQ rejects a shared subscription that is broader than the ACL allows; mosquitto accepts it");
     }
     for (const MosquittoLine& line : conf_.unknown)
       danger(line, "is not a known mosquitto option; all listeners deny access until the line is removed");

@@ -30,7 +30,7 @@ class MosquittoTest : public testing::Test {
     for (const Setting& setting : layers.file.settings) result[setting.key] = setting.value;
     for (const char* key : {"mqtt.max_packet_size", "retainer.max_payload_size"}) result.erase(key);
     for (const char* zone : {"external", "external2", "external3"}) {
-      for (const char* key : {"mqueue_store_qos0", "session_expiry_interval"})
+      for (const char* key : {"mqueue_store_qos0", "session_expiry_interval", "retry_interval"})
         result.erase("zone." + std::string(zone) + "." + key);
     }
     return result;
@@ -99,6 +99,8 @@ TEST_F(MosquittoTest, ListenersWithSettingsOfTheirOwnHaveZones) {
       "listener 1885\n";
   EXPECT_EQ(settings(text), (Settings{{"acl_file", "/a"},
                                       {"acl_nomatch", "deny"},
+                                      {"acl_filter_delivery", "on"},
+                                      {"acl_deny_will_action", "ignore"},
                                       {"listener.tcp.external", "1883"},
                                       {"listener.tcp.external.zone", "external"},
                                       {"listener.tcp.external2", "127.0.0.1:1884"},

@@ -12,6 +12,7 @@
 
 #include "front/access_rules.hpp"
 #include "topic/filter.hpp"
+#include "topic/placeholders.hpp"
 #include "topic/rewrite.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -169,10 +170,12 @@ bool valid_node_name(std::string_view text) {
 /// At most so long that topics below it still have room.
 bool valid_mountpoint(std::string_view text) {
   return text.size() <= 1024 && text.find_first_of("+#") == std::string_view::npos &&
-         !text.starts_with("$share/") && !text.starts_with("$queue/");
+         topic::unknown_placeholder(text).empty() && !text.starts_with("$share/") &&
+         !text.starts_with("$queue/");
 }
 
 bool valid_filter(std::string_view text) {
+  if (!topic::unknown_placeholder(text).empty()) return false;
   return topic::is_shared(text) ? topic::parse_shared(text).has_value() : topic::is_valid_filter(text);
 }
 
@@ -315,6 +318,12 @@ Result<Value> parse_value(Type type, std::string_view text, Range range, std::st
   if (value) return *std::move(value);
   if (type == Type::rewrite_rule)
     return fail(Errc::invalid_argument, topic::RewriteRule::parse(text).error().message);
+  const std::string_view unknown = topic::unknown_placeholder(text);
+  if (!unknown.empty() && (type == Type::mountpoint || type == Type::topic_filter)) {
+    return fail(Errc::invalid_argument,
+                fmt::format("only the placeholders {}, not {}",
+                            topic::describe_placeholders(topic::name_letters), unknown));
+  }
   return fail(Errc::invalid_argument, describe_type(type, range, words));
 }
 

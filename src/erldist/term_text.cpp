@@ -54,8 +54,10 @@ class Parser {
 
   Result<std::vector<WrittenTerm>> run() {
     std::vector<WrittenTerm> result;
+    int line = 1;
+    std::size_t counted = 0;
     for (skip(); good() && at_ < text_.size(); skip()) {
-      const int line = line_of(at_);
+      line += newlines_between(std::exchange(counted, at_), at_);
       Term term = read_term(0);
       expect_full_stop();
       if (good()) result.push_back({std::move(term), line});
@@ -68,15 +70,15 @@ class Parser {
   // ---------------------------------------------------------------- places and failures
 
   bool good() const { return error_.empty(); }
-  int line_of(std::size_t at) const {
-    return 1 +
-           static_cast<int>(std::count(text_.begin(), text_.begin() + static_cast<std::ptrdiff_t>(at), '\n'));
+  int newlines_between(std::size_t begin, std::size_t end) const {
+    const std::string_view part = text_.substr(begin, end - begin);
+    return static_cast<int>(std::count(part.begin(), part.end(), '\n'));
   }
   void fail_at(std::size_t at, std::string_view what) {
     if (!good()) return;
     const std::size_t line_end = at == 0 ? text_.npos : text_.rfind('\n', at - 1);
     const std::size_t column = line_end == text_.npos ? at + 1 : at - line_end;
-    error_ = fmt::format("line {}, column {}: {}", line_of(at), column, what);
+    error_ = fmt::format("line {}, column {}: {}", 1 + newlines_between(0, at), column, what);
     at_ = text_.size();
   }
   void expected(std::string_view what) {

@@ -29,6 +29,13 @@ http::Response not_allowed(const std::string& methods) {
   return response;
 }
 
+/// In the error format of EMQX 5, whose clients take status 400 for "already exists".
+http::Response api_v5_not_implemented() {
+  return {.status = 501,
+          .content_type = "application/json",
+          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve /api/v5. Use /api/v4."})"};
+}
+
 /// As minirest answers.
 http::Response unauthorized() {
   http::Response response = plain(401, "UNAUTHORIZED");
@@ -81,6 +88,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   const Found found = find_endpoint(request.method, path);
   if (found.endpoint == nullptr) {
     if (!found.allowed.empty()) return respond(not_allowed(found.allowed));
+    if (path == "/api/v5" || path.starts_with("/api/v5/")) return respond(api_v5_not_implemented());
     return respond(plain(path.starts_with("/api/v4") ? 404 : 400, "Not found."));
   }
   Call call{.endpoint = found.endpoint,

@@ -161,12 +161,14 @@ constexpr Field config_entry[] = {
     {"editable", "boolean",
      "false if the key can only be set in the configuration file, or is set by the environment or --set"},
     {"pending", "string", "Value after the next restart, if different", true},
+    {"overrides", "string", "Line of the configuration file whose value is overridden", true},
 };
 constexpr Field config_change[] = {
     {"key", "string", "Empty if the result applies to the whole request"},
     {"node", "string", ""},
     {"result", "string",
-     "changed; restart (takes effect after a restart); refused; later (the node is unreachable)"},
+     "changed; restart (takes effect after a restart); refused; later (the node is unreachable); overridden "
+     "(a saved value applies instead)"},
     {"message", "string", "Human-readable text"},
 };
 constexpr Field config_changes[] = {

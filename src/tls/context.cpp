@@ -45,6 +45,13 @@ int identity_index() {
   return index;
 }
 
+/// A resumed session has no PSK identity, so a listener that names clients by it issues no tickets.
+bool issues_tickets(const Options& options) {
+  const bool names_clients = options.peer_cert_as_username != PeerCertAs::nothing ||
+                             options.peer_cert_as_clientid != PeerCertAs::nothing;
+  return options.reuse_sessions && (options.psk_file.empty() || !names_clients);
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- loading
@@ -109,7 +116,10 @@ Result<void> Context::load_all(Warnings& warnings) {
   SSL_CTX* context = main_->context.get();
   SSL_CTX_set_tlsext_servername_callback(context, choose_host);
   SSL_CTX_set_tlsext_servername_arg(context, this);
-  if (!options_.psk_file.empty()) SSL_CTX_set_psk_server_callback(context, find_psk);
+  if (options_.psk_file.empty()) return {};
+  SSL_CTX_set_psk_server_callback(context, find_psk);
+  SSL_CTX_set_client_hello_cb(context, PskPreference::on_client_hello,
+                              &psk_preference_.emplace(context, psk_));
   return {};
 }
 
@@ -143,6 +153,11 @@ Result<Context::Trust> Context::load_trust(Warnings& warnings) const {
         warnings.push_back(fmt::format("{}: {}: a CRL expired on {}: clients of its CA are refused",
                                        setting("crlfile"), options_.crlfile, day(next)));
       }
+    }
+    if (!options_.verify_peer) {
+      return tl::unexpected(setting_error(
+          setting("crlfile"),
+          fmt::format("revoked certificates are rejected only with {} = verify_peer", setting("verify"))));
     }
     trust.revocations = std::move(*lists);
   }
@@ -298,7 +313,7 @@ void Context::set_sessions(SSL_CTX* context) const {
   constexpr unsigned char name[] = "meshmq";
   SSL_CTX_set_session_id_context(context, name, sizeof name - 1);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  if (options_.reuse_sessions) {
+  if (issues_tickets(options_)) {
     SSL_CTX_set_num_tickets(context, 1);
   } else {
     SSL_CTX_set_num_tickets(context, 0);
@@ -392,7 +407,7 @@ std::string Context::psk_identity(const SSL* ssl) {
   if (SSL_version(ssl) < TLS1_3_VERSION) return *identity;
   // TLS 1.3 may have asked for the key and then gone on without it, or with a ticket.
   const auto& context = *static_cast<const Context*>(SSL_get_ex_data(ssl, context_index()));
-  return SSL_session_reused(ssl) == 1 && !context.options_.reuse_sessions ? *identity : std::string();
+  return SSL_session_reused(ssl) == 1 && !issues_tickets(context.options_) ? *identity : std::string();
 }
 
 unsigned Context::find_psk(SSL* ssl, const char* name, unsigned char* psk, unsigned psk_bytes_max) {

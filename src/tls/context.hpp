@@ -2,6 +2,7 @@
 // One reading of the files of a TLS listener, or of a client. Includes OpenSSL.
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "tls/ocsp_staple.hpp"
 #include "tls/openssl_ptr.hpp"
 #include "tls/options.hpp"
+#include "tls/psk_preference.hpp"
 
 namespace meshmq::tls {
 
@@ -79,6 +81,7 @@ class Context {
   std::string protocols_;                          ///< ALPN's own form
   PskTable psk_;
   std::vector<Expiry> trust_expiries_;
+  std::optional<PskPreference> psk_preference_;
 };
 
 struct Context::Loaded {

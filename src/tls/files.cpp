@@ -72,7 +72,8 @@ std::string take_openssl_error() {
 Result<std::string> read_file(const File& file) {
   std::ifstream stream(file.path, std::ios::binary);
   if (!stream) return tl::unexpected(file_error(file, std::generic_category().message(errno)));
-  std::string bytes = read_all(stream);
+  constexpr std::size_t megabytes_max = 64;
+  auto bytes = read_at_most(stream, megabytes_max, file.setting + ": " + file.path);
   if (stream.bad())
     return tl::unexpected(file_error(file, std::generic_category().message(errno != 0 ? errno : EIO)));
   return bytes;

@@ -1,5 +1,6 @@
 #pragma once
-// `%c` and `%u` in topics that operators write: who the client is.
+// The placeholder syntax of ACL rules, mountpoints, rewrite rules and backend templates: `%u` or
+// `${username}`, `%c` or `${clientid}`, and so on. `${%}` and `${$}` stand for a literal `%` and `$`.
 
 #include <optional>
 #include <string>
@@ -7,13 +8,48 @@
 
 namespace meshmq::topic {
 
+/// A placeholder is identified by the letter of its short form. These are valid in topics.
+inline constexpr std::string_view name_letters = "cu";
+
+/// One token of a template.
+struct Token {
+  static constexpr char literal = '\0';
+  static constexpr char unknown = '?';
+
+  char letter = literal;
+  std::string_view text;  ///< the literal text, or the placeholder as written
+};
+
+/// Removes the first token from `rest`, which is not empty. `letters` are the valid placeholders; any other
+/// `${...}` is unknown. Only those in `short_letters` are recognized in their short form.
+Token take_token(std::string_view& rest, std::string_view letters, std::string_view short_letters);
+
+/// The first placeholder that is not one of `letters`, or an empty view. Because `%` is also ordinary text, a
+/// short form counts as unknown only if it stands alone between `delimiters`.
+std::string_view unknown_placeholder(std::string_view text, std::string_view letters = name_letters,
+                                     std::string_view delimiters = "/");
+
+/// For error messages: `${clientid} (%c), ${username} (%u)`.
+std::string describe_placeholders(std::string_view letters);
+
+/// Whether `text` has the placeholder in either form.
+bool uses_placeholder(std::string_view text, char letter);
+
 struct ClientNames {
   std::string_view client_id;
   std::string_view username;  ///< empty: none
+
+  std::string_view of(char letter) const { return letter == 'c' ? client_id : username; }
 };
 
-/// `%c` becomes the client id, `%u` the user name; without a user name `%u` stays. Nothing if a name that is
-/// put in has a wildcard: who is called `+` shall not see what is of others.
+/// Substitutes the client's names; a name that the client lacks becomes `%u` or `%c`. Fails if a substituted
+/// name contains a wildcard, which would reach other clients' topics.
 std::optional<std::string> put_names(std::string_view pattern, const ClientNames& names);
+
+/// Whether a substituted name would span several topic levels.
+bool names_add_levels(std::string_view pattern, const ClientNames& names);
+
+/// Whether the pattern starts with a placeholder, so that the client chooses its first character.
+bool starts_with_name(std::string_view pattern);
 
 }  // namespace meshmq::topic

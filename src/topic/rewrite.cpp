@@ -65,6 +65,8 @@ Result<RewriteRule> RewriteRule::parse(std::string_view text) {
     if (is_group(target, at) && target[at + 1] - '0' > expression->groups())
       return fail(Errc::malformed, "a target that refers only to groups of the expression");
   }
+  if (const std::string_view unknown = unknown_placeholder(target); !unknown.empty())
+    return fail(Errc::malformed, "a target without the unknown placeholder " + std::string(unknown));
   if (!is_valid_filter(target)) return fail(Errc::malformed, "a valid topic or filter as the target");
   return RewriteRule(std::string(filter), std::move(expression), std::string(target));
 }

@@ -138,7 +138,9 @@ bool add_rule(Context& context, const Call& call, const Subject& subject,
   const auto action = action_of(words[1]);
   if (subject.name.empty() && subject.kind != SubjectKind::everybody)
     return refuse("the client ID or username must not be empty");
-  if (!topic::is_valid_filter(words[0])) return refuse("<Topic> must be a valid topic filter");
+  const auto where = broker::AclTopic::from_text(words[0]);
+  if (!topic::is_valid_filter(where.filter)) return refuse("<Topic> must be a valid topic filter");
+  if (!where.unknown_placeholder().empty()) return refuse(unknown_placeholder_error(where));
   if (!action) return refuse("<Action> must be pub, sub or pubsub");
   if (words[2] != "allow" && words[2] != "deny") return refuse("<Access> must be allow or deny");
   context.control.access().tables().put_acl_rule(

@@ -28,6 +28,7 @@ void show(const Context& context, const Call& call, std::string_view prefix) {
     text += entry.value.empty() ? fmt::format("## {} =", entry.key)
                                 : fmt::format("{} = {}", entry.key, entry.value);
     if (entry.source != "default") text += " ## " + entry.source;
+    if (!entry.overrides.empty()) text += " ## overrides " + entry.overrides;
     if (!entry.pending.empty()) text += fmt::format(" ## after a restart: {}", entry.pending);
     text += '\n';
   }
@@ -45,7 +46,7 @@ void get(const Context& context, const Call& call, const std::string& key) {
        {std::pair("key", entry->key), std::pair("value", entry->value), std::pair("pending", entry->pending),
         std::pair("default", entry->fallback), std::pair("expects", entry->expects),
         std::pair("effect", entry->effect), std::pair("source", entry->source),
-        std::pair("help", entry->help)}) {
+        std::pair("overrides", entry->overrides), std::pair("help", entry->help)}) {
     if (!value.empty()) text += format_field(name, value, 10);
   }
   call.answer(text, entry_json(*entry));

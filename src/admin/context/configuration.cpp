@@ -13,7 +13,8 @@ namespace meshmq::admin {
 namespace {
 
 constexpr ConfigResult config_results[] = {ConfigResult::changed, ConfigResult::restart,
-                                           ConfigResult::refused, ConfigResult::later};
+                                           ConfigResult::refused, ConfigResult::later,
+                                           ConfigResult::overridden};
 
 std::string text_of(const boost::json::object& object, std::string_view name) {
   const auto* value = object.if_contains(name);
@@ -111,6 +112,8 @@ std::string_view to_string(ConfigResult result) {
       return "refused";
     case ConfigResult::later:
       return "later";
+    case ConfigResult::overridden:
+      return "overridden";
   }
   return "";
 }
@@ -134,6 +137,7 @@ Json entry_json(const ConfigEntry& entry) {
       {"group", entry.group}, {"help", entry.help},     {"source", entry.source}};
   members.emplace_back("editable", entry.editable);
   if (!entry.pending.empty()) members.emplace_back("pending", entry.pending);
+  if (!entry.overrides.empty()) members.emplace_back("overrides", entry.overrides);
   return Json::object(members);
 }
 

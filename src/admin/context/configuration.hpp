@@ -30,15 +30,17 @@ struct ConfigEntry {
   std::string scope{};    ///< node, zone, listener
   std::string group{};
   std::string help{};
-  std::string source{};  ///< a line of a file, an environment variable, ..., `default`
-  bool editable = true;  ///< false: `conf set` refuses the key, whatever the value
+  std::string source{};     ///< a line of a file, an environment variable, ..., `default`
+  bool editable = true;     ///< false: `conf set` refuses the key, whatever the value
+  std::string overrides{};  ///< the line of the configuration file that has another value; empty: none
 };
 
 enum class ConfigResult : std::uint8_t {
   changed,  ///< it counts, now or for clients that connect later
   restart,  ///< it is kept, and counts after a restart of the node
   refused,
-  later,  ///< the node is away, and gets it when it comes back
+  later,       ///< the node is away, and gets it when it comes back
+  overridden,  ///< a saved value applies instead of the file's
 };
 std::string_view to_string(ConfigResult result);
 

@@ -213,7 +213,8 @@ class Import {
     const std::string access = row.text("access");
     const SubjectKind kind = kind_of(type);
     const bool known = kind == SubjectKind::everybody ? type == "all" || type == "_all" : is_name(name);
-    if (!known || !topic::is_valid_filter(row.text("topic"))) return "invalid subject or topic";
+    if (!known || !topic::is_valid_filter(broker::AclTopic::from_text(row.text("topic")).filter))
+      return "invalid subject or topic";
     if (access != "allow" && access != "deny") return "access must be allow or deny";
     if (!action) return "invalid action";
     context_.control.access().tables().put_acl_rule(

@@ -98,6 +98,11 @@ std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::stri
   if (is_mosquitto_database(file)) return import_retained(context, file, now);
   const std::string text = plain_text(file);
   if (!is_password_file(text)) return std::nullopt;
+  constexpr std::size_t megabytes_max = 64;
+  if (file.size() > megabytes_max * 1024 * 1024)
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("the password file exceeds the limit of {} MB; import it in parts", megabytes_max));
   const auto checked = checked_text(file, "line", '#');
   if (!checked) return tl::unexpected<Error>(checked.error());
   return import_users(context, *checked, now);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/acl/message_filter.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -27,6 +28,22 @@ bool AclWho::means(const AclClient& client) const {
       return std::any_of(parts.begin(), parts.end(), meant);
   }
   return false;
+}
+
+AclTopic AclTopic::from_text(std::string_view text) {
+  constexpr std::string_view prefix = "eq ";
+  const bool is_exact = text.starts_with(prefix);
+  return {std::string(text.substr(is_exact ? prefix.size() : 0)), is_exact};
+}
+
+std::string_view AclTopic::unknown_placeholder() const {
+  if (exact || filter.starts_with(message_filter)) return {};
+  return topic::unknown_placeholder(std::string_view(filter).substr(is_of_messages(filter) ? 1 : 0));
+}
+
+std::string unknown_placeholder_error(const AclTopic& topic) {
+  return "unknown placeholder " + std::string(topic.unknown_placeholder()) + "; topics support " +
+         topic::describe_placeholders(topic::name_letters);
 }
 
 std::string to_string(const AclRule& rule) {

@@ -48,12 +48,19 @@ struct AclWho {
   bool means(const AclClient& client) const;
 };
 
-/// Where a rule holds. `%c` and `%u` as whole levels stand for the client's id and username.
+/// The topics that a rule applies to. Placeholders (topic/placeholders.hpp) stand for the client's names.
 struct AclTopic {
   std::string filter;
-  bool exact = false;          ///< {eq, Filter}: these very characters, not what they match
-  bool within_levels = false;  ///< `%c` and `%u` count as parts of a level too: `x-%u`
+  bool exact = false;  ///< {eq, Filter}: these very characters, without wildcards or placeholders
+
+  /// A filter, or `eq FILTER`.
+  static AclTopic from_text(std::string_view text);
+  /// Empty if there is none. A rule with one allows nothing, and denies all that it might have meant.
+  std::string_view unknown_placeholder() const;
 };
+
+/// For operators: why such a topic is rejected.
+std::string unknown_placeholder_error(const AclTopic& topic);
 
 struct AclRule {
   bool allow = false;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/acl/message_filter.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -18,26 +19,18 @@ std::string_view take_level(std::string_view& rest, bool& more) {
   return level;
 }
 
-/// Nothing: this client has no such name, or none that fits one level without being taken for something else.
-std::optional<std::string_view> meaning_of(std::string_view level, const AclClient& client) {
-  const std::string_view name = level == "%c" ? client.client_id : client.username;
-  if (name.empty() || name.find_first_of("/+#") != std::string_view::npos) return std::nullopt;
-  return name;
-}
-
-/// `%c` and `%u` anywhere. Names with wildcards have a rule of their own (src/access/mosquitto_acl.cpp).
-std::optional<std::string> with_names(std::string_view filter, const AclClient& client) {
+/// Fails if the client lacks a name, or if a name contains one of the `forbidden` characters.
+std::optional<std::string> with_names(std::string_view filter, const AclClient& client,
+                                      std::string_view forbidden) {
+  const topic::ClientNames names{client.client_id, client.username};
   std::string result;
-  for (std::size_t i = 0; i < filter.size(); ++i) {
-    const std::string_view mark = filter.substr(i, 2);
-    if (mark != "%c" && mark != "%u") {
-      result += filter[i];
-      continue;
-    }
-    const std::string_view name = mark == "%c" ? client.client_id : client.username;
-    if (name.empty()) return std::nullopt;
-    result += name;
-    ++i;
+  while (!filter.empty()) {
+    const topic::Token token = topic::take_token(filter, topic::name_letters, topic::name_letters);
+    const bool is_name = token.letter != topic::Token::literal;
+    const std::string_view text = is_name ? names.of(token.letter) : token.text;
+    if (is_name && (text.empty() || text.find_first_of(forbidden) != std::string_view::npos))
+      return std::nullopt;
+    result += text;
   }
   return result;
 }
@@ -63,45 +56,32 @@ bool messages_take(std::string_view filter, std::string_view topic, bool allow) 
   return allow ? acl_filter_takes(filter, topic, true) : filters_meet(filter, topic);
 }
 
-/// The filter as it is for this client; nothing: it takes no topic at all.
-std::optional<std::string> filter_for(const AclTopic& topic, const AclClient& client) {
-  if (!has_placeholder(topic)) return topic.filter;
-  if (is_of_messages(topic.filter)) return with_names(topic.filter, client);
-  if (topic.within_levels) {
-    for (const std::string_view mark : {"%c", "%u"}) {
-      if (topic.filter.find(mark) != std::string::npos && !meaning_of(mark, client)) return std::nullopt;
-    }
-    return with_names(topic.filter, client);
+/// The filter with the client's names in it; nothing if it matches no topic. No name can widen an allow rule
+/// or escape a deny rule.
+std::optional<std::string> filter_for(const AclTopic& where, const AclClient& client, bool allow) {
+  if (!has_placeholder(where)) return where.filter;
+  const std::string mark = where.filter.substr(0, is_of_messages(where.filter) ? 1 : 0);
+  const std::string_view pattern = std::string_view(where.filter).substr(mark.size());
+  std::optional<std::string> filter;
+  if (const std::string_view unknown = where.unknown_placeholder(); !unknown.empty()) {
+    if (allow) return std::nullopt;
+    const std::size_t level =
+        pattern.rfind('/', static_cast<std::size_t>(unknown.data() - pattern.data())) + 1;
+    filter = with_names(std::string(pattern.substr(0, level)) + "#", client, "");
+  } else {
+    // mosquitto's patterns accept a name of several levels.
+    filter = with_names(pattern, client, !allow ? "" : mark.empty() ? "/+#" : "+#");
   }
-  std::string result;
-  std::string_view rest = topic.filter;
-  bool more = true;
-  while (more) {
-    std::string_view level = take_level(rest, more);
-    if (level == "%c" || level == "%u") {
-      const auto name = meaning_of(level, client);
-      if (!name) return std::nullopt;
-      level = *name;
-    }
-    result.append(level);
-    if (more) result += '/';
-  }
-  return result;
+  // `%u/#` does not open $SYS to the user "$SYS".
+  if (!filter || (allow && filter->starts_with('$') && topic::starts_with_name(pattern))) return std::nullopt;
+  return mark + *filter;
 }
 
 }  // namespace
 
 bool has_placeholder(const AclTopic& topic) {
   if (topic.exact || topic.filter.starts_with(message_filter)) return false;
-  if (topic.within_levels || topic.filter.starts_with(message_pattern))
-    return topic.filter.find("%c") != std::string::npos || topic.filter.find("%u") != std::string::npos;
-  std::string_view rest = topic.filter;
-  bool more = true;
-  while (more) {
-    const std::string_view level = take_level(rest, more);
-    if (level == "%c" || level == "%u") return true;
-  }
-  return false;
+  return topic.filter.find('%') != std::string::npos || topic.filter.find("${") != std::string::npos;
 }
 
 bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allow) {
@@ -143,7 +123,7 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
       bool everywhere = rule.everywhere && !must_name_it;
       for (const AclTopic& topic : rule.topics) {
         if (must_name_it && !topic::is_system(topic.filter)) continue;
-        auto filter = filter_for(topic, client);
+        auto filter = filter_for(topic, client, rule.allow);
         if (!filter) continue;
         everywhere = everywhere || (!topic.exact && *filter == "#");
         if (!everywhere) side.entries.push_back({*std::move(filter), topic.exact, rule.allow});

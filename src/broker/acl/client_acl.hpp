@@ -19,7 +19,7 @@ namespace meshmq::broker {
 /// allowed filter may hold is no more than the rule's (`a/+` does not allow `a/#`); what a forbidden one
 /// holds may be (`a/+` forbids `a/#`).
 bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allow);
-/// Whether what it takes depends on the client.
+/// Whether the topics that it matches may depend on the client.
 bool has_placeholder(const AclTopic& topic);
 
 /// Who a client is does not change while it is connected: only what depends on the topic is left for

@@ -127,8 +127,8 @@ TEST(ClientAcl, PlaceholdersStandForTheClientsOwnNames) {
   EXPECT_TRUE(o->may_subscribe("c/o1/#"));
   EXPECT_FALSE(o->may_publish("c/d1/x"));
   EXPECT_TRUE(o->may_publish("u/joe"));
-  EXPECT_FALSE(o->may_publish("xo1"));
-  EXPECT_TRUE(o->may_publish("x%c"));
+  EXPECT_TRUE(o->may_publish("xo1"));
+  EXPECT_FALSE(o->may_publish("x%c"));
   EXPECT_TRUE(o->may_publish("e/%c"));
   // Without a username `u/%u` names no topic.
   EXPECT_FALSE(acl_for(local, rules)->may_publish("u/"));
@@ -144,6 +144,29 @@ TEST(ClientAcl, NamesThatLookLikeFiltersOpenNothing) {
     EXPECT_FALSE(acl->may_subscribe("c/+")) << id;
     EXPECT_FALSE(acl->may_subscribe("c/#")) << id;
   }
+}
+
+TEST(ClientAcl, NoNameEscapesADenyRule) {
+  const AclRules rules = {rule(false, {}, AclAction::pubsub, {{"ro/dev-${clientid}/#"}})};
+  EXPECT_FALSE(acl_for(joe, rules)->may_publish("ro/dev-o1/x"));
+  EXPECT_TRUE(acl_for(joe, rules)->may_publish("ro/dev-o2/x"));
+  EXPECT_FALSE(
+      acl_for({.client_id = "a/b", .username = "", .address = ""}, rules)->may_publish("ro/dev-a/b/x"));
+}
+
+TEST(ClientAcl, AUserNameDoesNotOpenSystemTopics) {
+  const auto acl = acl_for({.client_id = "c", .username = "$SYS", .address = ""},
+                           {rule(true, {}, AclAction::pubsub, {{"%u/#"}, {"${username}/#"}})}, false);
+  EXPECT_FALSE(acl->may_subscribe("$SYS/#"));
+}
+
+TEST(ClientAcl, UnknownPlaceholdersFailClosed) {
+  const std::vector<AclTopic> topics = {{"a/%u/x-${tenant}/b"}};
+  EXPECT_FALSE(
+      acl_for(joe, {rule(true, {}, AclAction::pubsub, topics)}, false)->may_publish("a/joe/x-${tenant}/b"));
+  const auto denied = acl_for(joe, {rule(false, {}, AclAction::pubsub, topics)});
+  EXPECT_FALSE(denied->may_publish("a/joe/x-north/b"));
+  EXPECT_TRUE(denied->may_publish("a/ann/x-north/b"));
 }
 
 TEST(ClientAcl, AnAllowedFilterHoldsNoMoreThanTheRules) {

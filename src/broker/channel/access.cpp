@@ -55,6 +55,20 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
   return count(make(*channel.zone, client, cached_auth->rights, /*superuser=*/false)->may_publish(topic));
 }
 
+bool Access::may_inherit(Channel& channel, std::string_view filter) {
+  CachedAuthorization* cached_auth = authorization_of(channel);
+  const bool unanswered =
+      asks_per_topic(channel) && cached_auth->find(AclAction::subscribe, filter) == nullptr;
+  return !unanswered && would_subscribe(channel, filter);
+}
+
+ClientAclPtr Access::read_acl(Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  if (cached_auth != nullptr && cached_auth->expired) return {};
+  (void)acl_of(channel);
+  return channel.acl;
+}
+
 void Access::renew(Channel& channel) {
   const Session& session = *channel.session;
   const std::string address = address_of(session.peername);
@@ -68,7 +82,7 @@ void Access::renew(Channel& channel) {
 
 ClientAclPtr Access::make(const Config& zone, const AclClient& client) {
   const AclRulesPtr layers[] = {find(by_client_id_, client.client_id), find(by_username_, client.username),
-                                policy_.everybody, policy_.file};
+                                policy_.everybody, file_for(zone)};
   const std::string key = layers[0] || layers[1] ? std::string() : share_key(zone, client);
   if (key.empty()) return ClientAcl::make(layers, client, zone.acl_nomatch_allow);
   if (shared_.size() >= shared_max) shared_.clear();

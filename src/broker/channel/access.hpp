@@ -55,6 +55,10 @@ class Access {
     if (!channel.zone->enable_acl) return true;
     return overruled(channel, AclAction::subscribe, filter).value_or(acl_of(channel).may_subscribe(filter));
   }
+  /// For what a session holds from an earlier client: a topic that a backend was not asked about is denied.
+  bool may_inherit(Channel& channel, std::string_view filter);
+  /// The rules that decide what the client may receive; null if its token has expired.
+  ClientAclPtr read_acl(Channel& channel);
   struct Explanation {
     bool allowed = false;
     std::string why;  ///< the backend, question and row that decide; empty: no backend has a say
@@ -78,7 +82,7 @@ class Access {
   /// Rules of which all clients that they speak of can share the outcome.
   struct Layer {
     AclRulesPtr rules;
-    std::vector<bool> personal;  ///< of each rule: holds %c or %u
+    std::vector<bool> personal;  ///< of each rule: has a placeholder
   };
   static constexpr std::size_t shared_max = 1024;
 
@@ -89,6 +93,9 @@ class Access {
   bool count(bool allowed) {
     ++(allowed ? metrics_.client_acl_allow : metrics_.client_acl_deny);
     return allowed;
+  }
+  AclRulesPtr file_for(const Config& zone) const {
+    return policy_.file_is_built_in && !zone.acl_nomatch_allow ? nullptr : policy_.file;
   }
   void renew(Channel& channel);
   using AclByName = std::map<std::string, AclRulesPtr, std::less<>>;

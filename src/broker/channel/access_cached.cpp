@@ -55,7 +55,7 @@ ClientAclPtr Access::make(const Config& zone, const AclClient& client, const Rig
   if (superuser)
     layers.push_back(std::make_shared<const AclRules>(1, AclRule{.allow = true, .everywhere = true}));
   for (const AclLayer& layer : rights.layers) add_rules(layer, client, layers);
-  layers.push_back(policy_.file);
+  layers.push_back(file_for(zone));
   return ClientAcl::make(layers, client, zone.acl_nomatch_allow);
 }
 
@@ -126,7 +126,7 @@ Access::Explanation Access::explain(Channel& channel, AclAction action, std::str
           rule + " of " + (layer.origin ? describe_origin(*layer.origin, now) : "the built-in ACL database")};
     }
   }
-  const std::string rule = deciding_rule(policy_.file, client, action, topic);
+  const std::string rule = deciding_rule(file_for(*channel.zone), client, action, topic);
   return {by_rules, rule.empty() ? "no ACL rule matches: zone.*.acl_nomatch" : rule + " of acl_file"};
 }
 

@@ -26,12 +26,23 @@ std::string text(const std::optional<std::string_view>& value) {
   return std::string(value.value_or(std::string_view()));
 }
 
+/// A backend's failure refuses the client, so that its session stays as it is.
+void add_verdicts(Admission& admission, Admission answer) {
+  if (!answer.rights) {
+    admission = std::move(answer);
+    return;
+  }
+  auto rights = std::make_shared<Rights>(*admission.rights);
+  rights->topics.insert(rights->topics.end(), answer.rights->topics.begin(), answer.rights->topics.end());
+  admission.rights = std::move(rights);
+}
+
 }  // namespace
 
 const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect& packet,
                                            std::string_view client_id, std::string_view bytes) {
   if (channel.auth && channel.auth->admission) {
-    if (channel.auth->cached_auth) complete_authorization(channel, packet, client_id);
+    if (channel.auth->admission->rights) complete_authorization(channel, packet, client_id);
     return channel.auth->admission.get();
   }
   ++world_.metrics.client_authenticate;
@@ -79,6 +90,21 @@ AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::
     request.topics.push_back({.subscribe = true, .topic = shared ? std::string(shared->filter) : *filter});
   }
   return request;
+}
+
+void Authenticating::ask_about_session(Channel& channel, const mqtt::Connect& packet,
+                                       std::string_view client_id, std::string_view mountpoint,
+                                       std::span<const std::string> filters) {
+  AdmissionRequest request = request_of(channel, packet, client_id);
+  request.purpose = AdmissionPurpose::topics;
+  request.method.clear();
+  request.mountpoint = mountpoint;
+  request.topics.clear();
+  for (const std::string& filter : filters) request.topics.push_back({.subscribe = true, .topic = filter});
+  channel.auth->asked_about_session = true;
+  channel.state = ChannelState::waiting;
+  ask(channel, std::move(request));
+  world_.sender.pause(channel, PauseReason::connect);
 }
 
 std::string Authenticating::will_topic(const mqtt::Will& will) const {
@@ -148,6 +174,11 @@ Channel* Authenticating::answered(AdmissionToken token, Admission admission, Now
   const ConnId conn(static_cast<std::uint32_t>(token.value));
   Channel* channel = world_.channels.find(conn, static_cast<std::uint32_t>(token.value >> 32));
   if (channel == nullptr || !channel->auth || channel->auth->exchange != token) return nullptr;
+  if (channel->auth->asked_about_session && channel->auth->admission) {
+    channel->auth->exchange = {};
+    add_verdicts(*channel->auth->admission, std::move(admission));
+    return channel;
+  }
   const bool over = admission.reason != ReasonCode::continue_authentication;
   if (over) {
     channel->auth->exchange = {};

@@ -1,6 +1,7 @@
 #pragma once
 // Who a client is: asked of the node, with as many AUTH packets as it takes.
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,10 @@ class Authenticating {
   /// are the packet as it came.
   const Admission* admission(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                              std::string_view bytes);
+  /// Asks the backends whether an admitted client may have these subscriptions. The channel waits, and the
+  /// verdicts are added to its admission.
+  void ask_about_session(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
+                         std::string_view mountpoint, std::span<const std::string> filters);
   /// The client is connected.
   static void admitted(Channel& channel);
   /// [MQTT5 3.15]

@@ -14,8 +14,9 @@ namespace meshmq::broker {
 /// Of a channel that has asked the node; while it is connected, of one that may prove itself again or
 /// has a Standing.
 struct Authentication {
-  AdmissionToken exchange;    ///< of AdmissionPort::ask(), until it is over; 0: none
-  bool clients_turn = false;  ///< in the exchange, AUTH is due
+  AdmissionToken exchange;           ///< of AdmissionPort::ask(), until it is over; 0: none
+  bool clients_turn = false;         ///< in the exchange, AUTH is due
+  bool asked_about_session = false;  ///< see Authenticating::ask_about_session()
   /// The answer; from then until the client is connected.
   std::unique_ptr<Admission> admission;
   std::string method;    ///< empty: a password, or nothing

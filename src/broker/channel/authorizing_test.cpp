@@ -96,7 +96,7 @@ TEST_F(Authorized, AnAliasIsAskedAboutByItsTopic) {
 }
 
 TEST_F(Authorized, ANameWithinALevelCannotLeaveIt) {
-  const Rights rights = allowing({.filter = "x-%c", .within_levels = true});
+  const Rights rights = allowing({.filter = "x-%c"});
   EXPECT_EQ(admit(rights).publishes("x-a", "x", 1).receives(), lines("PUBACK id=1 reason=10"));
   EXPECT_EQ(admit(rights, {.client_id = "a/#"}).publishes("x-a", "x", 1).receives(),
             lines("PUBACK id=1 reason=87"));

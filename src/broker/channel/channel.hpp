@@ -89,4 +89,11 @@ inline CachedAuthorization* authorization_of(const Channel& channel) {
   return channel.auth ? channel.auth->cached_auth.get() : nullptr;
 }
 
+/// Whether a backend must be asked about each topic that the client uses (auth.http.acl_req).
+inline bool asks_per_topic(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  return cached_auth != nullptr && channel.zone->enable_acl && !cached_auth->rights.superuser &&
+         cached_auth->asks_about_topics();
+}
+
 }  // namespace meshmq::broker

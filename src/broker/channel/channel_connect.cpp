@@ -8,11 +8,13 @@
 #include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "broker/channel/connecting.hpp"
+#include "broker/channel/session_acl.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "mqtt/encoder.hpp"
 #include "mqtt/payload_format.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/filter.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -38,6 +40,12 @@ std::uint16_t keep_alive(const Config& config, const mqtt::Connect& packet) {
   // [MQTT-3.1.2-21]
   const bool server_says = packet.version == Version::v5 && config.server_keepalive_s != 0;
   return server_says ? config.server_keepalive_s : packet.keep_alive_s;
+}
+
+/// With `%u/`, the user "a/b" would live inside the namespace of the user "a".
+bool has_own_mountpoint(const Config& config, const topic::ClientNames& names) {
+  return expand_mountpoint(config.mountpoint, names.client_id, names.username) &&
+         (config.mountpoint_allow_slash || !topic::names_add_levels(config.mountpoint, names));
 }
 
 constexpr Fatal no_room{ReasonCode::packet_too_large, "its Maximum Packet Size is too small for CONNACK",
@@ -82,18 +90,39 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
     return refuse(channel, no_memory, packet.version, now);
   }
   if (!channel.claimed && !packet.client_id.empty() && !claim(channel, packet)) return;
+  if (awaits_session_acl(channel, packet, client_id)) return;
   enter(channel, packet, client_id, connack, now);
+}
+
+bool Connecting::awaits_session_acl(Channel& channel, const mqtt::Connect& packet,
+                                    std::string_view client_id) {
+  if (packet.clean_start || !asks_per_topic(channel) || channel.auth->asked_about_session) return false;
+  const std::string_view username = packet.username.value_or("");
+  if (resumption_of(world_, channel, client_id, username) != Resumption::reauthorize) return false;
+  const std::string mountpoint = mountpoint_of(channel, client_id, username);
+  const std::vector<std::string> filters = acl_filters_of(*world_.sessions.find(client_id), mountpoint);
+  if (filters.empty()) return false;
+  // The backend may be slow: the session is claimed again after its answer.
+  if (channel.claim.value != 0) world_.node.sessions.unclaim(std::exchange(channel.claim, {}));
+  channel.claimed = false;
+  authenticating_.ask_about_session(channel, packet, client_id, mountpoint, filters);
+  return true;
 }
 
 void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                        mqtt::Connack connack, Now now) {
   ++world_.metrics.packets_connect_received;
   const std::size_t durable_before = world_.journal.size();
-  const auto [session, present] = find_session(client_id, packet.clean_start, now);
+  const Resumption resumption = packet.clean_start
+                                    ? Resumption::discard
+                                    : resumption_of(world_, channel, client_id, packet.username.value_or(""));
+  const auto [session, present] = find_session(client_id, resumption == Resumption::discard, now);
   const bool erases = world_.journal.size() < durable_before && !world_.journal.stuck();
   configure(session, channel, packet, now);
   if (channel.left_behind) remember_messages(session);
   life_.attach(session, channel, now);
+  start_delivery_filter(world_, channel);
+  if (present) reauthorize(world_, channel, resumption, now);
   if (channel.left_behind && session.journal && !present) session.inflight.diverge(world_.random.next());
   announce_session(channel, packet.clean_start, erases);
   world_.log.about(about(session), LogLevel::debug, "client '{}' ({}) connected, session {}",
@@ -178,7 +207,7 @@ Connecting::Refusal Connecting::check(const Config& config, const mqtt::Connect&
   }
   const bool unproven = packet.authentication_method && !packet.username;
   if (!config.mountpoint.empty() && !unproven &&
-      !expand_mountpoint(config.mountpoint, packet.client_id, packet.username.value_or(""))) {
+      !has_own_mountpoint(config, {packet.client_id, packet.username.value_or("")})) {
     return {ReasonCode::client_identifier_not_valid,
             "client id or username is not valid in zone.*.mountpoint"};
   }
@@ -242,7 +271,7 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
   if (!packet.will) return true;
   const std::string_view topic = end_of(packet.will->topic);
   // keep_will() leaves it out: bridges of mosquitto would not get in otherwise.
-  if (topic::is_system(topic)) return true;
+  if (topic::is_system(topic) || !channel.zone->acl_deny_will_disconnect) return true;
   if (world_.access.may_leave_will(channel, client_id, username, topic)) return true;
   refuse(channel,
          {ReasonCode::not_authorized, "not authorized to publish to the will topic",
@@ -393,8 +422,9 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   const std::string_view topic = topic::rewritten(world_.config.rewrite_publish, will.topic,
                                                   {session.client_id, session.username}, rewritten);
   const std::string_view end = end_of(topic);
-  if (topic::is_system(end) &&
-      !world_.access.may_leave_will(channel, session.client_id, session.username, end)) {
+  const std::string_view checked = topic::is_system(end) ? end : end_of(will.topic);
+  if ((topic::is_system(checked) || !channel.zone->acl_deny_will_disconnect) &&
+      !world_.access.may_leave_will(channel, session.client_id, session.username, checked)) {
     world_.log.about(about(session, topic), LogLevel::info,
                      "client '{}' ({}) is not authorized to publish to '{}': connected without its will",
                      session.client_id, channel.peer->name, topic);
@@ -414,15 +444,13 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
 std::unique_ptr<TopicView> Connecting::make_view(const Channel& channel, const Session& session,
                                                  std::uint16_t topic_alias_max) {
   const Config& config = *channel.zone;
-  const CachedAuthorization* cached_auth = authorization_of(channel);
-  const auto given = cached_auth == nullptr ? std::nullopt : cached_auth->rights.mountpoint;
+  std::string mountpoint = mountpoint_of(channel, session.client_id, session.username);
   // [MQTT-3.1.2-26], [MQTT-3.1.2-27]
   const std::uint16_t aliases = std::min(topic_alias_max, config.topic_alias_max_out);
-  if (aliases == 0 && config.mountpoint.empty() && !given) return nullptr;
+  if (aliases == 0 && mountpoint.empty()) return nullptr;
   auto view = std::make_unique<TopicView>();
   if (aliases != 0) view->aliases.emplace(aliases, world_.random.next());
-  view->mountpoint =
-      given ? *given : expand_mountpoint(config.mountpoint, session.client_id, session.username).value_or("");
+  view->mountpoint = std::move(mountpoint);
   return view;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/channel/session_acl.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "topic/filter.hpp"
 #include "topic/placeholders.hpp"
@@ -68,7 +69,7 @@ void Subscribing::subscribe_automatically(Channel& channel) {
   for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
     // Others than QoS are what clients of MQTT 3 cannot say, nor do they expect it.
     const bool is_v5 = session.version == mqtt::Version::v5;
-    const bool nameless = session.username.empty() && wanted.filter.find("%u") != std::string::npos;
+    const bool nameless = session.username.empty() && topic::uses_placeholder(wanted.filter, 'u');
     const auto filter = topic::put_names(wanted.filter, {session.client_id, session.username});
     auto code = ReasonCode::topic_filter_invalid;
     if (filter && !nameless) {
@@ -139,6 +140,7 @@ bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet)
   return std::any_of(packet.subscriptions.begin(), packet.subscriptions.end(),
                      [&](const mqtt::Subscription& wanted) {
                        const auto shared = topic::parse_shared(wanted.filter);
+                       if (!shared && filters_deliveries(*channel.session)) return false;
                        const std::string_view filter = shared ? shared->filter : wanted.filter;
                        return topic::is_valid_filter(filter) && !world_.access.may_subscribe(channel, filter);
                      });
@@ -192,7 +194,8 @@ Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscri
   return std::nullopt;
 }
 
-ReasonCode Subscribing::check(const Session& session, std::string_view filter, Pending& pending) {
+ReasonCode Subscribing::check(const Session& session, std::string_view filter, bool shared,
+                              Pending& pending) {
   const Config& config = *session.zone;
   if (!topic::is_valid_filter(filter)) return ReasonCode::topic_filter_invalid;
   if (topic::has_more_levels(filter, config.topic_levels_max)) {
@@ -203,6 +206,8 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, P
   if (!config.wildcard_subscription && topic::has_wildcard(filter)) {
     return ReasonCode::wildcard_subscriptions_not_supported;
   }
+  // A group's message goes to one member only, so filtering it there would take it from the others.
+  if (!shared && filters_deliveries(session)) return ReasonCode::success;
   if (!world_.access.may_subscribe(*world_.channels.find(session.conn), filter)) {
     world_.log.about(about(session, filter), LogLevel::info,
                      "client '{}' ({}) is not authorized to subscribe to '{}'", session.client_id,
@@ -216,7 +221,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
                                   std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                                   std::vector<SubscribeFilter>& filters) {
   if (topic::is_shared(wanted.filter)) return join(session, wanted, subscription_id, pending, filters);
-  const ReasonCode refusal = check(session, wanted.filter, pending);
+  const ReasonCode refusal = check(session, wanted.filter, /*shared=*/false, pending);
   if (refusal != ReasonCode::success) return refusal;
   const std::string_view filter = real_filter(session, wanted.filter);
   if (filter.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;
@@ -252,7 +257,7 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
     pending.text = "exclusive subscriptions are disabled by mqtt.exclusive_subscription";
     return ReasonCode::topic_filter_invalid;
   }
-  const ReasonCode refusal = check(session, shared->filter, pending);
+  const ReasonCode refusal = check(session, shared->filter, /*shared=*/true, pending);
   if (refusal != ReasonCode::success) return refusal;
   std::string name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
   if (name.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;

@@ -58,6 +58,8 @@ class Connecting {
   /// The node has answered: as if CONNECT came now.
   void handle_again(Channel& channel, Now now);
   void connect(Channel& channel, mqtt::Connect packet, std::string_view bytes, Now now);
+  /// True if the channel waits for a backend to authorize the subscriptions of the session that it resumes.
+  bool awaits_session_acl(Channel& channel, const mqtt::Connect& packet, std::string_view client_id);
   /// Nothing speaks against the client any more.
   void enter(Channel& channel, const mqtt::Connect& packet, std::string_view client_id, mqtt::Connack connack,
              Now now);

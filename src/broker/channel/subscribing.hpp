@@ -88,7 +88,7 @@ class Subscribing {
   void count_refusals(const std::vector<mqtt::ReasonCode>& codes);
   void trace(const Session& session, const mqtt::Subscribe& packet,
              const std::vector<mqtt::ReasonCode>& codes) const;
-  mqtt::ReasonCode check(const Session& session, std::string_view filter, Pending& pending);
+  mqtt::ReasonCode check(const Session& session, std::string_view filter, bool shared, Pending& pending);
   bool at_limit(const Session& session) const;
   mqtt::ReasonCode refuse_more(const Session& session, Pending& pending);
   /// The options of a subscription, with those that clients of MQTT 3 cannot say.

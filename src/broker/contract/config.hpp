@@ -68,6 +68,10 @@ struct Config {
   bool enable_acl = true;                                    ///< zone.*.enable_acl
   bool acl_nomatch_allow = true;                             ///< zone.*.acl_nomatch
   bool acl_deny_disconnect = false;                          ///< zone.*.acl_deny_action
+  bool acl_filter_delivery = false;                          ///< zone.*.acl_filter_delivery
+  bool acl_deny_will_disconnect = true;                      ///< zone.*.acl_deny_will_action
+  bool reauthorize_sessions = true;                          ///< zone.*.reauthorize_sessions
+  bool mountpoint_allow_slash = false;                       ///< zone.*.mountpoint_allow_slash
   std::vector<std::string> auth_order = {};                  ///< zone.*.auth_order
   std::vector<std::string> acl_order = {};                   ///< zone.*.acl_order
   Duration auth_stale_max = std::chrono::minutes(10);        ///< node: auth.stale_max

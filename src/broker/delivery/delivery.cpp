@@ -25,6 +25,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
     enqueue(session, grant.copy_of(message, ids), now);
     return true;
   }
+  if (session.view && is_filtered_out(session, *message)) return false;
   const PublishForm form{session.version, grant.qos, grant.retain};
   PublishFrames::Slot& slot =
       session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
@@ -54,6 +55,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
     return false;
   }
   outdate_retained(session, message->topic());
+  if (session.view && is_filtered_out(session, *message)) return false;
   const PublishForm form{session.version, grant.qos, grant.retain};
   PublishFrames::Slot& slot =
       session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
@@ -178,6 +180,14 @@ PublishFrames::Slot& Delivery::seen_slot(Session& session, const mqtt::Message& 
   return slot;
 }
 
+bool Delivery::is_filtered_out(Session& session, const mqtt::Message& message) {
+  const TopicView& view = *session.view;
+  if (!view.filter || view.filter->allows(session, message.topic().substr(view.hidden(message.topic()))))
+    return false;
+  drop(session, message, Drop::not_authorized);
+  return true;
+}
+
 TopicForm Delivery::seen(TopicView& view, const mqtt::Message& message) {
   TopicForm topic{.hidden = view.hidden(message.topic())};
   if (!view.aliases || message.payload().size() > aliased_payload_bytes_max) return topic;
@@ -217,6 +227,7 @@ void Delivery::send_deferred(Session& session, Now now) {
 }
 
 void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
+  if (session.view && is_filtered_out(session, *outgoing.message)) return;
   if (!session.queue) session.queue = std::make_unique<MessageQueue>();
   ++session.enqueued_count;
   const Config& zone = *session.zone;
@@ -259,6 +270,7 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
     drop(session, outgoing, Drop::expired);
     return;
   }
+  if (session.view && is_filtered_out(session, *outgoing.message)) return journal_.drop(session, outgoing);
   const QoS qos = outgoing.qos;
   const PublishForm form{session.version, qos, outgoing.retain};
   const TopicForm topic = session.view ? seen(*session.view, *outgoing.message) : TopicForm{};
@@ -321,8 +333,12 @@ void Delivery::pump_parked(Session& session, Now now) {
     if (!entry->parked) continue;
     if (!can_send(session, QoS::at_least_once)) return;
     session.inflight.unpark(*entry, now.mono);
-    if (send_again(session, *entry, now)) continue;
-    drop(session, entry->outgoing, Drop::too_large);
+    if (session.view && is_filtered_out(session, *entry->outgoing.message)) {
+      journal_.drop(session, entry->outgoing);
+    } else {
+      if (send_again(session, *entry, now)) continue;
+      drop(session, entry->outgoing, Drop::too_large);
+    }
     session.inflight.remove(*entry);
   }
 }
@@ -368,6 +384,9 @@ void Delivery::drop(Session& session, const mqtt::Message& message, Drop why) {
       text = queue_bytes_max_ == SIZE_MAX
                  ? "oldest message of a full queue (zone.*.max_mqueue_bytes)"
                  : "oldest message of a full queue: memory limit reached (node.memory_mark)";
+      break;
+    case Drop::not_authorized:
+      text = "the ACL does not let the client receive it";
       break;
     case Drop::expired:
       ++metrics_.delivery_dropped_expired;

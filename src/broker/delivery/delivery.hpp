@@ -99,6 +99,10 @@ class Delivery {
   void send_deferred(Session& session, Now now);
   /// Sends again what a 3.x client has not acknowledged since `sent_before`.
   void retry(Session& session, TimePoint sent_before, Now now);
+  /// The caller has removed a message from the session that its client may not receive.
+  void drop_unauthorized(Session& session, const Outgoing& outgoing) {
+    drop(session, outgoing, Drop::not_authorized);
+  }
 
  private:
   static bool in_some_zone(const Config& config) {
@@ -119,6 +123,8 @@ class Delivery {
   /// The frame for a client that does not see topics as they are.
   static PublishFrames::Slot& seen_slot(Session& session, const mqtt::Message& message, PublishForm form,
                                         const SubscriptionIds& ids, PublishFrames& frames);
+  /// Whether the view's filter rejects the message, which then counts as dropped.
+  bool is_filtered_out(Session& session, const mqtt::Message& message);
   /// How it sees this one now: below its mountpoint, by an alias where that helps.
   static TopicForm seen(TopicView& view, const mqtt::Message& message);
   /// It was not sent after all.
@@ -163,7 +169,7 @@ class Delivery {
   void pump_queue(Session& session, Now now);
   void pump_retained(Session& session, Now now);
   /// Why a session does not get a message.
-  enum class Drop : std::uint8_t { too_large, qos0, queue_full, queue_bytes, expired };
+  enum class Drop : std::uint8_t { too_large, qos0, queue_full, queue_bytes, expired, not_authorized };
   void drop(Session& session, const mqtt::Message& message, Drop why);
   void drop(Session& session, const Outgoing& outgoing, Drop why) {
     const bool evicted = why == Drop::queue_full || why == Drop::queue_bytes;

@@ -10,7 +10,7 @@ std::optional<std::string> expand_mountpoint(std::string_view pattern, std::stri
   constexpr std::size_t room_for_topics = 1024;
   if (result && result->size() > 0xFFFF - room_for_topics) return std::nullopt;
   // Who is called `$SYS` shall not live where nodes tell of themselves.
-  if (result && result->starts_with('$') && !pattern.starts_with('$')) return std::nullopt;
+  if (result && result->starts_with('$') && topic::starts_with_name(pattern)) return std::nullopt;
   return result;
 }
 

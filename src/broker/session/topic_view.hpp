@@ -2,6 +2,7 @@
 // How topics look to one client, where that is not how they are.
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,11 +11,22 @@
 
 namespace meshmq::broker {
 
+struct Session;
+
+/// Checks each message before it goes to a client (acl_filter_delivery).
+class DeliveryFilter {
+ public:
+  virtual ~DeliveryFilter() = default;
+  /// `topic` is without the mountpoint.
+  virtual bool allows(const Session& session, std::string_view topic) = 0;
+};
+
 /// zone.*.mountpoint: what a client publishes and subscribes to lies below it, and it does not see that.
 /// Belongs to a connection; most have none.
 struct TopicView {
   std::string mountpoint;  ///< of this client; empty: none
   std::optional<OutgoingAliases> aliases;
+  std::unique_ptr<DeliveryFilter> filter{};
 
   /// Bytes of the topic that the client does not see.
   std::uint16_t hidden(std::string_view topic) const {
@@ -22,8 +34,8 @@ struct TopicView {
   }
 };
 
-/// `%c` and `%u` become client id and user name; without a user name `%u` stays. Nothing if the result would
-/// be a filter: who is called `+` shall not see into the mountpoints of others.
+/// Substitutes the client's names (topic/placeholders.hpp). Fails if a name would make the result a filter or
+/// a system topic.
 std::optional<std::string> expand_mountpoint(std::string_view pattern, std::string_view client_id,
                                              std::string_view username);
 

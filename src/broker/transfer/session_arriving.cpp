@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/channel/session_acl.hpp"
 #include "broker/transfer/session_transfer.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
@@ -95,6 +96,30 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
     if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
+}
+
+void SessionTransfer::strip_if_other_identity(Session& session, Incoming& incoming) {
+  Session& other = *incoming.session;
+  std::vector<SavedSubscription>& of_other = incoming.subscriptions;
+  const auto is_outside = [&](const SavedSubscription& one) {
+    return session.view && !is_below_mountpoint(one.filter, session.view->mountpoint);
+  };
+  // Version 0.1 stored no zone names.
+  const std::string& zone = incoming.attributes.zone.name;
+  const bool same_zone = zone.empty() || session.zone->zone_name.empty() || zone == session.zone->zone_name;
+  const bool same = session.username.view() == other.username.view() && same_zone &&
+                    std::none_of(of_other.begin(), of_other.end(), is_outside);
+  if (same || !session.zone->reauthorize_sessions) return;
+  std::erase_if(of_other, [&](const SavedSubscription& one) {
+    return !may_inherit_subscription(world_, session, one.filter);
+  });
+  const auto denied = [&](const Outgoing& outgoing) {
+    return !may_inherit_message(world_, session, outgoing);
+  };
+  for (InflightEntry* entry : other.inflight.in_order()) {
+    if (entry->outgoing.message && denied(entry->outgoing)) other.inflight.remove(*entry);
+  }
+  if (other.queue) (void)other.queue->take_if(denied);
 }
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {

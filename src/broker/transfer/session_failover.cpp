@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/channel/session_acl.hpp"
 #include "broker/journal/journal_replay.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
@@ -91,7 +92,9 @@ bool SessionTransfer::load_queue(std::string_view client_id) {
 
 void SessionTransfer::page_in(const QueuePage& page, Now now) {
   Session* session = world_.journal.page_in(page);
-  if (session != nullptr && session->online) world_.delivery.pump(*session, now);
+  if (session == nullptr || !session->online) return;
+  authorize_queue(world_, *session, now);
+  world_.delivery.pump(*session, now);
 }
 
 }  // namespace meshmq::broker

@@ -203,6 +203,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, N
   Session* local = world_.sessions.find(client_id);
   if (local != nullptr) {
     strip_if_same_session(*local, *incoming.session, incoming.subscriptions);
+    strip_if_other_identity(*local, incoming);
     merge(*local, *incoming.session, incoming.subscriptions, now);
   } else {
     local = &install(incoming, origin, now);
@@ -217,6 +218,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, N
     MESHMQ_ASSERT(other, "it was written a moment ago");
     ids_uncertain = ids_uncertain || other->attributes.packet_ids_uncertain;
     strip_if_same_session(session, *other->session, other->subscriptions);
+    strip_if_other_identity(session, *other);
     merge(session, *other->session, other->subscriptions, now);
     subscribe_all(session, other->subscriptions);
   }

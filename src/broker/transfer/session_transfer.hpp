@@ -147,6 +147,8 @@ class SessionTransfer final : public Diversion {
   void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now);
   /// Leaves of a dormant copy of this very session only the messages that it still wants and has not got.
   void strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
+  /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ.
+  void strip_if_other_identity(Session& session, Incoming& incoming);
   /// Since it came here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void forget_got_there(Session& session);

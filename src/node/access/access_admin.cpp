@@ -7,8 +7,9 @@
 
 namespace meshmq::node {
 
-void AccessAdmin::set_file_acl(broker::AclRulesPtr rules) {
+void AccessAdmin::set_file_acl(broker::AclRulesPtr rules, bool built_in) {
   policy_.file = std::move(rules);
+  policy_.file_is_built_in = built_in;
   policy_changed_ = true;
 }
 
@@ -71,10 +72,21 @@ void AccessAdmin::write_rows(Now now) {
   tell_workers(ports_, config_.workers, AccessChanged{policy_});
 }
 
+void AccessAdmin::warn_of_unknown_placeholders(const Subject& subject, const broker::AclRules& rules) const {
+  for (const broker::AclRule& rule : rules) {
+    const broker::AclTopic& where = rule.topics.front();
+    if (where.unknown_placeholder().empty()) continue;
+    log_.warning("stored ACL rule \"{}\" for {} {} {}: {}", to_string(rule), to_string(subject.kind),
+                 subject.name, rule.allow ? "allows nothing" : "denies every topic from that level on",
+                 unknown_placeholder_error(where));
+  }
+}
+
 void AccessAdmin::send_acl() {
   AclChanged changed;
   for (const Subject& subject : tables_.take_changed_acl()) {
     broker::AclRulesPtr rules = tables_.acl_of(subject);
+    if (rules) warn_of_unknown_placeholders(subject, *rules);
     if (subject.kind == SubjectKind::everybody) {
       policy_.everybody = std::move(rules);
       policy_changed_ = true;

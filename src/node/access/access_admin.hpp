@@ -37,8 +37,8 @@ class AccessAdmin final : public ControlPart {
                }),
         seed_(seed) {}
 
-  /// Rules of acl_file, of this node only.
-  void set_file_acl(broker::AclRulesPtr rules);
+  /// Rules of acl_file, of this node only. See AccessPolicy::file_is_built_in.
+  void set_file_acl(broker::AclRulesPtr rules, bool built_in = false);
   /// See AuthChain::add().
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   /// This node drops what backends have said of these clients, and asks again about those that are connected.
@@ -58,6 +58,7 @@ class AccessAdmin final : public ControlPart {
 
  private:
   void send_acl();
+  void warn_of_unknown_placeholders(const Subject& subject, const broker::AclRules& rules) const;
 
   const Config& config_;
   ControlPorts& ports_;

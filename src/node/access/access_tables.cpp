@@ -172,7 +172,8 @@ broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
   std::sort(sorted.begin(), sorted.end(), newer);
   auto made = std::make_shared<broker::AclRules>();
   for (auto& [key, row] : sorted) {
-    made->push_back({.allow = row.allow, .action = row.action, .topics = {{std::move(key.topic)}}});
+    made->push_back(
+        {.allow = row.allow, .action = row.action, .topics = {broker::AclTopic::from_text(key.topic)}});
   }
   return rules.asked = std::move(made);
 }

@@ -1,11 +1,12 @@
 #pragma once
-// `%u`, `%c` and the like in the templates of backends.
+// The values of placeholders (topic/placeholders.hpp) in the templates of backends.
 
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "node/access/auth_backend.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::node {
 
@@ -44,35 +45,44 @@ inline std::optional<std::string> placeholder_value(char letter, const AuthQuest
   }
 }
 
-/// The letter if all of `text` is one placeholder of `letters`.
+/// The letter if all of `text` is one placeholder of `letters`, in either form.
 inline std::optional<char> whole_placeholder(std::string_view text, std::string_view letters) {
-  if (text.size() != 2 || text[0] != '%' || letters.find(text[1]) == std::string_view::npos)
-    return std::nullopt;
-  return text[1];
+  if (text.empty()) return std::nullopt;
+  const char letter = topic::take_token(text, letters, letters).letter;
+  return text.empty() && letters.find(letter) != std::string_view::npos ? std::optional(letter)
+                                                                        : std::nullopt;
 }
 
 /// The `letters` that occur as placeholders anywhere in `text`, for AuthTemplate::placeholders.
 inline std::string placeholders_in(std::string_view text, std::string_view letters) {
   std::string found;
   for (const char letter : letters) {
-    if (text.find(std::string{'%', letter}) != std::string_view::npos) found += letter;
+    if (topic::uses_placeholder(text, letter)) found += letter;
   }
   return found;
 }
 
-/// `text` with each placeholder of `letters` replaced, in one pass and without escaping; nothing if the
-/// client lacks a value.
-inline std::optional<std::string> fill_placeholders(std::string_view text, std::string_view letters,
-                                                    const AuthQuestion& question) {
+/// `text` with each placeholder replaced by `value_of(letter)`, in one pass and without escaping; nothing if
+/// that returns nothing. See topic::take_token() for the two sets of letters.
+template <class ValueOf>
+std::optional<std::string> replace_placeholders(std::string_view text, std::string_view letters,
+                                                std::string_view short_letters, ValueOf&& value_of) {
   std::string filled;
   while (!text.empty()) {
-    const auto letter = whole_placeholder(text.substr(0, 2), letters);
-    const auto value = letter ? placeholder_value(*letter, question) : std::string(1, text.front());
+    const topic::Token token = topic::take_token(text, letters, short_letters);
+    const bool is_text = letters.find(token.letter) == std::string_view::npos;
+    const std::optional<std::string> value = is_text ? std::string(token.text) : value_of(token.letter);
     if (!value) return std::nullopt;
     filled += *value;
-    text.remove_prefix(letter ? 2 : 1);
   }
   return filled;
+}
+
+/// `text` with the client's values; nothing if it lacks one.
+inline std::optional<std::string> fill_placeholders(std::string_view text, std::string_view letters,
+                                                    const AuthQuestion& question) {
+  return replace_placeholders(text, letters, letters,
+                              [&](char letter) { return placeholder_value(letter, question); });
 }
 
 }  // namespace meshmq::node

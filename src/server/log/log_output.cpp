@@ -143,12 +143,16 @@ void LogOutput::reopen() {
   if (!options_.console_file.empty()) redirect_output(options_.console_file);
 }
 
-void LogOutput::put(LogLevel level, std::string_view text, const LogContext& about) {
+void LogOutput::announce(std::string_view text) {
+  put(LogLevel::notice, text, {}, /*any_level=*/true);
+}
+
+void LogOutput::put(LogLevel level, std::string_view text, const LogContext& about, bool any_level) {
   Writer::Line line{level, 0, {}};
   for (std::size_t i = 0; i < handlers_.size(); ++i) {
     const Handler& handler = handlers_[i];
     const bool wants = handler.id != nullptr && handler.started.load(std::memory_order_relaxed) &&
-                       level >= handler.level.load(std::memory_order_relaxed);
+                       (any_level || level >= handler.level.load(std::memory_order_relaxed));
     if (wants) line.handlers |= 1U << i;
   }
   if (line.handlers == 0) return;

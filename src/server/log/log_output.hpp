@@ -44,6 +44,8 @@ class LogOutput final : public LogSink {
   void trace(std::string_view name, LogLevel level, std::string_view text, const LogContext& about) override {
     if (on_trace_) on_trace_(name, level, text, about);
   }
+  /// A notice that is written whatever the log level is.
+  void announce(std::string_view text);
 
   /// Who keeps traces.
   using Trace = std::function<void(std::string_view, LogLevel, std::string_view, const LogContext&)>;
@@ -74,7 +76,7 @@ class LogOutput final : public LogSink {
 
   explicit LogOutput(const LogOutputOptions& options);
   void update_threshold();
-  void put(LogLevel level, std::string_view text, const LogContext& about);
+  void put(LogLevel level, std::string_view text, const LogContext& about, bool any_level = false);
   void tell_repeats(bool all);
   Handler* find(std::string_view id);
 

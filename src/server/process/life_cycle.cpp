@@ -28,6 +28,7 @@
 #include "server/process/daemon.hpp"
 #include "server/process/heap_trimmer.hpp"
 #include "server/process/restart_checks.hpp"
+#include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
 #include "server/settings/descriptors.hpp"
 #include "server/settings/translate_config.hpp"
@@ -68,6 +69,7 @@ Configured load(const Options& options) {
   result.loaded = config::load(result.request);
   result.loaded.errors.insert(result.loaded.errors.begin(), unreadable.begin(), unreadable.end());
   complete(result.loaded.config);
+  check_emqx_leftovers(result.loaded);
   return result;
 }
 
@@ -144,6 +146,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
   if (!data) return fail_with(data.error().message);
   const auto log = LogOutput::open(log_options(loaded.config, to_console));
   if (!log) return fail_with(log.error().message);
+  for (const std::string& line : describe_sources(configured.request, loaded)) (*log)->announce(line);
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
   if (const std::string open = config::anonymous_access(loaded.config); !open.empty())
     Logger(log->get()).warning("!!!! {}", open);
@@ -298,7 +301,9 @@ int restart_as_it_runs(long pid, const Options& given) {
 }
 
 int restart(const Options& options) {
-  const long pid = options.config_file ? 0 : DataDir::holder(load(options).loaded.config.data_dir);
+  const long pid = options.config_file && !options.named_by_data_dir
+                       ? 0
+                       : DataDir::holder(load(options).loaded.config.data_dir);
   if (pid != 0) return restart_as_it_runs(pid, options);
   return with_config(options, [&](const Configured& configured) {
     const std::string why = end_before_start(configured.loaded);
@@ -382,6 +387,9 @@ int version() {
 int check_config(const Options& options) {
   config::Loaded loaded = load(options).loaded;
   check_files(loaded);
+  for (const auto& [key, by] : loaded.merged.overridden) {
+    if (by.by_saved_value()) loaded.warnings.push_back(fmt::format("{}: {}", key, by.describe(key)));
+  }
   for (const std::string& error : loaded.errors) complain(error);
   for (const std::string& warning : loaded.warnings) complain("warning: " + warning);
   if (!loaded.errors.empty()) return exit_failure;

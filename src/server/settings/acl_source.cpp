@@ -1,5 +1,7 @@
 #include "server/settings/acl_source.hpp"
 
+#include <algorithm>
+
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::server {
@@ -7,6 +9,17 @@ namespace meshmq::server {
 access::AclFile read_acl(const std::string& path) {
   return path.empty() ? access::parse_acl(access::default_acl(), "default rules")
                       : access::read_acl_file(path);
+}
+
+std::string unreachable_nomatch(const std::string& path, const broker::AclRules& rules,
+                                const broker::Config& zones) {
+  const auto last = std::ranges::find_if(rules, [](const broker::AclRule& rule) {
+    return rule.everywhere && rule.who.kind == broker::AclWho::Kind::everybody;
+  });
+  const auto denies = [](const broker::Config& zone) { return zone.enable_acl && !zone.acl_nomatch_allow; };
+  if (path.empty() || last == rules.end() || !last->allow || !zones.in_any_zone(denies)) return {};
+  return "acl_nomatch = deny has no effect, because {allow, all} in " + path +
+         " matches everything. Remove that rule.";
 }
 
 Result<std::size_t> AclSource::load() {
@@ -23,7 +36,10 @@ Result<std::size_t> AclSource::load() {
     return fail(Errc::invalid_argument, lines);
   }
   had_rules_ = !file.rules->empty();
-  admin_->set_file_acl(file.rules);
+  admin_->set_file_acl(file.rules, /*built_in=*/path_.empty());
+  if (const std::string warning = unreachable_nomatch(path_, *file.rules, admin_->config().broker);
+      !warning.empty())
+    log_.warning("{}", warning);
   if (on_loaded) on_loaded(path_);
   return file.rules->size();
 }

@@ -10,6 +10,7 @@
 #include "access/acl_file.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
+#include "broker/contract/config.hpp"
 
 namespace meshmq::node {
 class AccessAdmin;
@@ -19,6 +20,10 @@ namespace meshmq::server {
 
 /// The file, or the default rules if `path` is empty.
 access::AclFile read_acl(const std::string& path);
+
+/// A warning if a rule of the file keeps acl_nomatch = deny from ever applying; otherwise empty.
+std::string unreachable_nomatch(const std::string& path, const broker::AclRules& rules,
+                                const broker::Config& zones);
 
 /// Thread rule: the control thread.
 class AclSource {

@@ -82,6 +82,7 @@ std::vector<admin::ConfigEntry> ConfKeeper::entries() const {
   for (const config::Holding& holding : config::load(running_, request_.environment).holdings) {
     const config::Key& row = *holding.row;
     const std::string next = value_in(desired_, holding.key);
+    const auto overridden = desired_.overridden.find(holding.key);
     const bool pending = next != value_in(running_, holding.key);
     result.push_back(
         {.key = holding.key,
@@ -97,7 +98,8 @@ std::vector<admin::ConfigEntry> ConfKeeper::entries() const {
          .group = std::string(config::group_of(holding.key)),
          .help = std::string(row.help),
          .source = holding.origin,
-         .editable = obstacle(holding.key, "").empty()});
+         .editable = obstacle(holding.key, "").empty(),
+         .overrides = overridden == desired_.overridden.end() ? "" : overridden->second.file_line});
   }
   return result;
 }
@@ -116,6 +118,7 @@ ConfKeeper::Plan ConfKeeper::plan(config::Layers layers) const {
   config::Loaded desired = config::load(plan.desired, request_.environment);
   if (desired.errors.empty()) check_files(desired);
   plan.errors = std::move(desired.errors);
+  plan.warnings = std::move(desired.warnings);
   if (!plan.errors.empty()) return plan;
   config::Merged effective = running_;
   for (const std::string& key : differences(running_, plan.desired)) {
@@ -229,6 +232,11 @@ std::vector<ConfigChange> ConfKeeper::reload() {
     for (const std::string& key : *keys) changed.emplace_back(key, "");
   }
   auto result = outcome(planned, changed);
+  for (const auto& [key, by] : planned.desired.overridden) {
+    if (!by.by_saved_value()) continue;
+    result.push_back({key, node_, ConfigResult::overridden, by.describe(key)});
+    log_.warning("{}: {}", key, by.describe(key));
+  }
   if (const auto done = carry_out(std::move(planned)); !done) return refused({done.error().message});
   return result;
 }
@@ -305,6 +313,11 @@ void ConfKeeper::tell(const Plan& plan) const {
 Result<void> ConfKeeper::carry_out(Plan plan) {
   if (auto saved = save(plan.layers.saved); !saved) return saved;
   tell(plan);
+  if (std::ranges::any_of(plan.hot, [](const std::string& key) { return key.ends_with("acl_nomatch"); })) {
+    for (const std::string& warning : plan.warnings) {
+      if (warning.starts_with("acl_nomatch")) log_.warning("{}", warning);
+    }
+  }
   layers_ = std::move(plan.layers);
   desired_ = std::move(plan.desired);
   running_ = std::move(plan.effective.merged);

@@ -65,6 +65,7 @@ class ConfKeeper final : public admin::Configuration {
     std::set<std::string> hot;  ///< keys that change now
     std::set<std::string> cold;
     std::vector<std::string> errors;
+    std::vector<std::string> warnings;
   };
   Plan plan(config::Layers layers) const;
   std::vector<admin::ConfigChange> outcome(const Plan& plan, const admin::ConfigValues& values) const;

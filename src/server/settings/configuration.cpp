@@ -74,8 +74,13 @@ void check_files(config::Loaded& loaded) {
   }
   for (std::string& error : access::backend_errors(loaded.config.access))
     loaded.errors.push_back(std::move(error));
-  for (std::string& error : read_acl(loaded.config.access.acl_file).errors)
-    loaded.errors.push_back(std::move(error));
+  const std::string& acl_file = loaded.config.access.acl_file;
+  const access::AclFile acl = read_acl(acl_file);
+  loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());
+  if (!acl.errors.empty()) return;
+  if (std::string warning = unreachable_nomatch(acl_file, *acl.rules, loaded.config.node.broker);
+      !warning.empty())
+    loaded.warnings.push_back(std::move(warning));
 }
 
 }  // namespace meshmq::server

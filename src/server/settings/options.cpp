@@ -77,8 +77,8 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
   std::vector<std::string> settings;
   const auto add_options = [&](CLI::App& to) {
     to.add_option("--config", config_file,
-                  "Configuration file. Default: that of the installed package, unless --data-dir is given; "
-                  "otherwise the built-in defaults");
+                  "Configuration file. Default: the installed one, if there is one. /dev/null selects the "
+                  "built-in defaults");
     to.add_option("--data-dir", data_dir, "Directory for persistent data (sets node.data_dir)");
     to.add_option("--set", settings,
                   "Set key=value, overriding the file and the environment; may be repeated")
@@ -110,9 +110,9 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
   }
   if (!config_file.empty()) {
     options.config_file = config_file;
-  } else if (data_dir.empty() && !sets_data_dir(settings)) {
-    // With a directory of its own it is another node than that of the package.
+  } else {
     options.config_file = config::installed_file();
+    options.named_by_data_dir = !data_dir.empty() || sets_data_dir(settings);
   }
   if (!ports_file.empty()) options.ports_file = ports_file;
   if (!pid_file.empty()) options.pid_file = pid_file;

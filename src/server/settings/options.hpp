@@ -22,6 +22,8 @@ std::span<const Verb> all_verbs();
 struct Options {
   Action action = Action::foreground;
   std::optional<std::string> config_file;
+  bool named_by_data_dir =
+      false;  ///< without --config: a running node may use another file than `config_file`
   std::vector<std::string> settings;  ///< --set and --data-dir, as key=value
   std::optional<std::string> ports_file;
   std::optional<std::string> pid_file;

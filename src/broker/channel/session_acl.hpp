@@ -1,0 +1,53 @@
+#pragma once
+// Access control for what a session holds. A session is found by its client id alone, so the client that
+// resumes it may have other rights than the one that subscribed.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/channel/world.hpp"
+
+namespace meshmq::broker {
+
+/// The mountpoint that a backend has assigned to the client, or else that of its zone.
+std::string mountpoint_of(const Channel& channel, std::string_view client_id, std::string_view username);
+
+enum class Resumption : std::uint8_t {
+  keep,
+  recheck,      ///< only the client's address may have changed: subscriptions are authorized again
+  reauthorize,  ///< another user name or zone: subscriptions and messages are authorized again
+  discard,      ///< another mountpoint: nothing is inherited
+};
+
+/// What becomes of the session of `client_id`, if there is one, when this client resumes it.
+Resumption resumption_of(World& world, const Channel& channel, std::string_view client_id,
+                         std::string_view username);
+
+/// The session's filters as ACL rules see them: without group and mountpoint.
+std::vector<std::string> acl_filters_of(const Session& session, std::string_view mountpoint);
+
+/// Removes from the channel's session what its client may not have. Called before anything is sent to it.
+void reauthorize(World& world, Channel& channel, Resumption resumption, Now now);
+
+/// Drops the queued messages in memory that neither the ACL nor a subscription lets the connected client
+/// have. The rest of the queue is on disk and may outlast this connection, so this runs on every resumption
+/// and for every page that is read.
+void authorize_queue(World& world, Session& session, Now now);
+
+/// Whether `session` may take over a subscription or a message from a session of another identity. Without a
+/// connected client there are no rights to check, and only what it has subscribed to itself is allowed.
+bool may_inherit_subscription(World& world, const Session& session, std::string_view filter);
+bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing);
+
+/// Whether the subscription, shared or not, lies below the mountpoint.
+bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint);
+
+/// Applies acl_filter_delivery to a client that has just connected.
+void start_delivery_filter(World& world, Channel& channel);
+inline bool filters_deliveries(const Session& session) {
+  return session.view && session.view->filter;
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,87 @@
+#include "server/settings/config_sources.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <string_view>
+
+namespace meshmq::server {
+
+namespace {
+
+/// Where the image of EMQX reads settings, ACL rules and users.
+constexpr std::string_view emqx_acl_file = "/opt/emqx/etc/acl.conf";
+constexpr std::string_view emqx_files[] = {
+    "/opt/emqx/etc/emqx.conf",
+    "/opt/emqx/etc/base.hocon",
+    emqx_acl_file,
+    "/opt/emqx/etc/auth-built-in-db-bootstrap.csv",
+    "/opt/emqx/data/configs/cluster.hocon",
+    "/opt/emqx/data/configs/cluster-override.conf",
+    "/opt/emqx/data/configs/local-override.conf",
+};
+
+bool is_unread(std::string_view path, const config::Loaded& loaded) {
+  std::error_code error;
+  if (!std::filesystem::exists(path, error) || std::filesystem::is_empty(path, error)) return false;
+  const auto is_same = [&](const std::string& file) {
+    return std::filesystem::equivalent(file, path, error);
+  };
+  if (path == emqx_acl_file && is_same(loaded.config.access.acl_file)) return false;
+  return std::ranges::none_of(loaded.merged.files, is_same);
+}
+
+/// The image of EMQX 5 derives a name from the container's address; here all nodes would have the same one.
+bool discovers_without_name(const config::Loaded& loaded) {
+  const auto& settings = loaded.merged.settings;
+  const auto discovery = settings.find("cluster.discovery");
+  if (discovery == settings.end() || discovery->second.value == "manual") return false;
+  return discovery->second.origin.ends_with("__DISCOVERY_STRATEGY") &&
+         loaded.config.node.name == "meshmq@127.0.0.1";
+}
+
+}  // namespace
+
+void check_emqx_leftovers(config::Loaded& loaded) {
+  std::vector<std::string> problems;
+  for (const std::string& origin : loaded.merged.unsupported)
+    problems.push_back(origin +
+                       ": this EMQX 5 setting restricts access or forms the cluster, and is not supported");
+  for (const std::string_view path : emqx_files) {
+    if (is_unread(path, loaded))
+      problems.push_back(
+          fmt::format("{}: this EMQX file may restrict access, and MeshMQ does not read it", path));
+  }
+  if (discovers_without_name(loaded)) {
+    problems.emplace_back(
+        "environment EMQX_CLUSTER__DISCOVERY_STRATEGY: other nodes cannot reach meshmq@127.0.0.1; set "
+        "EMQX_NODE__NAME or EMQX_HOST");
+  }
+  if (problems.empty()) return;
+  const bool ignored = loaded.config.access.ignores_unsupported_emqx_settings;
+  if (!ignored) {
+    problems.emplace_back(
+        "Express these settings with MeshMQ's keys and remove them, or set "
+        "migration.unsupported_emqx_settings = ignore to start without them.");
+  }
+  std::vector<std::string>& lines = ignored ? loaded.warnings : loaded.errors;
+  lines.insert(lines.end(), problems.begin(), problems.end());
+}
+
+std::vector<std::string> describe_sources(const config::Request& request, const config::Loaded& loaded) {
+  std::vector<std::string> files = loaded.merged.files;
+  const std::filesystem::path data_dir = loaded.config.data_dir;
+  if (!request.saved.cluster.empty()) files.push_back((data_dir / config::Saved::cluster_file).string());
+  if (!request.saved.node.empty()) files.push_back((data_dir / config::Saved::node_file).string());
+  if (files.empty()) files.emplace_back("none (built-in defaults)");
+  const std::string& acl_file = loaded.config.access.acl_file;
+  std::vector<std::string> lines = {fmt::format("Configuration files: {}", fmt::join(files, ", ")),
+                                    "ACL file: " + (acl_file.empty() ? "none (built-in rules)" : acl_file)};
+  for (const auto& [key, by] : loaded.merged.overridden)
+    lines.push_back(fmt::format("{}: {}", key, by.describe(key)));
+  return lines;
+}
+
+}  // namespace meshmq::server
