@@ -4,7 +4,7 @@ add_executable(meshmq_sim ${sources})
 target_include_directories(meshmq_sim PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(meshmq_sim PRIVATE meshmq_node)
 
-# meshmq_sim_test(NAME [SEEDS count] [OPTIONS ...] [FIXED seeds that once broke something...]); modes: docs/testing.md.
+# meshmq_sim_test(NAME [SEEDS count] [OPTIONS ...] [FIXED seeds that once broke something...]); modes: docs/internals/testing.md.
 # Sanitizers make it twenty times slower: they see a twentieth of the seeds, and no fixed ones.
 function(meshmq_sim_test NAME)
   cmake_parse_arguments(S "" "SEEDS" "OPTIONS;FIXED" ${ARGN})

@@ -295,7 +295,7 @@ export const zhSettings: Record<string, string> = {
     "向支持主题别名的 MQTT 5 客户端发送时使用的别名数；0：不使用",
   "Allow MQTT 5 subscription identifiers": "MQTT 5 客户端是否可以使用订阅标识符",
   "Close the connection on any violation of the MQTT specification; false tolerates harmless violations":
-    "任何违反规范的行为是否都会断开连接。false：放过无害的行为；参见 docs/mqtt.md",
+    "任何违反规范的行为是否都会断开连接。false：放过无害的行为；参见 docs/reference/mqtt.md",
   "Do not deliver an MQTT 3 client's own messages back to it, like No Local in MQTT 5":
     "MQTT 3 客户端是否不接收自己发布的消息，相当于 MQTT 5 的 No Local",
   "Reject payloads that are declared as UTF-8 (Payload Format Indicator) but are not valid UTF-8":

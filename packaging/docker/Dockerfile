@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# One node of MeshMQ in a container: docs/packages.md. Build it from the top of the repository:
+# One node of MeshMQ in a container: docs/get-started/docker.md. Build it from the top of the repository:
 #   docker build -f packaging/docker/Dockerfile -t meshmq .
 
 FROM debian:12-slim AS build

@@ -22,7 +22,7 @@ DNSMASQ = (
     "dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --user=root --pid-file= --listen-address=127.0.0.1"
     " --host-record=broker.example,127.0.0.1"
 )
-# What a reader of docs/packages.md types, and some messages.
+# What a reader of docs/get-started/install.md types, and some messages.
 SCRIPT = """set -ex
 cd /srv
 tar xf meshmq.tar.gz

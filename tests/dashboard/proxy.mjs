@@ -1,4 +1,4 @@
-// A proxy that has a node below a path, as docs/dashboard.md describes one.
+// A proxy that has a node below a path, as docs/secure/management.md describes one.
 
 import http from "node:http";
 

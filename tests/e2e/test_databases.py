@@ -150,10 +150,8 @@ class EveryDatabase:
 
 class WithLogin:
     def test_the_examples_of_the_manual_work(self):
-        for page in ("access.md", "databases.md"):
-            node = self.scene.node(self.host, settings=example(page, self.kind.name)).start()
-            self.assert_checks(node)
-            node.stop()
+        node = self.scene.node(self.host, settings=example("secure/databases.md", self.kind.name)).start()
+        self.assert_checks(node)
 
     def test_a_wrong_password_of_the_node_is_told(self):
         key = "bind_password" if "bind_password" in self.kind.keys else "password"

@@ -1,4 +1,4 @@
-"""Two machines, stock tools: join, status, publish across, leave, force-leave, as docs/clustering.md has it."""
+"""Two machines, stock tools: join, status, publish across, leave, force-leave, as docs/deploy/clustering.md has it."""
 
 import json
 import pathlib
