@@ -159,7 +159,7 @@ constexpr Key listener_table[] = {
      {},
      "cn"},
 
-    // ---- TLS, see docs/tls.md
+    // ---- TLS, see docs/secure/tls.md
     {"listener.{ssl,wss}.*.certfile", Type::text, restart, "",
      "PEM file with the server certificate, followed by any intermediate certificates",
      certificate<&C::certfile>},

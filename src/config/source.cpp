@@ -144,7 +144,7 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
   if (has_blocks(*text))
     return fail(
         Errc::malformed,
-        path + ": this is an EMQX 5 configuration file, which uses different keys: see docs/migration.md");
+        path + ": this is an EMQX 5 configuration file, which uses different keys: see docs/migrate/emqx.md");
   const auto include = [&](std::string_view line, const std::string& origin, Source& into) {
     constexpr std::string_view word = "include";
     if (!line.starts_with(word) || line.size() == word.size()) return false;
@@ -157,7 +157,7 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
     return true;
   };
   parse_lines(*text, path, include, source);
-  // Who comments it out closes it (docs/dashboard.md); who never had the line has the default.
+  // Who comments it out closes it (docs/secure/management.md); who never had the line has the default.
   constexpr std::string_view dashboard = "dashboard.listener.http";
   if (is_commented_out(dashboard, *text))
     source.settings.insert(source.settings.begin(), {std::string(dashboard), "", path});

@@ -229,7 +229,7 @@ class EmqxTranslator {
             .dangers = {},
             .notes = {},
             .errors = {path + ": this is an EMQX 5 configuration file; only EMQ X 4 files can be translated: "
-                              "see docs/migration.md"}};
+                              "see docs/migrate/emqx.md"}};
   }
 
   const ReadText& read_;

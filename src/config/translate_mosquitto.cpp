@@ -37,7 +37,7 @@ constexpr Remark remarks[] = {
     {"mount_point", "topics that begin with $SYS remain inaccessible to clients"},
     {"http_dir", "MeshMQ does not serve static files"},
     {"max_keepalive", "use zone.*.server_keepalive to set one keepalive for all clients"},
-    {"memory_limit", "use the limits on queues and connections instead (docs/configuration.md)"},
+    {"memory_limit", "use the limits on queues and connections instead (docs/operate/overload.md)"},
     {"max_inflight_bytes", "zone.*.max_inflight limits the number of messages instead"},
     {"max_queued_bytes", "zone.*.max_mqueue_len limits the number of messages instead"},
     {"accept_protocol_versions", "all protocol versions are accepted"},
@@ -46,7 +46,7 @@ constexpr Remark remarks[] = {
     {"listener_auto_id_prefix", "assigned client IDs always begin with meshmq-"},
     {"auto_id_prefix", "assigned client IDs always begin with meshmq-"},
     {"persistence_location",
-     "`meshmq_ctl data import` imports the retained messages from mosquitto.db (docs/migration.md)"},
+     "`meshmq_ctl data import` imports the retained messages from mosquitto.db (docs/migrate/mosquitto.md)"},
 };
 
 struct MosquittoLog {

@@ -1,5 +1,5 @@
 #pragma once
-// Files of cases. See docs/testing.md for the language.
+// Files of cases. See docs/internals/testing.md for the language.
 
 #include <cstddef>
 #include <filesystem>

@@ -45,7 +45,7 @@ struct ClientInfo {
   bool durable = false;                   ///< the session outlives a crash
   std::string copies_at{};                ///< the nodes that have a copy of it, with commas
 
-  /// The promise that the session has: docs/storage.md.
+  /// The promise that the session has: docs/operate/replication.md.
   const char* kept() const {
     if (!durable) return "memory";
     return copies_at.empty() ? "disk" : "copy";

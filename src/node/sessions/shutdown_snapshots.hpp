@@ -17,7 +17,7 @@ namespace meshmq::node {
 /// A node that ends writes down the sessions that nobody else has taken, and finds them when it starts. A
 /// record is erased as soon as it is not the whole truth: when the client is back, when the session is over
 /// or elsewhere. So an old session never comes back in the place of a newer one. Form on disk:
-/// docs/storage.md. Thread rule: one owner.
+/// docs/operate/replication.md. Thread rule: one owner.
 class ShutdownSnapshots {
  public:
   ShutdownSnapshots(SessionMovesPorts& node, SessionMoves& moves, StoreWriter& writer)

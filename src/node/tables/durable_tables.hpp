@@ -15,7 +15,7 @@
 namespace meshmq::node {
 
 /// Every row of every table, tombstones and stamps included, whoever wrote it: a table that is added is
-/// durable without more code. Form on disk: docs/storage.md. Thread rule: one owner.
+/// durable without more code. Form on disk: docs/wire/store-v1.md. Thread rule: one owner.
 class DurableTables {
  public:
   /// `retained`: whether retained messages are kept as well (retainer.storage_type).

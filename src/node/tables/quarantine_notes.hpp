@@ -1,5 +1,5 @@
 #pragma once
-// What the store says of itself. Form on disk: docs/storage.md.
+// What the store says of itself. Form on disk: docs/wire/store-v1.md.
 
 #include "node/contract/store.hpp"
 
