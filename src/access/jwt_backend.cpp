@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "http/client.hpp"
 #include "tls/files.hpp"
+#include "url/url.hpp"
 
 namespace meshmq::access {
 
@@ -94,7 +95,9 @@ class JwtBackend final : public node::AuthBackend {
         policy_{.rules_claim = context.settings.text("acl_claim_name"),
                 .disconnects = context.settings.flag("disconnect_after_expire"),
                 .leeway = context.settings.duration("leeway")} {
-    if (context.settings.flag("verify_claims")) policy_.expected = context.settings.below("verify_claims");
+    if (!context.settings.flag("verify_claims")) return;
+    for (const auto& [claim, value] : context.settings.below("verify_claims"))
+      policy_.expected[url::decode(claim).value_or(claim)] = value;
   }
 
   Result<void> read_keys() {

@@ -63,6 +63,44 @@ std::vector<std::string> chain_members(std::string list) {
   return members;
 }
 
+/// What an HTTP key of 4.0 to 4.2 stands for; empty if it is none.
+std::vector<Setting> current_http_keys(const Setting& old) {
+  constexpr std::string_view header = "auth.http.header.";
+  std::vector<Setting> current;
+  const auto add = [&](std::string key, std::string value) {
+    current.push_back({std::move(key), std::move(value), old.origin, old.explicit_one});
+  };
+  for (const std::string& request : expand("auth.http.{auth_req,super_req,acl_req}")) {
+    if (old.key == request) add(request + ".url", old.value);
+    if (old.key == request + ".content_type")
+      add(request + ".headers.content_type", "application/" + old.value);
+    if (old.key.starts_with(header)) add(request + ".headers." + old.key.substr(header.size()), old.value);
+  }
+  // 0 is no limit there, and this is the longest here.
+  const std::string time = old.value == "0" || old.value == "0s" ? "5m" : old.value;
+  if (old.key == "auth.http.request.timeout") add("auth.http.timeout", time);
+  if (old.key == "auth.http.request.connect_timeout") add("auth.http.connect_timeout", time);
+  return current;
+}
+
+bool is_sample(const Setting& setting, std::span<const Setting> settings) {
+  for (const std::string origin : {"http://127.0.0.1:80/", "http://127.0.0.1:8991/"}) {
+    const bool fits =
+        (setting.key == "auth.http.acl_req.url" && setting.value == origin + "mqtt/acl") ||
+        (setting.key == "auth.http.super_req.url" && setting.value == origin + "mqtt/superuser");
+    // A service that authenticates at the sample's address does run there.
+    if (fits) return !any_set(settings, "auth.http.auth_req.url", origin);
+  }
+  const bool uses_sample_users = std::ranges::any_of(settings, [&](const Setting& one) {
+    return one.key == fmt::format("auth.{}.auth_query", backend_of_key(setting.key)) &&
+           one.value.find("mqtt_user") != std::string::npos;
+  });
+  if (!setting.key.ends_with(".acl_query") && (!setting.key.ends_with(".super_query") || uses_sample_users))
+    return false;
+  return std::ranges::any_of(shipped_values,
+                             [&](const auto& shipped) { return shipped.second == setting.value; });
+}
+
 }  // namespace
 
 std::string_view backend_of_key(std::string_view key) {
@@ -96,6 +134,38 @@ std::vector<Setting> implied_backend_settings(std::span<const Setting> settings)
   }
   if (any_set(settings, "auth.jwt.verify_claims.*")) imply("auth.jwt.verify_claims", "off");
   return implied;
+}
+
+std::vector<Setting> implied_by_files(std::span<const Setting> settings) {
+  std::vector<Setting> implied = implied_backend_settings(settings);
+  if (any_set(settings, "auth.jwt.jwks", "https:") && !any_set(settings, "auth.jwt.ssl.**"))
+    implied.push_back({"auth.jwt.ssl.verify", "false", "default of EMQ X 4.3"});
+  return implied;
+}
+
+std::vector<std::string> leftover_samples(std::span<const Setting> settings) {
+  std::vector<std::string> lines;
+  for (const Setting& setting : settings) {
+    if (!is_sample(setting, settings)) continue;
+    lines.push_back(fmt::format(
+        "{}: {} is EMQ X's sample. EMQ X ignored it when it failed; MeshMQ refuses the client. Remove the "
+        "line unless {} exists",
+        setting.origin, setting.key, setting.key.ends_with(".url") ? "that service" : "its table"));
+  }
+  return lines;
+}
+
+std::vector<Setting> with_current_http_keys(std::span<const Setting> settings) {
+  std::vector<Setting> all;
+  for (const Setting& setting : settings) {
+    std::vector<Setting> current =
+        setting.key.starts_with("auth.http.") ? current_http_keys(setting) : std::vector<Setting>();
+    if (current.empty()) all.push_back(setting);
+    for (Setting& one : current) {
+      if (!any_set(settings, one.key)) all.push_back(std::move(one));
+    }
+  }
+  return all;
 }
 
 std::vector<Setting> shipped_backend_settings(std::span<const Setting> settings) {

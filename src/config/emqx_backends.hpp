@@ -20,6 +20,13 @@ bool sets_up(std::span<const Setting> settings, std::string_view backend);
 
 /// What holds in 4.3 where these settings are silent, and would not hold here.
 std::vector<Setting> implied_backend_settings(std::span<const Setting> settings);
+/// The same for a translated file, whose reader is told: EMQ X does not verify the server of a key set either.
+std::vector<Setting> implied_by_files(std::span<const Setting> settings);
+/// A line for each sample of EMQ X's plugin files that is still set. EMQ X ignored its failures; here they
+/// refuse clients.
+std::vector<std::string> leftover_samples(std::span<const Setting> settings);
+/// The settings with the HTTP keys of EMQ X 4.0 to 4.2 under the names of 4.3, unless those are set too.
+std::vector<Setting> with_current_http_keys(std::span<const Setting> settings);
 /// What the files in 4.3's container image add to the backends of these settings.
 std::vector<Setting> shipped_backend_settings(std::span<const Setting> settings);
 

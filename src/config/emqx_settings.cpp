@@ -309,7 +309,8 @@ std::string key_of_words(std::string_view words) {
 }
 
 EmqxSettings take_emqx_settings(std::span<const Setting> settings, std::span<const std::string> plugins) {
-  return Taking(settings).finish(plugins);
+  const std::vector<Setting> current = with_current_http_keys(settings);
+  return Taking(current).finish(plugins);
 }
 
 Source read_emqx_environment(std::span<const std::pair<std::string, std::string>> variables) {

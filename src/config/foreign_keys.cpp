@@ -47,6 +47,8 @@ constexpr ForeignKey foreign_table[] = {
 
     // ---- who may do what: nothing is silently left open
     {"auth.http.enable_pipelining", R::not_here, "false"},
+    {"auth.http.request.{retry_times,retry_interval,retry_backoff}", R::not_here},
+    {"auth.mongo.srv_record", R::not_yet, "false", true},
     {"auth.pgsql.encoding", R::not_here, "utf8"},
     {"auth.pgsql.pbkdf2_{macfun,iterations,dklen}", R::not_here},
     {"auth.mongo.{super_query,acl_query}", R::not_here, "on"},

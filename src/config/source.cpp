@@ -28,12 +28,24 @@ constexpr std::string_view variable_prefix = "MESHMQ_";
 constexpr std::size_t config_file_megabytes_max = 16;
 constexpr std::size_t config_files_max = 4096;
 
+/// Issuers name claims `cognito:username` or `https://example.org/tenant`.
+constexpr std::string_view claim_prefix = "auth.jwt.verify_claims.";
+
+/// A claim's `\.` is stored percent-encoded, because a dot separates the levels of a key.
+std::string canonical_key(std::string_view written) {
+  std::string key(written);
+  if (!key.starts_with(claim_prefix)) return key;
+  for (std::size_t at = 0; (at = key.find("\\.", at)) != std::string::npos;) key.replace(at, 2, "%2E");
+  return key;
+}
+
 bool valid_key(std::string_view key) {
   if (key.empty() || key.front() == '.' || key.back() == '.' || key.find("..") != std::string_view::npos)
     return false;
-  return std::all_of(key.begin(), key.end(), [](char c) {
+  const std::string_view more = key.starts_with(claim_prefix) ? ":/%@~" : "";
+  return std::all_of(key.begin(), key.end(), [more](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-           c == '-' || c == '.';
+           c == '-' || c == '.' || more.find(c) != std::string_view::npos;
   });
 }
 
@@ -80,12 +92,14 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
     const std::size_t end = std::min(text.find('\n'), text.size());
     std::string_view line = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
-    line = trim(without_comment(line));
+    const std::string_view code = without_comment(line);
+    const bool is_literal = code.substr(0, code.find('=') + 1).ends_with(":=");
+    line = trim(is_literal ? line : code);
     if (line.empty()) continue;
     const std::string origin = fmt::format("{}:{}", path, number);
     if (include && include(line, origin, source)) continue;
     const std::size_t equals = line.find('=');
-    const std::string_view key = trim(line.substr(0, equals));
+    const std::string key = canonical_key(trim(line.substr(0, is_literal ? equals - 1 : equals)));
     if (equals == std::string_view::npos || !valid_key(key)) {
       source.errors.push_back(fmt::format("{}: expected `key = value`, not '{}'", origin, line));
       continue;
@@ -96,7 +110,7 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
           fmt::format("{}: {} has no value; comment the line out with # to use the default", origin, key));
       continue;
     }
-    source.settings.push_back({std::string(key), std::string(canonical_spelling(key, value)), origin});
+    source.settings.push_back({key, std::string(canonical_spelling(key, value)), origin});
   }
 }
 
@@ -173,6 +187,10 @@ std::string_view trim(std::string_view text) {
   return text.substr(first, text.find_last_not_of(blanks) - first + 1);
 }
 
+std::string format_line(std::string_view key, std::string_view value) {
+  return fmt::format("{} {} {}\n", key, without_comment(value) == value ? "=" : ":=", value);
+}
+
 Source parse_file(std::string_view text, const std::string& path) {
   Source source;
   parse_lines(text, path, {}, source);
@@ -210,13 +228,13 @@ Source read_arguments(std::span<const std::string> arguments) {
   Source source;
   for (const std::string& argument : arguments) {
     const std::size_t equals = argument.find('=');
-    const std::string_view key = trim(std::string_view(argument).substr(0, equals));
+    const std::string key = canonical_key(trim(std::string_view(argument).substr(0, equals)));
     if (equals == std::string::npos || !valid_key(key)) {
       source.errors.push_back(fmt::format("--set: expected key=value, not '{}'", argument));
       continue;
     }
     const std::string_view value = trim(std::string_view(argument).substr(equals + 1));
-    source.settings.push_back({std::string(key), std::string(canonical_spelling(key, value)), "--set", true});
+    source.settings.push_back({key, std::string(canonical_spelling(key, value)), "--set", true});
   }
   return source;
 }

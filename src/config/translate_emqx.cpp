@@ -13,7 +13,9 @@
 
 #include "config/effect.hpp"
 #include "config/emqx_backends.hpp"
+#include "config/emqx_modules.hpp"
 #include "config/emqx_settings.hpp"
+#include "config/schema.hpp"
 #include "config/source.hpp"
 #include "config/translation.hpp"
 
@@ -48,6 +50,20 @@ bool is_of_emqx_5(std::string_view text) {
          });
 }
 
+/// EMQ X reads a value to the end of its line, `#` included. Other types than text cannot hold one, so there
+/// it is still taken for a comment.
+std::string with_literal_value(std::string_view line) {
+  const std::size_t equals = line.find('=');
+  if (equals == std::string_view::npos || line.find('#') < equals || line.find('#') == std::string_view::npos)
+    return std::string(line);
+  const std::string_view name = trim(line.substr(0, equals));
+  const Key* key = find_key(name);
+  const bool is_text =
+      key == nullptr ? name.starts_with("auth.http.header.") || name.starts_with("auth.jwt.verify_claims.")
+                     : key->type == Type::text || key->type == Type::topic_filter || is_secret(name);
+  return is_text ? fmt::format("{} :{}", name, line.substr(equals)) : std::string(line);
+}
+
 class EmqxTranslator {
  public:
   explicit EmqxTranslator(const ReadText& read) : read_(read) {}
@@ -62,7 +78,14 @@ class EmqxTranslator {
     for (const Setting& setting : settings_) {
       if (last_.at(setting.key) == &setting) settings.push_back(located(path, setting));
     }
-    write(path, take_emqx_settings(settings, plugins));
+    EmqxSettings found = take_emqx_settings(settings, plugins);
+    if (const auto list = last_.find("modules.loaded_file"); list != last_.end()) {
+      const auto place = readable(path, without_places(list->second->value));
+      apply_loaded_modules(*list->second, place ? std::optional(read_(*place).value_or("")) : std::nullopt,
+                           found);
+    }
+    for (std::string& line : leftover_samples(found.taken)) found.shut.push_back(std::move(line));
+    write(path, std::move(found));
     return std::move(result_);
   }
 
@@ -84,7 +107,7 @@ class EmqxTranslator {
       const std::string_view line = rest.substr(0, end);
       rest.remove_prefix(std::min(end + 1, rest.size()));
       // Lines keep their numbers.
-      if (!include(line, path, depth)) plain.append(line);
+      if (!include(line, path, depth)) plain.append(with_literal_value(line));
       plain += '\n';
     }
     Source source = parse_file(plain, path);
@@ -126,12 +149,8 @@ class EmqxTranslator {
   /// `{emqx_dashboard, true}.` or `emqx_dashboard.`
   static std::vector<std::string> plugins_in(std::string_view text) {
     std::vector<std::string> names;
-    while (!text.empty()) {
-      const std::string_view term = text.substr(0, text.find('.'));
-      text.remove_prefix(std::min(term.size() + 1, text.size()));
-      const std::size_t begin = std::min(term.find_first_not_of(" \t\r\n{'"), term.size());
-      const std::string_view name = term.substr(begin, term.find_first_of("', \t\r\n}", begin) - begin);
-      if (!name.empty() && term.find("false") == std::string_view::npos) names.emplace_back(name);
+    for (auto& [name, is_loaded] : parse_load_list(text)) {
+      if (is_loaded) names.push_back(std::move(name));
     }
     return names;
   }
@@ -207,7 +226,7 @@ class EmqxTranslator {
       const auto is_key = [key = key](const Setting& setting) { return setting.key == key; };
       if (std::none_of(found.taken.begin(), found.taken.end(), is_key)) line(key, value);
     }
-    for (const Setting& implied : implied_backend_settings(found.taken)) {
+    for (const Setting& implied : implied_by_files(found.taken)) {
       line(implied.key, implied.value);
       result_.notes.push_back(
           fmt::format("{}: {} = {} is EMQ X's default; remove the line to verify the server's certificate",
@@ -219,9 +238,7 @@ class EmqxTranslator {
     }
   }
 
-  void line(std::string_view key, std::string_view value) {
-    result_.text += fmt::format("{} = {}\n", key, value);
-  }
+  void line(std::string_view key, std::string_view value) { result_.text += format_line(key, value); }
 
   /// Whoever uses the result nevertheless has no open door.
   static Translation of_emqx_5(const std::string& path) {
