@@ -138,6 +138,9 @@ export const zhRefusals: Record<string, string> = {
   "no such export file: {name}": "没有导出文件 {name}",
   "The data import failed: {text}": "导入失败：{text}",
   "The data export failed: {text}": "导出失败：{text}",
+  "line {line}: invalid JSON: {reason}": "第 {line} 行：JSON 无效：{reason}",
+  "{path} has {size} bytes, more than management.max_import_size ({limit})":
+    "{path} 有 {size} 字节，超过了 management.max_import_size（{limit}）",
   "the file is not a JSON object": "不是 JSON 对象",
   "Unsupported version.": "不支持的版本。",
   "settings, {key}: skipped, {text}": "设置 {key}：已略过，{text}",

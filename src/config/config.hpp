@@ -155,6 +155,7 @@ struct Management {
   Duration token_lifetime{};
   std::size_t rows_max = 0;
   std::size_t body_bytes_max = 0;
+  std::size_t import_bytes_max = 0;
   std::string hosts;  ///< dashboard.hosts
   bool emqx_names = false;
   bool metrics_need_login = false;

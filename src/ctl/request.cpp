@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <filesystem>
 #include <utility>
 
 #include "config/installed.hpp"
@@ -104,6 +105,14 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
   return arguments.node.empty() ? to_own(loaded, arguments.cookie) : to_configured(loaded.config);
 }
 
+/// The node has another working directory. A bare name means a file in its backup directory.
+void make_import_path_absolute(std::vector<std::string>& words) {
+  if (words.size() < 3 || words[0] != "data" || words[1] != "import") return;
+  std::error_code error;
+  if (words[2].find('/') != std::string::npos && std::filesystem::exists(words[2], error))
+    words[2] = std::filesystem::absolute(words[2], error).string();
+}
+
 }  // namespace
 
 std::variant<CtlRequest, ExitStatus> parse_request(int argc, const char* const* argv) {
@@ -132,6 +141,7 @@ std::variant<CtlRequest, ExitStatus> parse_request(int argc, const char* const* 
   auto* request = std::get_if<CtlRequest>(&found);
   if (request == nullptr) return found;
   request->words = words;
+  make_import_path_absolute(request->words);
   request->json = arguments.json;
   if (!request->words.empty() && request->words.back() == "--json") {
     request->words.pop_back();

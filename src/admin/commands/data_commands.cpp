@@ -49,8 +49,7 @@ void import_from_file(Context& context, const Call& call) {
   if (context.backups == nullptr)
     return call.refuse("The data import failed: this node has no backup directory");
   const std::string& name = call.words[1];
-  const bool ours = is_backup_name(name.substr(name.rfind('/') + 1));
-  const auto document = ours ? context.backups->read(name) : context.backups->read_mosquitto(name);
+  const auto document = is_backup_name(name) ? context.backups->read(name) : context.backups->read_path(name);
   if (!document) return call.refuse("The data import failed: " + document.error().message);
   const auto done = [call](const Result<ImportReport>& imported) {
     if (!imported) return call.refuse("The data import failed: " + imported.error().message);

@@ -29,8 +29,8 @@ class BackupFiles {
   /// The newest first.
   virtual std::vector<File> list() const = 0;
   virtual Result<std::string> read(const std::string& name) const = 0;
-  /// A file of mosquitto's, wherever it is on this node: see is_of_mosquitto().
-  virtual Result<std::string> read_mosquitto(const std::string& path) const {
+  /// An export or a file of mosquitto's, anywhere on this node. For the command line, not for the API.
+  virtual Result<std::string> read_path(const std::string& path) const {
     return fail(Errc::not_found, "no such file: " + path);
   }
   virtual Result<void> write(const std::string& name, std::string_view content) = 0;

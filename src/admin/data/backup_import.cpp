@@ -1,6 +1,8 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
+#include <boost/json/parser.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -84,7 +86,12 @@ class Import {
   void section(const json::object& document, const std::string& name, Take&& take) {
     const json::value* value = document.if_contains(name);
     const auto* rows = value == nullptr ? nullptr : value->if_array();
-    if (rows == nullptr) return;
+    if (rows == nullptr) {
+      const bool is_empty =
+          value == nullptr || value->is_null() || *value == "" || *value == json::value(json::object());
+      if (!is_empty) report_.notes.push_back(name + ": skipped, it must be a list");
+      return;
+    }
     for (std::size_t i = 0; i < rows->size(); ++i) {
       passed_over_ = false;
       const std::string why = take(ImportRow((*rows)[i]));
@@ -124,11 +131,12 @@ class Import {
     if (as == "peerhost") subject = Subject::of_peerhost(name);
     if (as == "clientid" || as == "username") subject = Subject{kind_of(as), name};
     if (!subject || !is_name(name)) return "invalid ban subject";
-    const std::int64_t until = row.integer("until");
-    if (until != 0 && until * 1000 <= now_.wall) return pass_over("the ban has expired");
+    const auto until = row.expiry("until");
+    if (!until) return "until must be seconds since 1970";
+    if (*until != 0 && *until * 1000 <= now_.wall) return pass_over("the ban has expired");
     context_.control.access().tables().put_ban(
         *subject,
-        {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = until},
+        {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = *until},
         now_);
     return {};
   }
@@ -148,11 +156,13 @@ class Import {
     // Every export of EMQ X has one: it would open the API to whoever reaches it.
     if (!ours_ && row.text("secret") == well_known_password)
       return pass_over(id + " was not imported because it has the default secret");
+    const auto expires = row.expiry("expired");
+    if (!expires) return "expired must be seconds since 1970";
     const node::Application read{.secret = row.text("secret"),
                                  .name = row.text("name"),
                                  .description = row.text("desc"),
                                  .enabled = row.boolean("status"),
-                                 .expires_s = row.integer("expired"),
+                                 .expires_s = *expires,
                                  .role = role};
     const auto stored = store_application(context_, id, read, now_);
     return stored ? std::string() : stored.error().message;
@@ -277,14 +287,21 @@ class Import {
 /// First as it is, for names may hold any blank; then without what web pages and editors have added.
 Result<json::value> parse_object(std::string_view document) {
   constexpr char no_comment = '\x01';
+  std::string problem;
   for (const char comment : {'\0', no_comment}) {
     const auto text = checked_text(document, "line", comment);
     if (!text) return tl::unexpected<Error>(text.error());
     boost::system::error_code error;
-    json::value value = json::parse(*text, error);
-    if (!error && value.is_object()) return value;
+    json::parser parser;
+    const std::string_view read = std::string_view(*text).substr(0, parser.write(*text, error));
+    if (!error) {
+      json::value value = parser.release();
+      if (value.is_object()) return value;
+      return fail(Errc::malformed, "the file is not a JSON object");
+    }
+    problem = fmt::format("line {}: invalid JSON: {}", std::ranges::count(read, '\n') + 1, error.message());
   }
-  return fail(Errc::malformed, "the file is not a JSON object");
+  return fail(Errc::malformed, problem);
 }
 
 /// What a member of `overrides` names counts instead of what the document says.

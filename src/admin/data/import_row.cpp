@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <optional>
 
 #include "admin/data/backup.hpp"
@@ -85,9 +88,23 @@ std::string ImportRow::text(std::string_view name) const {
   return value->is_array() ? text_of_characters(value->get_array()) : std::string();
 }
 
-std::int64_t ImportRow::integer(std::string_view name) const {
+std::optional<std::int64_t> ImportRow::number(std::string_view name) const {
+  constexpr double limit = 9e15;  // exact as a double, and leaves room for a factor of 1000
   const json::value* value = find(name);
-  return value != nullptr && value->is_int64() ? value->get_int64() : 0;
+  if (value == nullptr) return std::nullopt;
+  double parsed = value->is_number() ? value->to_number<double>() : NAN;
+  const auto* digits = value->if_string();
+  if (digits != nullptr && std::from_chars(digits->begin(), digits->end(), parsed).ptr != digits->end())
+    return std::nullopt;
+  if (!std::isfinite(parsed)) return std::nullopt;
+  return static_cast<std::int64_t>(std::ceil(std::clamp(parsed, -limit, limit)));
+}
+
+std::optional<std::int64_t> ImportRow::expiry(std::string_view name) const {
+  const json::value* value = find(name);
+  const std::string word = text(name);
+  if (value == nullptr || value->is_null() || word == "undefined" || word == "infinity") return 0;
+  return number(name);
 }
 
 bool ImportRow::boolean(std::string_view name) const {

@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,7 +15,11 @@ class ImportRow {
 
   /// Also one that Erlang wrote as a list of its characters. Empty if it is missing or no text.
   std::string text(std::string_view name) const;
-  std::int64_t integer(std::string_view name) const;
+  /// An integer, a decimal (rounded up), or either in quotes.
+  std::optional<std::int64_t> number(std::string_view name) const;
+  std::int64_t integer(std::string_view name) const { return number(name).value_or(0); }
+  /// Seconds since 1970; 0: never. Nothing if it is unreadable, which must not count as never.
+  std::optional<std::int64_t> expiry(std::string_view name) const;
   /// `true`, or the word.
   bool boolean(std::string_view name) const;
   bool has(std::string_view name) const { return find(name) != nullptr; }

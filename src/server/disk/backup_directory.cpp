@@ -40,29 +40,40 @@ std::vector<admin::BackupFiles::File> BackupDirectory::list() const {
 }
 
 Result<std::string> BackupDirectory::read(const std::string& name) const {
-  // EMQ X takes a path too, and its last part is enough.
-  const std::string last = std::filesystem::path(name).filename().string();
-  const std::string where = last + " in " + path_.string();
-  if (!admin::is_backup_name(last)) return no_such_file(where);
-  std::ifstream file(path_ / last, std::ios::binary);
-  if (!file.is_open()) return no_such_file(where);
-  std::string content = read_all(file);
-  if (file.bad()) return no_such_file(where);
-  return content;
+  const std::filesystem::path whole = path_ / name;
+  std::error_code error;
+  const bool is_here = std::filesystem::equivalent(whole.parent_path(), path_, error);
+  if (!is_here || !admin::is_backup_name(whole.filename().string()) || !std::filesystem::exists(whole, error))
+    return no_such_file(name + " in " + path_.string());
+  return read_limited(whole);
 }
 
-Result<std::string> BackupDirectory::read_mosquitto(const std::string& path) const {
+Result<std::string> BackupDirectory::read_path(const std::string& path) const {
   const std::filesystem::path whole = path_ / path;
-  errno = 0;
-  std::ifstream file(whole, std::ios::binary);
-  const std::string content = read_all(file);
-  if (!file.is_open() || file.bad())
-    return fail(Errc::io, fmt::format("cannot read {}: {}", whole.string(), std::strerror(errno)));
-  if (!admin::is_of_mosquitto(content)) {
+  auto content = read_limited(whole);
+  if (content && whole.extension() != ".json" && !admin::is_of_mosquitto(*content)) {
     return fail(
         Errc::malformed,
         whole.string() + " is not an export file (.json), a mosquitto.db or a mosquitto password file");
   }
+  return content;
+}
+
+/// file_size() also refuses pipes and devices, which would block the control thread.
+Result<std::string> BackupDirectory::read_limited(const std::filesystem::path& path) const {
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) return fail(Errc::io, fmt::format("cannot read {}: {}", path.string(), error.message()));
+  if (size > bytes_max_) {
+    return fail(Errc::limit_exceeded,
+                fmt::format("{} has {} bytes, more than management.max_import_size ({})", path.string(), size,
+                            bytes_max_));
+  }
+  errno = 0;
+  std::ifstream file(path, std::ios::binary);
+  std::string content = read_all(file);
+  if (!file.is_open() || file.bad())
+    return fail(Errc::io, fmt::format("cannot read {}: {}", path.string(), std::strerror(errno)));
   return content;
 }
 

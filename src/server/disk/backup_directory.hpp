@@ -13,17 +13,22 @@ namespace meshmq::server {
 /// Thread rule: the control thread.
 class BackupDirectory final : public admin::BackupFiles {
  public:
-  explicit BackupDirectory(const std::string& data_dir) : path_(std::filesystem::path(data_dir) / "backup") {}
+  /// Files above `bytes_max` are not read.
+  BackupDirectory(const std::string& data_dir, std::size_t bytes_max)
+      : path_(std::filesystem::path(data_dir) / "backup"), bytes_max_(bytes_max) {}
 
   std::vector<File> list() const override;
   Result<std::string> read(const std::string& name) const override;
-  Result<std::string> read_mosquitto(const std::string& path) const override;
+  Result<std::string> read_path(const std::string& path) const override;
   Result<void> write(const std::string& name, std::string_view content) override;
   Result<void> remove(const std::string& name) override;
   std::string path_of(const std::string& name) const override { return (path_ / name).string(); }
 
  private:
+  Result<std::string> read_limited(const std::filesystem::path& path) const;
+
   const std::filesystem::path path_;
+  const std::size_t bytes_max_;
 };
 
 }  // namespace meshmq::server

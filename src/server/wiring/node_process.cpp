@@ -207,7 +207,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ServiceManager service_{io_, [this] { return turns(); }};
   ConfKeeper conf_;
   DriftSource drift_{config_, conf_.running(), acl_};
-  BackupDirectory backups_{config_.data_dir};
+  BackupDirectory backups_{config_.data_dir, config_.management.import_bytes_max};
   StatsdPush statsd_{io_, config_, log_};
   std::ptrdiff_t links_ = 0;  ///< open control links
   bool stopping_ = false;
