@@ -22,3 +22,26 @@ function(meshmq_portable)
     add_dependencies(portable ${target})
   endforeach()
 endfunction()
+
+# meshmq_portable_dynamic(PROGRAM): libcurl needs libraries of which Debian has no archives. So the node looks for its
+# shared libraries in its own directory, and a static launcher starts it (packaging/portable/launcher.c).
+function(meshmq_portable_dynamic program)
+  get_target_property(libraries ${program} LINK_LIBRARIES)
+  add_executable(${program}_portable EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${program}>
+                                     ${CMAKE_SOURCE_DIR}/packaging/portable/lookups.cpp)
+  target_link_libraries(${program}_portable PRIVATE ${libraries})
+  # Unlike RUNPATH, RPATH also holds for what the libraries need, and comes before LD_LIBRARY_PATH.
+  target_link_options(${program}_portable PRIVATE LINKER:--disable-new-dtags $<TARGET_PROPERTY:${program},LINK_OPTIONS>)
+  set_target_properties(
+    ${program}_portable
+    PROPERTIES OUTPUT_NAME ${program}
+               UNITY_BUILD OFF
+               BUILD_WITH_INSTALL_RPATH ON
+               INSTALL_RPATH "$ORIGIN"
+               RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/portable)
+  add_executable(launcher_portable EXCLUDE_FROM_ALL ${CMAKE_SOURCE_DIR}/packaging/portable/launcher.c)
+  target_link_options(launcher_portable PRIVATE -static-pie)
+  set_target_properties(launcher_portable PROPERTIES OUTPUT_NAME launcher UNITY_BUILD OFF RUNTIME_OUTPUT_DIRECTORY
+                                                                                          ${CMAKE_BINARY_DIR}/portable)
+  add_dependencies(portable ${program}_portable launcher_portable)
+endfunction()

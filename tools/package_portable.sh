@@ -14,13 +14,9 @@ cmake --build --preset release --target package_files portable
 rm -rf "${made:?}/tree"
 tree=$made/tree/$name
 cmake --install build/release --prefix "$tree" >/dev/null
-# Programs without a dynamic linker cannot load drivers.
-rm -rf "${tree:?}/lib"
 # Below whatever directory it is started in: nobody knows yet where that is.
 cp etc/meshmq.conf "$tree/etc/meshmq/"
-for program in meshmq meshmq_ctl meshmq_bench; do
-    strip -o "$tree/bin/$program" "$made/$program"
-done
+tools/portable_programs.sh "$made" "$tree"
 papers=$tree/share/doc/meshmq
 cp packaging/portable/README "$tree/"
 python3 tools/sbom.py --licences "$papers/licences" "$version" "$made/meshmq" "$made/meshmq_ctl" "$made/meshmq_bench" \

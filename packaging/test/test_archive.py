@@ -34,6 +34,8 @@ bin/meshmq_ctl cluster status
 for connection in "" "--port 8883 --tls"; do
   bin/meshmq_bench p2p --host broker.example $connection --qos 1 --pairs 2 --messages 50
 done
+bin/meshmq restart
+bin/meshmq_ctl status
 bin/meshmq stop
 test -d data/store
 """

@@ -19,7 +19,7 @@ std::string_view development_package(std::string_view name) {
 }
 
 Result<const Driver*> open_library(const std::string& name) {
-  // A program without a dynamic linker has its own C library, and a driver would bring a second one.
+  // The portable archive runs its own dynamic linker and C library, which the system's drivers do not fit.
   if (::getauxval(AT_BASE) == 0)
     return fail(Errc::unsupported, "the portable archive does not include database drivers");
   std::error_code ignored;

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "config/anonymous.hpp"
+#include "config/installed.hpp"
 #include "config/load.hpp"
 #include "config/run_file.hpp"
 #include "mesh/rpc_connection.hpp"
@@ -295,7 +296,8 @@ int restart_as_it_runs(long pid, const Options& given) {
     const std::string why = end_before_start(configured.loaded);
     if (!why.empty()) return complain(why);
     arguments.push_back(nullptr);
-    ::execv("/proc/self/exe", const_cast<char* const*>(arguments.data()));
+    ::execv(config::portable_launcher().value_or("/proc/self/exe").c_str(),
+            const_cast<char* const*>(arguments.data()));
     return complain(fmt::format("cannot start: {}", std::strerror(errno)));
   });
 }

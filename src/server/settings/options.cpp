@@ -125,6 +125,8 @@ std::vector<std::string> running_options(long pid, const Options& given) {
   std::ifstream file(fmt::format("/proc/{}/cmdline", pid), std::ios::binary);
   std::vector<std::string> words;
   for (std::string word; std::getline(file, word, '\0');) words.push_back(word);
+  // The portable archive's dynamic linker comes before the program.
+  if (words.size() > 1 && words[1].starts_with('/')) words.erase(words.begin());
   // Program and verb.
   words.erase(words.begin(), words.begin() + std::min<std::ptrdiff_t>(2, std::ssize(words)));
   for (const std::string& setting : given.settings) {
