@@ -30,7 +30,7 @@ void make_busy(broker::Session& session) {
   session.awaiting_rel.insert(9, {}, 77);
   (void)session.inflight.restore(1, broker::InflightState::awaiting_pubrec, outgoing_of(3), {});
   session.queue = std::make_unique<broker::MessageQueue>();
-  (void)session.queue->push(outgoing_of(4), 0);
+  session.queue->push(outgoing_of(4));
 }
 
 void add_journal(Seeds& seeds, broker::Session& session) {

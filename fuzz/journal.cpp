@@ -42,8 +42,7 @@ void check_sessions(broker::Replayed& replayed) {
     FUZZ_CHECK(clients.insert(one.session->client_id.str()).second);
     FUZZ_CHECK(!garbage.contains(row_key(RowKind::head, one.state->number)));
     one.state->open.for_each([&](broker::MessageRow message) {
-      FUZZ_CHECK(message.row <= replayed.row_max &&
-                 !garbage.contains(row_key(RowKind::message, message.row)));
+      FUZZ_CHECK(message.row <= replayed.row_max && !replayed.garbage_messages.take(message.row));
     });
     one.session->journal = std::move(one.state);
     check_written_again(*one.session);
@@ -51,13 +50,14 @@ void check_sessions(broker::Replayed& replayed) {
 }
 
 void run(Input input) {
-  const std::size_t parts = input.below(3);
-  const broker::ReplicaSlice slice{parts, 0, static_cast<std::int8_t>(input.byte())};
-  auto replay = parts == 0 ? broker::JournalReplay() : broker::JournalReplay(slice);
+  const bool replica = input.below(3) != 0;
+  const auto clock_ahead = static_cast<std::int8_t>(input.byte());
+  const broker::Config config{.paging = {.front = {2, 1000}}};
+  auto replay = replica ? broker::JournalReplay::of_replica(clock_ahead) : broker::JournalReplay(config);
   const std::string_view superseded = input.text();
   for (const auto& [key, value] : rows_of(input)) {
     (void)replay.load(key, ExactCopy(value).bytes());
-    (void)broker::message_in(ExactCopy(value).bytes());
+    (void)broker::stored_message(ExactCopy(value).bytes(), 1, 1);
   }
   replay.discard(superseded);
   broker::Replayed replayed = replay.finish({TimePoint(Duration(1000)), 1000});

@@ -61,6 +61,16 @@ class Universe {
   Scheduler scheduler;
 };
 
+/// Simulated queues are short. Three seeds in four have thresholds low enough to page and stream them.
+inline broker::Paging paging_of(std::uint64_t seed) {
+  const std::size_t scale = seed % 4;
+  if (scale == 0) return {};
+  return {.front = {scale * scale, 4096},
+          .online_bytes = 4096 * scale,
+          .read = {2 * scale, 4096},
+          .bulk = {3 * scale, 400 * scale * scale}};
+}
+
 class Process final : public LinkEnd,
                       public node::ControlPorts,
                       public LogSink,

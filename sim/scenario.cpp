@@ -34,7 +34,8 @@ node::Config Scenario::next_node(std::uint64_t workers_max) {
   return config;
 }
 
-std::shared_ptr<Process> Scenario::launch(const node::Config& config, std::uint64_t incarnation) {
+std::shared_ptr<Process> Scenario::launch(node::Config config, std::uint64_t incarnation) {
+  config.broker.paging = paging_;
   auto process =
       std::make_shared<Process>(*this, network_, random_, config, incarnation, images_[config.name]);
   processes_[config.name] = process;

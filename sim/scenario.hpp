@@ -39,12 +39,12 @@ class Scenario : public Universe {
 
  protected:
   Scenario(std::uint64_t seed, bool verbose)
-      : verbose_(verbose), random_(seed), network_(scheduler, random_) {}
+      : verbose_(verbose), paging_(paging_of(seed)), random_(seed), network_(scheduler, random_) {}
 
   /// Names one more node, with up to so many workers.
   node::Config next_node(std::uint64_t workers_max);
   /// A node begins, with what its disk has kept.
-  std::shared_ptr<Process> launch(const node::Config& config, std::uint64_t incarnation);
+  std::shared_ptr<Process> launch(node::Config config, std::uint64_t incarnation);
   /// It dies. Nothing if it does not run.
   void kill(const std::string& node);
   /// All others join the first node, one in a second.
@@ -53,6 +53,7 @@ class Scenario : public Universe {
   void note(const std::string& what);
 
   bool verbose_;
+  broker::Paging paging_;
   Random random_;
   Network network_;
   std::vector<std::string> names_;

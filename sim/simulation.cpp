@@ -82,6 +82,7 @@ void Simulation::build() {
     config.name = name;
     config.workers = static_cast<std::uint16_t>(1 + random_.below(2));
     config.broker.worker_count = config.workers;
+    config.broker.paging = paging_of(seed_);
     config.log_entries_max = random_.percent(50) ? 10 : 1000;
     config.forward_keep = std::chrono::seconds(600);
     config.autoclean = weather_.cleaning ? autoclean : Duration(0);

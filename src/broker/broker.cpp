@@ -133,6 +133,10 @@ const Metrics& Broker::metrics() const {
   return parts_->world.metrics;
 }
 
+Evictions Broker::take_evictions() {
+  return parts_->world.delivery.take_evictions();
+}
+
 void Broker::subscribe_done(SubscribeToken token, std::vector<std::vector<mqtt::MessagePtr>> retained,
                             Now now, std::span<const std::size_t> refused) {
   if (parts_->transfer.routes_done(token)) return;

@@ -20,6 +20,7 @@
 #include "broker/contract/peer.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
+#include "broker/delivery/evictions.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
@@ -85,6 +86,8 @@ class Broker {
   Observation& observation();   ///< what operators look at
   Explaining explaining();      ///< why a message would reach a client, or not
   const Metrics& metrics() const;
+  /// Since the last call.
+  Evictions take_evictions();
 
   // --- answers that more than one part waits for
   /// Answer to Router::subscribe(): every live peer has the routes (or the wait is over); one list of

@@ -178,12 +178,14 @@ void Explaining::say_way_out(const Session& session, std::string_view topic, mqt
   const std::size_t limit = zone.queue_messages_max;
   const bool full = limit != 0 && waiting >= limit;
   const bool at_once = world_.delivery.has_place(session, topic, qos, true);
-  if (qos == mqtt::QoS::at_most_once && !world_.delivery.has_place(session, topic, qos, false) && !full) {
+  if (qos == mqtt::QoS::at_most_once && !(at_once && session.online) &&
+      !world_.delivery.queues_qos0(session, 0)) {
     add("queue", false,
         session.online
-            ? fmt::format("the client reads too slowly: more than {} bytes are buffered, so QoS 0 messages "
-                          "are dropped (listener.*.high_watermark)",
-                          world_.config.output_bytes_max)
+            ? fmt::format(
+                  "the client reads too slowly: more than {} bytes are buffered (listener.*.high_watermark) "
+                  "and its queue takes no more QoS 0 (zone.*.max_mqueue_bytes, zone.*.mqueue_store_qos0)",
+                  world_.config.output_bytes_max)
             : "the client is offline, and QoS 0 messages are not queued (zone.*.mqueue_store_qos0 = false)");
     return;
   }

@@ -18,6 +18,7 @@
 #include "node/contract/ports.hpp"
 #include "node/control_stats.hpp"
 #include "node/discovery_driver.hpp"
+#include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
@@ -62,7 +63,7 @@ struct ControlParts {
     return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit, opening,
                     access, admissions, settings, watches, sessions, subscribes, flush_barriers, calls,
                     queries, wills, evacuation, discovery, disk, quarantine, submissions, messages,
-                    operator_writes, quotas, upkeep);
+                    operator_writes, quotas, evictions, upkeep);
   }
 
   ManagedParts managed() {
@@ -105,6 +106,7 @@ struct ControlParts {
   Evacuation evacuation;
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
+  EvictionAlarm evictions{alarms, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
   StoreLimit store_limit{config, ports, cluster, journal};

@@ -50,6 +50,7 @@ void SessionLife::attach(Session& session, Channel& channel, Now now) {
   session.conn = channel.conn;
   session.zone = channel.zone;
   session.version = channel.version;
+  if (session.journal && session.journal->stream) world_.journal.unpin(session);
   if (session.has_waiting()) {
     session.queue->arrange(session.zone->queue_priorities);
     session.queue->begins_anew();
@@ -124,20 +125,28 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
     return;
   }
   update_groups(session);
-  // Who is there shall have what was never sent to him who has gone; what was sent waits for his return.
-  if (session.queue) {
-    const std::vector<Outgoing> unsent = session.queue->take_if(is_shared);
-    for (const Outgoing& outgoing : unsent) world_.journal.give_back(session, outgoing, now);
-    give_back(unsent);
-  }
+  if (session.queue) leave_queue(session, now);
   if (session.will && session.will->delay_s == 0) publish_will(session, now);
   leave_will(session);
   world_.sessions.schedule(session);
 }
 
+/// Unsent messages of shared groups go to connected members; those that were sent wait for the client's
+/// return.
+void SessionLife::leave_queue(Session& session, Now now) {
+  const std::vector<Outgoing> unsent = session.queue->take_if(is_shared);
+  for (const Outgoing& outgoing : unsent) world_.journal.give_back(session, outgoing, now);
+  give_back(unsent);
+  world_.journal.page_out(session);
+  session.queue->set_sweep_at(now.mono);
+  if (!session.has_paged() || !session.shared) return;
+  for (const SharedRef& ref : *session.shared) world_.shared.stranded().note(ref.group->name->text());
+}
+
 void SessionLife::end(Session& session, SessionEnd how, Now now) {
   world_.node.sessions.remove(session.client_id);
   MESHMQ_ASSERT(!session.online, "a session in use does not end");
+  world_.journal.abandon_paged(session, 0);
   close_journal(session);
   const bool done = unsubscribe_some(session);
   // From now on it gets nothing, whatever is left.
@@ -162,7 +171,7 @@ bool SessionLife::unsubscribe_some(Session& session) {
 }
 
 bool SessionLife::take_apart(Session& session) {
-  for (std::size_t i = 0; i < slice && session.has_waiting(); ++i) (void)session.queue->pop_oldest();
+  for (std::size_t i = 0; i < slice && session.has_waiting(); ++i) (void)session.queue->pop();
   return unsubscribe_some(session) && !session.has_waiting();
 }
 
@@ -181,7 +190,8 @@ void SessionLife::tick(Now now) {
       end(*session, SessionEnd::terminated, now);
       continue;
     }
-    publish_will(*session, now);
+    if (session->will && session->will_due_at() <= now.mono) publish_will(*session, now);
+    world_.delivery.sweep(*session, now);
     world_.sessions.schedule(*session);
   }
 }

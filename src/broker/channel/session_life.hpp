@@ -45,7 +45,7 @@ class SessionLife {
   void add_zones(std::set<const Config*>& used) const {
     for (const auto& session : ending_) used.insert(session->zone);
   }
-  /// Wills and ends that are due.
+  /// Wills, session expiry and sweeps of expired messages that are due.
   void tick(Now now);
   /// The session has come here with a will, or waits with it from now on: others are to know.
   void leave_will(const Session& session);
@@ -73,6 +73,7 @@ class SessionLife {
   bool take_apart(Session& session);
   /// The session's memberships end; messages on their way to it stay.
   void leave_groups(Session& session);
+  void leave_queue(Session& session, Now now);
   void update_groups(Session& session);
   /// To the other members of the groups by way of which it came.
   void give_back(const std::vector<Outgoing>& left);

@@ -46,7 +46,7 @@ struct World {
         subscriptions(random.next()),
         access(metrics),
         sender(config, output, metrics),
-        delivery(config, output, metrics, observation, journal),
+        delivery(config, output, metrics, observation, journal, sessions),
         dispatcher(subscriptions, delivery, metrics, observation),
         groups(random.next()),
         shared(config, groups, delivery, metrics, observation, journal, node.router, random.next()),
@@ -69,7 +69,7 @@ struct World {
   ChannelTable channels;
   TimerWheel timers;
   SessionRegistry sessions;
-  SessionJournal journal;
+  SessionJournal journal{config};
   SubscriptionTable subscriptions;
   Access access;
   PacketSender sender;

@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "broker/contract/auto_subscription.hpp"
 #include "broker/contract/flapping.hpp"
+#include "broker/contract/paging.hpp"
 #include "broker/contract/queue_priorities.hpp"
 #include "broker/contract/rate_limits.hpp"
 #include "broker/contract/shared_pick.hpp"
@@ -94,6 +95,7 @@ struct Config {
   Duration late_messages_max =
       std::chrono::seconds(60);  ///< node: cluster.forward_keep, how late one may come
   std::string zone_name = {};    ///< identifies the zone across nodes and starts; empty: its number does
+  Paging paging = {};            ///< node
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
 
   /// Zone 0 if there is no such zone.

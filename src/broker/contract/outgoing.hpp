@@ -19,7 +19,6 @@ struct Outgoing {
   [[no_unique_address]] SubscriptionIds subscription_ids;
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool retain = false;
-  bool paged = false;    ///< the message is a stand-in: see session/paged_message.hpp
   GroupNamePtr group{};  ///< it came by way of this shared group, whose other members may take it over
   RowNumber row = 0;     ///< of the message, if the session is durable
 };

@@ -22,6 +22,11 @@ class QueuePriorities {
   void set(std::string topic, std::uint8_t priority) { topics_[std::move(topic)] = priority; }
   void set_default(std::uint16_t priority) { default_ = priority; }
   bool empty() const { return topics_.empty(); }
+  bool names(std::string_view topic) const {
+    return !topics_.empty() && topics_.find(topic) != topics_.end();
+  }
+  /// Adds the topics of `other` that this one does not name.
+  void add(const QueuePriorities& other) { topics_.insert(other.topics_.begin(), other.topics_.end()); }
   std::uint16_t of(std::string_view topic) const {
     if (topics_.empty()) return lowest;
     const auto it = topics_.find(topic);

@@ -341,7 +341,7 @@ TEST(PacketSize, OfTheClientIsRespected) {  // [MQTT-3.1.2-24] [MQTT-3.1.2-25]
 // ---------------------------------------------------------------- slow consumers
 
 TEST(SlowConsumer, LosesQos0AndKeepsTheRest) {
-  Harness h({.output_bytes_max = 100});
+  Harness h({.queue_store_qos0 = false, .output_bytes_max = 100});
   auto& a = h.connect("a").subscribes("t", 1).ignores();
   h.slow.insert(a.conn().value);
   const std::string large(120, 'x');

@@ -44,8 +44,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
                                                           Grant grant, const SubscriptionIds& ids,
                                                           PublishFrames& frames, Now now) {
   if (!has_room(session) || qos0_waits(session)) {
-    const bool may_wait = keeps_qos0(session, message->topic());
-    if (may_wait) {
+    if (queues_qos0(session, MessageQueue::bytes_of(*message))) {
       outdate_retained(session, message->topic());
       enqueue(session, grant.copy_of(message, ids), now);
       return true;
@@ -77,23 +76,9 @@ void Delivery::deliver_late(Session& session, Outgoing outgoing, Now now) {
   const bool at_once = qos0 ? has_room(session) && !qos0_waits(session) : window_open(session);
   outdate_retained(session, outgoing.message->topic(), outgoing.message->created_at());
   if (at_once) return send_fresh(session, std::move(outgoing), now);
-  if (qos0 && !keeps_qos0(session, outgoing.message->topic()))
+  if (qos0 && !queues_qos0(session, MessageQueue::bytes_of(*outgoing.message)))
     return drop(session, *outgoing.message, Drop::qos0);
-  enqueue(session, std::move(outgoing), now);
-}
-
-bool Delivery::queue_has_room(const Session& session, std::string_view topic) const {
-  if (!session.queue) return true;
-  const Config& zone = *session.zone;
-  const std::size_t limit = zone.queue_messages_max;
-  return (limit == 0 || session.queue->size(zone.queue_priorities.of(topic)) < limit) &&
-         session.queue->bytes() < queue_bytes_max(session);
-}
-
-bool Delivery::has_place(const Session& session, std::string_view topic, QoS qos, bool at_once) const {
-  if (qos != QoS::at_most_once) return window_open(session) || (!at_once && queue_has_room(session, topic));
-  if (has_room(session) && !qos0_waits(session)) return true;
-  return keeps_qos0(session, topic) && queue_has_room(session, topic);
+  enqueue(session, outgoing, now);
 }
 
 void Delivery::deliver_retained(Session& session, Outgoing outgoing, Now now) {
@@ -226,45 +211,6 @@ void Delivery::send_deferred(Session& session, Now now) {
   pump(session, now);
 }
 
-void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
-  if (session.view && is_filtered_out(session, *outgoing.message)) return;
-  if (!session.queue) session.queue = std::make_unique<MessageQueue>();
-  ++session.enqueued_count;
-  const Config& zone = *session.zone;
-  const std::uint16_t priority = zone.queue_priorities.of(outgoing.message->topic());
-  if (observation_.watching()) observation_.queued(session, *outgoing.message);
-  const mqtt::Message& message = *outgoing.message;
-  const std::size_t limit = session.online ? 0 : zone.queue_messages_max;
-  journal_.queue_last(session, outgoing);
-  const Outgoing dropped = session.queue->push(std::move(outgoing), limit, priority);
-  if (dropped.message) drop(session, dropped, Drop::queue_full);
-  if (session.queue->bytes() <= queue_bytes_max(session)) [[likely]]
-    return;
-  session.online ? slow_producers(session, message, now) : evict_oldest(session, message);
-}
-
-/// Twice as much goes as has come: what waited for a client while it was there is not lost at once when it
-/// goes.
-void Delivery::evict_oldest(Session& session, const mqtt::Message& newest) {
-  MessageQueue& queue = *session.queue;
-  const std::size_t twice = std::min(queue.bytes(), 2 * MessageQueue::bytes_of(newest));
-  const std::size_t enough = std::max(queue_bytes_max(session), queue.bytes() - twice);
-  while (queue.bytes() > enough && queue.size() > 1) {
-    drop(session, queue.pop_oldest(), Drop::queue_bytes);
-  }
-}
-
-void Delivery::slow_producers(Session& session, const mqtt::Message& newest, Now now) {
-  const Config& zone = *session.zone;
-  MessageQueue& queue = *session.queue;
-  const TimePoint since = queue.falls_behind(now.mono);
-  // What is under way when publishers are told to wait still has a place.
-  const std::size_t limit = zone.queue_messages_max == 0 ? SIZE_MAX : 2 * zone.queue_bytes_max;
-  const bool waited = !queue.given_up() && now.mono - since >= zone.slow_client_wait;
-  if (waited || queue.bytes() > limit) return overload_.gives_up(session.conn);
-  if (!queue.given_up()) overload_.feeds(newest, now);
-}
-
 void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   if (outgoing.message->expired(now.wall)) {
     drop(session, outgoing, Drop::expired);
@@ -344,12 +290,12 @@ void Delivery::pump_parked(Session& session, Now now) {
 }
 
 void Delivery::pump_queue(Session& session, Now now) {
-  while (!session.queue->empty() && can_send(session, session.queue->front().qos)) {
-    if (session.queue->front().paged) return journal_.want_page(session);
-    const mqtt::Message& message = *session.queue->front().message;
-    if (message.created_at() >= session.connected_at) observation_.count(message, 1, now);
+  while (const Outgoing* next = session.queue->peek()) {
+    if (!can_send(session, next->qos)) break;
+    if (next->message->created_at() >= session.connected_at) observation_.count(*next->message, 1, now);
     send_fresh(session, session.queue->pop(), now);
   }
+  if (session.queue->has_paged()) journal_.read_ahead(session);
   if (session.queue->bytes() < queue_bytes_max(session) / 2) session.queue->catches_up();
 }
 
@@ -359,41 +305,6 @@ void Delivery::pump_retained(Session& session, Now now) {
     send_fresh(session, session.retained_backlog->pop_front(), now);
   }
   if (session.retained_backlog->empty()) session.retained_backlog.reset();
-}
-
-void Delivery::drop(Session& session, const mqtt::Message& message, Drop why) {
-  ++session.dropped_count;
-  ++metrics_.delivery_dropped;
-  std::string_view text;
-  switch (why) {
-    case Drop::too_large:
-      ++metrics_.delivery_dropped_too_large;
-      text = "larger than the client's Maximum Packet Size";
-      break;
-    case Drop::qos0:
-      ++metrics_.delivery_dropped_qos0_msg;
-      text = session.online ? "QoS 0, and the send buffer is full (listener.*.high_watermark)"
-                            : "QoS 0, and the client is offline (zone.*.mqueue_store_qos0)";
-      break;
-    case Drop::queue_full:
-      ++metrics_.delivery_dropped_queue_full;
-      text = "oldest message of a full queue (zone.*.max_mqueue_len)";
-      break;
-    case Drop::queue_bytes:
-      ++metrics_.delivery_dropped_queue_full;
-      text = queue_bytes_max_ == SIZE_MAX
-                 ? "oldest message of a full queue (zone.*.max_mqueue_bytes)"
-                 : "oldest message of a full queue: memory limit reached (node.memory_mark)";
-      break;
-    case Drop::not_authorized:
-      text = "the ACL does not let the client receive it";
-      break;
-    case Drop::expired:
-      ++metrics_.delivery_dropped_expired;
-      text = "expired in the queue";
-      break;
-  }
-  if (observation_.watching()) observation_.lost(session, message, text);
 }
 
 }  // namespace meshmq::broker

@@ -11,39 +11,42 @@
 #include "broker/contract/metrics.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ports.hpp"
+#include "broker/delivery/evictions.hpp"
 #include "broker/delivery/overload.hpp"
 #include "broker/delivery/publish_frames.hpp"
 #include "broker/journal/session_journal.hpp"
 #include "broker/observe/observation.hpp"
 #include "broker/session/session.hpp"
+#include "broker/session/session_registry.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
 
 /// The sending half of a session.
 ///
-///   QoS 0:     connected, has room                               -> sent
-///              away                                              -> queue (Config::queue_store_qos0)
-///              slow                                              -> dropped, but the last value of a
-///                                                                   retained topic waits with the others
-///   QoS 1, 2:  connected, has room, window open, nobody ahead    -> sent
-///              else                                              -> queue
+///   QoS 0:     connected, send buffer has room, no QoS 0 queued   -> sent
+///              otherwise (Config::queue_store_qos0)               -> queue
+///              connected, and the queue is full                   -> dropped, except the last value of a
+///                                                                    retained topic
+///   QoS 1, 2:  connected, has room, window open, queue empty      -> sent
+///              otherwise                                          -> queue
 ///
-/// A full queue drops its oldest message while the client is away. Nothing of QoS 1 and 2 is dropped for a
-/// client that is there: Overload names those who feed it, and in the end the client itself.
+/// A full offline queue evicts its oldest QoS 0 message or, if it has none, its oldest message. QoS 1 and 2
+/// are never dropped for a connected client: Overload slows its publishers, and finally disconnects it.
 ///
-/// What waits leaves in this order: what was in flight before a reconnect, the queue, retained messages that
-/// a subscription asked for, none of them behind a newer message of its topic. Every message that will not be
-/// delivered is counted with its reason. Thread rule: one owner.
+/// Messages leave in this order: those in flight before a reconnect, the queue, then retained messages for
+/// new subscriptions, none of them after a newer message of its topic. Every dropped message is counted with
+/// its reason. Queue limits are in delivery_queue.cpp. Thread rule: one owner.
 class Delivery {
  public:
   Delivery(const Config& config, Output& output, Metrics& metrics, Observation& observation,
-           SessionJournal& journal)
+           SessionJournal& journal, SessionRegistry& sessions)
       : config_(config),
         output_(output),
         metrics_(metrics),
         observation_(observation),
         journal_(journal),
+        sessions_(sessions),
         upgrades_qos_(in_some_zone(config)) {}
 
   /// The config is another. Sessions that began before it keep their zone's.
@@ -72,6 +75,13 @@ class Delivery {
   }
   /// Whether a message would be sent or find room in the queue; `at_once`: sent.
   bool has_place(const Session& session, std::string_view topic, mqtt::QoS qos, bool at_once) const;
+  /// Whether a QoS 0 message of this size that cannot be sent at once may be queued.
+  bool queues_qos0(const Session& session, std::size_t bytes) const;
+  /// [MQTT-3.3.2-5] Drops the expired messages of an offline queue, and sets MessageQueue::sweep_at().
+  void sweep(Session& session, Now now);
+  /// Acknowledged messages of this session were evicted by the limit with this key, a literal.
+  void count_evicted(const Session& session, std::uint64_t count, std::string_view key);
+  Evictions take_evictions() { return std::exchange(evictions_, {}); }
   /// Whether the retained messages of one more subscription may follow. No, and they are counted as dropped,
   /// if those of earlier ones that wait are `retained_backlog_factor` times zone.*.max_mqueue_len already.
   bool takes_retained(Session& session, std::size_t count);
@@ -130,24 +140,26 @@ class Delivery {
   /// It was not sent after all.
   static void unsee(TopicView& view, TopicForm topic);
   void send(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
+  /// The caller keeps a reference to the message.
   void enqueue(Session& session, Outgoing outgoing, Now now);
-  /// More bytes wait than may, and the client is away, or there.
-  void evict_oldest(Session& session, const mqtt::Message& newest);
+  void enqueue_offline(Session& session, Outgoing&& outgoing, Now now);
+  void evict_bytes(Session& session, std::size_t new_bytes, mqtt::QoS new_qos, Now now);
   void slow_producers(Session& session, const mqtt::Message& newest, Now now);
+  static std::size_t zone_bytes_max(const Session& session) {
+    return session.zone->queue_messages_max == 0 ? SIZE_MAX : session.zone->queue_bytes_max;
+  }
+  /// A queue that pages to disk frees no memory by evicting.
+  bool is_memory_limited(const Session& session) const {
+    return queue_bytes_max_ < zone_bytes_max(session) && !session.has_paged() &&
+           (session.online || !session.journal);
+  }
   std::size_t queue_bytes_max(const Session& session) const {
-    const Config& zone = *session.zone;
-    return std::min(queue_bytes_max_, zone.queue_messages_max == 0 ? SIZE_MAX : zone.queue_bytes_max);
+    return is_memory_limited(session) ? queue_bytes_max_ : zone_bytes_max(session);
   }
   bool queue_has_room(const Session& session, std::string_view topic) const;
   /// [MQTT-4.6.0-6] Not past those that came while the client was away and still wait behind a full window.
   static bool qos0_waits(const Session& session) {
     return session.has_waiting() && session.queue->has_qos0();
-  }
-  /// Whether a message of QoS 0 that cannot be sent may wait.
-  bool keeps_qos0(const Session& session, std::string_view topic) const {
-    if (session.online) return qos0_waits(session) && queue_has_room(session, topic);
-    if (store_full_ && session.journal) return false;
-    return session.zone->queue_store_qos0 || qos0_waits(session);
   }
   /// The session gets a message of this topic: no older one may follow, but what was accepted after `until`.
   static void outdate_retained(Session& session, std::string_view topic, WallMillis until = INT64_MAX) {
@@ -169,14 +181,24 @@ class Delivery {
   void pump_queue(Session& session, Now now);
   void pump_retained(Session& session, Now now);
   /// Why a session does not get a message.
-  enum class Drop : std::uint8_t { too_large, qos0, queue_full, queue_bytes, expired, not_authorized };
-  void drop(Session& session, const mqtt::Message& message, Drop why);
+  enum class Drop : std::uint8_t {
+    too_large,
+    qos0,
+    queue_full,
+    queue_bytes,
+    memory,
+    expired,
+    not_authorized
+  };
+  void count_drop(Session& session, std::string_view topic, Drop why);
+  void drop(Session& session, const mqtt::Message& message, Drop why) {
+    count_drop(session, message.topic(), why);
+  }
   void drop(Session& session, const Outgoing& outgoing, Drop why) {
-    const bool evicted = why == Drop::queue_full || why == Drop::queue_bytes;
-    if (evicted && outgoing.qos != mqtt::QoS::at_most_once) ++metrics_.messages_evicted_acknowledged;
     journal_.drop(session, outgoing);
     drop(session, *outgoing.message, why);
   }
+  void drop_evicted(Session& session, const Removed& removed, Drop why, Now now);
   /// Gives it a place in the window; returns its packet id.
   mqtt::PacketId put_in_flight(Session& session, Outgoing&& outgoing, Now now) {
     if (session.journal) return put_in_flight_durably(session, std::move(outgoing), now);
@@ -194,10 +216,12 @@ class Delivery {
   Metrics& metrics_;
   Observation& observation_;
   SessionJournal& journal_;
+  SessionRegistry& sessions_;
   bool upgrades_qos_;  ///< in some zone
   bool store_full_ = false;
   Diversion* diversion_ = nullptr;
   Overload overload_;
+  Evictions evictions_;
   std::size_t queue_bytes_max_ = SIZE_MAX;
 };
 

@@ -29,7 +29,7 @@ std::vector<Outgoing> take_portion(MessageQueue& queue, std::string_view group, 
   };
   // Most queues hold nothing else, and need not be walked to their end.
   std::vector<Outgoing> taken;
-  while (!queue.empty() && is_meant(queue.front())) room.use(taken.emplace_back(queue.pop()));
+  while (queue.peek() != nullptr && is_meant(*queue.peek())) room.use(taken.emplace_back(queue.pop()));
   if (!taken.empty()) return taken;
   std::vector<const mqtt::Message*> chosen;
   queue.for_each([&](const Outgoing& outgoing) {
@@ -89,6 +89,10 @@ void StrandedMessages::give_back(std::string_view name, Now now) {
       journal_.give_back(session, outgoing, now);
       router_.redispatch(outgoing.message, name);
       more_may_wait = true;
+    }
+    if (room.is_left() && journal_.read_for_group(session, name, {room.messages, room.bytes})) {
+      more_may_wait = true;
+      room = {0, 0};
     }
   }
   if (!more_may_wait) offered_.erase(noted);

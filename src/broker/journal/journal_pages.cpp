@@ -1,4 +1,6 @@
-// The far end of long queues: out of memory, and back when its turn comes.
+// Paging: the tails of long queues leave memory, and are read back when they are needed.
+
+#include <algorithm>
 
 #include "broker/journal/session_journal.hpp"
 
@@ -6,66 +8,318 @@ namespace meshmq::broker {
 
 namespace {
 
-constexpr std::size_t page_messages = 256;
-constexpr std::size_t page_bytes = 1024 * 1024;
+/// A session that has moved or restarted remembers this many paged-in QoS 2 messages; see remember_waiting().
+constexpr std::size_t paged_in_ids_max = 100'000;
 
-std::size_t page_depth(const Session& session) {
-  return session.journal->pinned ? SIZE_MAX : page_messages;
+/// Collects rows until the page is full.
+struct PageBuilder {
+  PageSize limit;
+  std::vector<RowNumber> rows{};
+  std::size_t bytes = 0;
+
+  bool full() const { return limit.reached_by(rows.size(), bytes); }
+  /// Returns whether there is room for more.
+  bool add(const QueueEntry& entry) {
+    rows.push_back(entry.row);
+    bytes += entry.bytes;
+    return !full();
+  }
+};
+
+/// Restores the order of JournalState::open after rows were appended at `from`.
+void sort_open(Ring<MessageRow>& open, std::size_t from) {
+  bool sorted = true;
+  for (std::size_t i = std::max<std::size_t>(from, 1); i < open.size() && sorted; ++i)
+    sorted = open[i - 1].row < open[i].row;
+  if (sorted) return;
+  std::vector<MessageRow> all;
+  while (!open.empty()) all.push_back(open.pop_front());
+  std::ranges::sort(all, {}, &MessageRow::row);
+  for (const MessageRow message : all) open.push_back(message);
 }
 
 }  // namespace
 
-void SessionJournal::add_behind(Session& session, Outgoing& outgoing, std::size_t messages_ahead,
-                                std::size_t bytes_ahead) {
-  outgoing.row = add(session, outgoing, false);
-  // A client that is there slows its publishers instead, unless it is still reading from the disk.
-  const bool may_page = (!session.online || session.has_paged()) && !session.journal->pinned;
-  if (may_page && is_worth_paging(outgoing, messages_ahead, bytes_ahead))
-    page_out(outgoing, unwritten_.back().paged_out);
+// ---------------------------------------------------------------- paging out
+
+QueueEntry SessionJournal::entry_of(const Session& session, const Outgoing& outgoing) const {
+  const auto names_topic = [&](const Config& zone) {
+    return zone.queue_priorities.names(outgoing.message->topic());
+  };
+  return QueueEntry::of(outgoing,
+                        (session.zone && names_topic(*session.zone)) || config_.in_any_zone(names_topic));
 }
 
-void SessionJournal::want_page(Session& session) {
+bool SessionJournal::pages_out(const Session& session, std::uint16_t priority) const {
+  const JournalState& state = *session.journal;
+  const MessageQueue& queue = *session.queue;
+  if (state.staged || state.stream || (queue.has_paged() && queue.has_paged(priority))) return true;
+  if (state.pinned) return false;
+  // A connected client slows its publishers instead, unless it is still reading a backlog.
+  if (session.online && !queue.has_paged()) return queue.resident_bytes() >= config_.paging.online_bytes;
+  return config_.paging.front.reached_by(queue.resident_size(), queue.resident_bytes());
+}
+
+void SessionJournal::enqueue_durable(Session& session, Outgoing&& outgoing, std::uint16_t priority) {
   JournalState& state = *session.journal;
-  if (std::exchange(state.reading, true)) return;
-  QueuePage page{state.number, session.client_id.str()};
-  std::size_t bytes = 0;
-  const RowNumber next = session.queue->front().row;
-  session.queue->edit_front(page_depth(session), [&](Outgoing& outgoing) {
-    if (!outgoing.paged || (bytes >= page_bytes && !state.pinned && outgoing.row != next)) return;
-    bytes += whole_footprint(outgoing);
-    const Unwritten* unwritten = find_unwritten(outgoing.row);
-    if (unwritten == nullptr) return page.rows.push_back(outgoing.row);
-    outgoing.message = unwritten->message;
-    outgoing.paged = false;
+  const bool paged = pages_out(session, priority);
+  outgoing.row = add(session, outgoing, paged ? Placement::paged : Placement::resident);
+  if (!paged) return session.queue->push(std::move(outgoing), priority);
+  session.queue->push_paged(entry_of(session, outgoing), priority);
+  if (state.pinned || (state.reading && state.recent.size() < config_.paging.read.messages))
+    state.recent.push_back(std::move(outgoing));
+}
+
+void SessionJournal::page_out(Session& session) {
+  if (!session.journal || !session.queue || session.journal->pinned) return;
+  JournalState& state = *session.journal;
+  const PageSize front = state.stream ? PageSize{} : config_.paging.front;
+  if (!front.reached_by(session.queue->resident_size(), session.queue->resident_bytes())) return;
+  std::vector<RowNumber> rows;
+  session.queue->page_out(front, [&](const Outgoing& outgoing) {
+    rows.push_back(outgoing.row);
+    return entry_of(session, outgoing);
   });
+  std::ranges::sort(rows);
+  joinable_ = 0;
+  std::exchange(state.open, {}).for_each([&](MessageRow message) {
+    if (!std::ranges::binary_search(rows, message.row)) state.open.push_back(message);
+  });
+}
+
+// ---------------------------------------------------------------- requests
+
+void SessionJournal::request(RowNumber session, std::string client_id, PagePurpose purpose,
+                             std::vector<RowNumber> rows) {
+  QueuePage page{session, std::move(client_id), purpose, std::move(rows)};
+  for (const RowNumber row : page.rows) {
+    const Unwritten* stored = find_unwritten(row);
+    page.values.push_back(stored ? message_value(stored->receivers, *stored->message) : std::string());
+  }
   wanted_pages_.push_back(std::move(page));
 }
 
-Session* SessionJournal::page_in(const QueuePage& page) {
-  Session* session = find(page.session);
-  if (session == nullptr) return nullptr;
-  session->journal->reading = false;
-  if (!session->has_paged()) return session;
-  std::unordered_map<RowNumber, mqtt::MessagePtr> read;
-  for (std::size_t i = 0; i < page.rows.size(); ++i) read[page.rows[i]] = message_in(page.values[i]);
-  const auto was_read = [&](const Outgoing& outgoing) {
-    return outgoing.paged && read.contains(outgoing.row);
-  };
-  bool missing = false;
-  session->queue->edit_front(page_depth(*session), [&](Outgoing& outgoing) {
-    if (!was_read(outgoing)) return;
-    outgoing.paged = !read[outgoing.row];
-    missing = missing || outgoing.paged;
-    if (!outgoing.paged) outgoing.message = read[outgoing.row];
+void SessionJournal::request(Session& session, PagePurpose purpose, std::vector<RowNumber> rows) {
+  MESHMQ_ASSERT(!session.journal->reading, "a session reads one page at a time");
+  session.journal->reading = true;
+  request(session.journal->number, session.client_id.str(), purpose, std::move(rows));
+}
+
+void SessionJournal::read_ahead(Session& session) {
+  if (session.journal->reading) return;
+  const PageSize size = config_.paging.read;
+  std::vector<RowNumber> rows;
+  session.queue->for_each_index([&](const PagedIndex& index, std::size_t resident) {
+    if (resident != 0 && size.reached_by(2 * resident, session.queue->resident_bytes())) return;
+    PageBuilder page{size};
+    index.scan(0, [&](const QueueEntry& entry) { return page.add(entry); });
+    rows.insert(rows.end(), page.rows.begin(), page.rows.end());
   });
-  if (!missing) return session;
-  // A row that the disk has lost must not hold up those behind it.
-  const auto is_lost = [&](const Outgoing& outgoing) { return was_read(outgoing) && !read[outgoing.row]; };
-  for (const Outgoing& lost : session->queue->take_if(is_lost)) {
-    drop(*session, lost);
-    ++session->dropped_count;
+  if (!rows.empty()) request(session, PagePurpose::deliver, std::move(rows));
+}
+
+bool SessionJournal::load_all(Session& session) {
+  if (!session.journal) return true;
+  JournalState& state = *session.journal;
+  state.pinned = true;
+  state.stream.reset();
+  if (!session.has_paged()) return true;
+  if (state.reading) return false;
+  PageBuilder page{{SIZE_MAX, SIZE_MAX}};
+  session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+    index.scan(0, [&](const QueueEntry& entry) { return page.add(entry); });
+  });
+  request(session, PagePurpose::deliver, std::move(page.rows));
+  return false;
+}
+
+void SessionJournal::unpin(Session& session) {
+  if (!session.journal) return;
+  session.journal->pinned = false;
+  session.journal->stream.reset();
+  session.journal->recent = {};
+  if (!session.online) page_out(session);
+}
+
+bool SessionJournal::read_for_group(Session& session, std::string_view group, PageSize size) {
+  if (!session.has_paged()) return false;
+  PageBuilder page{size};
+  session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+    if (page.full()) return;
+    index.scan_redispatchable(
+        [&](const QueueEntry& entry) { return entry.group != group || page.add(entry); });
+  });
+  if (page.rows.empty()) return false;
+  if (!session.journal->reading) request(session, PagePurpose::redispatch, std::move(page.rows));
+  return true;
+}
+
+// ---------------------------------------------------------------- streaming
+
+void SessionJournal::begin_stream(Session& session) {
+  unpin(session);
+  session.journal->stream = std::make_unique<QueueStream>();
+  page_out(session);
+}
+
+void SessionJournal::read_stream(Session& session) {
+  JournalState& state = *session.journal;
+  QueueStream& stream = *state.stream;
+  if (state.reading) return;
+  const PageSize size = config_.paging.bulk;
+  std::vector<QueueEntry> entries;
+  session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+    const std::size_t end = entries.size() + size.messages + 1;
+    index.scan(stream.last_row, [&](const QueueEntry& entry) {
+      entries.push_back(entry);
+      return entries.size() < end;
+    });
+  });
+  std::ranges::sort(entries, {}, &QueueEntry::row);
+  PageBuilder page{size};
+  for (std::size_t i = 0; i < entries.size() && !page.full(); ++i) page.add(entries[i]);
+  // From the last page on, new messages are collected in JournalState::recent.
+  stream.at_end = state.pinned = page.rows.size() == entries.size();
+  state.recent.clear();
+  stream.requested = true;
+  if (!page.rows.empty()) stream.last_row = page.rows.back();
+  request(session, PagePurpose::stream, std::move(page.rows));
+}
+
+// ---------------------------------------------------------------- answers
+
+SessionJournal::PageResult SessionJournal::page_in(const QueuePage& page, Now now) {
+  std::vector<StoredMessage> messages;
+  for (std::size_t i = 0; i < page.rows.size(); ++i)
+    messages.push_back(stored_message(page.values[i], page.session, page.rows[i]));
+  if (page.purpose == PagePurpose::salvage) return {nullptr, finish_salvage(messages)};
+  Session* session = find(page.session);
+  if (session == nullptr) return {};
+  JournalState& state = *session->journal;
+  state.reading = false;
+  PageResult result{session};
+  if (session->has_paged()) result.lost = drop_lost(*session, messages);
+  std::erase_if(messages, [](const StoredMessage& stored) { return !stored.outgoing.message; });
+  if (state.stream) {
+    if (!std::exchange(state.stream->requested, false)) return result;
+    std::vector<Outgoing>& read = state.stream->page.emplace();
+    for (StoredMessage& stored : messages) read.push_back(std::move(stored.outgoing));
+  } else if (page.purpose == PagePurpose::redispatch) {
+    result.redispatch = take_for_group(*session, messages, now);
+  } else {
+    make_resident(*session, messages);
   }
-  return session;
+  return result;
+}
+
+/// A row that the disk has lost must not block those behind it.
+std::size_t SessionJournal::drop_lost(Session& session, const std::vector<StoredMessage>& messages) {
+  std::size_t lost = 0;
+  for (const StoredMessage& stored : messages) {
+    if (stored.outgoing.message) continue;
+    if (const auto entry = session.queue->take_paged(stored.outgoing.row)) {
+      discard(session, {*entry}, false);
+      ++lost;
+    }
+  }
+  return lost;
+}
+
+void SessionJournal::make_resident(Session& session, std::vector<StoredMessage>& messages) {
+  JournalState& state = *session.journal;
+  for (Outgoing& outgoing : std::exchange(state.recent, {})) messages.push_back({std::move(outgoing), false});
+  if (!session.has_paged()) return;
+  joinable_ = 0;
+  const std::size_t known = state.open.size();
+  for (const auto& [outgoing, exclusive] : messages) {
+    if (!session.queue->page_in(outgoing)) continue;
+    state.open.push_back(MessageRow::of(outgoing, exclusive));
+    if (session.arrival && session.arrival->seen.size() < paged_in_ids_max)
+      remember_waiting(*session.arrival, outgoing);
+  }
+  sort_open(state.open, known);
+}
+
+std::vector<Outgoing> SessionJournal::take_for_group(Session& session, std::vector<StoredMessage>& messages,
+                                                     Now now) {
+  JournalState& state = *session.journal;
+  // The queue of a session that moves is, or will be, on another node too.
+  const bool moves = state.pinned || session.moving == Moving::leaving || session.moving == Moving::arriving;
+  if (moves || !session.has_paged()) return {};
+  state.recent.clear();
+  joinable_ = 0;
+  const std::size_t known = state.open.size();
+  std::vector<Outgoing> taken;
+  for (auto& [outgoing, exclusive] : messages) {
+    if (!session.queue->take_paged(outgoing.row)) continue;
+    state.open.push_back(MessageRow::of(outgoing, exclusive));
+    give_back(session, outgoing, now);
+    taken.push_back(std::move(outgoing));
+  }
+  sort_open(state.open, known);
+  return taken;
+}
+
+// ---------------------------------------------------------------- queues of sessions that have ended
+
+void SessionJournal::abandon_paged(Session& session, RowNumber salvage_from) {
+  if (!session.has_paged()) return;
+  for (PagedIndex& index : session.queue->take_indexes())
+    abandoned_.push_back({session.journal->number, salvage_from, std::move(index)});
+  release_abandoned();
+}
+
+void SessionJournal::release_abandoned() {
+  const auto has_room = [&] { return next_.released.size() < config_.paging.bulk.messages; };
+  while (!abandoned_.empty() && salvaging_.empty() && has_room()) {
+    Abandoned& first = abandoned_.front();
+    PageBuilder page{config_.paging.read};
+    while (!first.index.empty() && !page.full() && has_room()) {
+      const QueueEntry entry = first.index.take_first();
+      if (entry.is_redispatchable() && entry.row >= first.salvage_from) {
+        page.add(entry);
+        salvaging_.push_back(MessageRow::of(entry));
+      } else {
+        release(MessageRow::of(entry), false);
+      }
+    }
+    if (!page.rows.empty()) request(first.session, {}, PagePurpose::salvage, std::move(page.rows));
+    if (first.index.empty()) abandoned_.pop_front();
+    urgent_ = true;
+  }
+}
+
+std::vector<Outgoing> SessionJournal::finish_salvage(std::vector<StoredMessage>& messages) {
+  for (const MessageRow message : std::exchange(salvaging_, {})) release(message, false);
+  urgent_ = true;
+  std::vector<Outgoing> salvaged;
+  for (StoredMessage& stored : messages) {
+    if (stored.outgoing.message) salvaged.push_back(std::move(stored.outgoing));
+  }
+  return salvaged;
+}
+
+// ---------------------------------------------------------------- queues that arrive
+
+void SessionJournal::open_staged(Session& staged) {
+  staged.journal = std::make_unique<JournalState>();
+  staged.journal->number = staged.journal->last_row = next_row();
+  staged.journal->staged = true;
+  sessions_[staged.journal->number] = &staged;
+}
+
+void SessionJournal::adopt_staged(Session& staged, Session& session) {
+  const std::unique_ptr<MessageQueue> newer = std::exchange(session.queue, std::move(staged.queue));
+  session.journal = std::move(staged.journal);
+  session.journal->staged = false;
+  sessions_[session.journal->number] = &session;
+  add_inflight(session);
+  const QueuePriorities& priorities = session.zone->queue_priorities;
+  session.queue->arrange(priorities);
+  while (newer && !newer->empty()) {
+    const std::uint16_t priority = priorities.of(newer->peek()->message->topic());
+    enqueue(session, newer->pop(), priority);
+  }
 }
 
 }  // namespace meshmq::broker

@@ -5,6 +5,18 @@
 
 namespace meshmq::broker {
 
+JournalReplay::JournalReplay(const Config& config)
+    : front_(config.paging.front), priorities_(config.queue_priorities) {
+  for (const Config& zone : config.more_zones) priorities_.add(zone.queue_priorities);
+}
+
+JournalReplay JournalReplay::of_replica(WallMillis clock_ahead) {
+  JournalReplay replay{Config()};
+  replay.replica_ = true;
+  replay.clock_ahead_ = clock_ahead;
+  return replay;
+}
+
 bool JournalReplay::load(std::string_view key, std::string_view value) {
   ByteReader name(key);
   const auto kind = static_cast<RowKind>(name.u8());
@@ -59,10 +71,17 @@ void JournalReplay::discard(std::string_view client_id) {
   garbage.push_back(row_key(RowKind::window, number));
   for (const auto& [filter, options] : old.replayed.subscriptions)
     garbage.push_back(row_key(RowKind::subscription, number, filter));
-  old.open.for_each([&](MessageRow message) {
+  const auto release = [&](MessageRow message) {
     if (!result_.readers.release(message.row)) return;
-    garbage.push_back(row_key(RowKind::message, message.row));
+    result_.garbage_messages.insert({.row = message.row});
     result_.message_bytes -= message.bytes;
+  };
+  old.open.for_each(release);
+  old.queue.for_each_index([&](const PagedIndex& index, std::size_t) {
+    index.scan(0, [&](const QueueEntry& entry) {
+      release(MessageRow::of(entry));
+      return true;
+    });
   });
   by_client_.erase(it);
   sessions_.erase(number);
@@ -72,7 +91,6 @@ bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   auto loaded = std::make_unique<Loading>();
   ReplayedSession& replayed = loaded->replayed;
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
-  if (slice_ && hash_bytes(replayed.session->client_id) % slice_->parts != slice_->part) return true;
   replayed.state->number = number;
   const std::string_view tail = r.rest();
   replayed.stamp = tail.substr(0, JournalBatch::Head::stamp_bytes);
@@ -127,7 +145,7 @@ bool JournalReplay::load_dedup_ids(RowNumber row, ByteReader& r) {
 
 bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   ByteReader receivers(r.bytes32());
-  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
   if (!message) return false;
   if (ungiven_.size() == ungiven_max || receivers_.size() >= ungiven_max) give_messages();
   ungiven_.push_back({row, *message});
@@ -150,8 +168,8 @@ void JournalReplay::prefetch_queues() {
     __builtin_prefetch(&owners[i]->window);
   }
   for (Loading* owner : owners) {
-    if (owner == nullptr || owner->queue.empty()) continue;
-    __builtin_prefetch(&owner->queue.front() + owner->queue.size());
+    if (owner == nullptr || owner->open.empty()) continue;
+    if (const Outgoing* first = owner->queue.peek()) __builtin_prefetch(first + owner->queue.resident_size());
     __builtin_prefetch(&owner->open.front() + owner->open.size());
   }
 }
@@ -162,24 +180,25 @@ void JournalReplay::give_messages() {
   auto receiver = receivers_.begin();
   for (const auto& [row, message, receivers] : ungiven_) {
     std::uint32_t readers = 0;
-    mqtt::MessagePtr paged_out;
     for (std::size_t i = 0; i < receivers; ++i, ++receiver) {
       receiver->outgoing.message = message;
       receiver->outgoing.row = row;
-      if (give(std::move(*receiver), paged_out)) ++readers;
+      if (give(std::move(*receiver), receivers == 1)) ++readers;
     }
+    if (replica_) continue;
     result_.readers.set(row, readers);
     if (readers != 0) result_.message_bytes += message->footprint();
-    if (readers == 0 && !slice_) result_.garbage.push_back(row_key(RowKind::message, row));
+    if (readers == 0) result_.garbage_messages.insert({.row = row});
   }
   ungiven_.clear();
   receivers_.clear();
 }
 
-bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& paged_out) {
+bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
   Loading* owner = loading(receiver.session);
   if (owner == nullptr) return false;
   const RowNumber row = receiver.outgoing.row;
+  if (row <= std::exchange(owner->last_row, row)) return false;
   const JournalWindow& window = owner->window;
   if (row <= window.finished_max && !std::binary_search(window.open.begin(), window.open.end(), row))
     return false;
@@ -189,26 +208,48 @@ bool JournalReplay::give(JournalReceiver receiver, mqtt::MessagePtr& paged_out) 
     owner->taken.push_back(id);
     owner->replayed.state->provisional_max = row;
   }
-  owner->open.push_back({row, receiver.outgoing.message->footprint()});
-  queued_bytes_ += MessageQueue::bytes_of(*receiver.outgoing.message);
-  if (slice_) receiver.outgoing.row = 0;
-  if (const auto sent = owner->sent.find(row); sent != owner->sent.end()) {
-    sent->second = std::move(receiver.outgoing);
+  if (replica_) receiver.outgoing.row = 0;
+  const auto sent = owner->sent.find(row);
+  if (sent == owner->sent.end()) {
+    enqueue(*owner, std::move(receiver.outgoing), exclusive);
     return true;
   }
-  if (!slice_ && is_worth_paging(receiver.outgoing, owner->queue.size(), owner->queue.bytes()))
-    page_out(receiver.outgoing, paged_out);
-  (void)owner->queue.push(std::move(receiver.outgoing), 0);
+  if (!replica_) owner->open.push_back(MessageRow::of(receiver.outgoing, exclusive));
+  sent->second = std::move(receiver.outgoing);
   return true;
+}
+
+void JournalReplay::enqueue(Loading& owner, Outgoing outgoing, bool exclusive) {
+  MessageQueue& queue = owner.queue;
+  if (replica_) {
+    backlog_bytes_ += MessageQueue::bytes_of(*outgoing.message);
+    backlog_.emplace_back(owner.replayed.state->number, std::move(outgoing));
+  } else if (front_.reached_by(queue.resident_size(), queue.resident_bytes())) {
+    queue.push_paged(QueueEntry::of(outgoing, priorities_.names(outgoing.message->topic())));
+  } else {
+    owner.open.push_back(MessageRow::of(outgoing, exclusive));
+    queue.push(std::move(outgoing));
+  }
+}
+
+std::vector<BacklogMessage> JournalReplay::take_backlog() {
+  give_messages();
+  backlog_bytes_ = 0;
+  std::vector<BacklogMessage> messages;
+  for (auto& [session, outgoing] : std::exchange(backlog_, {})) {
+    if (const Loading* owner = loading(session))
+      messages.push_back({owner->replayed.session->client_id.str(), std::move(outgoing)});
+  }
+  return messages;
 }
 
 bool JournalReplay::load_qos2_record(RowNumber row, ByteReader& r) {
   const auto due = r.time();
-  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
   if (!message) return false;
   result_.qos2_records.push_back({row, *message, due == 0 ? std::nullopt : std::optional(due)});
   if (const auto publisher = by_client_.find((*message)->publisher());
-      slice_ && publisher != by_client_.end())
+      replica_ && publisher != by_client_.end())
     publisher->second->replayed.qos2_records.push_back(result_.qos2_records.back());
   qos2_record_ids_.insert((*message)->id());
   return true;
@@ -217,7 +258,7 @@ bool JournalReplay::load_qos2_record(RowNumber row, ByteReader& r) {
 bool JournalReplay::load_hint(RowKind kind, RowNumber row, ByteReader& r) {
   const std::string_view node = r.bytes16();
   const bool for_residents = kind == RowKind::hint && r.u8() != 0;
-  const auto message = mqtt::Message::decode(r.rest(), clock_ahead());
+  const auto message = mqtt::Message::decode(r.rest(), clock_ahead_);
   if (!message) return false;
   if (kind == RowKind::hint) {
     result_.late.push_back({row, std::string(node), *message, for_residents});
@@ -246,13 +287,13 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   for (const auto& [id, fingerprint] : window.awaiting_rel)
     session.awaiting_rel.insert(id, now.mono, fingerprint);
   for (const std::uint64_t id : loaded.taken)
-    (slice_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
+    (replica_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
   // The moment of a crash is not known: who was connected then counts as away from now on.
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;
   session.inflight.set_last_id(static_cast<mqtt::PacketId>(window.last_id + skipped));
-  if (session.created_at > 0) session.created_at += clock_ahead();
-  if (session.disconnected_at > 0) session.disconnected_at += clock_ahead();
+  if (session.created_at > 0) session.created_at += clock_ahead_;
+  if (session.disconnected_at > 0) session.disconnected_at += clock_ahead_;
   if (session.disconnected_at <= 0 || session.disconnected_at > now.wall) session.disconnected_at = now.wall;
   session.detached_at = now.mono - Duration(now.wall - session.disconnected_at);
   loaded.replayed.head_changed = was_connected;
@@ -260,6 +301,9 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
 
 Replayed JournalReplay::finish(Now now) {
   give_messages();
+  for (auto& [session, outgoing] : std::exchange(backlog_, {})) {
+    if (Loading* owner = loading(session)) owner->queue.push(std::move(outgoing));
+  }
   by_client_ = {};
   // Sessions lie in memory in the order of their numbers, and are walked several times from here on.
   std::vector<std::pair<RowNumber, std::unique_ptr<Loading>>> in_order;

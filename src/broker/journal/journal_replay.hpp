@@ -42,15 +42,15 @@ struct Replayed {
   MessageReaders readers;
   std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
   std::vector<std::string> garbage;                      ///< keys of rows that nobody needs
+  PagedIndex garbage_messages;                           ///< the same for messages, which can be millions
   RowNumber row_max = 0;
   bool stopped = false;  ///< the node ended by a clean stop
 };
 
-/// A part of another node's journal: the client ids whose hash, divided by `parts`, leaves `part`.
-struct ReplicaSlice {
-  std::uint64_t parts = 1;
-  std::uint64_t part = 0;
-  WallMillis clock_ahead = 0;  ///< of this node, compared with that one
+/// A queued message from a replica.
+struct BacklogMessage {
+  std::string client_id;
+  Outgoing outgoing;
 };
 
 /// Thread rule: one owner.
@@ -59,13 +59,17 @@ class JournalReplay {
   /// Packet ids of QoS 1 that were given before a crash may not be on disk: a late PUBACK must hit nothing.
   static constexpr mqtt::PacketId skipped_ids = 1000;
 
-  JournalReplay() = default;
-  /// Sessions of a copy have all their messages in memory, and no row numbers.
-  explicit JournalReplay(ReplicaSlice slice) : slice_(slice) {}
+  /// For this node's own journal: the tails of long queues stay on disk.
+  explicit JournalReplay(const Config& config);
+  /// For a replica: messages are resident and have no row numbers, since they will be written anew.
+  /// `clock_ahead`: of this node, compared with the primary.
+  static JournalReplay of_replica(WallMillis clock_ahead);
 
-  std::size_t sessions() const { return sessions_.size(); }
-  /// The bytes of all queues but for the last few messages, each as if it shared nothing.
-  std::size_t queued_bytes() const { return queued_bytes_; }
+  /// The size of what take_backlog() would return, roughly.
+  std::size_t backlog_bytes() const { return backlog_bytes_; }
+  /// Of a replica: the queued messages read since the last call, oldest first. Those that are never taken end
+  /// up in their sessions' queues.
+  std::vector<BacklogMessage> take_backlog();
   /// Rows must come in the order of their keys. False: this one cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   const ReplayedSession* find(std::string_view client_id) const;
@@ -80,6 +84,7 @@ class JournalReplay {
   struct Loading {
     MessageQueue queue;
     Ring<MessageRow> open;
+    RowNumber last_row = 0;
     std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
     JournalWindow window;
     ReplayedSession replayed;
@@ -105,12 +110,16 @@ class JournalReplay {
   void prefetch_queues();
   void give_messages();
   /// Sessions that are over, or done with the message, get nothing: false.
-  bool give(JournalReceiver receiver, mqtt::MessagePtr& paged_out);
+  bool give(JournalReceiver receiver, bool exclusive);
+  void enqueue(Loading& owner, Outgoing outgoing, bool exclusive);
   void complete(Loading& loaded, Now now) const;
-  WallMillis clock_ahead() const { return slice_ ? slice_->clock_ahead : 0; }
 
-  std::optional<ReplicaSlice> slice_;
-  std::size_t queued_bytes_ = 0;
+  PageSize front_;
+  QueuePriorities priorities_;  ///< the topics that any zone names
+  bool replica_ = false;
+  WallMillis clock_ahead_ = 0;
+  std::vector<std::pair<RowNumber, Outgoing>> backlog_;  ///< with their sessions
+  std::size_t backlog_bytes_ = 0;
   boost::unordered_flat_map<RowNumber, std::unique_ptr<Loading>> sessions_;
   boost::unordered_flat_map<std::string_view, Loading*, StringHash> by_client_;  ///< keys borrow from them
   std::vector<Ungiven> ungiven_;

@@ -21,6 +21,22 @@ constexpr unsigned bit_if(bool set, unsigned bit) {
   return set ? bit : 0;
 }
 
+/// In ascending order.
+std::vector<RowNumber> unfinished_below(const Session& session, RowNumber end) {
+  const Ring<MessageRow>& open = session.journal->open;
+  std::vector<RowNumber> rows;
+  for (std::size_t i = 0; i < open.size() && open[i].row < end; ++i) rows.push_back(open[i].row);
+  if (!session.has_paged()) return rows;
+  session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+    index.scan(0, [&](const QueueEntry& entry) {
+      if (entry.row < end) rows.push_back(entry.row);
+      return entry.row < end;
+    });
+  });
+  std::ranges::sort(rows);
+  return rows;
+}
+
 }  // namespace
 
 std::string row_key(RowKind kind, RowNumber number, std::string_view suffix) {
@@ -88,10 +104,9 @@ std::string window_value(Session& session) {
   std::string value = new_row_value();
   ByteWriter w(value);
   w.varint(state.finished_max);
-  std::size_t passed = 0;
-  while (passed < state.open.size() && state.open[passed].row < state.finished_max) ++passed;
-  w.varint(passed);
-  for (std::size_t i = 0; i < passed; ++i) w.varint(state.open[i].row);
+  const std::vector<RowNumber> passed = unfinished_below(session, state.finished_max);
+  w.varint(passed.size());
+  for (const RowNumber row : passed) w.varint(row);
   w.u16(session.inflight.last_id());
   w.varint(session.inflight.size());
   for (const InflightEntry* entry : session.inflight.in_order()) {
@@ -154,11 +169,21 @@ std::string message_value(std::string_view receivers, const mqtt::Message& messa
   return value;
 }
 
-mqtt::MessagePtr message_in(std::string_view value) {
+StoredMessage stored_message(std::string_view value, RowNumber session, RowNumber row) {
+  StoredMessage stored;
   ByteReader r(value);
-  if (r.u8() != journal_row_version) return {};
-  (void)r.bytes32();
-  return mqtt::Message::decode(r.rest()).value_or(mqtt::MessagePtr());
+  const bool known = r.u8() == journal_row_version;
+  ByteReader receivers(r.bytes32());
+  for (bool first = true; known && !receivers.at_end(); first = false) {
+    JournalReceiver receiver;
+    if (!read_receiver(receivers, receiver)) break;
+    if (receiver.session != session) continue;
+    stored = {std::move(receiver.outgoing), first && receivers.at_end()};
+    stored.outgoing.message = mqtt::Message::decode(r.rest()).value_or(mqtt::MessagePtr());
+    break;
+  }
+  stored.outgoing.row = row;
+  return stored;
 }
 
 std::string hint_value(const JournalHint& envelope) {

@@ -66,12 +66,21 @@ struct JournalBatch {
   std::size_t sessions = 0;       ///< durable ones of the worker
 };
 
-/// Messages of a queue that are to come back from the disk.
+enum class PagePurpose : std::uint8_t {
+  deliver,     ///< the messages become resident
+  stream,      ///< they are copied to another node
+  redispatch,  ///< they go to other members of their shared group
+  salvage,     ///< the same, from a session that has ended
+};
+
+/// A request for paged-out messages, and its answer.
 struct QueuePage {
   RowNumber session = 0;
   std::string client_id;
+  PagePurpose purpose = PagePurpose::deliver;
   std::vector<RowNumber> rows{};
-  std::vector<std::string> values{};  ///< of the rows, once they are read; empty: there is no such row
+  /// One for each row. The empty ones are read from the disk, and stay empty if it has no such row.
+  std::vector<std::string> values{};
 };
 
 struct LongQueues {
@@ -108,8 +117,13 @@ struct JournalReceiver {
 void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional);
 [[nodiscard]] bool read_receiver(ByteReader& r, JournalReceiver& receiver);
 std::string message_value(std::string_view receivers, const mqtt::Message& message);
-/// The message of such a value; nullptr: it holds none.
-mqtt::MessagePtr message_in(std::string_view value);
+struct StoredMessage {
+  Outgoing outgoing;
+  bool exclusive = false;  ///< it has no other receiver
+};
+/// One session's copy from such a value. It has no message if the value is damaged or does not name the
+/// session.
+StoredMessage stored_message(std::string_view value, RowNumber session, RowNumber row);
 
 /// A message of QoS 2 that a durable session's client has published, until all who need it have it.
 struct InboundQos2Record {

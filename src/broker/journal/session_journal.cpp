@@ -40,19 +40,20 @@ Session* SessionJournal::find(RowNumber number) const {
 
 void SessionJournal::open(Session& session) {
   auto state = std::make_unique<JournalState>();
-  state->number = next_row();
+  state->number = state->last_row = next_row();
   reopen(session, std::move(state));
+  add_inflight(session);
+  if (!session.queue) return;
+  session.queue->assign_rows(
+      [&](const Outgoing& outgoing) { return add(session, outgoing, Placement::resident); });
+  if (!session.online) page_out(session);
+}
+
+void SessionJournal::add_inflight(Session& session) {
   change_head(session);
   for (InflightEntry* entry : session.inflight.in_order()) {
     if (entry->outgoing.message) queue(session, entry->outgoing);
   }
-  std::size_t messages = 0;
-  std::size_t bytes = 0;
-  const auto add_waiting = [&](Outgoing& outgoing) {
-    add_behind(session, outgoing, messages++, bytes);
-    bytes += whole_footprint(outgoing);
-  };
-  if (session.queue) session.queue->edit_front(SIZE_MAX, add_waiting);
   if (!session.inflight.empty() || session.awaiting_rel.size() != 0) change_window(session, Urgency::urgent);
 }
 
@@ -65,8 +66,10 @@ void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> stat
 }
 
 void SessionJournal::close(Session& session) {
+  if (!session.journal) return;
+  abandon_paged(session, UINT64_MAX);
   const std::unique_ptr<JournalState> state = std::move(session.journal);
-  if (!state) return;
+  joinable_ = 0;
   urgent_ = true;
   state->open.for_each([this](MessageRow message) { release(message, false); });
   if (state->taken) remembered_ -= state->taken->size();
@@ -121,33 +124,45 @@ RowNumber SessionJournal::write(RowKind kind, std::string value) {
 
 // ---------------------------------------------------------------- messages
 
-RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, bool provisional) {
-  JournalState& state = *session.journal;
-  // A second copy for the same session needs a number of its own.
-  const RowNumber newest = state.open.empty() ? state.number : state.open[state.open.size() - 1].row;
-  const bool joins = joinable_ > std::max(newest, state.finished_max) &&
-                     unwritten_.back().message.get() == outgoing.message.get();
-  if (!joins) unwritten_.push_back({next_row(), next_.number, outgoing.message});
+RowNumber SessionJournal::add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement) {
+  // A second copy for the same session needs a row of its own.
+  const bool joins = joinable_ > state.last_row && unwritten_.back().message.get() == outgoing.message.get();
+  if (!joins) {
+    unwritten_.push_back({next_row(), next_.number, outgoing.message});
+  } else if (only_reader_ != nullptr && !only_reader_->open.empty()) {
+    MessageRow& newest = only_reader_->open[only_reader_->open.size() - 1];
+    newest.exclusive = newest.exclusive && newest.row != joinable_;
+  }
+  only_reader_ = joins ? nullptr : &state;
   Unwritten& stored = unwritten_.back();
-  joinable_ = stored.row;
-  write_receiver(stored.receivers, state.number, outgoing, provisional);
+  joinable_ = state.last_row = stored.row;
+  write_receiver(stored.receivers, state.number, outgoing, placement == Placement::provisional);
   ++stored.readers;
-  state.open.push_back({stored.row, outgoing.message->footprint()});
-  if (outgoing.qos == mqtt::QoS::at_most_once) return stored.row;
+  if (placement != Placement::paged)
+    state.open.push_back({stored.row, static_cast<std::uint32_t>(outgoing.message->footprint()), !joins});
+  return stored.row;
+}
+
+RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placement placement) {
+  JournalState& state = *session.journal;
+  const RowNumber row = add_receiver(state, outgoing, placement);
+  const bool provisional = placement == Placement::provisional;
+  urgent_ = urgent_ || state.staged;
+  if (outgoing.qos == mqtt::QoS::at_most_once) return row;
   const bool once = outgoing.qos == mqtt::QoS::exactly_once;
   const bool unhurried = !once && !provisional && state.prompt && session.online;
-  if (unhurried) unhurried_ = stored.row;
+  if (unhurried) unhurried_ = row;
   urgent_ = urgent_ || !unhurried;
-  if (std::exchange(last_owed_, stored.row) != stored.row) ++owed_rows_;
+  if (std::exchange(last_owed_, row) != row) ++owed_rows_;
   // Messages follow a session that moves while a member is away, or soon after.
   const bool troubled = now_.mono + dedup_retention / 2 < forgets_at_;
   const bool may_come_again =
-      once || troubled ||
+      once || troubled || state.staged ||
       (session.moving != Moving::none && session.arrival && !session.arrival->former_owners.empty());
   if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0) {
     if (remember(state, {copy_id(outgoing), now_.wall}) && once) write_dedup_id(state, copy_id(outgoing));
   }
-  return stored.row;
+  return row;
 }
 
 void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
@@ -163,8 +178,32 @@ void SessionJournal::finish(Session& session, RowNumber row, bool acknowledged) 
   JournalState& state = *session.journal;
   const std::optional<MessageRow> message = remove_open(state.open, row);
   if (!message) return;
-  state.finished_max = std::max(state.finished_max, row);
+  mark_finished(session, row, message->exclusive && row != joinable_);
   release(*message, acknowledged);
+}
+
+void SessionJournal::discard(Session& session, const Removed& removed, bool expendable) {
+  if (!session.journal) return;
+  const RowNumber row = removed.entry.row;
+  const auto message =
+      removed.message ? remove_open(session.journal->open, row) : MessageRow::of(removed.entry);
+  MESHMQ_ASSERT(message, "a resident message of a durable session has an open row");
+  if (!session.journal->staged) change_window(session, Urgency::lazy);
+  mark_finished(session, row, expendable || (message->exclusive && row != joinable_));
+  release(*message, false);
+}
+
+/// The window row lists every unfinished message below JournalState::finished_max, so that mark must not jump
+/// over a long backlog. It need not for a row that is erased anyway, or that may come back.
+void SessionJournal::mark_finished(Session& session, RowNumber row, bool may_skip) {
+  bool passes_backlog = false;
+  if (may_skip && session.has_paged()) {
+    session.queue->for_each_index([&](const PagedIndex& index, std::size_t) {
+      passes_backlog =
+          passes_backlog || (index.size() >= config_.paging.bulk.messages && index.first_row() < row);
+    });
+  }
+  if (!passes_backlog) session.journal->finished_max = std::max(session.journal->finished_max, row);
 }
 
 SessionJournal::Unwritten* SessionJournal::find_unwritten(RowNumber row) {
@@ -178,6 +217,7 @@ void SessionJournal::release(MessageRow message, bool acknowledged) {
   if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(message);
   if (acknowledged && next_.released.size() >= released_max) urgent_ = true;
   if (stored == nullptr) return;
+  MESHMQ_ASSERT(stored->readers != 0, "a row is released once for each reader");
   // The session may take the message again in this turn, under another number.
   if (!acknowledged && stored->waiter) {
     urgent_ = true;
@@ -291,8 +331,7 @@ JournalBatch SessionJournal::take_last_batch(Now now) {
 }
 
 void SessionJournal::confirm(BatchNumber batch) {
-  MESHMQ_ASSERT(batch > written_, "batches are confirmed in order");
-  MESHMQ_ASSERT(batch < next_.number, "only a batch that was taken is confirmed");
+  MESHMQ_ASSERT(batch == written_ + 1 && batch < next_.number, "batches are confirmed once each, in order");
   written_ = batch;
   stuck_ = false;
   for (; !unwritten_.empty() && unwritten_.front().batch <= batch; unwritten_.pop_front()) {
@@ -301,6 +340,7 @@ void SessionJournal::confirm(BatchNumber batch) {
   for (; !waiters_.empty() && waiters_.front().first <= batch; waiters_.pop_front()) {
     due_.push_back(std::move(waiters_.front().second));
   }
+  release_abandoned();
 }
 
 void SessionJournal::tick(Now now) {

@@ -40,6 +40,8 @@ class SessionJournal {
   /// Ids of messages are remembered until all members have run for so long: nobody sends them again then.
   static constexpr Duration dedup_retention = std::chrono::seconds(30);
 
+  explicit SessionJournal(const Config& config) : config_(config) {}
+
   /// Sessions may be durable from now on. This worker's rows are numbered `first`, `first + step`, ...
   void begin(RowNumber first, std::uint16_t step);
   bool begun() const { return step_ != 0; }
@@ -61,11 +63,13 @@ class SessionJournal {
   // --- their messages
   /// Sets Outgoing::row. `provisional`: see JournalReceiver.
   void queue(Session& session, Outgoing& outgoing, bool provisional = false) {
-    if (session.journal) outgoing.row = add(session, outgoing, provisional);
+    if (session.journal)
+      outgoing.row = add(session, outgoing, provisional ? Placement::provisional : Placement::resident);
   }
-  /// As queue(), for the end of the session's queue: `outgoing` may become a stand-in.
-  void queue_last(Session& session, Outgoing& outgoing) {
-    if (session.journal) add_behind(session, outgoing, session.queue->size(), session.queue->bytes());
+  /// Appends to the session's queue, which must exist; also for a session in memory.
+  void enqueue(Session& session, Outgoing&& outgoing, std::uint16_t priority) {
+    if (session.journal) return enqueue_durable(session, std::move(outgoing), priority);
+    session.queue->push(std::move(outgoing), priority);
   }
   /// The message has a packet id, and is about to leave.
   void send(Session& session, InflightEntry& entry) {
@@ -79,6 +83,9 @@ class SessionJournal {
   void drop(Session& session, const Outgoing& outgoing) {
     if (session.journal) finish(session, outgoing.row, false);
   }
+  /// The same for one that was evicted or has expired. `expendable`: it does no harm if a crash brings it
+  /// back.
+  void discard(Session& session, const Removed& removed, bool expendable);
   /// The message goes to another member of its group, and stays on disk while it is on its way.
   void give_back(Session& session, const Outgoing& outgoing, Now now) {
     if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
@@ -92,13 +99,34 @@ class SessionJournal {
   void inherit(Session& session);
   void set_all_members_run(bool all) { all_members_run_ = all; }
 
-  // --- queues that are on disk only: journal_pages.cpp
-  /// The next page is asked for, or all of a pinned queue.
-  void want_page(Session& session);
+  // --- paging: journal_pages.cpp
+  /// Reduces the resident messages of an offline queue to Paging::front.
+  void page_out(Session& session);
+  /// Requests the next page of a queue with paged-out messages, unless enough are resident.
+  void read_ahead(Session& session);
+  /// Pins the queue and requests what is paged out. True: all of it is resident.
+  bool load_all(Session& session);
+  /// Ends load_all() or a stream.
+  void unpin(Session& session);
+  /// Requests paged-out messages of a shared group for its other members. False: there are none.
+  bool read_for_group(Session& session, std::string_view group, PageSize size);
+  /// Pages out the whole queue, so that read_stream() can read it in the order of its rows.
+  void begin_stream(Session& session);
+  void read_stream(Session& session);
+  /// For a session that is about to end: releases its paged-out messages, a portion with each batch. Those of
+  /// shared groups from row `salvage_from` on are read and redispatched first.
+  void abandon_paged(Session& session, RowNumber salvage_from);
+  /// See BacklogTransfer.
+  void open_staged(Session& staged);
+  void adopt_staged(Session& staged, Session& session);
   bool wants_pages() const { return !wanted_pages_.empty(); }
   std::vector<QueuePage> take_wanted_pages() { return std::exchange(wanted_pages_, {}); }
-  /// Returns whose page it is; nullptr: the session is over.
-  Session* page_in(const QueuePage& page);
+  struct PageResult {
+    Session* session = nullptr;          ///< nullptr: it has ended
+    std::vector<Outgoing> redispatch{};  ///< for other members of their groups
+    std::size_t lost = 0;                ///< messages whose rows are missing
+  };
+  PageResult page_in(const QueuePage& page, Now now);
 
   // --- intakes whose client has gone before they were routed
   void cancel_qos2_record(Session& session, RowNumber row) {
@@ -160,25 +188,45 @@ class SessionJournal {
     std::string receivers{};
     std::uint32_t readers = 0;  ///< of the receivers: those that still need it
     Waiter waiter{};
-    mqtt::MessagePtr paged_out{};
   };
+  /// The paged-out messages of a session that has ended.
+  struct Abandoned {
+    RowNumber session = 0;
+    RowNumber salvage_from = 0;
+    PagedIndex index;
+  };
+  enum class Placement : std::uint8_t { resident, provisional, paged };
 
   RowNumber next_row() { return std::exchange(next_row_, next_row_ + step_); }
   Session* find(RowNumber number) const;
   Unwritten* find_unwritten(RowNumber row);
   void list(JournalState& state, Urgency urgency);
-  RowNumber add(Session& session, const Outgoing& outgoing, bool provisional);
-  void add_behind(Session& session, Outgoing& outgoing, std::size_t messages_ahead, std::size_t bytes_ahead);
+  RowNumber add(Session& session, const Outgoing& outgoing, Placement placement);
+  RowNumber add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement);
+  void add_inflight(Session& session);
   bool readers_are_late();
   bool remember(JournalState& state, DedupId taken);
   void write_dedup_id(const JournalState& state, std::uint64_t id);
   void expire_dedup_ids(Now now);
   void note_sent(Session& session, InflightEntry& entry);
   void finish(Session& session, RowNumber row, bool acknowledged);
+  void mark_finished(Session& session, RowNumber row, bool may_skip);
   void release(MessageRow message, bool acknowledged);
   void write_sessions();
   void write_messages();
 
+  QueueEntry entry_of(const Session& session, const Outgoing& outgoing) const;
+  bool pages_out(const Session& session, std::uint16_t priority) const;
+  void enqueue_durable(Session& session, Outgoing&& outgoing, std::uint16_t priority);
+  void request(RowNumber session, std::string client_id, PagePurpose purpose, std::vector<RowNumber> rows);
+  void request(Session& session, PagePurpose purpose, std::vector<RowNumber> rows);
+  std::size_t drop_lost(Session& session, const std::vector<StoredMessage>& messages);
+  void make_resident(Session& session, std::vector<StoredMessage>& messages);
+  std::vector<Outgoing> take_for_group(Session& session, std::vector<StoredMessage>& messages, Now now);
+  void release_abandoned();
+  std::vector<Outgoing> finish_salvage(std::vector<StoredMessage>& messages);
+
+  const Config& config_;
   RowNumber next_row_ = 0;
   std::uint16_t step_ = 0;
   std::unordered_map<RowNumber, Session*> sessions_;
@@ -186,8 +234,9 @@ class SessionJournal {
   std::vector<RowNumber> lazy_sessions_;
   std::vector<RowNumber> deferring_;
 
-  std::deque<Unwritten> unwritten_;  ///< by row
-  RowNumber joinable_ = 0;           ///< the last of them, as long as more receivers may join it
+  std::deque<Unwritten> unwritten_;      ///< by row
+  RowNumber joinable_ = 0;               ///< the last of them, as long as more receivers may join it
+  JournalState* only_reader_ = nullptr;  ///< of that row, until a second one joins
   std::size_t owed_rows_ = 0;
   RowNumber last_owed_ = 0;
   std::string taken_;  ///< ids of the next batch's messages of QoS 2
@@ -199,6 +248,8 @@ class SessionJournal {
 
   std::deque<GivenBack> given_back_;
   std::vector<QueuePage> wanted_pages_;
+  std::deque<Abandoned> abandoned_;
+  std::vector<MessageRow> salvaging_;  ///< being read
 
   /// The newest message that waits for prompt readers, and that of each earlier millisecond.
   RowNumber unhurried_ = 0;

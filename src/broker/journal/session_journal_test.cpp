@@ -7,91 +7,13 @@
 #include <map>
 
 #include "broker/journal/journal_replay.hpp"
-#include "broker/testing/broker_harness.hpp"
+#include "broker/testing/journal_fixture.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::broker::testing {
 namespace {
 
 using mqtt::PacketType;
-
-mqtt::Connect durable(std::string_view id) {
-  return {.version = mqtt::Version::v5, .clean_start = false, .client_id = id, .session_expiry_s = 100};
-}
-
-class Journal : public ::testing::Test {
- protected:
-  Journal() { crash(); }
-
-  /// The disk takes all changes so far, lazy ones too.
-  void write() {
-    SessionJournal& journal = h->broker.journal();
-    journal.tick(h->now);
-    const JournalBatch batch = journal.take_batch(h->now);
-    for (const JournalBatch::Row& row : batch.rows) {
-      disk.erase(row.key);
-      if (row.value) disk[row.key] = *row.value;
-    }
-    for (const JournalBatch::Head& head : batch.heads)
-      disk[row_key(RowKind::head, head.session)] =
-          head.value + std::string(JournalBatch::Head::stamp_bytes, '\0') + head.attributes;
-    for (const auto& [row, count] : batch.readers) readers.set(row, count);
-    for (const auto& [row, bytes] : batch.released) {
-      if (readers.release(row)) disk.erase(row_key(RowKind::message, row));
-    }
-    h->broker.life().journal_written(batch.number, h->now);
-    h->run();
-  }
-  /// A new broker begins with what the disk has.
-  void crash(const Config& config = {}) {
-    h = std::make_unique<Harness>(config, 0, ++starts);
-    JournalReplay replay;
-    for (const auto& [key, value] : disk) EXPECT_TRUE(replay.load(key, value));
-    Replayed replayed = replay.finish(h->now);
-    readers = replayed.readers;
-    h->broker.transfer().begin_journal(replayed.row_max + 1);
-    h->broker.transfer().restore(replayed.sessions, {}, h->now);
-    h->run();
-    for (const InboundQos2Record& intake : replayed.qos2_records)
-      h->broker.publishing().resume_inbound_qos2(intake, h->now);
-  }
-  /// The test goes on at another node, where this session arrives.
-  void arrives(const std::string& image) {
-    disk.clear();
-    crash();
-    ASSERT_TRUE(h->broker.transfer().import(image, h->now));
-    h->run();
-  }
-  TestClient& reader(std::string_view id) {
-    TestClient& client = h->connect(durable(id)).subscribes("t", 2);
-    write();
-    return client.ignores();
-  }
-  void comes(std::string_view payload, int qos) {
-    h->delivers({.topic = "t",
-                 .payload = payload,
-                 .qos = static_cast<mqtt::QoS>(qos),
-                 .created_at = h->now.wall,
-                 .id = hash_bytes(payload)});
-  }
-  /// What a client that is back gets behind CONNACK.
-  std::string waits_for(std::string_view id) {
-    TestClient& client = h->connecting(durable(id));
-    write();
-    const std::string got = client.receives();
-    EXPECT_TRUE(got.starts_with("CONNACK session")) << got;
-    return got.substr(got.find('\n') + 1);
-  }
-  std::ptrdiff_t rows(RowKind kind) const {
-    return std::count_if(disk.begin(), disk.end(),
-                         [&](const auto& row) { return row.first[0] == static_cast<char>(kind); });
-  }
-
-  std::map<std::string, std::string> disk;
-  MessageReaders readers;
-  std::uint64_t starts = 0;
-  std::unique_ptr<Harness> h;
-};
 
 TEST_F(Journal, WritesNothingForCleanSessionsAndZonesInMemory) {
   reader("a");
@@ -348,36 +270,6 @@ TEST_F(Journal, ManyAcknowledgementsOfWrittenMessagesDoNotWaitForTheTick) {
   EXPECT_EQ(h->broker.journal().take_batch(h->now).released.size(), 16U);
 }
 
-TEST_F(Journal, TheEndOfALongQueueComesFromTheDiskAlsoAfterACrash) {
-  reader("a").vanishes();
-  for (int i = 0; i < 150; ++i) comes(std::string(40, 'x') + std::to_string(i), 0);
-  write();
-  crash();
-  TestClient& a = h->connecting(durable("a"));
-  write();
-  EXPECT_TRUE(a.receives().ends_with("x99'\n"));
-  QueuePage page = h->broker.journal().take_wanted_pages().at(0);
-  EXPECT_EQ(page.rows.size(), 50U);
-  for (const RowNumber row : page.rows) page.values.push_back(disk.at(row_key(RowKind::message, row)));
-  page.values.front().clear();
-  h->broker.transfer().page_in(page, h->now);
-  const std::string rest = a.receives();
-  EXPECT_EQ(std::count(rest.begin(), rest.end(), '\n'), 49);
-  EXPECT_TRUE(rest.ends_with("x149'\n"));
-}
-
-TEST_F(Journal, SlicesOfACopyHoldEachSessionOnce) {
-  for (int i = 0; i < 20; ++i) reader("c" + std::to_string(i));
-  std::size_t sessions = 0;
-  for (const ReplicaSlice slice : {ReplicaSlice{2, 0}, ReplicaSlice{4, 1}, ReplicaSlice{4, 3}}) {
-    JournalReplay replay(slice);
-    for (const auto& [key, value] : disk) ASSERT_TRUE(replay.load(key, value));
-    EXPECT_LT(replay.sessions(), 20U);
-    sessions += replay.sessions();
-  }
-  EXPECT_EQ(sessions, 20U);
-}
-
 TEST_F(Journal, RowsOfAnotherVersionAreRefusedAndChangedBytesBreakNothing) {
   reader("a").publishes("t", "mine", 2);
   comes("one", 2);
@@ -387,7 +279,7 @@ TEST_F(Journal, RowsOfAnotherVersionAreRefusedAndChangedBytesBreakNothing) {
     for (std::size_t at = 0; at < whole.size(); ++at) {
       std::string changed = whole;
       changed[at] = static_cast<char>(~changed[at]);
-      JournalReplay replay;
+      JournalReplay replay{Config()};
       bool read = true;
       for (const auto& [key, value] : disk) read = replay.load(key, key == damaged ? changed : value) && read;
       EXPECT_FALSE(read && at == 0);

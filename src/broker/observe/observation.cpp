@@ -21,9 +21,9 @@ void Observation::queued(const Session& session, const mqtt::Message& message) {
                                : "the client is offline");
 }
 
-void Observation::lost(const Session& session, const mqtt::Message& message, std::string_view why) {
+void Observation::lost(const Session& session, std::string_view topic, std::string_view why) {
   if (!tracing.on()) return;
-  tracing.write(LogLevel::info, about(session, message.topic()), "PUBLISH dropped: {}", why);
+  tracing.write(LogLevel::info, about(session, topic), "PUBLISH dropped: {}", why);
 }
 
 void Observation::acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at,

@@ -46,8 +46,8 @@ class Observation {
   void sent(const Session& session, const mqtt::Message& message, mqtt::QoS qos, Now now);
   /// Instead of sent(): it waits behind others.
   void queued(const Session& session, const mqtt::Message& message);
-  /// `why` names the key that matters.
-  void lost(const Session& session, const mqtt::Message& message, std::string_view why);
+  /// `why` names the key that matters. The topic of a paged-out message is unknown, and empty.
+  void lost(const Session& session, std::string_view topic, std::string_view why);
   /// The client has it: PUBACK or PUBREC. Hot path as sent(), asks looks_at() itself.
   void acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at, Now now);
 

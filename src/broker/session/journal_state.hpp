@@ -1,15 +1,17 @@
 #pragma once
-// What SessionJournal knows of one durable session.
+// SessionJournal's state for one durable session.
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "broker/contract/frame.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ring.hpp"
 #include "broker/session/dedup_window.hpp"
+#include "broker/session/paged_index.hpp"
 #include "broker/session/qos2_ids.hpp"
 
 namespace meshmq::broker {
@@ -17,41 +19,66 @@ namespace meshmq::broker {
 /// Batches of one worker's journal are counted from 1.
 using BatchNumber = std::uint64_t;
 
-/// A packet that leaves when the disk has this batch.
+/// A packet that is sent when this batch is committed.
 struct DeferredPacket {
   BatchNumber batch = 0;
   FramePtr frame;
   mqtt::PacketId packet_id = 0;
 };
 
+/// One session's reference to a stored message.
 struct MessageRow {
   RowNumber row = 0;
-  std::size_t bytes = 0;
+  std::uint32_t bytes = 0;
+  bool exclusive = false;  ///< the row is known to have no other receiver
+
+  static MessageRow of(const Outgoing& outgoing, bool is_exclusive) {
+    return {outgoing.row, static_cast<std::uint32_t>(outgoing.message->footprint()), is_exclusive};
+  }
+  static MessageRow of(const QueueEntry& entry) {
+    return {entry.row, static_cast<std::uint32_t>(entry.bytes)};
+  }
+};
+
+/// The progress of a queue that is being copied to another node.
+struct QueueStream {
+  RowNumber last_row = 0;  ///< of the pages requested so far
+  bool requested = false;
+  bool at_end = false;                          ///< the last page has been requested
+  std::optional<std::vector<Outgoing>> page{};  ///< read, and not yet sent
 };
 
 struct JournalState {
-  /// Packets to the client are deferred until the disk has this batch; 0: they leave at once.
+  /// Packets to the client are deferred until this batch is committed; 0: they are sent at once.
   BatchNumber awaited = 0;
   RowNumber number = 0;
-  Ring<MessageRow> open;       ///< messages that the client has yet to acknowledge, ascending
-  RowNumber finished_max = 0;  ///< messages up to this one are done with, but for the open ones
-  /// The newest provisional row that came from the disk. Its id is written when it is sent: an id on disk
-  /// voids a provisional row that is not in the window.
+  /// The unfinished messages that are not paged out, in ascending order.
+  Ring<MessageRow> open;
+  RowNumber last_row = 0;  ///< of the newest message
+  /// Messages up to this one are finished, except those that are open or paged out.
+  RowNumber finished_max = 0;
+  /// The newest provisional row that was replayed. Its id is written when it is sent: a stored id voids a
+  /// provisional row that is not in the window.
   RowNumber provisional_max = 0;
   Ring<DeferredPacket> deferred;
   std::size_t deferred_bytes = 0;
-  std::vector<RowNumber> qos2_records;  ///< its client's messages of QoS 2 that are not routed yet
-  BatchNumber cancelling = 0;           ///< the last one that erases such a message
+  std::vector<RowNumber> qos2_records;  ///< the client's QoS 2 messages that are not routed yet
+  BatchNumber cancelling = 0;           ///< the last batch that erases such a message
   std::unique_ptr<DedupWindow> taken;
   std::unique_ptr<Qos2Ids> qos2_ids;  ///< set for the rest of the session's life after a failover
-  std::uint16_t zone = 0;             ///< its number, for version 0.1; see SessionAttributes
+  /// Copies of the messages paged out since the current read began. They let a reader reach the end of a
+  /// queue that keeps growing.
+  std::vector<Outgoing> recent;
+  std::unique_ptr<QueueStream> stream;
+  std::uint16_t zone = 0;  ///< its number, for version 0.1; see SessionAttributes
   bool head_changed = false;
   bool window_changed = false;
   bool listed_urgent = false;
   bool listed_lazy = false;
   bool prompt = false;   ///< the client's last PUBACK came within SessionJournal::reader_wait
-  bool reading = false;  ///< a page of the queue is asked for
-  bool pinned = false;   ///< the whole queue is wanted in memory
+  bool reading = false;  ///< a page has been requested
+  bool pinned = false;   ///< no further message may leave memory
+  bool staged = false;   ///< only the queue has arrived so far; there is no head row
 };
 
 }  // namespace meshmq::broker

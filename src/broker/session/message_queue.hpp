@@ -1,63 +1,121 @@
 #pragma once
-// Messages that wait for a session: its client is away, slow, or has a full window.
+// Messages that wait for a session whose client is offline, slow, or has a full inflight window.
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "base/assert.hpp"
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
+#include "broker/contract/paging.hpp"
 #include "broker/contract/queue_priorities.hpp"
-#include "broker/contract/ring.hpp"
-#include "broker/session/paged_message.hpp"
+#include "broker/session/paged_index.hpp"
+#include "broker/session/resident_messages.hpp"
 #include "mqtt/types.hpp"
 
 namespace meshmq::broker {
 
-/// One line for each priority, nearly always one altogether. The line with the highest priority is served
-/// first, but in each round not more than ten messages for each step of its priority, so that the others are
-/// not starved (as in EMQ X 4.3). While the client is away each line is bounded by Config::queue_messages_max
-/// (zone.*.max_mqueue_len): when it is full its oldest message makes room, so that a client which comes back
-/// finds the newest. Bytes are bounded for all lines together. A topic has one priority, so its order is
-/// kept. Owned by one session.
+/// A message that was evicted or has expired.
+struct Removed {
+  QueueEntry entry;
+  mqtt::MessagePtr message{};  ///< nullptr: it was paged out
+};
+
+/// One level for each priority, usually one in all. The highest level is served first, but only for ten
+/// messages per priority step in each round, so that no level starves (as in EMQ X 4.3). A topic has one
+/// priority, which preserves its order.
+///
+/// A level is a resident front followed by a paged-out tail, of which only an index is in memory. Paging is
+/// SessionJournal's job and limits are Delivery's. Owned by one session.
 class MessageQueue {
  public:
-  std::size_t size() const { return size_; }
-  bool empty() const { return size_ == 0; }
-  /// What the messages take, each as if nobody else had it.
-  std::size_t bytes() const { return bytes_; }
+  std::size_t size() const { return resident_size_ + paged_size_; }
+  bool empty() const { return size() == 0; }
+  std::size_t size(std::uint16_t priority) const;
+  /// Counts each message as if it were resident and not shared with other queues.
+  std::size_t bytes() const { return resident_bytes_ + paged_bytes_; }
   static std::size_t bytes_of(const mqtt::Message& message) { return message.footprint() + sizeof(Outgoing); }
-  /// Of the line with this priority.
-  std::size_t size(std::uint16_t priority) const {
-    for (const Line& line : lines_) {
-      if (line.priority == priority) return line.messages.size();
+  bool has_qos0() const {
+    return std::ranges::any_of(levels_, [](const Level& level) { return level.has_qos0(); });
+  }
+
+  /// The level must have no paged-out messages.
+  void push(Outgoing outgoing, std::uint16_t priority = 0) {
+    Level& level = level_of(priority);
+    MESHMQ_ASSERT(!level.has_paged(), "a message would overtake those on disk");
+    push_resident(level, std::move(outgoing));
+  }
+  /// What pop() returns next; nullptr: the queue is empty, or that message is paged out.
+  const Outgoing* peek() {
+    if (empty()) return nullptr;
+    const Level& level = next();
+    return level.resident.empty() ? nullptr : &level.resident[0];
+  }
+  /// Only if peek() has a message.
+  Outgoing pop() {
+    Level& level = next();
+    --level.credit;
+    return count_out(level.resident.pop_front());
+  }
+  /// Assigns every message to the level that these priorities give it.
+  void arrange(const QueuePriorities& priorities);
+
+  // --- eviction and expiry
+  /// Removes the level's oldest QoS 0 message or, if it has none, its oldest message.
+  Removed evict(std::uint16_t priority);
+  /// The same for the whole queue, from the lowest level that has such a message.
+  Removed evict();
+  /// No message expires earlier.
+  WallMillis earliest_expiry() const { return earliest_expiry_; }
+  /// Removes all expired resident messages, and up to `paged_max` paged-out ones of each level.
+  std::vector<Removed> take_expired(WallMillis now, std::size_t paged_max);
+  /// When expired messages are next swept from an offline queue; TimePoint{}: as soon as possible.
+  TimePoint sweep_at() const { return sweep_at_; }
+  void set_sweep_at(TimePoint at) { sweep_at_ = at; }
+
+  // --- resident messages only
+  std::size_t resident_size() const { return resident_size_; }
+  std::size_t resident_bytes() const { return resident_bytes_; }
+  /// Level by level.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (const Level& level : levels_) {
+      for (std::size_t i = 0; i < level.resident.size(); ++i) visit(level.resident[i]);
     }
-    return 0;
+  }
+  /// Sets each Outgoing::row.
+  void assign_rows(const std::function<RowNumber(const Outgoing&)>& row_of);
+  /// Removes the wanted messages; both they and the rest keep their order.
+  std::vector<Outgoing> take_if(const std::function<bool(const Outgoing&)>& wanted);
+
+  // --- paging
+  bool has_paged() const { return paged_size_ != 0; }
+  bool has_paged(std::uint16_t priority) const;
+  std::size_t paged_size() const { return paged_size_; }
+  std::size_t paged_bytes() const { return paged_bytes_; }
+  void push_paged(const QueueEntry& entry, std::uint16_t priority = 0);
+  /// Pages out the resident messages beyond `front`; `entry_of` is called once for each.
+  void page_out(PageSize front, const std::function<QueueEntry(const Outgoing&)>& entry_of);
+  /// Makes the message resident if it is the first paged-out one of its level; otherwise returns false.
+  bool page_in(const Outgoing& outgoing);
+  std::optional<QueueEntry> take_paged(RowNumber row);
+  /// Leaves only the resident messages.
+  std::vector<PagedIndex> take_indexes();
+  /// Calls visit(index, number of resident messages) for each level with paged-out messages.
+  template <class Visit>
+  void for_each_index(Visit&& visit) const {
+    for (const Level& level : levels_) {
+      if (level.has_paged()) visit(*level.paged, level.resident.size());
+    }
   }
 
-  /// Returns what was dropped to make room, the oldest message of the line, if any. `limit` 0: none.
-  [[nodiscard]] Outgoing push(Outgoing outgoing, std::size_t limit, std::uint16_t priority = 0) {
-    Line& line = line_of(priority);
-    Outgoing dropped;
-    if (limit != 0 && line.messages.size() >= limit) dropped = pop_from(line);
-    ++size_;
-    bytes_ += whole_footprint(outgoing) + sizeof(Outgoing);
-    paged_count_ += outgoing.paged ? 1 : 0;
-    if (outgoing.qos == mqtt::QoS::at_most_once) ++qos0_count_;
-    line.messages.push_back(std::move(outgoing));
-    return dropped;
-  }
-  /// Of the line with the lowest priority that has any.
-  Outgoing pop_oldest() {
-    MESHMQ_ASSERT(size_ != 0, "nothing waits");
-    return pop_from(*std::find_if(lines_.rbegin(), lines_.rend(),
-                                  [](const Line& line) { return !line.messages.empty(); }));
-  }
-
-  // --- a client that is there and does not keep up
+  // --- backpressure: a connected client that does not keep up
   bool is_behind() const { return behind_since_ != TimePoint{}; }
   /// Returns since when.
   TimePoint falls_behind(TimePoint now) {
@@ -68,115 +126,57 @@ class MessageQueue {
     behind_since_ = {};
     given_up_ = false;
   }
-  /// Publishers have waited for it, and do not again before it has caught up.
+  /// Publishers have waited for it once, and will not again until it has caught up.
   bool given_up() const { return given_up_; }
   void give_up() { given_up_ = true; }
-  /// With another connection.
+  /// The client has reconnected.
   void begins_anew() { behind_since_ = {}; }
-  /// What pop() gives next.
-  const Outgoing& front() { return next().messages.front(); }
-  Outgoing pop() {
-    Line& line = next();
-    --line.credit;
-    return pop_from(line);
-  }
-  /// Line by line.
-  template <class Visit>
-  void for_each(Visit&& visit) const {
-    for (const Line& line : lines_) line.messages.for_each(visit);
-  }
-  /// Calls edit(outgoing) for the first `depth` messages of each line. It may number them, and page them in
-  /// or out.
-  template <class Edit>
-  void edit_front(std::size_t depth, Edit&& edit) {
-    for (Line& line : lines_) {
-      for (std::size_t i = 0; i < std::min(depth, line.messages.size()); ++i) {
-        paged_count_ -= line.messages[i].paged ? 1 : 0;
-        edit(line.messages[i]);
-        paged_count_ += line.messages[i].paged ? 1 : 0;
-      }
-    }
-  }
-  bool has_paged() const { return paged_count_ != 0; }
-  /// Takes out what the predicate wants, in order; the rest keeps its order.
-  template <class Predicate>
-  std::vector<Outgoing> take_if(Predicate&& wanted) {
-    std::vector<Outgoing> taken;
-    for (Line& line : lines_) {
-      bool any = false;
-      for (std::size_t i = 0; i < line.messages.size() && !any; ++i) any = wanted(line.messages[i]);
-      if (!any) continue;
-      for (std::size_t left = line.messages.size(); left > 0; --left) {
-        Outgoing outgoing = pop_from(line);
-        if (wanted(outgoing)) {
-          taken.push_back(std::move(outgoing));
-        } else {
-          (void)push(std::move(outgoing), 0, line.priority);
-        }
-      }
-    }
-    return taken;
-  }
-  bool has_qos0() const { return qos0_count_ != 0; }
-  /// Puts every message into the line that it has now; those of other lines stand behind.
-  void arrange(const QueuePriorities& priorities) {
-    if (lines_.size() <= 1 && priorities.empty()) return;
-    MessageQueue arranged;
-    arranged.given_up_ = given_up_;
-    for (Line& line : lines_) {
-      while (!line.messages.empty()) {
-        Outgoing outgoing = line.messages.pop_front();
-        const std::uint16_t priority = priorities.of(outgoing.message->topic());
-        (void)arranged.push(std::move(outgoing), 0, priority);
-      }
-    }
-    *this = std::move(arranged);
-  }
 
  private:
-  struct Line {
+  struct Level {
     std::uint16_t priority = 0;
     std::uint32_t credit = 0;  ///< messages that it may still send in this round
-    Ring<Outgoing> messages{};
+    ResidentMessages resident{};
+    std::unique_ptr<PagedIndex> paged{};
+
+    bool has_paged() const { return paged && !paged->empty(); }
+    std::size_t size() const { return resident.size() + (paged ? paged->size() : 0); }
+    bool has_qos0() const { return resident.qos0_count() != 0 || (paged && paged->qos0_count() != 0); }
   };
-  static constexpr std::uint32_t credit_per_step = 10;
 
-  Line& line_of(std::uint16_t priority) {
-    const auto at = std::find_if(lines_.begin(), lines_.end(),
-                                 [&](const Line& line) { return line.priority <= priority; });
-    if (at != lines_.end() && at->priority == priority) return *at;
-    Line& line = *lines_.insert(at, Line{});
-    line.priority = priority;
-    return line;
+  Level& level_of(std::uint16_t priority) {
+    return levels_.size() == 1 && levels_.front().priority == priority ? levels_.front()
+                                                                       : find_or_add(priority);
   }
-  Line& next() {
-    MESHMQ_ASSERT(size_ != 0, "nothing waits");
-    if (lines_.size() == 1) {
-      lines_.front().credit = 1;
-      return lines_.front();
-    }
-    const auto ready = [](const Line& line) { return !line.messages.empty() && line.credit != 0; };
-    auto at = std::find_if(lines_.begin(), lines_.end(), ready);
-    if (at == lines_.end()) {
-      for (Line& line : lines_) line.credit = (std::uint32_t{line.priority} + 1) * credit_per_step;
-      at = std::find_if(lines_.begin(), lines_.end(), ready);
-    }
-    return *at;
+  Level& find_or_add(std::uint16_t priority);
+  Level& next() {
+    if (levels_.size() != 1) return next_of_several();
+    levels_.front().credit = 1;
+    return levels_.front();
   }
-  Outgoing pop_from(Line& line) {
-    Outgoing outgoing = line.messages.pop_front();
-    --size_;
-    bytes_ -= whole_footprint(outgoing) + sizeof(Outgoing);
-    paged_count_ -= outgoing.paged ? 1 : 0;
-    if (outgoing.qos == mqtt::QoS::at_most_once) --qos0_count_;
-    return outgoing;
+  Level& next_of_several();
+  void push_resident(Level& level, Outgoing&& outgoing) {
+    ++resident_size_;
+    resident_bytes_ += bytes_of(*outgoing.message);
+    earliest_expiry_ = std::min(earliest_expiry_, expiry_time(*outgoing.message));
+    level.resident.push_back(std::move(outgoing));
   }
+  void push_paged(Level& level, const QueueEntry& entry);
+  Outgoing count_out(Outgoing&& outgoing) {
+    --resident_size_;
+    resident_bytes_ -= bytes_of(*outgoing.message);
+    return std::move(outgoing);
+  }
+  QueueEntry count_out(const QueueEntry& entry);
+  Removed evict(Level& level);
 
-  std::vector<Line> lines_;  ///< the highest priority first
-  std::size_t size_ = 0;
-  std::size_t qos0_count_ = 0;
-  std::size_t paged_count_ = 0;
-  std::size_t bytes_ = 0;
+  std::vector<Level> levels_;  ///< the highest priority first
+  std::size_t resident_size_ = 0;
+  std::size_t resident_bytes_ = 0;
+  std::size_t paged_size_ = 0;
+  std::size_t paged_bytes_ = 0;
+  WallMillis earliest_expiry_ = never_expires;
+  TimePoint sweep_at_{};
   TimePoint behind_since_{};
   bool given_up_ = false;
 };

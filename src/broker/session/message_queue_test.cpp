@@ -24,20 +24,20 @@ std::string drain(MessageQueue& queue, std::size_t count) {
 
 TEST(MessageQueue, ServesTheHighestPriorityFirst) {
   MessageQueue queue;
-  (void)queue.push(outgoing("l", "a"), 0, 0);
-  (void)queue.push(outgoing("h", "B"), 0, 7);
-  (void)queue.push(outgoing("l", "c"), 0, 0);
-  EXPECT_EQ(queue.front().message->payload(), "B");
+  queue.push(outgoing("l", "a"), 0);
+  queue.push(outgoing("h", "B"), 7);
+  queue.push(outgoing("l", "c"), 0);
+  EXPECT_EQ(queue.peek()->message->payload(), "B");
   EXPECT_EQ(drain(queue, 1), "B");
-  (void)queue.push(outgoing("h", "D"), 0, 7);
+  queue.push(outgoing("h", "D"), 7);
   EXPECT_EQ(drain(queue, 9), "Dac");
 }
 
 TEST(MessageQueue, StarvesNobody) {
   MessageQueue queue;
   for (int i = 0; i < 100; ++i) {
-    (void)queue.push(outgoing("l", "l"), 0, 0);
-    (void)queue.push(outgoing("m", "m"), 0, 1);
+    queue.push(outgoing("l", "l"), 0);
+    queue.push(outgoing("m", "m"), 1);
   }
   // A round is twenty of priority 1 and ten of priority 0.
   const std::string round = std::string(20, 'm') + std::string(10, 'l');
@@ -47,10 +47,11 @@ TEST(MessageQueue, StarvesNobody) {
 
 TEST(MessageQueue, IsFullPerPriority) {
   MessageQueue queue;
-  EXPECT_FALSE(queue.push(outgoing("l", "a"), 2, 0).message);
-  EXPECT_FALSE(queue.push(outgoing("l", "b"), 2, 0).message);
-  EXPECT_FALSE(queue.push(outgoing("h", "C"), 2, 5).message);
-  const mqtt::MessagePtr dropped = queue.push(outgoing("l", "d"), 2, 0).message;
+  queue.push(outgoing("l", "a"), 0);
+  queue.push(outgoing("l", "b"), 0);
+  queue.push(outgoing("h", "C"), 5);
+  queue.push(outgoing("l", "d"), 0);
+  const mqtt::MessagePtr dropped = queue.evict(0).message;
   ASSERT_TRUE(dropped);
   EXPECT_EQ(dropped->payload(), "a");
   EXPECT_EQ(queue.size(0), 2U);
@@ -61,11 +62,11 @@ TEST(MessageQueue, IsFullPerPriority) {
 
 TEST(MessageQueue, IsArrangedAnewInAnotherZone) {
   MessageQueue queue;
-  for (const char* topic : {"a", "b", "a"}) (void)queue.push(outgoing(topic, topic), 0);
+  for (const char* topic : {"a", "b", "a"}) queue.push(outgoing(topic, topic));
   QueuePriorities priorities;
   priorities.set("b", 3);
   queue.arrange(priorities);
-  EXPECT_EQ(queue.front().message->payload(), "b");
+  EXPECT_EQ(queue.peek()->message->payload(), "b");
   queue.arrange({});
   EXPECT_EQ(queue.size(0), 3U);
   EXPECT_EQ(drain(queue, 9), "baa");

@@ -2,11 +2,13 @@
 
 namespace meshmq::broker {
 
+void remember_waiting(Arrival& arrival, const Outgoing& outgoing, mqtt::QoS from) {
+  if (outgoing.qos >= from && !outgoing.group && outgoing.message->id() != 0)
+    arrival.seen.insert(copy_id(outgoing));
+}
+
 void remember_waiting(Session& session, mqtt::QoS from) {
-  const auto remember = [&](const Outgoing& outgoing) {
-    if (outgoing.qos >= from && !outgoing.group && outgoing.message->id() != 0)
-      session.arrival->seen.insert(copy_id(outgoing));
-  };
+  const auto remember = [&](const Outgoing& outgoing) { remember_waiting(*session.arrival, outgoing, from); };
   for (const InflightEntry* entry : session.inflight.in_order()) {
     if (entry->state != InflightState::awaiting_pubcomp) remember(entry->outgoing);
   }

@@ -131,8 +131,10 @@ struct Session {
 // Allocations grow by 16 bytes.
 static_assert(sizeof(Session) <= 312);
 
-/// What waits at this QoS or above counts as got from now on, because it comes again if an older session
-/// elsewhere has it too. The session has an Arrival.
+/// Marks the resident messages of this QoS or above as received, because they arrive again if an older
+/// session elsewhere has them too. The session must have an Arrival. Paged-out ones are marked when they are
+/// paged in.
 void remember_waiting(Session& session, mqtt::QoS from = mqtt::QoS::exactly_once);
+void remember_waiting(Arrival& arrival, const Outgoing& outgoing, mqtt::QoS from = mqtt::QoS::exactly_once);
 
 }  // namespace meshmq::broker

@@ -34,7 +34,7 @@ class SessionRegistry {
   Session& adopt(std::unique_ptr<Session> session);
   std::size_t size() const { return by_id_.size(); }
 
-  /// Files the session under its next event: the will's or its end. Nowhere if neither will come.
+  /// Schedules an offline session's next event, if any: its will, its expiry, or a sweep of its queue.
   void schedule(Session& session);
   void unschedule(Session& session);
   /// The session that is due first, or nullptr.

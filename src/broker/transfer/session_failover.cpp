@@ -8,11 +8,11 @@
 
 namespace meshmq::broker {
 
-void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now) {
+void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog) {
   replayed.session->inflight.diverge(world_.random.next());
   replayed.attributes.packet_ids_uncertain = true;
   // No forwarding entry catches what was accepted earlier.
-  arrive(decode(replayed), Origin::replica, newer, now).arrived_at = 0;
+  arrive(decode(replayed), Origin::replica, newer, backlog, now).arrived_at = 0;
 }
 
 void SessionTransfer::strip_if_same_session(Session& session, Session& other,
@@ -77,24 +77,9 @@ void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
     if (session.queue)
       (void)session.queue->take_if(
           [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
+    world_.journal.abandon_paged(session, first_row);
     life_.end(session, SessionEnd::discarded, now);
   }
-}
-
-bool SessionTransfer::load_queue(std::string_view client_id) {
-  Session* session = world_.sessions.find(client_id);
-  if (session == nullptr || !session->journal) return true;
-  session->journal->pinned = session->has_paged();
-  if (!session->journal->pinned) return true;
-  world_.journal.want_page(*session);
-  return false;
-}
-
-void SessionTransfer::page_in(const QueuePage& page, Now now) {
-  Session* session = world_.journal.page_in(page);
-  if (session == nullptr || !session->online) return;
-  authorize_queue(world_, *session, now);
-  world_.delivery.pump(*session, now);
 }
 
 }  // namespace meshmq::broker

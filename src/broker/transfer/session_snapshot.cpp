@@ -57,13 +57,22 @@ void write_messages(ByteWriter& w, const Messages* messages) {
   if (messages != nullptr) messages->for_each([&](const Outgoing& outgoing) { write_outgoing(w, outgoing); });
 }
 
+void write_queue(ByteWriter& w, const Session& session) {
+  if (!session.journal || !session.journal->stream) {
+    MESHMQ_ASSERT(!session.has_paged(), "a queue is loaded or streamed before its snapshot is made");
+    return write_messages(w, session.queue.get());
+  }
+  w.varint(session.journal->recent.size());
+  for (const Outgoing& outgoing : session.journal->recent) write_outgoing(w, outgoing);
+}
+
 bool read_messages(ByteReader& r, Session& session, WallMillis clock_ahead) {
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
     Outgoing outgoing = read_outgoing(r, clock_ahead);
     if (!outgoing.message) return false;
     if (!session.queue) session.queue = std::make_unique<MessageQueue>();
-    (void)session.queue->push(std::move(outgoing), 0);
+    session.queue->push(std::move(outgoing));
   }
   return r.ok();
 }
@@ -71,7 +80,6 @@ bool read_messages(ByteReader& r, Session& session, WallMillis clock_ahead) {
 }  // namespace
 
 void write_outgoing(ByteWriter& w, const Outgoing& outgoing) {
-  MESHMQ_ASSERT(!outgoing.paged, "a stand-in has no payload");
   const auto ids = outgoing.subscription_ids.values();
   w.u8(static_cast<std::uint8_t>(static_cast<unsigned>(outgoing.qos) | (outgoing.retain ? flag_retain : 0U) |
                                  (outgoing.group ? flag_group : 0U)));
@@ -151,7 +159,7 @@ void write_state(ByteWriter& w, Session& session, const RecentMessages* recent, 
   write_inflight(w, session);
   w.varint(session.awaiting_rel.size());
   session.awaiting_rel.for_each([&](mqtt::PacketId id) { w.u16(id); });
-  write_messages(w, session.queue.get());
+  write_queue(w, session);
   if (session.retained_backlog) session.retained_backlog->compact();
   write_messages(w, session.retained_backlog.get());
   const std::vector<std::uint64_t> seen = seen_by(session, recent, now);

@@ -48,11 +48,9 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
     life_.drop_delegated_will(*session);
     snapshot = offline_snapshot(*session, recent, now);
   }
-  if (session->journal) {
-    snapshot = with_former_owners(snapshot, *session, world_.config.node_name);
-    session->journal->pinned = false;
-  }
+  if (session->journal) snapshot = with_former_owners(snapshot, *session, world_.config.node_name);
   snapshot = with_attributes(snapshot, *session);
+  world_.journal.unpin(*session);
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
   // Of a group it is a member in one place only. What is picked for it here from now on finds another, or
   // waits until it is known where it went.
@@ -98,12 +96,14 @@ void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
   if (outgoing.qos == mqtt::QoS::at_most_once && !forwarder.zone->queue_store_qos0) return;
   if (!forwarder.queue) forwarder.queue = std::make_unique<MessageQueue>();
   const std::uint16_t priority = forwarder.zone->queue_priorities.of(outgoing.message->topic());
-  world_.journal.queue(forwarder, outgoing);
-  const Outgoing dropped =
-      forwarder.queue->push(std::move(outgoing), forwarder.zone->queue_messages_max, priority);
-  if (!dropped.message) return;
-  if (dropped.qos != mqtt::QoS::at_most_once) ++world_.metrics.messages_evicted_acknowledged;
-  world_.journal.drop(forwarder, dropped);
+  world_.journal.enqueue(forwarder, std::move(outgoing), priority);
+  // The new owner may deliver everything, so an eviction here is a loss only if the session is taken back. A
+  // durable entry, which a crash can bring back without notice, pages out instead.
+  const std::size_t limit = forwarder.zone->queue_messages_max;
+  if (forwarder.journal || limit == 0 || forwarder.queue->size(priority) <= limit) return;
+  if (forwarder.queue->evict(priority).entry.qos == mqtt::QoS::at_most_once) return;
+  const auto leaving = leaving_.find(forwarder.client_id.view());
+  if (leaving != leaving_.end()) ++leaving->second.evicted;
 }
 
 bool SessionTransfer::is_durable(std::string_view client_id) const {
@@ -159,6 +159,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   }
   if (leaving.departure == Departure::to_client) leaving.forwarder->detached_at = now.mono;
   Session& session = world_.sessions.adopt(std::move(leaving.forwarder));
+  if (leaving.evicted != 0) world_.delivery.count_evicted(session, leaving.evicted, "zone.*.max_mqueue_len");
   if (session.journal) session.inflight.diverge(world_.random.next());
   for (const SavedSubscription& group : leaving.groups) join_group(session, group);
   end_departure(client_id, leaving.groups);
@@ -187,17 +188,19 @@ Result<SessionTransfer::Incoming> SessionTransfer::decode(std::string_view snaps
   return incoming;
 }
 
-Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead) {
+Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool newer, WallMillis clock_ahead,
+                                     BacklogId backlog) {
   auto incoming = decode(snapshot, now, clock_ahead);
   if (!incoming) return tl::unexpected<Error>(incoming.error());
   const bool subscribed = !incoming->subscriptions.empty();
-  arrive(std::move(*incoming), Origin::move, newer, now);
+  arrive(std::move(*incoming), Origin::move, newer, backlog, now);
   return subscribed;
 }
 
-Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, Now now) {
+Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, BacklogId backlog, Now now) {
   const std::string client_id = incoming.session->client_id.str();
   bool ids_uncertain = incoming.attributes.packet_ids_uncertain;
+  if (world_.sessions.find(client_id) != nullptr) backlogs_.unstage(backlog, *incoming.session);
   std::optional<std::string> older;
   if (newer) older = export_snapshot(client_id, now);
   Session* local = world_.sessions.find(client_id);
@@ -207,6 +210,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, N
     merge(*local, *incoming.session, incoming.subscriptions, now);
   } else {
     local = &install(incoming, origin, now);
+    backlogs_.adopt(backlog, *local);
   }
   Session& session = *local;
   session.arrival->due = now.mono + buffering_max;
@@ -226,6 +230,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, N
   life_.update_journal(session);
   if (ids_uncertain && session.journal) session.journal->qos2_ids = std::make_unique<Qos2Ids>();
   world_.journal.inherit(session);
+  world_.journal.unpin(session);
   if (!session.online) {
     life_.leave_will(session);
     world_.sessions.schedule(session);

@@ -20,6 +20,7 @@
 #include "broker/channel/session_life.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/transfer/backlog_transfer.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 
 namespace meshmq::broker {
@@ -72,7 +73,8 @@ class SessionTransfer final : public Diversion {
   /// here already (the cluster was split), the newer one takes the other one in: it is the one that its
   /// client knows, with the packet ids of what is under way. True: its old home may have something to relay.
   /// `clock_ahead`: how far the clock here is ahead of that of the node which made the image.
-  Result<bool> import(std::string_view snapshot, Now now, bool newer = false, WallMillis clock_ahead = 0);
+  Result<bool> import(std::string_view snapshot, Now now, bool newer = false, WallMillis clock_ahead = 0,
+                      BacklogId backlog = 0);
   /// A message from the old home.
   void relayed(std::string_view client_id, std::string_view outgoing, Relayed how, Now now,
                WallMillis clock_ahead = 0);
@@ -95,17 +97,27 @@ class SessionTransfer final : public Diversion {
 
   // --- copies and paged queues: session_failover.cpp
   /// As import(), for a session from the copy of another node's journal.
-  void promote_replica(ReplayedSession& replayed, bool newer, Now now);
+  void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
   /// A message that has waited for a node goes to the durable sessions that have left that node.
   void follow(const JournalHint& late, Now now);
   /// The sessions that came from the disk end without a trace: their copies have woken elsewhere. Rows from
   /// `first_row` on are not in those.
   void discard_restored(RowNumber first_row, Now now);
-  /// An image needs the whole queue in memory. Until it is there this is false, and the disk is asked.
-  bool load_queue(std::string_view client_id);
   /// The client sends an unrouted message of QoS 2 again elsewhere, and a crash here would route it too.
   /// So this ends its connection, and is false until the disk has erased the message, a second at most.
   bool cancel_inbound_qos2(std::string_view client_id, Now now);
+
+  // --- paged queues: session_paging.cpp
+  /// Loads the whole queue for a snapshot. False: call again after page_in().
+  bool load_queue(std::string_view client_id);
+  /// The same before a session arrives: if there is one here already, the merge needs both queues.
+  bool load_for_merge(std::string_view client_id, BacklogId backlog);
+  /// Starts to stream the queue if it is long, and closes the client's connection. True: it is being
+  /// streamed.
+  bool begin_stream(std::string_view client_id, Departure departure, Now now);
+  BacklogTransfer::Step next_page(std::string_view client_id, std::string& page);
+  void cancel_stream(std::string_view client_id);
+  BacklogTransfer& backlogs() { return backlogs_; }
   void page_in(const QueuePage& page, Now now);
 
   /// True if the token was one of ours.
@@ -135,7 +147,7 @@ class SessionTransfer final : public Diversion {
   /// The one way into the registry. The subscriptions are left to the caller.
   Session& install(Incoming& incoming, Origin origin, Now now);
   /// Installs the session, or merges it with the one that is here.
-  Session& arrive(Incoming incoming, Origin origin, bool newer, Now now);
+  Session& arrive(Incoming incoming, Origin origin, bool newer, BacklogId backlog, Now now);
   /// Schedules the will and the expiry of a session from the disk, for no sooner than after `grace`.
   void resume_timers(Session& session, Duration grace, Now now);
   void complete_journal(Session& session);
@@ -169,6 +181,7 @@ class SessionTransfer final : public Diversion {
     std::unique_ptr<Session> forwarder;
     std::vector<SavedSubscription> groups;  ///< which it was a member of
     Departure departure = Departure::to_client;
+    std::uint64_t evicted = 0;  ///< acknowledged messages that keep() had no room for
   };
   void end_departure(std::string_view client_id, const std::vector<SavedSubscription>& groups);
 
@@ -176,6 +189,7 @@ class SessionTransfer final : public Diversion {
   SessionLife& life_;
   Closing& closing_;
   Subscribing& subscribing_;
+  BacklogTransfer backlogs_{world_};
   std::map<std::string, Leaving, std::less<>> leaving_;
   std::map<SubscribeToken, std::string> adopting_;
   struct Straggler {

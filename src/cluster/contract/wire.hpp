@@ -33,10 +33,12 @@ inline constexpr std::uint64_t feature_kept = 2;
 inline constexpr std::uint64_t feature_copies = 4;
 /// Snapshots of sessions with their attributes, such as the zone.
 inline constexpr std::uint64_t feature_attributes = 8;
+/// Long queues are copied page by page before their sessions move.
+inline constexpr std::uint64_t feature_backlog = 32;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.
 inline constexpr std::uint64_t feature_profile = 64;
 inline constexpr std::uint64_t features =
-    feature_profile | feature_attributes | feature_heard | feature_kept | feature_copies;
+    feature_profile | feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies;
 
 /// First frame of both sides.
 struct Hello {

@@ -8,13 +8,15 @@
 
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
+#include "broker/delivery/evictions.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "cluster/routing/slot.hpp"
 #include "node/contract/store.hpp"
 
 namespace meshmq::broker {
+struct BacklogMessage;
 struct ReplayedSession;
-}
+}  // namespace meshmq::broker
 
 namespace meshmq::node {
 
@@ -40,6 +42,18 @@ struct PageTurn {
 /// A barrier goes to all workers, and comes back when what they were given before it is kept.
 struct JournalBarrier {
   std::uint64_t number = 0;
+};
+/// Answers a SessionExport in place of SessionExported, as long as a long queue is being streamed.
+struct BacklogPageRead {
+  std::string client_id;
+  std::string page;  ///< empty: the stream has been cancelled
+};
+/// Answer to StageBacklog, once its messages are committed.
+struct BacklogStaged {
+  std::uint64_t backlog = 0;
+};
+struct MessagesEvicted {
+  broker::Evictions evictions;
 };
 /// Answer to ListLongQueues.
 struct LongQueuesListed {
@@ -92,11 +106,26 @@ struct SessionCommittedElsewhere {
   std::string client_id;
 };
 
+/// Queued messages that precede their sessions: see broker::BacklogTransfer.
+struct StageBacklog {
+  std::uint64_t backlog = 0;
+  std::shared_ptr<std::vector<broker::BacklogMessage>> messages;
+};
+/// No further session will claim what was staged.
+struct DiscardBacklog {
+  std::uint64_t backlog = 0;
+};
+/// The session whose queue was being streamed stays here.
+struct CancelBacklogStream {
+  std::string client_id;
+};
+
 /// A session from the copy of another node's journal; answered by SessionImported.
 struct SessionPromoted {
   std::string client_id;
   std::shared_ptr<broker::ReplayedSession> session;
-  bool newer = false;  ///< than what is here
+  bool newer = false;         ///< than what is here
+  std::uint64_t backlog = 0;  ///< under which its queue may have been staged
 };
 /// Messages that the home of such a copy kept for other nodes.
 struct HintsInherited {

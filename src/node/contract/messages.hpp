@@ -234,7 +234,7 @@ using ToControl =
                  SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway,
                  ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
                  WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-                 QuotaUsed>;
+                 BacklogPageRead, BacklogStaged, MessagesEvicted, QuotaUsed>;
 // Every message takes the room of the largest, so large ones travel behind a pointer.
 static_assert(sizeof(ToControl) <= 128);
 
@@ -372,15 +372,19 @@ struct SessionKnown {
   Token token = 0;
 };
 struct SessionExport {
+  enum class Streaming : std::uint8_t { unsupported, if_long, next_page };
+
   std::string client_id;
   bool discard = false;  ///< end it instead
   broker::Departure departure = broker::Departure::to_client;
+  Streaming streaming = Streaming::unsupported;
 };
 struct SessionImport {
   std::string client_id;
   std::string snapshot;
   bool newer = false;          ///< than what is here
   WallMillis clock_ahead = 0;  ///< of this node, compared with the one that made the image
+  std::uint64_t backlog = 0;   ///< under which its queue was staged; 0: the snapshot has all of it
 };
 struct SessionRelayed {
   std::string client_id;
@@ -419,14 +423,16 @@ struct SessionRestore {
 };
 /// These were all.
 struct RestoreEnd {};
-using ToWorker = std::variant<
-    SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
-    ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked, AnswersForgotten,
-    Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
-    SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack,
-    SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed,
-    RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
-    SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored,
-    AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, FullQueues, QuotaUsed>;
+using ToWorker =
+    std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
+                 MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged,
+                 AccessRevoked, AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway,
+                 ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
+                 SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions,
+                 SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored,
+                 ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
+                 SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
+                 DiscardRestored, AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged,
+                 ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, QuotaUsed>;
 
 }  // namespace meshmq::node

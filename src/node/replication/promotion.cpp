@@ -15,32 +15,59 @@ void Promotion::begin(ReplicaId id, bool owns_wills) {
   context_.changed = true;
   readable_ = true;
   promoted_before_ = sessions_promoted_;
-  slices_ = {{.clock_ahead = context_.cluster.clocks().ahead_of(replica().primary)}};
-  begin_slice();
+  stage_ = Stage::waiting;
+  replay_ = std::make_unique<broker::JournalReplay>(
+      broker::JournalReplay::of_replica(context_.cluster.clocks().ahead_of(replica().primary)));
+  unread_ = ReplicaStore::rows_of(id_);
+  read_on();
 }
 
 // ---------------------------------------------------------------- from the disk to the workers
 
-void Promotion::begin_slice() {
-  stage_ = Stage::waiting;
-  replay_ = std::make_unique<broker::JournalReplay>(slices_.back());
-  ++slices_begun_;
-  read(ReplicaStore::rows_of(id_));
+/// Reading pauses while one page of messages is being committed and another is ready.
+void Promotion::read_on() {
+  if (context_.config.broker.paging.bulk.bytes <= replay_->backlog_bytes()) {
+    if (staging_workers_ != 0) return;
+    stage_backlog();
+  }
+  if (reading_ || !unread_) return;
+  reading_ = true;
+  context_.journal.reads().read(
+      *std::exchange(unread_, std::nullopt), [this](const StorePage& page, Now now) { take_page(page, now); },
+      [this](Now now) { abandon(now); });
 }
 
-void Promotion::read(StoreQuery query) {
-  const auto on_page = [this, slice = slices_begun_](const StorePage& page, Now now) {
-    if (slice == slices_begun_) take_page(page, now);
-  };
-  const auto on_damage = [this, slice = slices_begun_](Now now) {
-    if (slice == slices_begun_) abandon(now);
-  };
-  context_.journal.reads().read(std::move(query), on_page, on_damage);
+void Promotion::stage_backlog() {
+  using Messages = std::vector<broker::BacklogMessage>;
+  // Moves number theirs from 1.
+  if (backlog_ == 0) backlog_ = context_.random.next() | std::uint64_t{1} << 63;
+  std::vector<Messages> by_worker(context_.config.workers);
+  for (broker::BacklogMessage& message : replay_->take_backlog()) {
+    Messages& messages = by_worker[broker::home_worker(message.client_id, context_.config.workers).value];
+    messages.push_back(std::move(message));
+  }
+  for (std::uint16_t i = 0; i < context_.config.workers; ++i) {
+    if (by_worker[i].empty()) continue;
+    ++staging_workers_;
+    context_.ports.to_worker(WorkerIndex(i),
+                             StageBacklog{backlog_, std::make_shared<Messages>(std::move(by_worker[i]))});
+  }
+}
+
+void Promotion::handle(const BacklogStaged& m) {
+  if (m.backlog == backlog_ && --staging_workers_ == 0 && replay_) read_on();
+}
+
+void Promotion::discard_backlog() {
+  if (backlog_ != 0) tell_workers(context_.ports, context_.config.workers, DiscardBacklog{backlog_});
+  backlog_ = 0;
+  staging_workers_ = 0;
 }
 
 void Promotion::abandon(Now now) {
   context_.log.critical("The replica of {} is damaged and cannot be promoted", replica().primary);
-  ++slices_begun_;
+  reading_ = false;
+  discard_backlog();
   replay_.reset();
   moves_.end_promotion(now);
   replica().state = ReplicaInfo::State::detached;
@@ -50,22 +77,18 @@ void Promotion::abandon(Now now) {
 }
 
 void Promotion::take_page(const StorePage& page, Now now) {
+  reading_ = false;
+  if (page.more) unread_ = {StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to};
   // The disk reads the next page meanwhile.
-  if (page.more) read({StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to});
+  read_on();
   for (const StoreChange& row : page.rows) {
     if (!replay_->load(std::string_view(row.key).substr(sizeof(ReplicaId)), *row.value)) readable_ = false;
-    if (replay_->queued_bytes() <= slice_bytes_max || replay_->sessions() <= 1) continue;
-    const broker::ReplicaSlice whole = slices_.back();
-    slices_.back().parts *= 2;
-    slices_.push_back({2 * whole.parts, whole.part + whole.parts, whole.clock_ahead});
-    return begin_slice();
   }
-  if (!page.more) end_slice(now);
+  if (!page.more) end_reading(now);
 }
 
-void Promotion::end_slice(Now now) {
+void Promotion::end_reading(Now now) {
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
-  slices_.pop_back();
   for (broker::ReplayedSession& promoted : replayed.sessions) {
     // A client that was connected may still be, to a primary that is only unreachable.
     if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
@@ -74,7 +97,7 @@ void Promotion::end_slice(Now now) {
     unoffered_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
   }
   sessions_promoted_ += unoffered_.size();
-  if (slices_.empty()) inherit_hints(replayed);
+  inherit_hints(replayed);
   stage_ = Stage::handing;
 }
 
@@ -95,12 +118,13 @@ void Promotion::hand_over(Now now) {
   std::erase_if(sessions_, [&](const std::shared_ptr<broker::ReplayedSession>& promoted) {
     ClientRow row = client_row_of(*promoted);
     row.stamp = promoted_stamp(row.stamp, context_.random.next());
-    return moves_.promote(replica().primary, row, {promoted->session->client_id.str(), promoted}, now);
+    return moves_.promote(replica().primary, row,
+                          {promoted->session->client_id.str(), promoted, false, backlog_}, now);
   });
   if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now committed_at) {
-    if (!slices_.empty()) return begin_slice();
+    discard_backlog();
     routes_.wait(id_, context_.config.suback_wait, committed_at);
     stage_ = Stage::routes;
   });

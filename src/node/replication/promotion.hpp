@@ -1,9 +1,10 @@
 #pragma once
-// A copy becomes sessions of this node.
+// Failover: turns a replica into live sessions of this node.
 
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "node/contract/peer_gate.hpp"
@@ -12,15 +13,14 @@
 
 namespace meshmq::node {
 
-/// One copy wakes at a time. It is erased when this node's own journal and copies have all of it. Thread
-/// rule: one owner.
+/// One replica is promoted at a time. It is erased when this node's own journal and replicas have all of it.
+/// It is read once; queued messages beyond one page go to the workers ahead of their sessions, so that they
+/// are never all in memory (see broker::BacklogTransfer). Thread rule: one owner.
 ///
-///     read a slice -> workers keep it -> ... -> all nodes have the routes -> their late messages have come
-///       -> the home's unrouted messages are routed -> workers keep that -> woken
+///     read, staging the queues -> the workers commit the sessions -> all nodes have the routes
+///       -> their hints have arrived -> the primary's unrouted messages are routed -> committed -> promoted
 class Promotion {
  public:
-  /// A copy with more is read several times, for a part of its sessions each.
-  static constexpr std::size_t slice_bytes_max = 256 * 1024 * 1024;
   /// Sessions of one turn. Workers, the disk and the keeper have one portion while the next is handed over.
   static constexpr std::size_t portion_sessions = 500;
   static constexpr Duration hints_wait = std::chrono::seconds(1);
@@ -43,16 +43,18 @@ class Promotion {
   /// `owns_wills`: no running node holds the wills of the primary's clients.
   void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
+  void handle(const BacklogStaged& m);
   std::uint64_t sessions_woken() const { return sessions_promoted_; }
 
  private:
   enum class Stage : std::uint8_t { idle, waiting, handing, routes, late };
 
   StoredReplica& replica() { return held_.all().at(id_); }
-  void begin_slice();
-  void read(StoreQuery query);
+  void read_on();
+  void stage_backlog();
+  void discard_backlog();
   void take_page(const StorePage& page, Now now);
-  void end_slice(Now now);
+  void end_reading(Now now);
   void inherit_hints(broker::Replayed& replayed);
   void hand_over(Now now);
   void announce_routes(Now now);
@@ -68,8 +70,10 @@ class Promotion {
   PeerGate<ReplicaId> routes_;
   Stage stage_ = Stage::idle;
   ReplicaId id_ = 0;
-  std::vector<broker::ReplicaSlice> slices_;  ///< the last one is being read
-  std::uint64_t slices_begun_ = 0;  ///< a page that was read ahead for an earlier one does not count
+  std::optional<StoreQuery> unread_;
+  bool reading_ = false;
+  broker::BacklogId backlog_ = 0;    ///< 0: nothing has been staged
+  std::size_t staging_workers_ = 0;  ///< that have not committed their part yet
   std::unique_ptr<broker::JournalReplay> replay_;
   std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves

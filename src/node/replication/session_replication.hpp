@@ -43,6 +43,7 @@ class SessionReplication final : public ControlPart {
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override;
   void write_rows(Now now) override;
+  void handle(const BacklogStaged& m, Now) { promotion_.handle(m); }
   bool answer_waiting(Now) override { return promotion_.has_work(); }
 
   /// Goes on with `cluster verify` behind the tables. Ends in ControlPorts::verified().

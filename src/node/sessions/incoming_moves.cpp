@@ -222,7 +222,8 @@ void IncomingMoves::import_snapshots(const std::string& client_id, Claim& claim,
     context_.arrivals.add(client_id, {request.node, number}, claim.stamp, now);
     const WallMillis ahead = ports.clock_ahead_of(request.node);
     ports.to_home(client_id,
-                  SessionImport{client_id, std::move(request.snapshot), std::exchange(newer, false), ahead});
+                  SessionImport{client_id, std::move(request.snapshot), std::exchange(newer, false), ahead,
+                                backlogs_.erase(number) != 0 ? number : 0});
     for (std::string& bytes : request.relayed)
       ports.to_home(client_id, SessionRelayed{client_id, std::move(bytes), broker::Relayed::in_order, ahead});
   }
@@ -323,6 +324,7 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
 }
 
 void IncomingMoves::tick(Now now) {
+  discard_unclaimed_backlogs();
   std::set<std::string> late;
   for (const auto& [client_id, claim] : claims_) {
     if (claim.pending() && claim.deadline <= now.mono) late.insert(client_id);

@@ -26,10 +26,12 @@ class IncomingMoves {
   void handle(const SessionUnclaimed& m, Now now);
   void handle(const SessionRegistered& m, Now now);
   void handle(const SessionAdopted& m, Now now);
+  void handle(const BacklogStaged& m, Now now);
 
   // --- from other nodes
   void handle(const std::string& node, const wire::Answer& f, Now now);
   void handle(const std::string& node, const wire::Image& f, Now now);
+  void handle(const std::string& node, const wire::Backlog& f, Now now);
   /// Claims the session as a CONNECT would, but no client waits.
   void handle(const std::string& node, const wire::Offer& f, Now now);
   /// False: the message does not belong to a snapshot that waits for other answers.
@@ -67,9 +69,9 @@ class IncomingMoves {
 
   struct Request {
     std::string node;
-    RowStamp stamp;  ///< of the CONNECT
-    RowStamp row;    ///< of the session; the greatest possible if unknown
-    std::string snapshot;
+    RowStamp stamp;        ///< of the CONNECT
+    RowStamp row;          ///< of the session; the greatest possible if unknown
+    std::string snapshot;  ///< before it begins: the pieces of a backlog page
     /// After the snapshot: the messages that followed it, and whether the node has been lost since.
     std::vector<std::string> relayed{};
     bool lost = false;
@@ -131,6 +133,7 @@ class IncomingMoves {
   void notify_waiters(Claim& claim, const std::string& client_id, bool superseded);
   void remove_claimant(Claims::iterator it, const Claimant& claimant, Now now);
   void end_claim(Claims::iterator it, Now now);
+  void discard_unclaimed_backlogs();
   void time_out(Claims::iterator it, Now now);
 
   /// The newest instance of the session is in a replica that will be promoted.
@@ -141,6 +144,7 @@ class IncomingMoves {
   MoveContext& context_;
   Claims claims_;
   std::unordered_map<RequestId, std::string> requests_;  ///< client ids
+  std::map<RequestId, std::string> backlogs_;            ///< client ids for which a worker has staged pages
   std::map<Claimant, std::string> claimants_;            ///< client ids
 };
 

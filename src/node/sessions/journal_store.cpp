@@ -73,6 +73,8 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   // What seems to belong to nobody may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();
   for (const std::string& key : replayed.garbage) writer_.erase(StoreArea::journal, key);
+  if (readable_) garbage_ = std::move(replayed.garbage_messages);
+  erase_garbage();
   if (replayed.stopped) erase(RowKind::stopped, 0);
   for (const auto& [row, ids] : replayed.taken) remember_dedup_ids(row, ids, now);
   readers_ = std::move(replayed.readers);
@@ -144,6 +146,12 @@ void JournalStore::erase(RowKind kind, broker::RowNumber row) {
   writer_.erase(StoreArea::journal, row_key(kind, row));
 }
 
+/// One portion at a time: an interrupted move or deletion can leave millions.
+void JournalStore::erase_garbage() {
+  while (!garbage_.empty() && writer_.waiting() < config_.broker.paging.bulk.messages)
+    erase(RowKind::message, garbage_.take_first().row);
+}
+
 void JournalStore::write_head(broker::JournalBatch::Head& head) {
   const ClientRow row = sessions_.moves().row_of(head.client_id);
   ByteWriter w(head.value);
@@ -196,9 +204,15 @@ void JournalStore::handle(const JournalBarrier& m, Now now) {
 
 void JournalStore::handle(PageTurn& m, Now) {
   StoreQuery query;
-  for (const broker::RowNumber row : m.page->rows) query.keys.push_back(row_key(RowKind::message, row));
+  for (std::size_t i = 0; i < m.page->rows.size(); ++i) {
+    if (m.page->values[i].empty()) query.keys.push_back(row_key(RowKind::message, m.page->rows[i]));
+  }
+  if (query.keys.empty()) return ports_.to_worker(m.worker, m);
   reads_.read(std::move(query), [this, turn = std::move(m)](StorePage& read, Now) {
-    for (StoreChange& row : read.rows) turn.page->values.push_back(std::move(row.value).value_or(""));
+    auto row = read.rows.begin();
+    for (std::string& value : turn.page->values) {
+      if (value.empty() && row != read.rows.end()) value = std::move((row++)->value).value_or("");
+    }
     ports_.to_worker(turn.worker, turn);
   });
 }
@@ -236,6 +250,7 @@ void JournalStore::remember_dedup_ids(broker::RowNumber row, std::size_t ids, No
 void JournalStore::tick(Now now) {
   disk_.tick(now);
   reads_.tick(now);
+  erase_garbage();
   if (size() + sessions_.keeper().size() == 0) enable_worker_acks(false);
   if (!cluster_.everybody_runs() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
   for (; !taken_.empty(); taken_.pop_front()) {

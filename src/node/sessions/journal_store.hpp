@@ -102,6 +102,7 @@ class JournalStore final : public ControlPart, private StorePort {
   void open_workers(broker::Replayed& replayed);
   void distrust(broker::ReplayedSession& replayed) const;
   void restore(std::vector<broker::ReplayedSession> sessions, Duration grace);
+  void erase_garbage();
   void write_head(broker::JournalBatch::Head& head);
   void erase(broker::RowKind kind, broker::RowNumber row);
   void remember_dedup_ids(broker::RowNumber row, std::size_t ids, Now now);
@@ -122,10 +123,11 @@ class JournalStore final : public ControlPart, private StorePort {
   std::size_t message_bytes_ = 0;
   std::uint64_t spared_ = 0;
   Histogram keeping_times_;
-  std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>();
+  std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>(config_.broker);
   bool readable_ = true;
   std::vector<broker::InboundQos2Record> qos2_records_;  ///< until the cluster is met
   broker::MessageReaders readers_;
+  broker::PagedIndex garbage_;  ///< messages that no session needed at the start
   std::deque<Taken> taken_;
   std::size_t taken_ids_ = 0;
   TimePoint incomplete_at_{};       ///< when a member was last out of reach

@@ -35,6 +35,8 @@ class SessionMovesPorts {
   virtual bool confirms_commits(const std::string&) const { return false; }
   virtual bool supports_former_owners(const std::string&) const { return false; }
   virtual bool supports_attributes(const std::string&) const { return false; }
+  /// The node understands wire::Backlog.
+  virtual bool supports_backlogs(const std::string&) const { return false; }
   /// Every running node has a link to this one, and so gets its routes.
   virtual bool seen_by_all(const std::string&) const { return true; }
   /// Requests a failover for a node that does not answer; without a name, for any node that this process has
@@ -65,6 +67,8 @@ struct MoveTimeouts {
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   /// A client waits this much longer if its session has a replica.
   static constexpr Duration replica_wait = std::chrono::seconds(7);
+  /// For wire::BacklogStored; the new owner has given up by then.
+  static constexpr Duration page_wait = std::chrono::seconds(15);
   /// For wire::Adopted after the snapshot was sent.
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// A session that has arrived may move on after this time, even without wire::CaughtUp.

@@ -62,16 +62,23 @@ void OutgoingMoves::begin_export(const std::string& node, const wire::TakeOver& 
   const Phase phase = !ends && context_.arrivals.is_behind(f.client_id, now) ? Phase::waiting : Phase::asked;
   exports_[f.client_id] = {{node, f.request}, departure, phase, now.mono};
   clients_[{node, f.request}] = f.client_id;
-  if (phase == Phase::asked) context_.ports.to_home(f.client_id, SessionExport{f.client_id, ends, departure});
+  if (phase == Phase::asked) ask_worker(exports_.find(f.client_id), ends);
+}
+
+void OutgoingMoves::ask_worker(Exports::iterator it, bool discard) {
+  using Streaming = SessionExport::Streaming;
+  auto& [client_id, out] = *it;
+  Streaming streaming =
+      context_.ports.supports_backlogs(out.to.node) ? Streaming::if_long : Streaming::unsupported;
+  if (out.streams) streaming = Streaming::next_page;
+  out.phase = Phase::asked;
+  context_.ports.to_home(client_id, SessionExport{client_id, discard, out.departure, streaming});
 }
 
 void OutgoingMoves::start_if_waiting(const std::string& client_id, Now now) {
   const auto it = exports_.find(client_id);
   if (it == exports_.end() || it->second.phase != Phase::waiting) return;
-  if (context_.ports.running(it->second.to.node)) {
-    it->second.phase = Phase::asked;
-    return context_.ports.to_home(client_id, SessionExport{client_id, false, it->second.departure});
-  }
+  if (context_.ports.running(it->second.to.node)) return ask_worker(it, false);
   const DeferredTakeOvers deferred = std::move(it->second.deferred);
   erase(it);
   handle_all(deferred, now);
@@ -84,7 +91,8 @@ OutgoingMoves::Recall OutgoingMoves::recall(const std::string& client_id) {
   if (out.phase == Phase::returning) return Recall::in_progress;
   context_.answer(out.to.node, out.to.request, Outcome::superseded);
   context_.supersede(std::exchange(out.deferred, {}));
-  if (out.phase == Phase::waiting) {
+  if (out.phase == Phase::streaming) context_.ports.to_home(client_id, CancelBacklogStream{client_id});
+  if (out.phase != Phase::asked) {
     erase(it);
     return Recall::nothing;
   }
@@ -114,17 +122,50 @@ void OutgoingMoves::handle(SessionExported& m, Now now) {
   context_.incoming.session_returned(m.client_id, now);
 }
 
+template <class Frame>
+bool OutgoingMoves::send_in_parts(const MoveId& to, std::string_view bytes) {
+  bool sent = true;
+  do {
+    const std::string_view part = bytes.substr(0, snapshot_part_bytes);
+    bytes.remove_prefix(part.size());
+    sent = context_.ports.send_to_peer(to.node, encode(Frame{to.request, bytes.empty(), std::string(part)}));
+  } while (sent && !bytes.empty());
+  return sent;
+}
+
 bool OutgoingMoves::send_snapshot(const MoveId& to, std::string_view snapshot) {
   SessionMovesPorts& ports = context_.ports;
   if (!ports.supports_attributes(to.node)) snapshot = broker::without_attributes(snapshot);
   if (!ports.supports_former_owners(to.node)) snapshot = broker::without_former_owners(snapshot);
-  bool sent = true;
-  do {
-    const std::string_view part = snapshot.substr(0, snapshot_part_bytes);
-    snapshot.remove_prefix(part.size());
-    sent = ports.send_to_peer(to.node, encode(wire::Image{to.request, snapshot.empty(), std::string(part)}));
-  } while (sent && !snapshot.empty());
-  return sent;
+  return send_in_parts<wire::Image>(to, snapshot);
+}
+
+// ---------------------------------------------------------------- a long queue
+
+void OutgoingMoves::handle(const BacklogPageRead& m, Now now) {
+  const auto it = exports_.find(m.client_id);
+  if (it == exports_.end()) return context_.ports.to_home(m.client_id, CancelBacklogStream{m.client_id});
+  Export& out = it->second;
+  MESHMQ_ASSERT(out.phase == Phase::asked || out.phase == Phase::returning, "a page answers a SessionExport");
+  if (out.phase != Phase::asked || m.page.empty() || !send_in_parts<wire::Backlog>(out.to, m.page))
+    return cancel_stream(it, now);
+  out.phase = Phase::streaming;
+  out.streams = true;
+  out.since = now.mono;
+}
+
+void OutgoingMoves::handle(const std::string& node, const wire::BacklogStored& f, Now) {
+  const auto it = export_of({node, f.request});
+  if (it != exports_.end() && it->second.phase == Phase::streaming) ask_worker(it, false);
+}
+
+void OutgoingMoves::cancel_stream(Exports::iterator it, Now now) {
+  const std::string client_id = it->first;
+  const DeferredTakeOvers deferred = std::move(it->second.deferred);
+  erase(it);
+  context_.ports.to_home(client_id, CancelBacklogStream{client_id});
+  handle_all(deferred, now);
+  context_.incoming.session_returned(client_id, now);
 }
 
 // ---------------------------------------------------------------- the forwarding entry
@@ -190,9 +231,11 @@ void OutgoingMoves::tick(Now now) {
   bool unflushed = false;
   std::set<std::string> complete;
   std::set<std::string> ready;
+  std::set<std::string> stalled;
   for (auto& [client_id, out] : exports_) {
     if (out.phase == Phase::waiting && !context_.arrivals.is_behind(client_id, now)) ready.insert(client_id);
     const Duration age = now.mono - out.since;
+    if (out.phase == Phase::streaming && age >= MoveTimeouts::page_wait) stalled.insert(client_id);
     if (out.phase == Phase::sent && age >= MoveTimeouts::adopt_wait) out.phase = Phase::adopted;
     if (out.phase == Phase::adopted && age >= MoveTimeouts::settle_wait) {
       unflushed = unflushed || out.awaits_commit;
@@ -203,6 +246,7 @@ void OutgoingMoves::tick(Now now) {
   }
   if (unflushed) context_.ports.expect_stragglers();
   drop_obsolete_barriers();
+  for (const std::string& client_id : stalled) cancel_stream(exports_.find(client_id), now);
   for (const std::string& client_id : ready) start_if_waiting(client_id, now);
   for (const std::string& client_id : complete) {
     context_.directory.unregister_session(client_id);
@@ -230,8 +274,9 @@ void OutgoingMoves::end_export(Exports::iterator it, bool tell_new_owner) {
   context_.ports.to_home(client_id, SessionLeavingOver{client_id});
 }
 
-void OutgoingMoves::handle(const std::string& node, const wire::Refused& f, Now) {
+void OutgoingMoves::handle(const std::string& node, const wire::Refused& f, Now now) {
   const auto it = export_of({node, f.request});
+  if (it != exports_.end() && it->second.phase == Phase::streaming) return cancel_stream(it, now);
   if (it == exports_.end() || it->second.phase != Phase::sent) return;
   const std::string client_id = it->first;
   erase(it);
@@ -263,6 +308,8 @@ void OutgoingMoves::lost_new_owner(const std::string& node) {
     affected.insert(it->second);
   for (const std::string& client_id : affected) {
     const auto it = exports_.find(client_id);
+    // The next tick cancels the stream.
+    if (it->second.phase == Phase::streaming) it->second.since -= MoveTimeouts::page_wait;
     if (!it->second.has_left()) continue;
     // A newer row shows that the snapshot arrived, even without wire::Adopted.
     const bool arrived = it->second.phase != Phase::sent || context_.directory.newer_elsewhere(client_id);

@@ -27,11 +27,13 @@ class OutgoingMoves {
 
   // --- from the workers
   void handle(SessionExported& m, Now now);
+  void handle(const BacklogPageRead& m, Now now);
   void handle(SessionRelay& m);
 
   // --- from other nodes
   void handle(const std::string& node, const wire::TakeOver& f, Now now);
   void handle_all(const DeferredTakeOvers& requests, Now now);
+  void handle(const std::string& node, const wire::BacklogStored& f, Now now);
   void handle(const std::string& node, const wire::Adopted& f, Now now);
   void handle(const std::string& node, const wire::Committed& f, Now now);
   void handle(const std::string& node, const wire::Refused& f, Now now);
@@ -66,6 +68,9 @@ class OutgoingMoves {
   bool contains(const std::string& client_id) const { return exports_.contains(client_id); }
   /// The snapshot has been sent.
   bool has_left(const std::string& client_id) const;
+  bool is_streaming(const std::string& client_id) const {
+    return contains(client_id) && !has_left(client_id) && exports_.at(client_id).streams;
+  }
   /// It has left, but only this node's disk is known to have it.
   bool awaits_commit(const std::string& client_id) const {
     return has_left(client_id) && exports_.at(client_id).awaits_commit;
@@ -78,6 +83,7 @@ class OutgoingMoves {
     waiting,    ///< for messages from the previous owner, which must precede those that the session buffers
     asked,      ///< the worker makes the snapshot
     returning,  ///< the same, but the move has been cancelled
+    streaming,  ///< the new owner commits a page of the queue
     sent,
     adopted,
     caught_up,
@@ -92,12 +98,19 @@ class OutgoingMoves {
     /// The session is taken back if the new owner is lost.
     bool awaits_commit = false;
     std::uint64_t flush_barrier = 0;  ///< the entry of a durable session stays until this one has passed
+    bool streams = false;             ///< a page has been sent
 
     bool has_left() const { return phase >= Phase::sent; }
   };
   using Exports = std::unordered_map<std::string, Export>;
 
   void begin_export(const std::string& node, const wire::TakeOver& f, RowStamp own, Now now);
+  void ask_worker(Exports::iterator it, bool discard);
+  /// The session stays here. The worker must have no SessionExport to answer.
+  void cancel_stream(Exports::iterator it, Now now);
+  /// `Frame` is wire::Image or wire::Backlog.
+  template <class Frame>
+  bool send_in_parts(const MoveId& to, std::string_view bytes);
   bool send_snapshot(const MoveId& to, std::string_view snapshot);
   Exports::iterator export_of(const MoveId& move);
   void erase(Exports::iterator it);

@@ -31,7 +31,8 @@ void SessionHandover::look_after_offers(Now now) {
     const auto& [client_id, offer] = *it;
     const bool gone = !moves_.has_session(client_id);
     const bool in_vain = std::find(nodes.begin(), nodes.end(), offer.node) == nodes.end();
-    const bool late = (offer.until <= now.mono || in_vain) && !moves_.is_leaving(client_id);
+    const bool late = (offer.until <= now.mono || in_vain) && !moves_.is_leaving(client_id) &&
+                      !moves_.is_streaming(client_id);
     if (gone) ++moved_;
     if (late && !gone) ++refused_[client_id];
     it = gone || late ? offered_.erase(it) : std::next(it);

@@ -31,7 +31,8 @@ void SessionMoves::message(const std::string& node, std::string_view bytes, Now 
 
 void SessionMoves::dispatch(const std::string& node, const wire::Frame& frame, Now now) {
   const auto to_part = [&]<class Frame>(const Frame& f) {
-    if constexpr (std::is_same_v<Frame, wire::Answer> || std::is_same_v<Frame, wire::Image>) {
+    if constexpr (std::is_same_v<Frame, wire::Answer> || std::is_same_v<Frame, wire::Image> ||
+                  std::is_same_v<Frame, wire::Backlog>) {
       incoming_.handle(node, f, now);
     } else if constexpr (std::is_same_v<Frame, wire::Offer>) {
       if (!declines_offers_ && !outgoing_.closing() && !outgoing_.suspended()) incoming_.handle(node, f, now);

@@ -31,6 +31,8 @@ namespace meshmq::node {
 ///
 ///     new owner                                former owner
 ///     SessionClaim -- TakeOver --------------> SessionExport to its worker
+///     StageBacklog <-- Backlog ... ----------- only for a long queue, one page at a time
+///     committed -- BacklogStored ------------> SessionExport again
 ///     SessionImport <-- Image ... ------------ the session has left; its forwarding entry relays
 ///                   <-- Relay ... ------------
 ///     ClaimDone, routes known -- Adopted ----> waits for a flush barrier, `settle_wait` at most
@@ -52,6 +54,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   void handle(SessionRegistered& m, Now now);
   void handle(SessionReleased& m, Now) { directory_.end_session(m.client_id); }
   void handle(SessionExported& m, Now now) { outgoing_.handle(m, now); }
+  void handle(BacklogPageRead& m, Now now) { outgoing_.handle(m, now); }
+  void handle(BacklogStaged& m, Now now) { incoming_.handle(m, now); }
   void handle(SessionImported& m, Now now) { arrivals_.handle(m, now); }
   void handle(SessionRelay& m, Now) { outgoing_.handle(m); }
   void handle(SessionAdopted& m, Now now);
@@ -118,6 +122,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   /// Of all sessions that are here and have not left, sorted.
   std::vector<std::string> client_ids() const;
   bool is_leaving(const std::string& client_id) const { return outgoing_.has_left(client_id); }
+  /// Its queue is being copied to its new owner.
+  bool is_streaming(const std::string& client_id) const { return outgoing_.is_streaming(client_id); }
   std::size_t leaving_count() const { return outgoing_.size(); }
   bool asking() const { return incoming_.asking(); }
   std::uint64_t merged_count() const { return merges_.merged_count(); }

@@ -30,6 +30,12 @@ struct Encoder {
     w.u8(f.last ? 1 : 0);
     w.bytes(f.bytes);
   }
+  void operator()(const Backlog& f) const {
+    w.u64(f.request);
+    w.u8(f.last ? 1 : 0);
+    w.bytes(f.bytes);
+  }
+  void operator()(const BacklogStored& f) const { w.u64(f.request); }
   void operator()(const Relay& f) const {
     w.u64(f.request);
     w.bytes(f.bytes);
@@ -65,6 +71,14 @@ void read(ByteReader& r, Image& f) {
   f.request = r.u64();
   f.last = r.u8() != 0;
   f.bytes = r.rest();
+}
+void read(ByteReader& r, Backlog& f) {
+  f.request = r.u64();
+  f.last = r.u8() != 0;
+  f.bytes = r.rest();
+}
+void read(ByteReader& r, BacklogStored& f) {
+  f.request = r.u64();
 }
 void read(ByteReader& r, Relay& f) {
   f.request = r.u64();

@@ -97,8 +97,21 @@ struct Committed {
   RequestId request = 0;
 };
 
+/// A piece of one page of a long queue, which precedes the Image.
+struct Backlog {
+  static constexpr PeerFrame kind = PeerFrame::backlog;
+  RequestId request = 0;
+  bool last = false;  ///< of the page
+  std::string bytes;
+};
+/// New owner to former: the page is committed.
+struct BacklogStored {
+  static constexpr PeerFrame kind = PeerFrame::backlog_stored;
+  RequestId request = 0;
+};
+
 using Frame = std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer,
-                           Behind, Committed>;
+                           Behind, Committed, Backlog, BacklogStored>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -74,6 +74,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   bool supports_attributes(const std::string& node) const override {
     return cluster_.has_feature(node, cluster::wire::feature_attributes);
   }
+  bool supports_backlogs(const std::string& node) const override {
+    return cluster_.has_feature(node, cluster::wire::feature_backlog);
+  }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
   bool promote_replica(const std::string& node) override {
     return on_replica_wanted && on_replica_wanted(node);

@@ -47,10 +47,14 @@ void WorkerSessions::adopted(std::string_view client_id) {
 // ---------------------------------------------------------------- moves
 
 template <class Message>
-bool WorkerSessions::is_put_off(Message& m, bool needs_queue) {
-  if (!put_off_.contains(m.client_id) && (!needs_queue || worker_.broker.transfer().load_queue(m.client_id)))
-    return false;
+void WorkerSessions::put_off(Message& m) {
   put_off_[m.client_id].emplace_back([this, m](Now now) mutable { handle(m, now); });
+}
+
+template <class Message>
+bool WorkerSessions::is_put_off(Message& m) {
+  if (!put_off_.contains(m.client_id)) return false;
+  put_off(m);
   return true;
 }
 
@@ -74,7 +78,14 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
     cancelling_.push_back(m.client_id);
     worker_.broker.journal().wait([this, id = m.client_id](Now at) { resume(id, at); });
   }
-  if (is_put_off(m, !m.discard)) return;
+  if (is_put_off(m)) return;
+  using Streaming = SessionExport::Streaming;
+  if (m.streaming == Streaming::next_page || (m.streaming == Streaming::if_long && !m.discard &&
+                                              transfer.begin_stream(m.client_id, m.departure, now))) {
+    if (!stream_queue(m)) return;
+  } else if (!m.discard && !transfer.load_queue(m.client_id)) {
+    return put_off(m);
+  }
   std::optional<std::string> snapshot;
   if (m.discard) {
     transfer.discard(m.client_id, now);
@@ -85,10 +96,38 @@ void WorkerSessions::handle(SessionExport& m, Now now) {
   worker_.ports.to_control(SessionExported{std::move(m.client_id), std::move(snapshot), durable});
 }
 
+bool WorkerSessions::stream_queue(SessionExport& m) {
+  using Step = broker::BacklogTransfer::Step;
+  std::string page;
+  const Step step = worker_.broker.transfer().next_page(m.client_id, page);
+  if (step == Step::reading) put_off(m);
+  if (step == Step::page || step == Step::cancelled)
+    worker_.ports.to_control(BacklogPageRead{m.client_id, std::move(page)});
+  return step == Step::complete;
+}
+
+void WorkerSessions::handle(const CancelBacklogStream& m, Now) {
+  if (!frozen_) worker_.broker.transfer().cancel_stream(m.client_id);
+}
+
+void WorkerSessions::handle(const StageBacklog& m, Now) {
+  if (frozen_) return;
+  for (broker::BacklogMessage& message : *m.messages)
+    worker_.broker.transfer().backlogs().stage(m.backlog, message.client_id, std::move(message.outgoing));
+  worker_.broker.journal().wait([this, id = m.backlog](Now) { worker_.ports.to_control(BacklogStaged{id}); });
+}
+
+void WorkerSessions::handle(const DiscardBacklog& m, Now) {
+  if (!frozen_) worker_.broker.transfer().backlogs().discard(m.backlog);
+}
+
 void WorkerSessions::handle(SessionImport& m, Now now) {
-  if (is_put_off(m, m.newer)) return;
-  const auto imported = worker_.broker.transfer().import(m.snapshot, now, m.newer, m.clock_ahead);
+  if (is_put_off(m)) return;
+  broker::SessionTransfer& transfer = worker_.broker.transfer();
+  if (!transfer.load_for_merge(m.client_id, m.backlog)) return put_off(m);
+  const auto imported = transfer.import(m.snapshot, now, m.newer, m.clock_ahead, m.backlog);
   if (imported) return worker_.ports.to_control(SessionImported{std::move(m.client_id), *imported});
+  transfer.backlogs().discard(m.backlog);
   worker_.log.error("The session of client '{}' was lost in transfer to this node: {}", m.client_id,
                     imported.error().message);
   remove(m.client_id);
@@ -190,11 +229,14 @@ void WorkerSessions::handle(const SessionCommittedElsewhere& m, Now) {
 }
 
 void WorkerSessions::handle(const PageTurn& m, Now now) {
+  if (frozen_) return;
   worker_.broker.transfer().page_in(*m.page, now);
   resume(m.page->client_id, now);
 }
 
 void WorkerSessions::tick(Now now) {
+  if (broker::Evictions evictions = worker_.broker.take_evictions(); evictions.count != 0)
+    worker_.ports.to_control(MessagesEvicted{std::move(evictions)});
   for (const std::string& client_id : std::exchange(cancelling_, {})) resume(client_id, now);
 }
 
@@ -220,10 +262,11 @@ void WorkerSessions::handle(const FullQueues& m, Now) {
 }
 
 void WorkerSessions::handle(SessionPromoted& m, Now now) {
-  if (frozen_ || is_put_off(m, m.newer)) return;
+  if (frozen_ || is_put_off(m)) return;
+  if (!worker_.broker.transfer().load_for_merge(m.client_id, m.backlog)) return put_off(m);
   for (const broker::InboundQos2Record& qos2_record : m.session->qos2_records)
     worker_.broker.publishing().inherit_inbound_qos2(qos2_record);
-  worker_.broker.transfer().promote_replica(*m.session, m.newer, now);
+  worker_.broker.transfer().promote_replica(*m.session, m.newer, now, m.backlog);
   worker_.ports.to_control(SessionImported{std::move(m.client_id), true});
 }
 

@@ -36,6 +36,9 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const SessionArrivalOver& m, Now now);
   void handle(const SessionLeavingOver& m, Now now);
   void handle(const SessionTakeBack& m, Now now);
+  void handle(const StageBacklog& m, Now now);
+  void handle(const DiscardBacklog& m, Now now);
+  void handle(const CancelBacklogStream& m, Now now);
   // --- from Evacuation, CleanStop and ShutdownSnapshots
   void handle(const SendAway& m, Now now);
   void handle(const ShutDown& m, Now now);
@@ -72,9 +75,13 @@ class WorkerSessions final : public broker::SessionPort {
   void say_goodbye();
 
  private:
-  /// A message that needs a session's whole queue waits for the disk, and later ones wait behind it: true.
+  /// True: earlier messages for this client wait for the disk, and this one is handled after them.
   template <class Message>
-  bool is_put_off(Message& m, bool needs_queue = false);
+  bool is_put_off(Message& m);
+  template <class Message>
+  void put_off(Message& m);
+  /// True: the queue has been copied, and the snapshot is due. Otherwise `m` has been answered or put off.
+  bool stream_queue(SessionExport& m);
   void resume(const std::string& client_id, Now now);
   void send_batch(broker::JournalBatch batch);
 

@@ -1,0 +1,186 @@
+// Queue limits, eviction and expiry, and the accounting of dropped messages.
+
+#include <memory>
+#include <utility>
+
+#include "broker/delivery/delivery.hpp"
+
+namespace meshmq::broker {
+
+namespace {
+
+constexpr Duration sweep_interval_min = std::chrono::seconds(1);
+
+TimePoint next_sweep(const MessageQueue& queue, Now now) {
+  // A sweep walks all resident messages, so a long queue in memory is swept less often.
+  constexpr std::size_t messages_per_ms = 100;
+  constexpr Duration longest = std::chrono::hours(1);
+  const Duration pause = sweep_interval_min + Duration(queue.resident_size() / messages_per_ms);
+  return now.mono + std::max(pause, std::min(longest, Duration(queue.earliest_expiry() - now.wall)));
+}
+
+}  // namespace
+
+// ---------------------------------------------------------------- admission
+
+bool Delivery::queue_has_room(const Session& session, std::string_view topic) const {
+  if (!session.queue) return true;
+  const Config& zone = *session.zone;
+  const std::size_t limit = zone.queue_messages_max;
+  return (limit == 0 || session.queue->size(zone.queue_priorities.of(topic)) < limit) &&
+         session.queue->bytes() < queue_bytes_max(session);
+}
+
+bool Delivery::queues_qos0(const Session& session, std::size_t bytes) const {
+  if (store_full_ && session.journal && (!session.online || !qos0_waits(session))) return false;
+  if (!session.zone->queue_store_qos0 && !qos0_waits(session)) return false;
+  if (!session.online) return true;
+  // Nothing slows the publishers of QoS 0, so this bound holds even where the zone lifts its limits.
+  const std::size_t resident = session.queue ? session.queue->resident_bytes() : 0;
+  const std::size_t all = session.queue ? session.queue->bytes() : 0;
+  return resident + bytes <= session.zone->queue_bytes_max && all + bytes <= queue_bytes_max(session);
+}
+
+bool Delivery::has_place(const Session& session, std::string_view topic, mqtt::QoS qos, bool at_once) const {
+  if (qos != mqtt::QoS::at_most_once)
+    return window_open(session) || (!at_once && queue_has_room(session, topic));
+  if (has_room(session) && !qos0_waits(session)) return true;
+  // A member whose connection is full is passed over in favour of another.
+  if (session.online && !qos0_waits(session)) return false;
+  return queues_qos0(session, 0) && queue_has_room(session, topic);
+}
+
+void Delivery::enqueue(Session& session, Outgoing outgoing, Now now) {
+  if (session.view && is_filtered_out(session, *outgoing.message)) return;
+  if (!session.queue) session.queue = std::make_unique<MessageQueue>();
+  ++session.enqueued_count;
+  if (observation_.watching()) observation_.queued(session, *outgoing.message);
+  if (!session.online) return enqueue_offline(session, std::move(outgoing), now);
+  const mqtt::Message& message = *outgoing.message;
+  const std::uint16_t priority = session.zone->queue_priorities.of(message.topic());
+  journal_.enqueue(session, std::move(outgoing), priority);
+  if (session.queue->bytes() > queue_bytes_max(session)) [[unlikely]]
+    slow_producers(session, message, now);
+}
+
+void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
+  MessageQueue& queue = *session.queue;
+  const Config& zone = *session.zone;
+  const std::uint16_t priority = zone.queue_priorities.of(outgoing.message->topic());
+  const std::size_t bytes = MessageQueue::bytes_of(*outgoing.message);
+  const mqtt::QoS qos = outgoing.qos;
+  const WallMillis earliest_expiry = queue.earliest_expiry();
+  journal_.enqueue(session, std::move(outgoing), priority);
+  if (zone.queue_messages_max != 0 && queue.size(priority) > zone.queue_messages_max)
+    drop_evicted(session, queue.evict(priority), Drop::queue_full, now);
+  if (queue.bytes() > queue_bytes_max(session)) evict_bytes(session, bytes, qos, now);
+  if (queue.earliest_expiry() == earliest_expiry) return;
+  const TimePoint due = next_sweep(queue, now);
+  queue.set_sweep_at(earliest_expiry == never_expires ? due : std::min(due, queue.sweep_at()));
+  sessions_.schedule(session);
+}
+
+// ---------------------------------------------------------------- limits
+
+/// Evicts at most twice the new message's size, so that a queue which grew while its client was connected
+/// shrinks gradually. A QoS 0 message never evicts an acknowledged one.
+void Delivery::evict_bytes(Session& session, std::size_t new_bytes, mqtt::QoS new_qos, Now now) {
+  MessageQueue& queue = *session.queue;
+  const std::size_t twice = std::min(queue.bytes(), 2 * new_bytes);
+  const std::size_t enough = std::max(queue_bytes_max(session), queue.bytes() - twice);
+  const Drop why = is_memory_limited(session) ? Drop::memory : Drop::queue_bytes;
+  while (queue.bytes() > enough && queue.size() > 1 &&
+         (new_qos != mqtt::QoS::at_most_once || queue.has_qos0()))
+    drop_evicted(session, queue.evict(), why, now);
+}
+
+void Delivery::slow_producers(Session& session, const mqtt::Message& newest, Now now) {
+  const Config& zone = *session.zone;
+  MessageQueue& queue = *session.queue;
+  // QoS 0 gives way before any publisher has to wait. The caller of deliver() keeps `newest` alive.
+  const Drop why = is_memory_limited(session) ? Drop::memory : Drop::queue_bytes;
+  while (queue.bytes() > queue_bytes_max(session) && queue.has_qos0())
+    drop_evicted(session, queue.evict(), why, now);
+  if (queue.bytes() <= queue_bytes_max(session)) return;
+  const TimePoint since = queue.falls_behind(now.mono);
+  // Leaves room for what is in transit when the publishers are paused.
+  const std::size_t limit = zone.queue_messages_max == 0 ? SIZE_MAX : 2 * zone.queue_bytes_max;
+  const bool waited = !queue.given_up() && now.mono - since >= zone.slow_client_wait;
+  if (waited || queue.bytes() > limit) return overload_.gives_up(session.conn);
+  if (!queue.given_up()) overload_.feeds(newest, now);
+}
+
+void Delivery::sweep(Session& session, Now now) {
+  if (!session.queue || session.queue->earliest_expiry() == never_expires) return;
+  MessageQueue& queue = *session.queue;
+  const std::size_t paged_max = config_.paging.bulk.messages;
+  const std::vector<Removed> expired = queue.take_expired(now.wall, paged_max);
+  for (const Removed& removed : expired) {
+    journal_.discard(session, removed, true);
+    count_drop(session, removed.entry.topic, Drop::expired);
+  }
+  // What is left of a large number continues with the next tick.
+  queue.set_sweep_at(queue.earliest_expiry() <= now.wall ? now.mono + Duration(1) : next_sweep(queue, now));
+}
+
+// ---------------------------------------------------------------- accounting
+
+void Delivery::drop_evicted(Session& session, const Removed& removed, Drop why, Now now) {
+  const bool expired = removed.entry.expires_at <= now.wall;
+  const bool acknowledged = !expired && removed.entry.qos != mqtt::QoS::at_most_once;
+  journal_.discard(session, removed, !acknowledged);
+  count_drop(session, removed.entry.topic, expired ? Drop::expired : why);
+  if (!acknowledged) return;
+  const bool by_bytes = why == Drop::queue_bytes;
+  count_evicted(session, 1,
+                why == Drop::memory ? "node.memory_mark"
+                : by_bytes          ? "zone.*.max_mqueue_bytes"
+                                    : "zone.*.max_mqueue_len");
+}
+
+void Delivery::count_evicted(const Session& session, std::uint64_t count, std::string_view key) {
+  metrics_.messages_evicted_acknowledged += count;
+  if (evictions_.count == 0) evictions_ = {0, session.client_id.str(), key};
+  evictions_.count += count;
+}
+
+void Delivery::count_drop(Session& session, std::string_view topic, Drop why) {
+  ++session.dropped_count;
+  ++metrics_.delivery_dropped;
+  std::string_view text;
+  switch (why) {
+    case Drop::too_large:
+      ++metrics_.delivery_dropped_too_large;
+      text = "larger than the client's Maximum Packet Size";
+      break;
+    case Drop::qos0:
+      ++metrics_.delivery_dropped_qos0_msg;
+      text = session.online
+                 ? "QoS 0, and the send buffer is full (listener.*.high_watermark) with no room in "
+                   "the queue (zone.*.max_mqueue_bytes, zone.*.mqueue_store_qos0)"
+                 : "QoS 0, and the client is offline (zone.*.mqueue_store_qos0)";
+      break;
+    case Drop::queue_full:
+      ++metrics_.delivery_dropped_queue_full;
+      text = "oldest message of a full queue (zone.*.max_mqueue_len)";
+      break;
+    case Drop::queue_bytes:
+      ++metrics_.delivery_dropped_queue_full;
+      text = "oldest message of a full queue (zone.*.max_mqueue_bytes)";
+      break;
+    case Drop::memory:
+      ++metrics_.delivery_dropped_queue_full;
+      text = "oldest message of a full queue: memory limit reached (node.memory_mark)";
+      break;
+    case Drop::not_authorized:
+      text = "the ACL does not let the client receive it";
+      break;
+    case Drop::expired:
+      ++metrics_.delivery_dropped_expired;
+      text = "expired in the queue";
+      break;
+  }
+  if (observation_.watching()) observation_.lost(session, topic, text);
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,83 @@
+#include "broker/transfer/backlog_transfer.hpp"
+
+#include "broker/transfer/session_snapshot.hpp"
+
+namespace meshmq::broker {
+
+// ---------------------------------------------------------------- sender
+
+bool BacklogTransfer::is_long(const Session& session) const {
+  return session.has_paged() &&
+         world_.config.paging.bulk.reached_by(session.queue->paged_size(), session.queue->paged_bytes());
+}
+
+BacklogTransfer::Step BacklogTransfer::next_page(Session& session, std::string& page) {
+  if (!session.journal || !session.journal->stream) return Step::cancelled;
+  QueueStream& stream = *session.journal->stream;
+  if (const auto messages = std::exchange(stream.page, std::nullopt); messages && !messages->empty()) {
+    ByteWriter w(page);
+    for (const Outgoing& outgoing : *messages) write_outgoing(w, outgoing);
+    return Step::page;
+  }
+  if (stream.at_end && !stream.requested) return Step::complete;
+  world_.journal.read_stream(session);
+  return Step::reading;
+}
+
+std::optional<std::vector<Outgoing>> read_backlog_page(std::string_view page, WallMillis clock_ahead) {
+  std::vector<Outgoing> messages;
+  for (ByteReader r(page); !r.at_end();) {
+    if (!messages.emplace_back(read_outgoing(r, clock_ahead)).message) return std::nullopt;
+  }
+  return messages;
+}
+
+// ---------------------------------------------------------------- receiver
+
+void BacklogTransfer::stage(BacklogId id, std::string_view client_id, Outgoing outgoing) {
+  const auto [it, is_new] = staged_.try_emplace({id, std::string(client_id)});
+  Session& staged = it->second;
+  if (is_new) {
+    staged.client_id = client_id;
+    staged.queue = std::make_unique<MessageQueue>();
+    if (world_.journal.begun()) world_.journal.open_staged(staged);
+  }
+  world_.journal.enqueue(staged, std::move(outgoing), QueuePriorities::lowest);
+}
+
+Session* BacklogTransfer::find(BacklogId id, std::string_view client_id) {
+  if (staged_.empty()) return nullptr;
+  const auto it = staged_.find({id, std::string(client_id)});
+  return it == staged_.end() ? nullptr : &it->second;
+}
+
+void BacklogTransfer::adopt(BacklogId id, Session& session) {
+  Session* staged = find(id, session.client_id);
+  if (staged == nullptr) return;
+  if (!staged->journal) {
+    unstage(id, session);
+    return session.queue->arrange(session.zone->queue_priorities);
+  }
+  world_.journal.adopt_staged(*staged, session);
+  staged_.erase({id, session.client_id.str()});
+}
+
+void BacklogTransfer::unstage(BacklogId id, Session& session) {
+  Session* staged = find(id, session.client_id);
+  if (staged == nullptr) return;
+  MESHMQ_ASSERT(!staged->has_paged(), "a staged queue is loaded before a merge");
+  world_.journal.close(*staged);
+  staged->queue->assign_rows([](const Outgoing&) { return RowNumber{0}; });
+  while (session.has_waiting()) staged->queue->push(session.queue->pop());
+  session.queue = std::move(staged->queue);
+  staged_.erase({id, session.client_id.str()});
+}
+
+void BacklogTransfer::discard(BacklogId id) {
+  for (auto it = staged_.lower_bound({id, {}}); it != staged_.end() && it->first.first == id;) {
+    world_.journal.close(it->second);
+    it = staged_.erase(it);
+  }
+}
+
+}  // namespace meshmq::broker
