@@ -47,6 +47,8 @@ bool CommitThread::take(std::vector<Submission>& taken) {
   if (unsynced_ && options_.sync == SyncPolicy::interval) {
     // The sync is due also if nothing else comes.
     if (!wake_.wait_for(lock, options_.sync_interval, ready)) return true;
+  } else if (database_->wants_reclaim()) {
+    if (!wake_.wait_for(lock, std::chrono::seconds(1), ready)) return true;
   } else {
     wake_.wait(lock, ready);
   }
@@ -62,6 +64,7 @@ void CommitThread::run() {
     serve(taken);
     taken.clear();
     const auto now = std::chrono::steady_clock::now();
+    database_->reclaim(now);
     if (!unsynced_ || options_.sync != SyncPolicy::interval || now - synced_at < options_.sync_interval)
       continue;
     sync_now();

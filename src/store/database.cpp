@@ -109,7 +109,8 @@ std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& b
 
 }  // namespace
 
-Database::Database(std::unique_ptr<Rocks> rocks) : path_(rocks->path), rocks_(std::move(rocks)) {}
+Database::Database(std::unique_ptr<Rocks> rocks)
+    : path_(rocks->path), rocks_(std::move(rocks)), reclaimer_(std::in_place, *rocks_) {}
 Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
@@ -208,6 +209,7 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
 /// RocksDB's own way on after an error, Resume(), may keep the log that has failed: the next write to it ends
 /// the process by an assertion.
 Result<void> Database::reopen() {
+  reclaimer_.reset();
   rocks_.reset();
   rocksdb::DBOptions options = database_options();
   options.create_if_missing = false;
@@ -215,6 +217,7 @@ Result<void> Database::reopen() {
   auto rocks = Rocks::open(path_, options);
   if (!rocks) return tl::unexpected<Error>(std::move(rocks.error()));
   rocks_ = std::move(*rocks);
+  reclaimer_.emplace(*rocks_);
   confirmed_.begin(path_, rocks_->db->GetLatestSequenceNumber());
   return {};
 }
@@ -226,6 +229,7 @@ void Database::start_compactions() {
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
   if (auto usable = refused_ ? reopen() : Result<void>(); !usable) return usable;
   start_compactions();
+  reclaimer_->note(batches);
   rocksdb::WriteBatch pending;
   const auto flush = [&](bool last) {
     rocksdb::WriteOptions options;
@@ -251,6 +255,10 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
   if (!status.ok()) return failure(status, path_);
   if (sync == Sync::yes) confirm();
   return {};
+}
+
+void Database::reclaim(Reclaimer::Clock::time_point now) {
+  if (reclaimer_ && !refused_) reclaimer_->step(now);
 }
 
 void Database::confirm() {

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "base/result.hpp"
 #include "node/contract/store.hpp"
 #include "store/confirmed.hpp"
+#include "store/reclaimer.hpp"
 
 namespace meshmq::store {
 
@@ -46,6 +48,10 @@ class Database {
   Result<void> write(std::span<const node::StoreBatch> batches, Sync sync);
   /// What was written without Sync::yes.
   Result<void> sync();
+  /// Starts to return the space of deleted rows, if that is due. Call after each write, and about once a
+  /// second while wants_reclaim().
+  void reclaim(Reclaimer::Clock::time_point now);
+  bool wants_reclaim() const { return reclaimer_ && reclaimer_->pending(); }
 
  private:
   explicit Database(std::unique_ptr<Rocks> rocks);
@@ -54,7 +60,8 @@ class Database {
   void confirm();
 
   std::string path_;
-  std::unique_ptr<Rocks> rocks_;  ///< absent while it cannot be opened again
+  std::unique_ptr<Rocks> rocks_;        ///< absent while it cannot be opened again
+  std::optional<Reclaimer> reclaimer_;  ///< of rocks_
   std::string owner_;
   Confirmed confirmed_;
   bool refused_ = false;  ///< the last write: its log takes nothing more

@@ -10,6 +10,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/bytes.hpp"
+
 namespace meshmq::store {
 namespace {
 
@@ -61,6 +63,36 @@ class DatabaseTest : public ::testing::Test {
   std::filesystem::path directory;
   std::filesystem::path path;
 };
+
+TEST_F(DatabaseTest, ReturnsTheSpaceOfDeletedRowsWhileItIsOpen) {
+  const auto megabytes = [&] {
+    std::uintmax_t bytes = 0;
+    std::error_code gone;
+    for (const auto& file : std::filesystem::directory_iterator(path)) {
+      if (const std::uintmax_t size = file.file_size(gone); !gone) bytes += size;
+    }
+    return bytes >> 20;
+  };
+  const auto database = open();
+  Random random(1);
+  StoreBatch deletions;
+  for (int i = 0; i < 400; ++i) {
+    std::string value;
+    while (value.size() < 100'000) ByteWriter(value).u64(random.next());
+    write(*database, {{StoreArea::replicas, std::to_string(i), value}}, Sync::no);
+    deletions.push_back({StoreArea::replicas, std::to_string(i)});
+  }
+  write(*database, {{StoreArea::journal, "live", "row"}});
+  EXPECT_FALSE(database->wants_reclaim());
+  write(*database, deletions);
+  EXPECT_GT(megabytes(), 30U);
+  for (int i = 0; i < 600 && megabytes() > 1; ++i) {
+    database->reclaim(Reclaimer::Clock::now());
+    ::usleep(100'000);
+  }
+  EXPECT_LE(megabytes(), 1U);
+  EXPECT_EQ(rows(*database, StoreArea::journal), "live=row ");
+}
 
 TEST_F(DatabaseTest, ATornCurrentIsMendedAndAChangedOneIsDamage) {
   write(*open(), {{StoreArea::rows, "a", "1"}});

@@ -1,0 +1,73 @@
+#include "store/reclaimer.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "store/rocks.hpp"
+
+namespace meshmq::store {
+
+Reclaimer::~Reclaimer() {
+  if (!compaction_.valid()) return;
+  rocks_.db->DisableManualCompaction();
+  compaction_.wait();
+}
+
+/// A sample is one read, and stands for all deletions since the previous one.
+void Reclaimer::note(std::span<const node::StoreBatch> batches) {
+  constexpr std::uint64_t sample_min = 8;
+  constexpr std::uint64_t sample_max = 1024;
+  for (const node::StoreBatch& batch : batches) {
+    const node::StoreChange* sample = nullptr;
+    std::uint64_t candidates = 0;
+    const auto measure = [&] {
+      rocksdb::PinnableSlice value;
+      if (rocks_.db->Get({}, rocks_.of(sample->area), slice(sample->key), &value).ok())
+        deleted_bytes_ += unsampled_ * (sample->key.size() + value.size());
+      unsampled_ = candidates = 0;
+    };
+    for (const node::StoreChange& change : batch) {
+      if (change.value) continue;
+      if (random_.below(++candidates) == 0) sample = &change;
+      if (++unsampled_ >= sample_max) measure();
+    }
+    if (candidates != 0 && unsampled_ >= sample_min) measure();
+  }
+}
+
+void Reclaimer::step(Clock::time_point now) {
+  if (!pending() || now < not_before_) return;
+  not_before_ = now + std::chrono::seconds(1);
+  if (compaction_.valid() && compaction_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
+    return;
+  std::uint64_t size = 0;
+  if (!rocks_.db->GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &size)) return;
+  if (deleted_bytes_ < size / 2) return;
+  // The live rows are on disk twice for a moment, and running out of space would fail the next write.
+  constexpr std::uint64_t margin = 32 * 1024 * 1024;
+  std::error_code error;
+  const std::uint64_t available = std::filesystem::space(rocks_.path, error).available;
+  if (error || available < size - std::min(size, deleted_bytes_) + margin) return;
+  try {
+    compaction_ = std::async(std::launch::async, [this] { compact(); });
+  } catch (const std::system_error&) {
+    return;  // no thread is to be had now
+  }
+  deleted_bytes_ = 0;
+  not_before_ = now + interval;
+}
+
+/// An error stays with the database, whose next write reports it.
+void Reclaimer::compact() {
+  // The write-ahead log is deleted once no family has unflushed rows in it.
+  if (!rocks_.db->Flush({}, rocks_.families).ok()) return;
+  rocksdb::CompactRangeOptions options;
+  options.exclusive_manual_compaction = false;
+  for (rocksdb::ColumnFamilyHandle* family : rocks_.families) {
+    if (!rocks_.db->CompactRange(options, family, nullptr, nullptr).ok()) return;
+  }
+}
+
+}  // namespace meshmq::store
