@@ -50,6 +50,7 @@ endfunction()
 
 meshmq_e2e_test(seed_scenario threads)
 meshmq_e2e_test(walkthrough)
+meshmq_e2e_test(manual)
 meshmq_e2e_test(erlang_node)
 meshmq_e2e_test(crash_restart threads)
 meshmq_e2e_test(refusals)
