@@ -202,16 +202,16 @@ def storm_row(programs: pathlib.Path, settings: Settings, names: int, needed: fl
 def storms(report: Report, programs: pathlib.Path) -> None:
     report.section(
         f"A storm of {CLIENTS:,} clients",
-        f"""Each query of PostgreSQL sleeps {QUERY_SECONDS * 1000:.0f} ms. Settings are the defaults, with a pool of
-        {DEFAULT_POOL} unless the row says otherwise. Clients connect as fast as one script can; one that is told to try
-        again does so after {RETRY_SECONDS} s. The node has one core to itself, and one worker. All else shares the
-        others, where the script has the lowest priority.
-        A connected client, which costs one query, sends itself a message, waits for it and pauses 1 ms. The control
-        does the same at an idle node meanwhile: its delay is the machine's. Both are timed until the kernel has the
-        echo. They show in ms the median p99 of {STORM_ROUNDS} rounds (least to most), and the longest echo. A storm of
-        {LONG_STORM_SECONDS} s or more has one round.""",
+        f"""Each PostgreSQL query sleeps {QUERY_SECONDS * 1000:.0f} ms. Settings are the defaults, with a pool of
+        {DEFAULT_POOL} unless the row says otherwise. Clients connect as fast as one script can; a refused client
+        retries after {RETRY_SECONDS} s. The node has one core to itself, and one worker. Everything else shares the
+        other cores, with the script at the lowest priority. The last two columns show the latency of a client that
+        repeatedly sends itself a message with a pause of 1 ms (and costs one query), and of a control client that does
+        the same on an idle node. Both are timed until the kernel has the echo. The values, in ms, are the median p99 of
+        {STORM_ROUNDS} rounds (with minimum and maximum), and the slowest echo. A storm of {LONG_STORM_SECONDS} s or
+        more has one round.""",
     )
-    report.table("storm", "queries", "the database needs", "all are in after", "retries", "connected client", "control")
+    report.table("storm", "queries", "database time", "all connected after", "retries", "connected client", "control")
     report.row("none", *storm_row(programs, {}, 0))
     report.row("without a backend", *storm_row(programs, {}, 1))
     with slow_postgres() as keys:
@@ -231,11 +231,11 @@ def publishing(report: Report, programs: pathlib.Path, url: str) -> None:
     asked: Settings = {"auth.http.acl_req.url": url}
     kinds: dict[str, Settings] = {
         "no backend": {},
-        "rules that came with CONNECT": {"auth.http.auth_req.url": f"{url}/rules"},
+        "ACL returned at CONNECT": {"auth.http.auth_req.url": f"{url}/rules"},
         "`acl_req`": asked,
         "`acl_req`, `enable_acl_cache = off`": asked | {"enable_acl_cache": "off"},
     }
-    report.section("PUBLISH", f"20 pairs at QoS 0, median of {ROUNDS} rounds. The service is Python's.")
+    report.section("PUBLISH", f"20 pairs at QoS 0, median of {ROUNDS} rounds. The HTTP service is in Python.")
     report.table("access", "messages per CPU-second of the node", "against no backend", "bytes of an idle client")
     pairs = ("p2p", "-c", 20, "-q", 0, "--window", 100, "-d", 1.5)
     rounds = [[load(programs, one, *pairs) for one in kinds.values()] for _ in range(ROUNDS)]
@@ -252,7 +252,7 @@ def main() -> None:
     options = parser.parse_args()
     files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    report = Report("Backends of access", "One node shares the machine with its backends and its clients.")
+    report = Report("Authentication backends", "One node shares the machine with its backends and its clients.")
     storms(report, options.bin)
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Agreeing) as service:
         service.socket.listen(128)

@@ -107,7 +107,7 @@ def measure_suback(cluster, table, rounds):
             except TimeoutError:
                 missed += 1
     table.row("SUBSCRIBE of a new filter until SUBACK, p50 / p99", spread(waits))
-    table.row(f"of {2 * rounds:,} messages published on the two other nodes right behind the SUBACK, missed", missed)
+    table.row(f"of {2 * rounds:,} messages published on the two other nodes right after the SUBACK, missed", missed)
 
 
 def measure_connect(cluster, table, rounds):
@@ -203,7 +203,7 @@ def measure_sessions(cluster, table, count):
             client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
             client.close()
     seconds = time.monotonic() - begin
-    table.row(f"{count:,} clients that come and leave a session, 200 at a time", f"{count / seconds:,.0f} a second")
+    table.row(f"{count:,} clients that leave an offline session, 200 at a time", f"{count / seconds:,.0f} a second")
     grown = [(private_bytes(one.pid) - old) / count for one, old in zip(cluster.nodes, before, strict=True)]
     figure = f"{grown[0]:.0f} / {statistics.mean(grown[1:]):.0f} bytes"
     table.row("memory of each on its node / on another node", figure)
@@ -233,7 +233,7 @@ def measure_kill(cluster, table, count):
     kill(victim)
     wait_until(lambda: routes(witness) <= before, "the routes of the killed node are gone", PATIENCE)
     seconds = time.monotonic() - begin
-    table.row(f"kill -9 of a node with {count:,} routes, until the others are rid of them", f"{seconds:.2f} s")
+    table.row(f"kill -9 of a node with {count:,} routes, until the others have dropped them", f"{seconds:.2f} s")
     connection.close()
 
 
@@ -272,11 +272,11 @@ def measure_lists(cluster, table, clients, rounds):
 
 
 PARTS = ("suback", "takeover", "lists", "kill", "routes")
-ABOUT = """Three nodes, later a fourth, of the optimised build on one machine, everything over the loopback; memory
-is private anonymous memory. After a SUBACK every node routes to the subscriber: what is missed would be an error. A
-route costs each node its filter and its place in the table; its own node has the subscription besides. Lists of
-the management API are asked of one node, which asks the others. How fast a cluster is whole again once a link is
-restored: [faults](FAULTS.md). What a message between nodes costs beside one within a node: [brokers](RESULTS.md)."""
+ABOUT = """Three nodes, and later a fourth, run the optimized build on one machine over loopback. Memory is private
+anonymous memory. After a SUBACK every node must route to the subscriber, so any missed message is an error. A route
+costs every node its filter and a table entry; the subscriber's node also stores the subscription. API listings are
+requested from one node, which queries the others. See [FAULTS.md](FAULTS.md) for recovery from partitions, and
+[RESULTS.md](RESULTS.md) for the cost of forwarding."""
 
 
 def main():
@@ -289,7 +289,7 @@ def main():
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     add_out(parser)
     options = parser.parse_args()
-    table = Report("What a cluster costs and how fast it is", ABOUT)
+    table = Report("Cluster latency and memory", ABOUT)
     table.table("what", "figure")
     with tempfile.TemporaryDirectory(prefix="meshmq-cluster-") as name, Cluster(pathlib.Path(name), options) as cluster:
         wanted = options.only or PARTS

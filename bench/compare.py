@@ -204,7 +204,7 @@ def mesh(bench):
             sides[title] = bench.traffic(one, other, bench.options.seconds)
         results = take_turns(loads.BETWEEN_NODES, sides, bench.options.rounds)
     return ["## Two nodes: published on one, delivered by the other", "",
-            "The CPU time of both nodes counts.", "", *tables(results)]
+            "CPU time is summed over both nodes.", "", *tables(results)]
 
 
 def syscalls(bench):
@@ -270,7 +270,8 @@ def rest(bench: Bench) -> list[str]:
         rows = [[title, *(f"{size / 1e6:.1f}" for size in (*sizes[title], one.private_bytes())),
                  f"{(one.wakes() - wakes[title]) / REST_SECONDS:.1f}"] for title, one in brokers.items()]
     return ["## At rest", "", f"{IDLE_CONNECTIONS:,} clients come and go.", "",
-            *table(["broker", "MB at the start", "with them", f"{2 * REST_SECONDS} s later", "wakes per second"], rows)]
+            *table(["broker", "MB at the start", "with them", f"{2 * REST_SECONDS} s later",
+                    "wake-ups per second"], rows)]
 
 
 def member(bench: Bench) -> list[str]:
@@ -279,7 +280,7 @@ def member(bench: Bench) -> list[str]:
     return ["## A member of a cluster", "",
             f"One of two nodes: at rest, then while the other has {REPLICATED_ROUTES:,} subscriptions of each kind. "
             "Filters have some 23 bytes; private anonymous memory.", "",
-            *table(["broker", "wakes per second", "bytes per exact route", "per wildcard route",
+            *table(["broker", "wake-ups per second", "bytes per exact route", "per wildcard route",
                     "CPU ms per second at rest with them"],
                    [[title, *member_costs(bench, programs)] for title, programs in builds])]
 
@@ -387,10 +388,10 @@ def main():
     if options.only != "meshmq" and Mosquitto.program() is None:
         parser.error("mosquitto is not installed (--only meshmq does without)")
 
-    about = f"""Messages that each broker delivers for a second of its own CPU time, so that other work on the
-    machine counts as little as can be. mosquitto is {Mosquitto.version() if Mosquitto.program() else "not here"}.
-    The generator runs on the same machine; each figure is the median of {options.rounds} rounds of
-    {options.seconds:g} s (least to most), with MQTT 3.1.1 and, unless a row says otherwise, payloads of 100 bytes."""
+    about = f"""The figures are deliveries per second of the broker's own CPU time, which minimizes the effect of other
+    load on the machine. mosquitto is {Mosquitto.version() if Mosquitto.program() else "not here"}. The generator runs
+    on the same machine; each figure is the median of {options.rounds} rounds of {options.seconds:g} s (with minimum and
+    maximum), with MQTT 3.1.1 and, unless a row says otherwise, payloads of 100 bytes."""
     report = Report("MeshMQ and other brokers", about)
     stolen = []
     with tempfile.TemporaryDirectory(prefix="meshmq-bench-") as directory:
@@ -404,7 +405,7 @@ def main():
                 report.add(*(prose(line) if line and not line.startswith("|") else [line]))
             stolen.append(f"{name} {100 * steal.share():.0f} %")
     report.add("## The host", "")
-    report.text(f"The share of CPU time that a virtual machine wanted and did not get, by part: {', '.join(stolen)}.")
+    report.text(f"CPU steal (time that the host withheld from the virtual machine), by part: {', '.join(stolen)}.")
     report.write(place(options, "RESULTS.md", whole=not skipped and not options.only))
 
 

@@ -69,13 +69,13 @@ def measure(node, seconds, table):
         raise BenchError(f"{done.stdout}{done.stderr}")
     found = json.loads(done.stdout)
     for page, times in found["pages"].items():
-        table.row(f"{page}: from the click to what it shows, median", f"{statistics.median(times):.0f} ms")
+        table.row(f"{page}: from click to content, median", f"{statistics.median(times):.0f} ms")
     for page, gaps in found["frames"].items():
         in_time = 100 * sum(1 for gap in gaps if gap < FRAME_MS) / len(gaps)
         ordered = sorted(gaps)
         figures = [statistics.median(ordered), ordered[int(len(ordered) * 0.99)], ordered[-1]]
         shown = " / ".join(f"{ms:.0f}" for ms in figures)
-        table.row(f"{page}: from frame to frame, p50 / p99 / longest", f"{shown} ms")
+        table.row(f"{page}: frame time, p50 / p99 / longest", f"{shown} ms")
         table.row(f"{page}: frames within {FRAME_MS} ms", f"{in_time:.1f} %")
 
 

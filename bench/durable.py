@@ -100,14 +100,14 @@ def column(rounds: Sequence[Sequence[float]] | str, index: int) -> list[float] |
 
 def compare(report: Report, options: argparse.Namespace) -> None:
     loads: dict[str, Callable[[AnyDurable], tuple[float, float]]] = {
-        "QoS 1 to a sleeping session, window 1": lambda broker: sleeping(broker, 1, 2000, 1),
-        "QoS 1 to a sleeping session, window 100": lambda broker: sleeping(broker, 1, 4000, 100),
+        "QoS 1 to an offline session, window 1": lambda broker: sleeping(broker, 1, 2000, 1),
+        "QoS 1 to an offline session, window 100": lambda broker: sleeping(broker, 1, 4000, 100),
         "QoS 1 to a client that answers in 1 ms, 32 at a time": slow_reader,
-        "QoS 1 to 1,000 sleeping sessions, window 1": lambda broker: sleeping(broker, 1000, 100, 1),
-        "QoS 1 to 10,000 sessions, half asleep, window 1": lambda broker: half_asleep(broker, 10_000),
+        "QoS 1 to 1,000 offline sessions, window 1": lambda broker: sleeping(broker, 1000, 100, 1),
+        "QoS 1 to 10,000 sessions, half offline, window 1": lambda broker: half_asleep(broker, 10_000),
         "20 connected pairs, QoS 1, window 20": lambda broker: connected(broker, options.bin, 1, False),
         "20 connected pairs, QoS 2, window 20": lambda broker: connected(broker, options.bin, 2, False),
-        "20 clean pairs beside a sleeping session, QoS 1": lambda broker: connected(broker, options.bin, 1, True),
+        "20 clean pairs beside an offline session, QoS 1": lambda broker: connected(broker, options.bin, 1, True),
     }
     kinds = ["disk", "memory", *installed()]
     report.table("messages a second", *kinds, *(f"disk / {kind}" for kind in kinds[1:]))
@@ -119,7 +119,7 @@ def compare(report: Report, options: argparse.Namespace) -> None:
         cells = [spread(one, 1 if isinstance(one, list) and min(one) < 100 else 0) for one in rates]
         report.row(title, *cells, *(ratio(rates[0], rate) for rate in rates[1:]))
     report.add("")
-    report.table("bytes written for each", *kinds)
+    report.table("bytes written per message", *kinds)
     for title, sizes in written.items():
         report.row(title, *(one if isinstance(one, str) else f"{statistics.median(one):,.0f}" for one in sizes))
 
@@ -195,8 +195,8 @@ def main() -> None:
         "Durable sessions",
         f"""One node, 100 bytes, MQTT 3.1.1. `disk` and `memory` are MeshMQ's `session_store`. The others:
         {", ".join(map(" ".join, installed().items()))}. mosquitto has `autosave_on_changes`. A load is unfinished
-        if it takes more than {options.patience} s with the making of its sessions. A figure is the median of
-        {options.rounds} rounds in turns (least to most). A broker gets no further round of a load after
+        if it takes more than {options.patience} s including the creation of its sessions. A figure is the median of
+        {options.rounds} alternating rounds (with minimum and maximum). A broker gets no further round of a load after
         {ENOUGH_SECONDS} s.""",
     )
     compare(report, options)

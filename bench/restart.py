@@ -160,7 +160,7 @@ def main():
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     add_out(parser)
     options = parser.parse_args()
-    report = Report("A node's disk", "One node of the optimised build, its data on the machine's disk.")
+    report = Report("Disk writes and restart time", "One node of the optimised build, its data on the machine's disk.")
     report.table("what", "figure")
     with tempfile.TemporaryDirectory(prefix="meshmq-restart-") as name:
         directory = pathlib.Path(name)

@@ -157,13 +157,13 @@ class Chaos:
         return same and result["lost"] == 0 and result["disconnects"] == 0
 
 
-ABOUT = """Five nodes in five network namespaces, with pairs of clients on different nodes at QoS 1. Lost, doubled
-and out of order are messages, disconnected are clients. The slowest message took as long as the fault lasted, and
-the time to heal. Healed is how long it took from the mend until every node saw all others run; all the same is what
-`cluster verify` says then. Faults: `loss` of 2 % of all packets between nodes; `cut` and `one_way` between two
-nodes for 10 s; `flapping`, two against three nodes, five times 1.5 s; `split`, two against three for 12 s;
-`three_parts` of 2, 2 and 1 nodes; `kill -9` of a node without clients, which starts again; `pause` (SIGSTOP) of a
-node with clients for 10 s."""
+ABOUT = """Five nodes in five network namespaces, with pairs of clients on different nodes at QoS 1. The columns count
+lost, duplicated and reordered messages, and disconnected clients. The slowest message waited for the whole fault and
+the recovery. "Healed after" is the time from the end of the fault until every node saw all others running, and "all the
+same" is the result of `cluster verify` at that point. Faults: `loss` of 2 % of all packets between nodes; `cut` and
+`one_way` between two nodes for 10 s; `flapping`, two against three nodes, five times 1.5 s; `split`, two against three
+for 12 s; `three_parts` of 2, 2 and 1 nodes; `kill -9` of a node without clients, which starts again; `pause` (SIGSTOP)
+of a node with clients for 10 s."""
 SCENARIOS = ["quiet", "loss", "cut", "one_way", "flapping", "split", "three_parts", "kill", "pause", "leave_and_join"]
 
 
