@@ -11,7 +11,7 @@ namespace meshmq::broker {
 namespace {
 
 /// `10.0.0.1:1234` and `[::1]:1234` without the port; whoever has none is on this machine.
-std::string_view address_of(std::string_view peername) {
+std::string_view host_part(std::string_view peername) {
   const std::size_t colon = peername.rfind(':');
   if (colon == std::string_view::npos) return "127.0.0.1";
   std::string_view address = peername.substr(0, colon);
@@ -21,7 +21,7 @@ std::string_view address_of(std::string_view peername) {
 
 std::vector<std::pair<std::string, Json>> common(const Session& session, const Channel& channel, Now now) {
   return {{"clientid", session.client_id.view()},
-          {"ipaddress", address_of(session.peername)},
+          {"ipaddress", host_part(session.peername)},
           {"proto_name", channel.version == mqtt::Version::v3_1 ? "MQIsdp" : "MQTT"},
           {"proto_ver", static_cast<int>(channel.version)},
           {"sockport", channel.listener_port},
