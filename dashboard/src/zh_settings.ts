@@ -216,7 +216,10 @@ export const zhSettings: Record<string, string> = {
     "控制台页面文件的目录；默认为程序 bin 目录旁的 share/meshmq/dashboard",
   "ID of the default API application (the username for HTTP Basic authentication)":
     "可以使用 API 的应用：HTTP Basic 认证的用户名",
-  "Secret of the default API application (the password for HTTP Basic authentication)": "对应的密码",
+  "Secret of the default API application (the password for HTTP Basic authentication)":
+    "默认 API 应用的密钥（HTTP Basic 认证的密码）",
+  "Password for etcd": "etcd 的密码",
+  "Password of this static user or client": "该静态用户或客户端的密码",
   "Username of the default dashboard user": "默认管理员：在该用户另设密码之前可以登录，见 POST /api/v4/auth",
   "File with the secret of the default API application, relative to node.data_dir; generated and printed at first start if missing. management.default_application.secret overrides it":
     "保存该密码的文件（上一项未设置密码时使用）；若文件不存在，则在首次启动时生成并打印；相对于 node.data_dir",
@@ -386,7 +389,8 @@ export const zhSettings: Record<string, string> = {
     "后端请求使用的 HTTP 代理，格式为 `http://[user:password@]host:port`；未设置则不使用代理",
   "Reject a login whose name differs from the stored one, such as in case or trailing spaces":
     "登录名与存储的名称不完全一致（如大小写或末尾空格不同）时是否拒绝登录",
-  "Username for the Redis Sentinels; if unset, their default user": "连接 Sentinel 的用户名；未设置则使用其默认用户",
+  "Username for the Redis Sentinels; if unset, their default user":
+    "连接 Sentinel 的用户名；未设置则使用其默认用户",
   "Password for the Redis Sentinels; if unset, the master's credentials are used if required":
     "连接 Sentinel 的密码；未设置则在其要求认证时使用主节点的凭据",
   "Clock skew that is tolerated in the claims `exp` and `nbf`": "校验 `exp` 和 `nbf` 声明时允许的时钟偏差",

@@ -11,7 +11,7 @@ namespace meshmq::sim {
 namespace {
 
 std::size_t unequal_replicas(const cluster::VerifyReport& report) {
-  const auto is_of_replica = [](const std::string& line) { return line.starts_with("copy of"); };
+  const auto is_of_replica = [](const std::string& line) { return line.starts_with("replica of"); };
   return static_cast<std::size_t>(std::ranges::count_if(report.differences, is_of_replica));
 }
 

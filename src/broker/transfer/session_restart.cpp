@@ -50,7 +50,7 @@ Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace,
   auto incoming = decode(snapshot, now);
   if (!incoming) return tl::unexpected<Error>(incoming.error());
   if (world_.sessions.find(incoming->session->client_id) != nullptr)
-    return fail(Errc::already_exists, "session is there already");
+    return fail(Errc::already_exists, "the session already exists");
   Session& session = install(*incoming, Origin::disk, now);
   resume_timers(session, grace, now);
   subscribe_all(session, incoming->subscriptions);

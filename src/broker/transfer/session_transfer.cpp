@@ -181,7 +181,8 @@ Result<SessionTransfer::Incoming> SessionTransfer::decode(std::string_view snaps
                                                           WallMillis clock_ahead) {
   Incoming incoming{.attributes = snapshot_attributes(snapshot)};
   incoming.session->client_id = snapshot_client_id(snapshot);
-  if (incoming.session->client_id.empty()) return fail(Errc::malformed, "session image without a client id");
+  if (incoming.session->client_id.empty())
+    return fail(Errc::malformed, "session snapshot without a client id");
   auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
   incoming.subscriptions = std::move(*subscriptions);

@@ -33,10 +33,10 @@ class JournalReads {
     const Error& error = m.page.error();
     if (error.code == Errc::malformed) {
       found_damage_ = true;
-      alarms_.set("session_store_damaged", error.message + "; restart this node, which repairs it", now);
+      alarms_.set("session_store_damaged", error.message + "; restart this node to repair it", now);
       if (first.damaged) return first.damaged(now);
     }
-    if (!was_failing) log_.critical("Sessions cannot be read: {}. It is tried again", error.message);
+    if (!was_failing) log_.critical("Cannot read sessions from disk: {}. Retrying", error.message);
     failed_.push_back(std::move(first));
   }
   void tick(Now now) {
