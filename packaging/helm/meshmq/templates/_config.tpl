@@ -34,7 +34,7 @@ It reads `on` as true, which the broker accepts in its place. What YAML may have
 
 {{/* Takes a key: "true" if its value is a credential. */}}
 {{- define "meshmq.isSecret" -}}
-{{- if regexMatch "\\.((key_|bind_)?password|secret|(previous_)?cookie|headers\\.[^.]+)$" . }}true{{ end -}}
+{{- if regexMatch "([._](password|cookie)|\\.secret|\\.headers\\.[^.]+|^auth\\.[^.]+\\.proxy)$" . }}true{{ end -}}
 {{- end -}}
 
 {{/* Takes (list $ SECRET): the lines of `config` that are credentials (true), or the others (false). */}}

@@ -116,7 +116,7 @@ spec:
             {{- end }}
             - name: dist
               containerPort: 6369
-          # The probes use the node's Unix socket, so an expired certificate or a changed cookie does not fail them.
+          # The probes read a key from the data directory, so an expired certificate or a changed cookie does not fail them.
           # A start may take 300 seconds, as under systemd.
           startupProbe:
             exec:
