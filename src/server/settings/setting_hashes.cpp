@@ -63,12 +63,12 @@ std::uint64_t one_way_hash(std::string_view text) {
 }
 
 /// The same text for `1MB` and `1024KB`.
-std::string canonical_value(const config::Key& row, std::string_view written) {
+std::string canonical_value(const config::Key& row, std::string_view text) {
   using config::Type;
   constexpr auto numeric =
       std::to_array({Type::flag, Type::boolean, Type::integer, Type::real, Type::duration_ms,
                      Type::duration_s, Type::duration_or_integer, Type::bytes, Type::percent});
-  const auto value = config::parse_value(row.type, written, row.range, row.words);
+  const auto value = config::parse_value(row.type, text, row.range, row.words);
   if (!value || std::find(numeric.begin(), numeric.end(), row.type) == numeric.end())
     return std::string(text);
   return fmt::format("{} {}", value->number, value->real);
