@@ -195,6 +195,31 @@ class Postgres(EverySql, WithServer):
         told = node.ctl("trace", "explain", "ann", "up/ann", "--publisher", "ann", code=None).out
         self.assertRegex(told, r"row 6 \(deny publish 'up/\+'\) of pgsql, queried \d+ s ago: select allow.*%u = 'ann'")
 
+    def sql(self, text):
+        return self.server.psql("mqtt", "-Atc", text).strip()
+
+    def test_a_query_that_times_out_ends_on_the_server(self):
+        node = self.node({"auth_query": "select pg_sleep(600)::text || '%u'", "query_timeout": "1s"})
+        self.assertEqual(connack(node), TRY_AGAIN)
+        running = "select count(*) from pg_stat_activity where application_name = 'meshmq' and state = 'active'"
+        eventually_equal(lambda: self.sql(running), "0", "the queries that still run")
+
+    def test_bytea_is_read_as_bytes(self):
+        query = "select password::bytea, salt::bytea from mqtt_user where username = '%u'"
+        self.assert_checks(self.node({"auth_query": query}))
+
+    def test_the_padding_of_char_columns_is_not_data(self):
+        self.sql("create view padded as select username::char(9), password::char(80), salt::char(9) from mqtt_user")
+        rules = "select 0, null, 'ann'::char(9), null, 3, 'shut'::char(9)"
+        node = self.node({"auth_query": "select password, salt from padded where username = '%u'", "acl_query": rules})
+        self.assertEqual(begin(node).connected().try_subscribe("shut", "open"), [NOT_AUTHORIZED, 0])
+        self.assertEqual(connack(node, "ann "), NOT_AUTHORIZED)
+
+    def test_server_errors_about_some_users_shut_nobody_else_out(self):
+        node = self.node({"auth_query": "select current_setting('%u')", "password_hash": "plain"})
+        self.assertEqual({connack(node, f"no_setting_{count}") for count in range(10)}, {TRY_AGAIN})
+        self.assertEqual(connack(node, "application_name", "meshmq"), 0)
+
     def test_names_that_do_not_fit_their_column_shut_nobody_else_out(self):
         node = self.node({"auth_query": "select 'public' where 7 = '%u'", "password_hash": "plain"})
         self.assertEqual({connack(node, f"no number {count}") for count in range(10)}, {TRY_AGAIN})
@@ -215,6 +240,33 @@ class MariaDb(EverySql, WithServer):
         with self.server.stopped():
             self.assertEqual(connack(node, "ann", "wrong"), 0)
 
+    def test_another_spelling_of_a_name_neither_logs_in_nor_escapes_deny_rows(self):
+        node = self.node()
+        self.assertEqual([connack(node, name) for name in ("ann ", "ANN", "\xe4nn", "ann")], [*[NOT_AUTHORIZED] * 3, 0])
+        self.assertEqual(connack(self.node({"auth_query": "call login('%u')"}), "ann "), NOT_AUTHORIZED)
+        rules = "select allow, ipaddr, username, clientid, access, topic from mqtt_acl where id = 5 and username = '%u'"
+        client = begin(self.node({"exact_names": "off", "acl_query": rules}), "ANN ").connected()
+        self.assertEqual(client.try_subscribe("down/#", "down/1"), [NOT_AUTHORIZED, 0])
+
+    def test_queries_run_in_autocommit_whatever_the_server_says(self):
+        self.server.sql("set global autocommit = 0")
+        self.addCleanup(self.server.sql, "set global autocommit = 1")
+        node = self.node({"auth_query": "select @@autocommit", "password_hash": "plain"})
+        self.assertEqual(connack(node, "ann", "1"), 0)
+
+    def test_a_query_that_times_out_ends_on_the_server(self):
+        node = self.node({"auth_query": "select benchmark(1e11, md5('%u'))", "query_timeout": "1s"})
+        self.assertEqual(connack(node), TRY_AGAIN)
+        running = lambda: self.server.run("mariadb", "--no-defaults", "-h127.0.0.1", "-uroot", "-e", "show processlist")
+        eventually(lambda: "benchmark" not in running(), "the query ends")
+
+    def test_bit_columns_are_numbers(self):
+        self.server.sql("create table mqtt.bits (no bit, yes bit); insert into mqtt.bits values (0, 1)")
+        keys = {"super_query": "select yes from bits where 'chief' = '%u'"}
+        node = self.node({**keys, "acl_query": "select no, null, '$all', null, 3, 'shut' from bits"})
+        codes = [begin(node, name).connected().try_subscribe("shut", "open") for name in ("ann", "chief")]
+        self.assertEqual(codes, [[NOT_AUTHORIZED, 0], [0, 0]])
+
     def test_a_procedure_answers(self):
         self.assert_checks(self.node({"auth_query": "call login('%u')", "pool": 1}))
 
@@ -227,6 +279,15 @@ class Redis(EveryDatabase, WithLogin, WithServer):
         self.server.cli("-n", 2, "SET", "ann", "$2b$10$abcdefghijklmnopqrstuuqB133muLbebjZ9nczmeCmyhpAaUpSbK")
         login = {"username": "reader", "password": "its-own", "database": 2}
         self.assert_checks(self.node({**login, "auth_cmd": "GET %u", "password_hash": "bcrypt"}))
+
+    def test_sentinel_has_a_password_of_its_own(self):
+        lines = "sentinel monitor main 127.0.0.1 6379 1", f"sentinel auth-pass main {servers.SECRET}"
+        self.another_server(servers.Sentinel, None, *lines).cli("ACL", "SETUSER", "default", "resetpass", ">its-own")
+        keys = {"type": "sentinel", "sentinel": "main", "server": "127.0.0.1:26379"}
+        node = self.node({**keys, "sentinel_password": "its-own"})
+        self.assert_checks(node)
+        self.assertNotIn("its-own", node.ctl("conf", "show").out)
+        self.assert_fails(self.node({**keys, "sentinel_password": "wrong"}), "sentinel_password")
 
     def test_sentinel_names_the_next_master(self):
         master = self.another_server(servers.Redis, 6380, "repl-diskless-sync-delay 0")
@@ -279,6 +340,11 @@ class Ldap(EveryDatabase, WithLogin, WithServer):
         self.assertEqual(codes, [0, *[BAD_PASSWORD] * 3, 0])
         self.assertEqual(connack(node, "retired"), NOT_AUTHORIZED)
 
+    def test_another_spelling_of_a_name_does_not_log_in(self):
+        node = self.node()
+        self.assertEqual([connack(node, name) for name in ("ANN", "ann ", "ann")], [NOT_AUTHORIZED, NOT_AUTHORIZED, 0])
+        self.assertEqual(connack(self.node({"exact_names": "off"}, allow_anonymous="false"), "ANN"), 0)
+
     def test_filters_find_the_entry_on_the_second_server(self):
         first = {"filters.9.key": "${username_attr}", "filters.9.value": "${user}", "filters.9.op": "and"}
         second = {"filters.10.key": "objectClass", "filters.10.value": "mqttUser"}
@@ -299,6 +365,10 @@ class EveryMongo(EveryDatabase):
 
 class MockMongo(EveryMongo, WithServer):
     kind, row_of_room = servers.MockMongo, 2
+
+    def test_a_collation_does_not_let_another_spelling_log_in(self):
+        node = self.node({"auth_query.collection": "caseless_user"})
+        self.assertEqual([connack(node, "ANN"), connack(node, "ann")], [NOT_AUTHORIZED, 0])
 
 
 @unittest.skipUnless(servers.MONGOD, "Debian has no mongod: name one in MESHMQ_MONGOD")

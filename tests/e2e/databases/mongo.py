@@ -43,7 +43,10 @@ def fill(*ports):
 def answer(request):
     if request.command_name != "find":
         return request.ok(ismaster=True, isWritablePrimary=True, minWireVersion=0, maxWireVersion=8)
-    found = [one for one in DOCUMENTS[request["find"]] if dict(request["filter"]).items() <= one.items()]
+    collection, wanted = request["find"], dict(request["filter"])
+    if collection == "caseless_user":
+        collection, wanted = "mqtt_user", {name: value.lower() for name, value in wanted.items()}
+    found = [one for one in DOCUMENTS[collection] if wanted.items() <= one.items()]
     return request.ok(cursor={"id": 0, "ns": f"mqtt.{request['find']}", "firstBatch": found})
 
 
