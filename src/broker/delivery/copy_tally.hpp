@@ -1,5 +1,5 @@
 #pragma once
-// Copies of messages by publisher: what quotas are charged with.
+// Counts delivered copies by publisher, for quotas.
 
 #include <cstddef>
 #include <string>
@@ -14,7 +14,7 @@ struct CopyTally {
   bool on = false;
   QuotaUse::Counts by_publisher;
 
-  /// A message of another node has been charged there.
+  /// A message from another node has been charged there.
   [[gnu::cold]] void add(const mqtt::Message& message, std::size_t copies) {
     if (copies != 0 && message.origin() == 0) by_publisher[std::string(message.publisher())] += copies;
   }

@@ -11,7 +11,7 @@ using mqtt::QoS;
 
 bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant grant,
                        const SubscriptionIds& ids, PublishFrames& frames, Now now) {
-  // A copy for a member of a group is the only one, wherever the session is on its way to.
+  // A copy for a shared group is the only one, even if the session is moving.
   if (session.moving != Moving::none && grant.group == nullptr &&
       diversion_->divert(session, {message, ids, grant.qos, grant.retain}, now)) {
     return true;
@@ -123,9 +123,9 @@ void Delivery::pump(Session& session, Now now) {
 
 void Delivery::resume(Session& session, Now now) {
   session.inflight.park_all();
-  // PUBRELs are no part of the client's Receive Maximum; they go at once, in their order.
+  // PUBRELs do not count against the client's Receive Maximum; they are sent at once, in order.
   for (InflightEntry* entry : session.inflight.in_order()) {
-    // A session that has moved may bring a step of QoS 2 that no disk has.
+    // A session that has moved may bring a QoS 2 state that no disk has.
     if (entry->state != InflightState::awaiting_puback && session.arrival)
       journal_.change_window(session, Urgency::awaited);
     if (entry->state != InflightState::awaiting_pubcomp) continue;

@@ -1,5 +1,5 @@
 #pragma once
-// From a message to one session's client: at once, through the window, or by way of the queue.
+// Delivers a message to one session's client: at once, or through its queue.
 
 #include <algorithm>
 #include <cstddef>
@@ -49,13 +49,13 @@ class Delivery {
         sessions_(sessions),
         upgrades_qos_(in_some_zone(config)) {}
 
-  /// The config is another. Sessions that began before it keep their zone's.
+  /// The configuration has changed. Existing sessions keep the settings of their zone.
   void reconfigured() { upgrades_qos_ = upgrades_qos_ || in_some_zone(config_); }
 
   struct Grant {
     mqtt::QoS qos = mqtt::QoS::at_most_once;  ///< already the smaller of message and subscription
     bool retain = false;
-    GroupName* group = nullptr;  ///< by way of which it comes
+    GroupName* group = nullptr;  ///< of the shared subscription that it comes by
 
     Outgoing copy_of(const mqtt::MessagePtr& message, const SubscriptionIds& ids) const {
       return {.message = message,
@@ -65,7 +65,7 @@ class Delivery {
               .group = GroupNamePtr(group)};
     }
   };
-  /// Hot path: a message that has just been published. Returns whether the session took it.
+  /// Hot path: a message that has just been published. Returns whether the session accepted it.
   bool deliver(Session& session, const mqtt::MessagePtr& message, Grant grant, const SubscriptionIds& ids,
                PublishFrames& frames, Now now);
   /// [MQTT-3.8.4-8] The smaller one, unless zone.*.upgrade_qos says the larger.
@@ -82,32 +82,32 @@ class Delivery {
   /// Acknowledged messages of this session were evicted by the limit with this key, a literal.
   void count_evicted(const Session& session, std::uint64_t count, std::string_view key);
   Evictions take_evictions() { return std::exchange(evictions_, {}); }
-  /// Whether the retained messages of one more subscription may follow. No, and they are counted as dropped,
-  /// if those of earlier ones that wait are `retained_backlog_factor` times zone.*.max_mqueue_len already.
+  /// Whether the retained messages of one more subscription fit. If `retained_backlog_factor` times
+  /// zone.*.max_mqueue_len are waiting already, they do not, and are counted as dropped.
   bool takes_retained(Session& session, std::size_t count);
   /// A retained message for a new subscription; waits if there is no room.
   void deliver_retained(Session& session, Outgoing outgoing, Now now);
-  /// A message that came by a detour: as deliver(), encoded for this session alone.
+  /// As deliver(), for a relayed or replayed message; encoded for this session alone.
   void deliver_late(Session& session, Outgoing outgoing, Now now);
-  /// Of each session, besides what its zone allows.
+  /// Limits every queue in memory, in addition to the limits of its zone.
   void limit_queues(std::size_t bytes) { queue_bytes_max_ = bytes; }
-  /// [node.session_store_max] QoS 0 does not wait on a disk that is nearly full.
+  /// [node.session_store_max] QoS 0 is not queued while the store is nearly full.
   void set_store_full(bool full) { store_full_ = full; }
   Overload& overload() { return overload_; }
   const Overload& overload() const { return overload_; }
-  /// Who takes the messages of sessions that move; set once, before any session moves.
+  /// Set once, before any session moves.
   void set_diversion(Diversion& diversion) { diversion_ = &diversion; }
 
-  /// Sends what waits, as far as window and connection allow.
+  /// Sends queued messages, as far as the inflight window and the connection allow.
   void pump(Session& session, Now now);
-  /// [MQTT-4.4.0-1] After CONNACK with session present: unacknowledged packets again, in order, then what
-  /// waits.
+  /// [MQTT-4.4.0-1] After CONNACK with session present: resends unacknowledged packets in order, then the
+  /// queue.
   void resume(Session& session, Now now);
-  /// The client may hold this packet id from another instance of its session, and would hold it for ever.
+  /// Sends PUBREL for a packet id that the client may hold from another instance of its session.
   void release(Session& session, mqtt::PacketId packet_id, Now now);
-  /// Sends the packets that have waited for what the disk has by now, and what has waited for them.
+  /// Sends the packets whose batch has been committed, and the messages queued behind them.
   void send_deferred(Session& session, Now now);
-  /// Sends again what a 3.x client has not acknowledged since `sent_before`.
+  /// Resends what a 3.x client has not acknowledged since `sent_before`.
   void retry(Session& session, TimePoint sent_before, Now now);
   /// The caller has removed a message from the session that its client may not receive.
   void drop_unauthorized(Session& session, const Outgoing& outgoing) {
@@ -130,14 +130,14 @@ class Delivery {
   }
   bool deliver_qos0(Session& session, const mqtt::MessagePtr& message, Grant grant,
                     const SubscriptionIds& ids, PublishFrames& frames, Now now);
-  /// The frame for a client that does not see topics as they are.
+  /// The frame for a client with a TopicView.
   static PublishFrames::Slot& seen_slot(Session& session, const mqtt::Message& message, PublishForm form,
                                         const SubscriptionIds& ids, PublishFrames& frames);
   /// Whether the view's filter rejects the message, which then counts as dropped.
   bool is_filtered_out(Session& session, const mqtt::Message& message);
-  /// How it sees this one now: below its mountpoint, by an alias where that helps.
+  /// The topic as this client sees it: without its mountpoint, and by an alias where that helps.
   static TopicForm seen(TopicView& view, const mqtt::Message& message);
-  /// It was not sent after all.
+  /// Undoes seen() for a message that was not sent.
   static void unsee(TopicView& view, TopicForm topic);
   void send(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
   /// The caller keeps a reference to the message.
@@ -157,21 +157,21 @@ class Delivery {
     return is_memory_limited(session) ? queue_bytes_max_ : zone_bytes_max(session);
   }
   bool queue_has_room(const Session& session, std::string_view topic) const;
-  /// [MQTT-4.6.0-6] Not past those that came while the client was away and still wait behind a full window.
+  /// [MQTT-4.6.0-6] A QoS 0 message must not overtake queued ones.
   static bool qos0_waits(const Session& session) {
     return session.has_waiting() && session.queue->has_qos0();
   }
-  /// The session gets a message of this topic: no older one may follow, but what was accepted after `until`.
+  /// A message of this topic is being sent: retained ones accepted up to `until` must not follow it.
   static void outdate_retained(Session& session, std::string_view topic, WallMillis until = INT64_MAX) {
     if (session.retained_backlog) [[unlikely]]
       session.retained_backlog->outdate(topic, until);
   }
-  /// At QoS 0 there is no room for it, but who gets old values of this topic must get the last one.
+  /// For a retained QoS 0 message without room: a client that gets old values must also get the last one.
   bool keep_last_value(Session& session, Outgoing outgoing);
-  /// For what waited: encodes for this session alone. The session has room and, for QoS 1 and 2, its window
-  /// is open.
+  /// Encodes a queued message for this session alone. The connection has room and, for QoS 1 and 2, the
+  /// window is open.
   void send_fresh(Session& session, Outgoing outgoing, Now now);
-  /// False if the client does not take packets of that size (any more).
+  /// False if it exceeds the Maximum Packet Size of the current connection.
   [[nodiscard]] bool send_again(Session& session, const InflightEntry& entry, Now now);
   void send_pubrel(Session& session, mqtt::PacketId packet_id);
   bool can_send(const Session& session, mqtt::QoS qos) const {
@@ -199,7 +199,7 @@ class Delivery {
     drop(session, *outgoing.message, why);
   }
   void drop_evicted(Session& session, const Removed& removed, Drop why, Now now);
-  /// Gives it a place in the window; returns its packet id.
+  /// Adds it to the inflight window; returns its packet id.
   mqtt::PacketId put_in_flight(Session& session, Outgoing&& outgoing, Now now) {
     if (session.journal) return put_in_flight_durably(session, std::move(outgoing), now);
     return session.inflight.add(std::move(outgoing), now.mono).packet_id;

@@ -1,5 +1,5 @@
 #pragma once
-// Finds the sessions that want a message and hands it to each exactly once.
+// Finds the sessions that subscribe to a message and delivers it to each exactly once.
 
 #include <cstddef>
 #include <cstdint>
@@ -33,14 +33,14 @@ class Dispatcher {
         observation_(observation),
         frames_(metrics) {}
 
-  /// Returns how many copies sessions took.
+  /// Returns how many copies were accepted.
   std::size_t deliver(const mqtt::MessagePtr& message, Now now);
   /// Calls take(session, copy) for each copy that the subscriptions make of a message.
   void for_each_copy(const mqtt::MessagePtr& message, const std::function<void(Session&, Outgoing)>& take);
-  /// Messages with these ids, and no others, are routed by two nodes. Durable sessions know a repetition
-  /// themselves; the others get only the first one.
+  /// Messages with these ids, and no others, are routed by two nodes. Durable sessions deduplicate for
+  /// themselves; the others get only the first copy.
   void expect_duplicates(const std::vector<std::uint64_t>& ids);
-  /// What the session's own subscriptions make of this copy now. False: none of them wants it.
+  /// Matches the copy against the session's current subscriptions and updates it. False: none matches.
   bool reconsider(Session& session, Outgoing& outgoing);
   const RecentMessages& recent() const { return recent_; }
   FreshValues& fresh() { return fresh_; }
@@ -55,7 +55,7 @@ class Dispatcher {
     std::uint32_t next;  ///< the same session's copy with another identifier, or `none`
   };
 
-  /// [MQTT-3.8.3-3] What the publisher does not want back.
+  /// [MQTT-3.8.3-3] No Local.
   bool is_own(const mqtt::Message& message, const Subscriber& subscriber) {
     return subscriber.options.no_local && is_publisher(message, subscriber);
   }

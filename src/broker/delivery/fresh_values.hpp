@@ -11,9 +11,8 @@
 
 namespace meshmq::broker {
 
-/// A new value may reach subscribers before the table of retained messages here has it: who fetches the old
-/// one then must not get it behind the new one. Owned by one worker. Limit: `topics_max` topics, and only
-/// while somebody fetches.
+/// A new value may reach subscribers before the local table of retained messages has it, and the old value
+/// must then not follow it. Owned by one worker. Holds up to `topics_max` topics, and only during a fetch.
 class FreshValues {
  public:
   static constexpr std::size_t topics_max = 10'000;
@@ -23,7 +22,7 @@ class FreshValues {
     mqtt::MessagePtr message;
   };
 
-  /// Whether somebody fetches.
+  /// Whether a fetch is in progress.
   void watch(bool watching) {
     watching_ = watching;
     if (!watching) values_.clear();

@@ -1,5 +1,5 @@
 #pragma once
-// Clients that do not keep up, and who feeds them.
+// Backpressure: slow subscribers, and the publishers that must pause for them.
 
 #include <cstdint>
 #include <string>
@@ -14,11 +14,11 @@
 
 namespace meshmq::broker {
 
-/// Delivery notes them within a turn, Pacing acts at its end: nobody may be closed while a message is handed
-/// out. Thread rule: one owner.
+/// Delivery records them during an iteration and Pacing acts at its end, because no connection may be closed
+/// during a dispatch. Thread rule: one owner.
 class Overload {
  public:
-  /// Who is to publish nothing for a moment.
+  /// A publisher that is to pause.
   struct Producer {
     std::string client_id;
     std::uint16_t origin = 0;  ///< mqtt::Message::origin()
@@ -31,7 +31,7 @@ class Overload {
     told = now.mono + told_for;
     producers_.push_back({std::string(message.publisher()), message.origin()});
   }
-  /// Publishers have waited long enough for this one.
+  /// Publishers have waited long enough for this subscriber.
   void gives_up(ConnId reader) {
     if (readers_.empty() || readers_.back() != reader) readers_.push_back(reader);
   }
@@ -45,7 +45,7 @@ class Overload {
   }
 
  private:
-  /// What was under way when a publisher was told needs no word of its own.
+  /// Messages that were in transit when a publisher was paused do not pause it again.
   static constexpr Duration told_for{50};
 
   std::vector<Producer> producers_;

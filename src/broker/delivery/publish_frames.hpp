@@ -29,7 +29,7 @@ struct PublishForm {
 struct TopicForm {
   std::uint16_t hidden = 0;  ///< bytes at the front of the topic that this client does not see
   std::uint16_t alias = 0;   ///< MQTT 5 only; 0: none
-  bool alias_known = false;  ///< it stands for the topic, which is left out
+  bool alias_known = false;  ///< the client has the alias, so the topic is omitted
 
   friend bool operator==(const TopicForm&, const TopicForm&) = default;
 };
@@ -41,11 +41,10 @@ FramePtr encode_publish(const mqtt::Message& message, PublishForm form, const Su
 /// Adds one PUBLISH to everything that counts packets, bytes and messages; `times` times.
 void count_publish_sent(Metrics& metrics, mqtt::QoS qos, std::size_t bytes, std::uint64_t times);
 
-/// The cache of one dispatch: each form is encoded when its first receiver is met and shared by the
-/// others. 3.1 and 3.1.1 look the same, so there are 12 forms; the last form with subscription identifiers,
-/// an alias or a mountpoint is kept besides, because subscribers of one application tend to use the same one.
-/// Reused from message to
-/// message; holds the message only between begin() and finish().
+/// The cache of one dispatch: each form is encoded for its first receiver and shared by the others. 3.1 and
+/// 3.1.1 are identical, so there are 12 forms. The last form with subscription identifiers, an alias or a
+/// mountpoint is cached too, because the subscribers of one application tend to use the same one. Holds the
+/// message only between begin() and finish().
 class PublishFrames {
  public:
   /// `metrics` get what was sent.
@@ -59,7 +58,7 @@ class PublishFrames {
     bool used = false;
   };
 
-  /// `observed`: each delivery is told to Observation.
+  /// `observed`: each delivery is reported to Observation.
   void begin(const mqtt::Message& message, bool observed, Now now) {
     message_ = &message;
     observed_ = observed;
@@ -76,11 +75,11 @@ class PublishFrames {
     }
     return slot;
   }
-  /// The same for a topic that is not written as it is.
+  /// The same with an alias or a mountpoint.
   Slot& get_special(PublishForm form, const SubscriptionIds& ids, TopicForm topic);
   bool observed() const { return observed_; }
   Now now() const { return now_; }
-  /// Adds what was sent to the metrics and lets the frames go. Returns to how many it was sent.
+  /// Updates the metrics and releases the frames. Returns the number of copies sent.
   std::uint64_t finish();
 
  private:

@@ -36,8 +36,8 @@ bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPi
   const std::uint32_t start = online == 0 ? 0 : start_at(*group, pick, online);
   if (online != 0 && try_members(*group, online, start, message, now)) return true;
   if (!pick.last_resort && router_.pass_on(message, pick, true)) return false;
-  // Nobody in the cluster has a place for it: it waits for a client who is there rather than for one who may
-  // come, and pushes out what is older.
+  // No member in the cluster has room: a connected member is preferred to an offline one, whose queue may
+  // evict for it.
   if (online != 0) return give(*group, group->members[start], message, now);
   stranded_.note(pick.group);
   const std::uint32_t start_away = pick.number % away;
@@ -67,7 +67,7 @@ bool SharedDispatch::try_members(SharedGroup& group, std::uint32_t count, std::u
     if (!delivery_.has_place(*member.session, message->topic(), qos,
                              config_.shared_dispatch_ack && member.session->online))
       continue;
-    // Not taken: too large for this client, perhaps not for the next one.
+    // Refused: too large for this client, but perhaps not for the next.
     if (give(group, member, message, now)) return true;
   }
   return false;
@@ -76,7 +76,7 @@ bool SharedDispatch::try_members(SharedGroup& group, std::uint32_t count, std::u
 bool SharedDispatch::give(SharedGroup& group, const GroupMember& member, const mqtt::MessagePtr& message,
                           Now now) {
   const SubscriptionOptions options = member.options;
-  // Only an exclusive subscription has it: there is nobody else to get the message.
+  // Only an exclusive subscription can have No Local, and it has no other member.
   if (options.no_local && message->publisher() == member.session->client_id) {
     ++metrics_.delivery_dropped;
     ++metrics_.delivery_dropped_no_local;

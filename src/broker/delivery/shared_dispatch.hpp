@@ -19,10 +19,10 @@
 
 namespace meshmq::broker {
 
-/// The last step of a choice ([MQTT5 4.8.2]): the picked member, or the next one if that one is slow or its
-/// queue is full. A member without connection gets a message only if there is nobody else in the whole
-/// cluster: others are asked first (Router::pass_on). A client that is in several groups, or subscribed
-/// besides, gets one copy for each. Thread rule: one owner.
+/// The last step of choosing a member ([MQTT5 4.8.2]): the picked one, or the next if that one is slow or its
+/// queue is full. An offline member gets a message only if no other in the cluster can take it
+/// (Router::pass_on). A client gets one copy for each of its groups, besides that of its ordinary
+/// subscriptions. Thread rule: one owner.
 class SharedDispatch {
  public:
   SharedDispatch(const Config& config, SharedGroups& groups, Delivery& delivery, Metrics& metrics,
@@ -42,7 +42,7 @@ class SharedDispatch {
   StrandedMessages& stranded() { return stranded_; }
 
  private:
-  /// So many members are tried: a group in which all are slow must not cost a walk through all of them.
+  /// Bounds the cost of a group in which all members are slow.
   static constexpr std::uint32_t tries_max = 32;
 
   bool deliver_one(const mqtt::MessagePtr& message, const SharedPick& pick, Now now);

@@ -33,8 +33,8 @@ struct SharedGroup {
   std::vector<GroupMember> members;
   std::uint32_t online = 0;
   std::uint32_t last_id = 0;
-  /// Members that have moved to another node, which not everybody knows yet: they count, so that the group
-  /// is not taken for gone, but nothing is given to them.
+  /// Members whose move to another node is not known everywhere yet. They keep the group alive, but get no
+  /// messages.
   std::uint32_t departing = 0;
 
   GroupWeight weight() const { return {online, static_cast<std::uint32_t>(members.size()) + departing}; }

@@ -1,5 +1,5 @@
 #pragma once
-// What was chosen for whom, so that it is chosen again.
+// The members that the sticky strategy has chosen.
 
 #include <cstddef>
 #include <cstdint>
@@ -7,8 +7,8 @@
 
 namespace meshmq::broker {
 
-/// Remembers choices by a hash; two that share one share their choice. Limit: `entries_max`, then it begins
-/// anew, which costs each publisher at most one change of its member. Thread rule: one owner.
+/// Stores choices by hash; colliding keys share a choice. At `entries_max` it is cleared, which costs each
+/// publisher at most one change of member. Thread rule: one owner.
 class StickyTable {
  public:
   static constexpr std::size_t entries_max = 65536;

@@ -82,7 +82,7 @@ void StrandedMessages::give_back(std::string_view name, Now now) {
   bool more_may_wait = false;
   for (const GroupMember& member : std::span(group->members).subspan(group->online)) {
     Session& session = *member.session;
-    // A session that arrives is mostly on its way to its client.
+    // An arriving session is usually about to be resumed by its client.
     if (session.moving == Moving::arriving) more_may_wait = true;
     if (session.moving == Moving::arriving || !session.has_waiting() || !room.is_left()) continue;
     for (const Outgoing& outgoing : take_portion(*session.queue, name, room)) {

@@ -1,5 +1,5 @@
 #pragma once
-// Messages of shared groups that wait in the queues of members whose clients are away.
+// Messages of shared groups that are queued for offline members.
 
 #include <cstddef>
 #include <functional>
@@ -15,8 +15,8 @@
 
 namespace meshmq::broker {
 
-/// The worker that has them offers them, and one with a connected member that has nothing waiting wants them.
-/// Each offer yields one portion at most, so a backlog floods nobody. Thread rule: one owner.
+/// The worker that has them offers them, and a worker with an idle connected member requests them. Each offer
+/// yields at most one portion, so a backlog floods no client. Thread rule: one owner.
 class StrandedMessages {
  public:
   static constexpr std::size_t portion_messages = 256;
@@ -26,7 +26,7 @@ class StrandedMessages {
   StrandedMessages(SharedGroups& groups, SessionJournal& journal, Router& router)
       : groups_(groups), journal_(journal), router_(router) {}
 
-  /// A member of this group that is away may have some.
+  /// An offline member of this group may have some.
   void note(std::string_view group);
   /// The groups whose turn it is to be offered.
   std::vector<std::string> take_offers();

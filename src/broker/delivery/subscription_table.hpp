@@ -22,7 +22,7 @@ struct SubscriptionOptions {
   std::uint32_t retain_as_published : 1 = 0;
 
   mqtt::QoS qos() const { return static_cast<mqtt::QoS>(qos_bits); }
-  /// Options as they stand on disk and on the way to another node.
+  /// The form of the options on disk and on the wire.
   std::uint32_t packed() const {
     return subscription_id | std::uint32_t{qos_bits} << 28 | std::uint32_t{no_local} << 30 |
            std::uint32_t{retain_as_published} << 31;
@@ -56,10 +56,10 @@ class SubscriberList {
   /// Fills the gap with the last one and tells that one's session where it is now.
   void remove(std::uint32_t index);
 
-  /// The filter's route is on its way to the cluster, asked for by the last one of these.
+  /// The filter's route is being replicated, on the request with the latest of these tokens.
   bool awaits_route() const { return route_pending_.value != 0; }
   void await_route(SubscribeToken token) { route_pending_ = token; }
-  /// Everybody knows the routes that `token` asked for.
+  /// All nodes have the routes that `token` requested.
   void route_known(SubscribeToken token) {
     if (route_pending_ == token) route_pending_ = {};
   }
@@ -80,8 +80,8 @@ class SubscriptionTable {
     bool is_new;     ///< the session had no subscription of this filter; otherwise its options are replaced
     bool add_route;  ///< Router::subscribe(token) is to make the filter's route
   };
-  /// The first subscriber makes the route. Whoever comes before it is known asks for it as well, and so waits
-  /// for it.
+  /// The first subscriber adds the route. Those who subscribe before it is replicated request it too, and so
+  /// wait for it.
   Subscribed subscribe(Session& session, std::string_view filter, SubscriptionOptions options,
                        SubscribeToken token);
 

@@ -1,4 +1,4 @@
-// The ids by which durable sessions know a message that comes again.
+// Deduplication: the ids of the messages that durable sessions have accepted recently.
 
 #include "broker/journal/session_journal.hpp"
 
@@ -25,7 +25,7 @@ bool SessionJournal::remember(JournalState& state, DedupId taken) {
     remembering_.push_back(state.number);
   }
   if (!state.taken->insert(taken)) return false;
-  // A session below its share goes on remembering, whatever the busy ones have used up.
+  // A session below its share keeps its ids, however many the busy ones have used.
   const std::size_t share = std::max<std::size_t>(worker_ids_max / remembering_.size(), 1);
   if (state.taken->size() > (remembered_ < worker_ids_max ? session_ids_max : share)) {
     state.taken->forget_oldest();

@@ -95,7 +95,7 @@ bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   const std::string_view tail = r.rest();
   replayed.stamp = tail.substr(0, JournalBatch::Head::stamp_bytes);
   replayed.attributes = decode_attributes(tail.substr(replayed.stamp.size()));
-  // An earlier head of the same client is the stub of a session that has left.
+  // An earlier head of the same client is the forwarding entry of a session that has moved.
   discard(replayed.session->client_id);
   by_client_[replayed.session->client_id] = loaded.get();
   sessions_.emplace(number, std::move(loaded));
@@ -116,7 +116,7 @@ bool JournalReplay::load_subscription(RowNumber number, std::string_view filter,
 bool JournalReplay::load_window(RowNumber number, ByteReader& r) {
   JournalWindow window;
   if (!read_window(r, window)) return false;
-  // Numbers of messages that are erased stand here still, and must not be given again.
+  // The window still names erased rows, whose numbers must not be reused.
   result_.row_max = std::max(result_.row_max, window.finished_max);
   for (const JournalWindow::Sent& sent : window.sent) result_.row_max = std::max(result_.row_max, sent.row);
   if (Loading* owner = loading(number)) {
@@ -157,7 +157,7 @@ bool JournalReplay::load_message(RowNumber row, ByteReader& r) {
   return true;
 }
 
-/// Each receiver's queue lies in memory that is in no cache. These loops wait for several of them at a time.
+/// The receivers' queues are in no CPU cache. These loops overlap the misses.
 void JournalReplay::prefetch_queues() {
   std::array<Loading*, ungiven_max> owners{};
   for (std::size_t i = 0; i < std::min(owners.size(), receivers_.size()); ++i) {
@@ -263,7 +263,7 @@ bool JournalReplay::load_hint(RowKind kind, RowNumber row, ByteReader& r) {
   if (kind == RowKind::hint) {
     result_.late.push_back({row, std::string(node), *message, for_residents});
   } else if (qos2_record_ids_.contains((*message)->id())) {
-    // An intake is routed anew, to that node too.
+    // The inbound QoS 2 record is routed again, to that node too.
     result_.garbage.push_back(row_key(RowKind::handoff, row));
   } else {
     result_.handoff.push_back({row, std::string(node), *message});
@@ -271,7 +271,7 @@ bool JournalReplay::load_hint(RowKind kind, RowNumber row, ByteReader& r) {
   return true;
 }
 
-// ---------------------------------------------------------------- behind the last row
+// ---------------------------------------------------------------- after the last row
 
 void JournalReplay::complete(Loading& loaded, Now now) const {
   Session& session = *loaded.replayed.session;
@@ -288,7 +288,7 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
     session.awaiting_rel.insert(id, now.mono, fingerprint);
   for (const std::uint64_t id : loaded.taken)
     (replica_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
-  // The moment of a crash is not known: who was connected then counts as away from now on.
+  // The time of a crash is unknown, so a client that was connected counts as offline from now.
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;
   session.inflight.set_last_id(static_cast<mqtt::PacketId>(window.last_id + skipped));
@@ -305,7 +305,7 @@ Replayed JournalReplay::finish(Now now) {
     if (Loading* owner = loading(session)) owner->queue.push(std::move(outgoing));
   }
   by_client_ = {};
-  // Sessions lie in memory in the order of their numbers, and are walked several times from here on.
+  // Sessions were allocated in the order of their numbers, and are traversed several times from here on.
   std::vector<std::pair<RowNumber, std::unique_ptr<Loading>>> in_order;
   in_order.reserve(sessions_.size());
   for (auto& [number, loaded] : sessions_) in_order.emplace_back(number, std::move(loaded));

@@ -1,5 +1,5 @@
 #pragma once
-// From the rows of a journal back to sessions.
+// Rebuilds sessions from the rows of a journal.
 
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
@@ -27,8 +27,8 @@ struct ReplayedSession {
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
   SessionAttributes attributes;
   std::vector<DedupId> taken;
-  std::vector<InboundQos2Record> qos2_records;  ///< of a copy: those of its client
-  std::string stamp;                            ///< what the node has put behind its head
+  std::vector<InboundQos2Record> qos2_records;  ///< replicas only: those of its client
+  std::string stamp;                            ///< appended to the head by the node
   bool head_changed = false;                    ///< since it was read
 };
 
@@ -41,10 +41,10 @@ struct Replayed {
   std::size_t message_bytes = 0;
   MessageReaders readers;
   std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
-  std::vector<std::string> garbage;                      ///< keys of rows that nobody needs
+  std::vector<std::string> garbage;                      ///< keys of rows that nothing refers to
   PagedIndex garbage_messages;                           ///< the same for messages, which can be millions
   RowNumber row_max = 0;
-  bool stopped = false;  ///< the node ended by a clean stop
+  bool stopped = false;  ///< the node was shut down cleanly
 };
 
 /// A queued message from a replica.
@@ -56,7 +56,7 @@ struct BacklogMessage {
 /// Thread rule: one owner.
 class JournalReplay {
  public:
-  /// Packet ids of QoS 1 that were given before a crash may not be on disk: a late PUBACK must hit nothing.
+  /// QoS 1 packet ids assigned just before a crash may not be on disk: a late PUBACK must match nothing.
   static constexpr mqtt::PacketId skipped_ids = 1000;
 
   /// For this node's own journal: the tails of long queues stay on disk.
@@ -73,14 +73,14 @@ class JournalReplay {
   /// Rows must come in the order of their keys. False: this one cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   const ReplayedSession* find(std::string_view client_id) const;
-  /// A newer session of this client is elsewhere on the disk.
+  /// Drops the session, because a newer one of this client is stored elsewhere.
   void discard(std::string_view client_id);
-  /// Once, behind the last row.
+  /// Call once, after the last row.
   Replayed finish(Now now);
 
  private:
-  /// Messages come in the order of their rows, not by session. So all that one of them touches lies side by
-  /// side here, and goes into the session behind the last row.
+  /// Messages arrive by row, not by session. Everything that one of them touches is kept together here, and
+  /// moves into the session after the last row.
   struct Loading {
     MessageQueue queue;
     Ring<MessageRow> open;
@@ -91,7 +91,7 @@ class JournalReplay {
     std::vector<std::uint64_t> taken;
   };
 
-  /// A message that has been read, and how many of receivers_ are its own.
+  /// A message that has been read, and how many of receivers_ belong to it.
   struct Ungiven {
     RowNumber row = 0;
     mqtt::MessagePtr message;
@@ -109,7 +109,7 @@ class JournalReplay {
   bool load_hint(RowKind kind, RowNumber row, ByteReader& r);
   void prefetch_queues();
   void give_messages();
-  /// Sessions that are over, or done with the message, get nothing: false.
+  /// False: the session has ended, or has finished with the message.
   bool give(JournalReceiver receiver, bool exclusive);
   void enqueue(Loading& owner, Outgoing outgoing, bool exclusive);
   void complete(Loading& loaded, Now now) const;

@@ -1,5 +1,5 @@
 #pragma once
-// Durable sessions as rows of keys and values. Form: docs/wire/journal-v1.md.
+// Durable sessions as rows of keys and values. Format: docs/wire/journal-v1.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace meshmq::broker {
 
-/// The first byte of a key. Rows are read in this order: each kind speaks of those before it.
+/// The first byte of a key. Rows are read in this order, and each kind refers only to earlier ones.
 enum class RowKind : std::uint8_t {
   stopped = 0,
   head = 1,
@@ -25,7 +25,7 @@ enum class RowKind : std::uint8_t {
   qos2_record = 6,
   handoff = 7,
   hint = 8,
-  // The kinds from here on speak of this disk alone, and are in no copy.
+  // The kinds from here on are local to this disk, and are not replicated.
   position = 9,
   statuses = 10,
   replica = 11,
@@ -38,7 +38,7 @@ inline std::string new_row_value() {
   return {journal_row_version};
 }
 
-/// What one worker's sessions have changed. The disk takes all of it or nothing.
+/// The changes of one worker's sessions; written atomically.
 struct JournalBatch {
   struct Row {
     std::string key;
@@ -58,11 +58,11 @@ struct JournalBatch {
   std::vector<Row> rows;
   std::vector<Head> heads;
   std::vector<std::pair<RowNumber, std::uint32_t>> readers;  ///< of new messages that have more than one
-  std::vector<MessageRow> released;                          ///< messages, once for each reader that is done
-  RowNumber dedup_row = 0;                                   ///< among `rows`; the node erases it in time
+  std::vector<MessageRow> released;  ///< messages, once for each reader that has finished
+  RowNumber dedup_row = 0;           ///< among `rows`; the node erases it later
   std::size_t dedup_count = 0;
   std::size_t message_bytes = 0;  ///< of the new messages
-  std::size_t spared = 0;         ///< messages that their readers had before they were written
+  std::size_t spared = 0;         ///< messages that were acknowledged before they were written
   std::size_t sessions = 0;       ///< durable ones of the worker
 };
 
@@ -91,7 +91,7 @@ struct LongQueues {
 std::string head_value(const Session& session);
 [[nodiscard]] bool read_head(ByteReader& r, Session& session, JournalState& state);
 
-/// How far a session has come with its messages, and the packet ids of both directions.
+/// A session's progress through its messages, and the packet ids of both directions.
 struct JournalWindow {
   struct Sent {
     RowNumber row = 0;  ///< 0: PUBREC has come
@@ -112,7 +112,7 @@ std::string window_value(Session& session);
 struct JournalReceiver {
   RowNumber session = 0;
   Outgoing outgoing;         ///< without its message
-  bool provisional = false;  ///< the session was arriving, and may have got it from its old home as well
+  bool provisional = false;  ///< the session was arriving, and its former owner may relay the message too
 };
 void write_receiver(std::string& out, RowNumber session, const Outgoing& outgoing, bool provisional);
 [[nodiscard]] bool read_receiver(ByteReader& r, JournalReceiver& receiver);
@@ -125,7 +125,7 @@ struct StoredMessage {
 /// session.
 StoredMessage stored_message(std::string_view value, RowNumber session, RowNumber row);
 
-/// A message of QoS 2 that a durable session's client has published, until all who need it have it.
+/// A QoS 2 message from a durable session's client, stored until all its receivers have committed it.
 struct InboundQos2Record {
   RowNumber row = 0;
   mqtt::MessagePtr message;
@@ -133,12 +133,12 @@ struct InboundQos2Record {
 };
 std::string qos2_record_value(const InboundQos2Record& qos2_record);
 
-/// A message that a node has not acknowledged, although its publisher has been answered.
+/// A hint: a message that was acknowledged to its publisher, but not yet by this node.
 struct JournalHint {
   RowNumber row = 0;
   std::string node;
   mqtt::MessagePtr message;
-  bool for_residents = false;  ///< of a late one: also for the sessions that are still at that node
+  bool for_residents = false;  ///< it is also for the sessions that are still at that node
 };
 std::string handoff_value(std::string_view node, std::string_view encoded_message);
 std::string hint_value(const JournalHint& envelope);

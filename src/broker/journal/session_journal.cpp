@@ -9,10 +9,10 @@ namespace meshmq::broker {
 
 namespace {
 
-/// So many written messages that their readers have start a batch: a crash would repeat them.
+/// This many acknowledged messages start a batch, because a crash would redeliver them.
 constexpr std::size_t released_max = 16;
 
-/// Messages are done with nearly in order, so the row is close to the front.
+/// Messages finish nearly in order, so the row is close to the front.
 std::optional<MessageRow> remove_open(Ring<MessageRow>& open, RowNumber row) {
   std::size_t at = 0;
   while (at < open.size() && open[at].row < row) ++at;
@@ -154,7 +154,7 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
   if (unhurried) unhurried_ = row;
   urgent_ = urgent_ || !unhurried;
   if (std::exchange(last_owed_, row) != row) ++owed_rows_;
-  // Messages follow a session that moves while a member is away, or soon after.
+  // Hints are replayed to a session that moves while a member is down, or soon after.
   const bool troubled = now_.mono + dedup_retention / 2 < forgets_at_;
   const bool may_come_again =
       once || troubled || state.staged ||
@@ -169,7 +169,7 @@ void SessionJournal::note_sent(Session& session, InflightEntry& entry) {
   if (entry.outgoing.row == 0) queue(session, entry.outgoing);
   if (entry.outgoing.row <= session.journal->provisional_max)
     write_dedup_id(*session.journal, copy_id(entry.outgoing));
-  // [MQTT-4.3.3-2] The client knows a repetition by its packet id: after a crash it must be the same.
+  // [MQTT-4.3.3-2] The client detects a duplicate by its packet id, which must survive a crash.
   change_window(session, entry.outgoing.qos == mqtt::QoS::exactly_once ? Urgency::awaited : Urgency::lazy);
 }
 
@@ -218,7 +218,7 @@ void SessionJournal::release(MessageRow message, bool acknowledged) {
   if (acknowledged && next_.released.size() >= released_max) urgent_ = true;
   if (stored == nullptr) return;
   MESHMQ_ASSERT(stored->readers != 0, "a row is released once for each reader");
-  // The session may take the message again in this turn, under another number.
+  // The session may accept the message again in this iteration, under another row number.
   if (!acknowledged && stored->waiter) {
     urgent_ = true;
     wait(std::exchange(stored->waiter, nullptr));
@@ -346,7 +346,7 @@ void SessionJournal::confirm(BatchNumber batch) {
 void SessionJournal::tick(Now now) {
   now_ = now;
   expire_dedup_ids(now);
-  // A process that has stood still cannot blame its disk.
+  // A pause of the process does not count against the disk.
   if (now.mono - std::exchange(ticked_at_, now.mono) > disk_timeout / 2) under_way_since_ = now.mono;
   stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= disk_timeout;
   for (; !given_back_.empty() && given_back_.front().arrived <= now.mono; given_back_.pop_front()) {
@@ -359,7 +359,7 @@ void SessionJournal::tick(Now now) {
     session->journal->listed_lazy = false;
     if (session->journal->window_changed) list(*session->journal, Urgency::urgent);
   }
-  // Memory stays bounded by the queues, also while the disk takes nothing.
+  // Memory stays bounded by the queues even while the disk accepts no writes.
   joinable_ = 0;
   std::erase_if(unwritten_, [](const Unwritten& stored) { return stored.readers == 0; });
   const bool messages = !unwritten_.empty() && unwritten_.back().batch == next_.number;

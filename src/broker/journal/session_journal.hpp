@@ -1,5 +1,5 @@
 #pragma once
-// The changes of one worker's durable sessions on their way to the disk, and who waits for them.
+// Batches the changes of one worker's durable sessions, and notifies those who wait for their commit.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,25 +19,25 @@
 
 namespace meshmq::broker {
 
-/// When a change has to be on disk.
+/// When a change must be committed.
 enum class Urgency : std::uint8_t {
-  lazy,     ///< with the next tick: its loss only repeats a message of QoS 1
+  lazy,     ///< with the next tick: losing it only redelivers a QoS 1 message
   urgent,   ///< with the next batch
   awaited,  ///< before any further packet goes to the session's client
 };
 
-/// One batch is under way at a time; changes gather for the next. A message is one row for all its readers,
-/// and none if they have acknowledged it before its batch begins. Verbs do nothing for a session that is in
-/// memory only. Why: ADR 15. Thread rule: one owner.
+/// Group commit: one batch is in progress while changes collect for the next. A message is one row for all
+/// its readers, and is not written if they acknowledge it before its batch starts. The methods do nothing for
+/// an in-memory session. Rationale: ADR 15. Thread rule: one owner.
 class SessionJournal {
  public:
-  /// Waiters are called by run_waiters() only, never from within a verb.
+  /// Waiters are called by run_waiters() only, never from within another method.
   using Waiter = std::function<void(Now)>;
-  /// A batch that is under way for longer: the disk is full, or hangs.
+  /// A batch that takes longer means that the disk is full or hangs.
   static constexpr Duration disk_timeout = std::chrono::seconds(5);
-  /// A message for prompt readers starts no batch for so long: they may spare the disk the write.
+  /// A message for prompt readers delays its batch this long, since their PUBACKs may save the write.
   static constexpr Duration reader_wait{5};
-  /// Ids of messages are remembered until all members have run for so long: nobody sends them again then.
+  /// Message ids are kept until all members have been up this long; by then nothing is resent.
   static constexpr Duration dedup_retention = std::chrono::seconds(30);
 
   explicit SessionJournal(const Config& config) : config_(config) {}
@@ -50,7 +50,7 @@ class SessionJournal {
 
   // --- sessions; their subscriptions are written and erased by the caller
   void open(Session& session);
-  /// The session has come back from these rows.
+  /// For a session that was replayed from the journal.
   void reopen(Session& session, std::unique_ptr<JournalState> state, const std::vector<DedupId>& taken = {});
   void close(Session& session);
   /// Names, times or the will have changed.
@@ -60,7 +60,7 @@ class SessionJournal {
   void subscribe(Session& session, std::string_view filter, std::uint32_t options);
   void unsubscribe(Session& session, std::string_view filter);
 
-  // --- their messages
+  // --- messages
   /// Sets Outgoing::row. `provisional`: see JournalReceiver.
   void queue(Session& session, Outgoing& outgoing, bool provisional = false) {
     if (session.journal)
@@ -71,31 +71,31 @@ class SessionJournal {
     if (session.journal) return enqueue_durable(session, std::move(outgoing), priority);
     session.queue->push(std::move(outgoing), priority);
   }
-  /// The message has a packet id, and is about to leave.
+  /// The message has a packet id, and is about to be sent.
   void send(Session& session, InflightEntry& entry) {
     if (session.journal) note_sent(session, entry);
   }
-  /// The client has the message: its publisher need not wait for the disk.
+  /// The client has acknowledged the message, so its publisher need not wait for the commit.
   void acknowledge(Session& session, const Outgoing& outgoing) {
     if (session.journal) finish(session, outgoing.row, true);
   }
-  /// The message leaves queue or window in any other way.
+  /// The message leaves the queue or the inflight window for any other reason.
   void drop(Session& session, const Outgoing& outgoing) {
     if (session.journal) finish(session, outgoing.row, false);
   }
   /// The same for one that was evicted or has expired. `expendable`: it does no harm if a crash brings it
   /// back.
   void discard(Session& session, const Removed& removed, bool expendable);
-  /// The message goes to another member of its group, and stays on disk while it is on its way.
+  /// The message goes to another member of its group, and stays on disk while it is in transit.
   void give_back(Session& session, const Outgoing& outgoing, Now now) {
     if (session.journal) given_back_.push_back({session.journal->number, outgoing.row, now.mono + transit});
   }
 
-  // --- messages that come twice, from a node that has crashed or by way of a former home: journal_dedup.cpp
+  // --- duplicates from a crashed node or a former owner: journal_dedup.cpp
   bool is_repetition(const Session& session, const Outgoing& outgoing);
-  /// The first copy of the message that is being dispatched may not be on disk yet.
+  /// The first copy of the message that is being dispatched may not be committed yet.
   void wait_for_original_commit() { owed_rows_ += begun() ? 2 : 0; }
-  /// Takes Arrival::inherited over.
+  /// Moves Arrival::inherited into the deduplication window.
   void inherit(Session& session);
   void set_all_members_run(bool all) { all_members_run_ = all; }
 
@@ -128,7 +128,7 @@ class SessionJournal {
   };
   PageResult page_in(const QueuePage& page, Now now);
 
-  // --- intakes whose client has gone before they were routed
+  // --- inbound QoS 2 records whose client disconnected before they were routed
   void cancel_qos2_record(Session& session, RowNumber row) {
     erase(RowKind::qos2_record, row);
     change_window(session, Urgency::urgent);
@@ -141,20 +141,20 @@ class SessionJournal {
   void erase(RowKind kind, RowNumber row) { next_.rows.push_back({row_key(kind, row)}); }
 
   // --- waiting
-  /// Until the disk has all that is urgent now.
+  /// Until all changes that are urgent now are committed.
   void wait(Waiter waiter);
   /// A message is about to be dispatched.
   void begin_message() {
     joinable_ = 0;
     owed_rows_ = 0;
   }
-  /// A session has taken it at QoS 1 or 2 since.
+  /// A session has accepted it at QoS 1 or 2 since begin_message().
   bool owes_message() const { return owed_rows_ != 0; }
-  /// Until the disk has that message, or all its readers do.
+  /// Until that message is committed, or acknowledged by all its readers.
   void wait_for_message(Waiter waiter);
   /// Only if Session::defers_packets().
   static void defer(Session& session, const FramePtr& frame, mqtt::PacketId packet_id);
-  /// Sessions that defer packets; who still has to after the call is listed again.
+  /// Visits the sessions that defer packets. Those that still must afterwards stay listed.
   void for_each_deferring(const std::function<void(Session&)>& visit);
   bool has_due_waiters() const { return !due_.empty(); }
   void run_waiters(Now now);
@@ -165,12 +165,12 @@ class SessionJournal {
     return written_ + 1 == next_.number && (urgent_ || (!unwritten_.empty() && readers_are_late()));
   }
   JournalBatch take_batch(Now now);
-  /// The disk has all batches up to this one.
+  /// This batch is committed.
   void confirm(BatchNumber batch);
   BatchNumber written() const { return written_; }
   /// Lazy changes become urgent.
   void tick(Now now);
-  /// All that is left, whether a batch is under way or not.
+  /// All remaining changes, even if a batch is in progress.
   JournalBatch take_last_batch(Now now);
 
  private:
@@ -180,7 +180,7 @@ class SessionJournal {
     RowNumber row = 0;
     TimePoint arrived{};
   };
-  /// A message that the disk has not confirmed.
+  /// A message that is not committed yet.
   struct Unwritten {
     RowNumber row = 0;
     BatchNumber batch = 0;
@@ -254,7 +254,7 @@ class SessionJournal {
   /// The newest message that waits for prompt readers, and that of each earlier millisecond.
   RowNumber unhurried_ = 0;
   std::deque<std::pair<RowNumber, TimePoint>> unhurried_since_;
-  Now now_;  ///< of the last turn
+  Now now_;  ///< of the last iteration of the event loop
   JournalBatch next_;
   bool urgent_ = false;
   BatchNumber written_ = 0;

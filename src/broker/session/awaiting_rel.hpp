@@ -10,14 +10,14 @@
 
 namespace meshmq::broker {
 
-/// The set that makes "exactly once": a PUBLISH whose id is in it has been taken already. Open addressing, 12
-/// bytes per slot, no memory before the first id. Outlives the connection. Limit: Config::awaiting_rel_max,
-/// kept by the caller; MQTT's own are 65,535 ids.
+/// Provides "exactly once": a PUBLISH whose id is in the set is a duplicate. Open addressing, 12 bytes per
+/// slot, no memory before the first id. Outlives the connection. The caller enforces
+/// Config::awaiting_rel_max.
 class AwaitingRel {
  public:
   std::size_t size() const { return size_; }
   bool contains(mqtt::PacketId id) const { return capacity_ != 0 && slots_[index_of(id)].taken; }
-  /// `fingerprint` tells the message from another one under this id; 0: it is not known.
+  /// `fingerprint` distinguishes different messages with this id; 0: unknown.
   void insert(mqtt::PacketId id, TimePoint now, std::uint32_t fingerprint = 0);
   std::uint32_t fingerprint(mqtt::PacketId id) const {
     return capacity_ == 0 ? 0 : slots_[index_of(id)].fingerprint;
@@ -33,7 +33,7 @@ class AwaitingRel {
   }
   /// Forgets ids that were inserted before `oldest`. Returns how many.
   std::size_t erase_older(TimePoint oldest);
-  /// Gives all memory back if there are no ids.
+  /// Frees all memory if there are no ids.
   void trim() {
     if (size_ != 0) return;
     slots_.reset();

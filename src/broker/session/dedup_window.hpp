@@ -1,5 +1,5 @@
 #pragma once
-// The messages that a durable session has taken lately.
+// The ids of the messages that a durable session has accepted recently.
 
 #include <cstdint>
 #include <unordered_set>

@@ -1,5 +1,5 @@
 #pragma once
-// Where a durable session comes from.
+// The nodes that have owned a durable session.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,16 +11,16 @@
 
 namespace meshmq::broker {
 
-/// Messages that wait for a former home are meant for the session too: see node::HintReplay.
+/// Hints for a former owner apply to the session too: see node::HintReplay.
 class FormerOwners {
  public:
   bool empty() const { return owners_.empty(); }
   bool was_at(std::string_view node) const {
     return std::find(owners_.begin(), owners_.end(), hash_bytes(node)) != owners_.end();
   }
-  /// The session has woken from a copy, which may be older than what its client knows.
+  /// The session was promoted from a replica, which may be behind what its client has seen.
   bool is_promoted() const { return promoted_; }
-  /// No client has come since it woke: its original knows better, if that has gone on.
+  /// No client has connected since the promotion, so the original, if it still runs, is authoritative.
   bool is_dormant() const { return dormant_; }
   void client_connected() { dormant_ = false; }
 

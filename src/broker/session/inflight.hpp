@@ -1,5 +1,5 @@
 #pragma once
-// QoS 1 and 2 messages that a client has got but not yet acknowledged.
+// QoS 1 and 2 messages that were sent to a client and are not acknowledged yet.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,7 +19,7 @@ namespace meshmq::broker {
 enum class InflightState : std::uint8_t { awaiting_puback, awaiting_pubrec, awaiting_pubcomp };
 
 struct InflightEntry {
-  Outgoing outgoing;  ///< the message is let go when PUBREC came
+  Outgoing outgoing;  ///< the message is released at PUBREC
   TimePoint sent_at{};
   /// Position in the order of sending; PUBREC gives a new one ([MQTT-4.6.0-1], [MQTT-4.6.0-4]).
   std::uint32_t order = 0;
@@ -37,7 +37,7 @@ class Inflight {
  public:
   std::size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  /// No more may be sent. What is parked has been sent to no one on this connection.
+  /// No more may be sent. Parked entries do not count: they have not been sent on this connection.
   bool full() const { return size_ - parked_ >= window_; }
   std::size_t parked() const { return parked_; }
   void set_window(std::uint16_t window) { window_ = window; }
@@ -58,21 +58,22 @@ class Inflight {
   /// A new connection: nothing has been sent on it yet.
   void park_all();
   void unpark(InflightEntry& entry, TimePoint now);
-  /// When the entry was sent that waits longest for its answer; `if_none` if nothing is under way.
+  /// When the oldest unanswered entry was sent; `if_none` if there is none.
   TimePoint oldest_sent_at(TimePoint if_none) const;
-  /// Gives all memory back if there are no entries.
+  /// Frees all memory if there are no entries.
   void trim();
 
-  /// The id that was given last: the next ones follow it.
+  /// The id that was assigned last.
   mqtt::PacketId last_id() const { return last_id_; }
   void set_last_id(mqtt::PacketId id) { last_id_ = id; }
-  /// Another instance of the session may have gone on from the same id, and its client would take a message
-  /// under one of those for a repetition. Ids go on far from here, and from those of any third instance.
+  /// Another instance of the session may have continued from the same id, and the client would discard a
+  /// message with one of its ids as a duplicate. This jumps far from those, and from the ids of any third
+  /// instance.
   void diverge(std::uint64_t chance) {
     constexpr std::uint64_t distance_min = 8192;
     last_id_ = static_cast<mqtt::PacketId>(last_id_ + distance_min + chance % (65'536 - 2 * distance_min));
   }
-  /// An entry of another node, parked, behind all others. False if the id is taken.
+  /// Appends a parked entry from another node. False if the id is in use.
   [[nodiscard]] bool restore(mqtt::PacketId packet_id, InflightState state, Outgoing outgoing, TimePoint now);
 
   /// All entries in the order in which they were sent. Borrowed until the next call of add() or remove().

@@ -1,5 +1,5 @@
 #pragma once
-// A session on its way between two nodes: what Delivery has to know of it.
+// What Delivery must know of a session that moves between nodes.
 
 #include <array>
 #include <boost/unordered/unordered_flat_set.hpp>
@@ -19,30 +19,29 @@ struct Session;
 
 enum class Moving : std::uint8_t {
   none,
-  arriving,  ///< from another node, which still sends what reaches it there
-  settled,   ///< arrived; copies that waited for a link may still come
-  leaving,   ///< to another node: what it would get is sent after it
-  ending,    ///< it gets nothing any more; SessionLife has not come through all its subscriptions yet
+  arriving,  ///< its former owner still relays
+  settled,   ///< arrived; copies that were delayed on a link may still come
+  leaving,   ///< a forwarding entry: its messages are relayed to the new owner
+  ending,    ///< receives nothing any more; SessionLife is still removing its subscriptions
 };
 
 /// Why a session leaves its node.
 enum class Departure : std::uint8_t {
-  to_client,  ///< which is elsewhere
-  offline,    ///< the node ends: it goes on waiting elsewhere
+  to_client,  ///< its client is connecting to another node
+  offline,    ///< this node shuts down, and the session stays offline on another
 };
 
-/// How a message of its old home comes to a session.
+/// How a relayed message reaches a session.
 enum class Relayed : std::uint8_t {
   in_order,
-  /// By this node, where the session has come back to: older than what has come directly since, newer than
-  /// what is still on its way there and back.
+  /// From this node's own forwarding entry, after the session has returned: older than the direct messages
+  /// since, newer than those still relayed to the other node and back.
   own,
-  /// By an old home that has caught up: the session gets it directly as well, if not already, but for the odd
-  /// message that was buffered up.
+  /// From a former owner that has caught up: nearly always a duplicate of a direct message.
   straggler,
 };
 
-/// A session on its way to the disk.
+/// A session that is written to the disk at shutdown.
 struct SessionSnapshot {
   std::string client_id;
   std::string snapshot;
@@ -55,43 +54,43 @@ inline std::uint64_t copy_id(const Outgoing& outgoing) {
   return outgoing.message->id() + (ids.empty() ? 0 : ids.front() * 0x9E3779B97F4A7C15);
 }
 
-/// The id of a copy that went out at QoS 0, of which the journal remembers nothing.
+/// The id of a copy that was sent at QoS 0, which the journal does not record.
 inline std::uint64_t downgraded_id(const mqtt::Message& message) {
   return ~message.id();
 }
 
 using MessageIds = boost::unordered_flat_set<std::uint64_t>;
 
-/// What was delivered to a session: `ids` tell what came to its node, `filters` which of that it got.
+/// What was delivered to a session: the messages among `ids`, dispatched on its node, that match `filters`.
 struct Delivered {
   MessageIds ids;
   std::vector<std::string> filters;
 };
 
-/// What a session that has arrived remembers as long as copies of a message may come by two ways.
+/// The state of a session after a move, for as long as a message may arrive both directly and relayed.
 struct Arrival {
-  MessageIds seen;  ///< ids of messages, or of copies, that it has got
-  /// Came directly while older ones may still come from the old home.
+  MessageIds seen;  ///< ids of the messages or copies that it has received
+  /// Direct messages, held while older ones may still be relayed.
   std::vector<Outgoing> buffered;
-  std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, the stub here has caught
+  std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, this node's forwarding entry caught
   bool buffering = true;
-  /// The old home still sends what reaches it there.
+  /// The former owner still relays.
   bool relaying = true;
-  /// When it stops to hold back, whatever the old home says; once it has settled: when it is forgotten.
+  /// When buffering ends at the latest; once the session has settled, when this state is dropped.
   TimePoint due{};
-  Delivered here;   ///< to the session here, by the time when it took in another one
-  Delivered there;  ///< to those that it took in
-  /// An older session is out of reach: what this one gets at QoS 2 is remembered until they become one.
+  Delivered here;   ///< to the local session, up to a merge
+  Delivered there;  ///< to the sessions that were merged into it
+  /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
   FormerOwners former_owners;
   std::vector<DedupId> inherited;  ///< until the journal here has them
 };
 
-/// Decides for sessions that move, before Delivery does anything.
+/// Intercepts the messages of sessions that move, ahead of Delivery.
 class Diversion {
  public:
   virtual ~Diversion() = default;
-  /// True: nothing is left to do.
+  /// True: the message has been dealt with.
   virtual bool divert(Session& session, const Outgoing& outgoing, Now now) = 0;
 };
 
@@ -105,7 +104,7 @@ class RecentMessages {
   }
   /// No message so far has been dispatched at this time, or later.
   WallMillis end() const { return ring_[(next_ - 1) % capacity].at + 1; }
-  /// Calls visit(id, qos) for those since then, but for what was accepted before `accepted_from`.
+  /// Calls visit(id, qos) for those dispatched since `oldest` and accepted since `accepted_from`.
   template <class Visit>
   void since(WallMillis oldest, WallMillis accepted_from, Visit&& visit) const {
     for (const Entry& entry : ring_) {

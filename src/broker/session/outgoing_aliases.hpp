@@ -1,5 +1,5 @@
 #pragma once
-// Short names for topics on their way to one client ([MQTT5 3.3.2.3.4]).
+// Topic aliases from the broker to one client ([MQTT5 3.3.2.3.4]).
 
 #include <cstddef>
 #include <cstdint>
@@ -12,11 +12,9 @@
 
 namespace meshmq::broker {
 
-/// Gives aliases to topics as they come. When all are taken, a new topic gets that of one that was not sent
-/// for a while, found by a hand that goes round and passes over those used since its last visit; so a
-/// thousand topics that are sent once do not take the names of ten that repeat. Lives as long as its
-/// connection. Limits: min(Topic Alias Maximum, mqtt.max_topic_alias_broker) aliases; longer topics than
-/// `topic_bytes_max` have none.
+/// Assigns aliases on first use. When all are taken, one is replaced by the clock algorithm, so a thousand
+/// topics that are sent once do not displace ten that repeat. Lives as long as its connection. Limits:
+/// min(Topic Alias Maximum, mqtt.max_topic_alias_broker) aliases, for topics of up to `topic_bytes_max`.
 class OutgoingAliases {
  public:
   static constexpr std::size_t topic_bytes_max = 1024;
@@ -27,9 +25,9 @@ class OutgoingAliases {
 
   struct Use {
     std::uint16_t alias = 0;  ///< 0: none
-    bool known = false;       ///< the client has been told: the topic need not be sent
+    bool known = false;       ///< the client has the alias, so the topic can be omitted
   };
-  /// For a packet that is sent now. If it is not after all, forget() what was not known.
+  /// For a packet that is about to be sent. If it is not sent, forget() an alias that was not known.
   Use use(std::string_view topic);
   void forget(std::uint16_t alias);
 
@@ -42,7 +40,7 @@ class OutgoingAliases {
   using Topics = std::unordered_map<std::string, std::uint16_t, Hash, std::equal_to<>>;
   struct Slot {
     std::string_view topic;  ///< a key of topics_; empty: free
-    bool used = false;       ///< since the hand was here
+    bool used = false;       ///< since the clock hand last passed
   };
 
   Use give(std::uint16_t index, std::string_view topic);

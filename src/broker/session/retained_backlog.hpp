@@ -1,5 +1,5 @@
 #pragma once
-// Retained messages that a session has yet to get.
+// Retained messages that wait to be sent to a session.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,16 +14,16 @@
 
 namespace meshmq::broker {
 
-/// In the order in which they came, except that nothing leaves which is older than what the client got of the
-/// same topic meanwhile. Costs a live message one look-up, whatever waits. Owned by one session.
+/// First in, first out, except that a message is skipped if the client has since been sent a newer one of the
+/// same topic. Costs a live message one look-up. Owned by one session.
 class RetainedBacklog {
  public:
-  /// With those that are out of date and have not been passed yet.
+  /// Includes outdated messages that have not been skipped yet.
   std::size_t size() const { return waiting_.size(); }
   bool empty() const { return waiting_.empty(); }
 
   void push_back(Outgoing outgoing) { waiting_.push_back(std::move(outgoing)); }
-  /// The client gets a message of this topic another way: what waits and was accepted up to `until` is old.
+  /// Another message of this topic is being sent, so waiting ones accepted up to `until` are outdated.
   void outdate(std::string_view topic, WallMillis until = INT64_MAX) {
     if (outdated_.size() >= 2 * waiting_.size() + 64) compact();
     outdated_[hash_bytes(topic)] = {first_ + waiting_.size(), until};

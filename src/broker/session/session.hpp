@@ -47,7 +47,7 @@ enum class WillOwner : std::uint8_t {
   peers,      ///< the session drops it when they must have published it
 };
 
-/// [MQTT-3.1.2-8] What is published if the client goes without a word.
+/// [MQTT-3.1.2-8] Published if the connection ends without DISCONNECT.
 struct PendingWill {
   mqtt::MessagePtr message;
   std::uint32_t delay_s = 0;
@@ -63,20 +63,20 @@ struct PendingWill {
 
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;
 
-/// [MQTT5 4.1] Session state: subscriptions, what is in flight both ways, what waits. Made by CONNECT; dies
-/// with its connection (expiry 0), when its expiry has passed, by CONNECT with clean start, or by an
-/// operator. Owned by the SessionRegistry. The first 64 bytes are what the fan-out reads of every
-/// subscriber, the next what each packet counts: keep them together.
+/// [MQTT5 4.1] Session state: subscriptions, messages in flight in both directions, and the queue. Created by
+/// CONNECT; ends with its connection (expiry 0), by expiry, by a clean start, or by an operator. Owned by the
+/// SessionRegistry. The fan-out reads the first 64 bytes of every subscriber, and each packet updates the
+/// next: keep them together.
 struct Session {
   Inflight inflight;
-  /// Absent as long as nothing has had to wait; trim() gives its memory back.
+  /// Absent until a message has to wait; trim() frees it.
   std::unique_ptr<MessageQueue> queue;
   ConnId conn;  ///< valid while online
   /// Position in the dispatcher's list of sessions that several filters matched. Meaningless outside of one
   /// dispatch.
   std::uint32_t merged_at = 0;
   const Config* zone = nullptr;        ///< of the last connection
-  std::uint32_t packet_bytes_max = 0;  ///< [MQTT-3.1.2-24] what the client takes
+  std::uint32_t packet_bytes_max = 0;  ///< [MQTT-3.1.2-24] the client's Maximum Packet Size
   mqtt::Version version = mqtt::Version::v3_1_1;
   bool online = false;
   bool congested = false;  ///< more than Config::output_bytes_max wait for this connection
@@ -87,7 +87,7 @@ struct Session {
   ShortText client_id;
 
   bool clean_start = true;
-  bool bridge = false;  ///< another broker: gets retain flags as published and nothing of its own
+  bool bridge = false;  ///< another broker: gets retain flags as published, and not its own messages
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint64_t serial = 0;    ///< age order; ties of time are broken by it
@@ -107,18 +107,18 @@ struct Session {
   WallMillis connected_at = 0;
   WallMillis disconnected_at = 0;
   WallMillis arrived_at = 0;  ///< from another node; 0: made here
-  /// Subscriptions all began before this: what was dispatched earlier may have passed the newest by.
+  /// All subscriptions are older than this; earlier messages may have missed the newest one.
   WallMillis subscribed_at = 0;
   TimePoint detached_at{};  ///< valid while offline
-  TimePoint deadline{};     ///< where the registry has filed it; TimePoint{}: nowhere
+  TimePoint deadline{};     ///< its entry in the registry's schedule; TimePoint{}: none
 
   /// [MQTT5 4.1] Of both kinds.
   std::size_t subscription_count() const { return subscriptions.size() + (shared ? shared->size() : 0); }
-  /// Packets to its client wait for the disk.
+  /// Packets to its client wait for a commit.
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
   bool has_paged() const { return queue && queue->has_paged(); }
-  /// Gives back what a past burst needed. Called now and then.
+  /// Frees the memory of a past burst. Called periodically.
   void trim() {
     if (!has_waiting()) queue.reset();
     inflight.trim();

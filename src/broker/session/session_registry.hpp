@@ -1,5 +1,5 @@
 #pragma once
-// All sessions of one worker by client id, and when the absent ones end.
+// All sessions of one worker by client id, and the deadlines of those that are offline.
 
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
@@ -29,7 +29,7 @@ class SessionRegistry {
   /// The id must be new.
   Session& create(std::string_view client_id, WallMillis now);
   void destroy(Session& session);
-  /// Takes it out and puts it in again, whole.
+  /// Passes ownership out of the registry, and back in.
   std::unique_ptr<Session> extract(Session& session);
   Session& adopt(std::unique_ptr<Session> session);
   std::size_t size() const { return by_id_.size(); }

@@ -9,7 +9,7 @@ std::optional<std::string> expand_mountpoint(std::string_view pattern, std::stri
   auto result = topic::put_names(pattern, {client_id, username});
   constexpr std::size_t room_for_topics = 1024;
   if (result && result->size() > 0xFFFF - room_for_topics) return std::nullopt;
-  // Who is called `$SYS` shall not live where nodes tell of themselves.
+  // A client named `$SYS` must not be mounted among the system topics.
   if (result && result->starts_with('$') && topic::starts_with_name(pattern)) return std::nullopt;
   return result;
 }

@@ -1,5 +1,5 @@
 #pragma once
-// How topics look to one client, where that is not how they are.
+// One client's view of topics: mountpoint, aliases and delivery filter.
 
 #include <cstdint>
 #include <memory>
@@ -21,8 +21,8 @@ class DeliveryFilter {
   virtual bool allows(const Session& session, std::string_view topic) = 0;
 };
 
-/// zone.*.mountpoint: what a client publishes and subscribes to lies below it, and it does not see that.
-/// Belongs to a connection; most have none.
+/// zone.*.mountpoint is prefixed to the client's topics and filters, and hidden from it. Belongs to a
+/// connection; most have no view.
 struct TopicView {
   std::string mountpoint;  ///< of this client; empty: none
   std::optional<OutgoingAliases> aliases;

@@ -1,4 +1,4 @@
-// The new home of sessions: what comes by two ways. Beginning and end of a move: session_transfer.cpp.
+// The new owner's side of a move: orders and deduplicates relayed and direct messages.
 
 #include <algorithm>
 #include <utility>
@@ -17,7 +17,7 @@ bool matches_one_of(const std::vector<std::string>& filters, std::string_view to
                      [&](const std::string& filter) { return topic::matches(filter, topic); });
 }
 
-/// Not if it has gone and come again since: then it has its whole time.
+/// False if the session has left and returned since, which restarts its timer.
 bool is_due(const Session& session, Now now) {
   return session.arrival && session.arrival->due <= now.mono;
 }
@@ -36,7 +36,7 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
   remember_waiting(session);
   session.subscribed_at = world_.dispatcher.recent().end();
   if (origin == Origin::move) {
-    // Where a forwarding entry stands, messages for the session never stopped coming.
+    // A forwarding entry has been receiving the session's messages all along.
     const auto forwarder = leaving_.find(session.client_id.str());
     session.arrived_at = forwarder == leaving_.end() ? now.wall : forwarder->second.forwarder->arrived_at;
   } else if (origin == Origin::disk) {
@@ -49,8 +49,8 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
   return session;
 }
 
-/// Two sessions that did not know of each other: the one here keeps its subscriptions and gets what the other
-/// one has, but what either client has got already.
+/// Merges a duplicate session: the local one keeps its subscriptions and gets the other's messages, except
+/// those that either has delivered already.
 void SessionTransfer::merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other,
                             Now now) {
   if (session.moving == Moving::arriving) drain(session, now);
@@ -92,7 +92,7 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   }
   if (!session.online) forget_got_there(session);
   for (Outgoing& outgoing : waiting) {
-    // The direct copy may be among those buffered: it is not seen yet.
+    // A direct copy may be buffered, and then is not marked as seen yet.
     if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
@@ -123,7 +123,7 @@ void SessionTransfer::strip_if_other_identity(Session& session, Incoming& incomi
 }
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {
-  // The ids of an earlier merge hold for the filters of that time alone.
+  // The ids of an earlier merge apply only to the filters of that time.
   if (session.journal) delivered.ids.clear();
   world_.dispatcher.recent().since(std::max({session.created_at, session.arrived_at, session.subscribed_at}),
                                    session.arrived_at,
@@ -150,7 +150,7 @@ void SessionTransfer::forget_got_there(Session& session) {
   for (const Outgoing& outgoing : session.queue->take_if(got)) world_.journal.drop(session, outgoing);
 }
 
-/// At QoS 0 rather nothing than twice.
+/// At QoS 0 a loss is preferable to a duplicate.
 bool SessionTransfer::got_directly(const Arrival& arrival, const Outgoing& outgoing) {
   if (outgoing.group || arrival.here.filters.empty()) return false;
   if (outgoing.qos == mqtt::QoS::at_most_once && arrival.seen.contains(downgraded_id(*outgoing.message)))
@@ -160,7 +160,7 @@ bool SessionTransfer::got_directly(const Arrival& arrival, const Outgoing& outgo
   return matches_one_of(arrival.here.filters, outgoing.message->topic());
 }
 
-/// By a session that was taken in.
+/// By a session that was merged into this one.
 bool SessionTransfer::got_there(const Arrival& arrival, const Outgoing& outgoing) {
   return !outgoing.group && arrival.there.ids.contains(outgoing.message->id()) &&
          matches_one_of(arrival.there.filters, outgoing.message->topic());
@@ -172,7 +172,7 @@ bool SessionTransfer::has_got(const Arrival& arrival, const Outgoing& outgoing) 
                      got_there(arrival, outgoing));
 }
 
-/// It gets this one now; false: it has it already.
+/// Marks the message as received; false: it is a duplicate.
 bool SessionTransfer::note(Arrival& arrival, const Outgoing& outgoing) {
   if (outgoing.message->id() == 0) return true;
   return !has_got(arrival, outgoing) && arrival.seen.insert(copy_id(outgoing)).second;
@@ -198,7 +198,7 @@ void SessionTransfer::relayed(std::string_view client_id, std::string_view bytes
   relayed(client_id, std::move(outgoing), how, now);
 }
 
-/// By a session that is here, or by the stub of one that was.
+/// To the session here, or to its forwarding entry.
 bool SessionTransfer::is_known(std::string_view client_id, const Outgoing& outgoing) const {
   const Session* session = world_.sessions.find(client_id);
   if (session == nullptr) {
@@ -217,7 +217,7 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
   }
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr) {
-    // It has moved on, or is over.
+    // The session has moved on, or has ended.
     const auto it = leaving_.find(client_id);
     if (it == leaving_.end()) return;
     world_.node.sessions.relay(client_id, outgoing);
@@ -226,9 +226,9 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
       keep(forwarder, std::move(outgoing));
     return;
   }
-  // Without an arrival it is another one: the client began anew.
+  // Without an arrival it is a different session: the client has made a clean start.
   if (session->moving != Moving::arriving || !session->arrival->relaying) return;
-  // [MQTT-3.10.4-2] The old home does not hear of what the client has subscribed and unsubscribed since.
+  // [MQTT-3.10.4-2] The former owner does not know how the subscriptions have changed since the move.
   if (!outgoing.group && !world_.dispatcher.reconsider(*session, outgoing)) return;
   Arrival& arrival = *session->arrival;
   if (how == Relayed::own && arrival.buffering) {
@@ -267,7 +267,7 @@ void SessionTransfer::arrival_over(std::string_view client_id, Now now) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr || session->moving != Moving::arriving || !session->arrival->relaying) return;
   drain(*session, now);
-  // Nothing that comes directly is noted any more.
+  // Direct messages are no longer recorded from here on.
   const auto of_others = [&](const Straggler& late) { return late.client_id != client_id; };
   const auto own = std::stable_partition(stragglers_.begin(), stragglers_.end(), of_others);
   for (auto it = own; it != stragglers_.end(); ++it)
@@ -309,8 +309,8 @@ void SessionTransfer::tick(Now now) {
 bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now) {
   if (session.moving == Moving::ending) return true;
   const mqtt::Message& message = *outgoing.message;
-  // Accepted before the session's routes here can have been known: the copy that is meant for it went to its
-  // old home.
+  // Accepted before the session's routes to this node can have been known, so its copy went to the former
+  // owner.
   if (message.created_at() < session.arrived_at) return true;
   if (session.moving == Moving::leaving) {
     world_.node.sessions.relay(session.client_id, outgoing);

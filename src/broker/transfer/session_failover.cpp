@@ -1,4 +1,4 @@
-// Sessions that wake from the copy of another node's journal, and queues that come back from the disk.
+// Failover: sessions from a promoted replica, and the hints that follow them.
 
 #include <utility>
 
@@ -17,7 +17,7 @@ void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now
 
 void SessionTransfer::strip_if_same_session(Session& session, Session& other,
                                             std::vector<SavedSubscription>& of_other) {
-  // Times of creation travel by the clocks of the nodes on their way.
+  // Creation times are adjusted to the clock of each node that they pass.
   constexpr WallMillis same_moment = 50;
   const bool same_origin = other.created_at >= session.created_at - same_moment &&
                            other.created_at <= session.created_at + same_moment;
@@ -25,10 +25,10 @@ void SessionTransfer::strip_if_same_session(Session& session, Session& other,
   if (!same_origin || !has_gone_on || !other.arrival->former_owners.is_dormant()) return;
   of_other.clear();
   MessageIds dispatched;
-  // A session that has woken here does not know since when it gets what this worker dispatches.
+  // A session that was promoted here does not know since when it receives what this worker dispatches.
   const bool promoted =
       session.arrival && session.arrival->former_owners.is_promoted() && session.arrived_at == 0;
-  // One that takes the twin's place has got none of it.
+  // A session that replaces its duplicate has received none of it.
   const bool is_new_here = promoted || leaving_.contains(session.client_id);
   world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : session.arrived_at + 1,
                                    session.arrived_at,
@@ -39,12 +39,12 @@ void SessionTransfer::strip_if_same_session(Session& session, Session& other,
     return !world_.dispatcher.reconsider(session, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
   };
   if (other.queue) (void)other.queue->take_if(is_needless);
-  // What the twin has taken was never sent, and must not count as got.
+  // The duplicate has sent nothing, so its ids must not count as delivered.
   const FormerOwners former_owners = std::exchange(*other.arrival, {}).former_owners;
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
-  // A session that has moved may be the older one, and lack what waits for the twin's homes.
+  // A session that has moved may be the older one, and lack the hints for its duplicate's former owners.
   if (!session.arrival->former_owners.empty()) other.arrival->former_owners = former_owners;
-  // The twin's stub may relay more; take_in() knows only what came since the last SUBSCRIBE.
+  // The duplicate's forwarding entry may relay more; merge() only knows what came since the last SUBSCRIBE.
   world_.dispatcher.recent().since(session.subscribed_at, 0,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
   session.arrival->seen.merge(dispatched);
@@ -72,7 +72,7 @@ void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
     if (!listed->journal || listed->journal->number >= first_row || listed->connected_at != 0) continue;
     Session& session = *world_.sessions.find(listed->client_id);
     life_.drop_will(session);
-    // Groups get back only what the copy lacks.
+    // Shared groups get back only what the replica lacks.
     for (InflightEntry* entry : session.inflight.in_order()) entry->outgoing.group = {};
     if (session.queue)
       (void)session.queue->take_if(

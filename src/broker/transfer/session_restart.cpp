@@ -1,4 +1,4 @@
-// Sessions at the end of a node and at its next beginning.
+// Sessions at shutdown and at the next start.
 
 #include <algorithm>
 #include <chrono>
@@ -21,7 +21,7 @@ std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t 
   while (!to_snapshot_->empty() && result.size() < count) {
     const std::string client_id = std::move(to_snapshot_->back());
     to_snapshot_->pop_back();
-    arrival_over(client_id, now);  // who relayed is out of reach
+    arrival_over(client_id, now);  // the former owner is unreachable by now
     Session& session = *world_.sessions.find(client_id);
     life_.drop_delegated_will(session);
     if (session.journal) {

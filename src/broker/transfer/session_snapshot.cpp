@@ -120,11 +120,11 @@ std::vector<SavedSubscription> shared_subscriptions(const Session& session) {
 
 namespace {
 
-/// Ids of messages that the session is not to get at its new home.
+/// The ids of messages that the new owner must not deliver again.
 std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages* recent, Now now) {
   std::vector<std::uint64_t> seen;
-  // What has passed it by here may wait in an older session that is out of reach.
-  // A durable session cannot know that there is none; its journal says exactly what it has got at QoS 2.
+  // A message that missed the session here may be queued in an older session that is unreachable. A durable
+  // session cannot rule that out, but its journal records exactly what it has received at QoS 2.
   const bool incomplete = session.journal || (session.arrival && session.arrival->remember);
   if (recent != nullptr) {
     const WallMillis oldest = std::max(now.wall - transit_max_ms, session.subscribed_at);
@@ -180,7 +180,7 @@ void write_offline_state(ByteWriter& w, const Session& session, Now now) {
 
 bool read_offline_state(ByteReader& r, Session& session, Now now, WallMillis clock_ahead) {
   session.disconnected_at = r.time() + clock_ahead;
-  // Not in the future, whatever became of the clock.
+  // Never in the future, even if the clock was set back.
   const bool known = session.disconnected_at > 0 && session.disconnected_at <= now.wall;
   const WallMillis away = known ? now.wall - session.disconnected_at : 0;
   session.detached_at = now.mono - Duration(away);

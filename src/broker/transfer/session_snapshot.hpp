@@ -1,5 +1,5 @@
 #pragma once
-// A session as bytes, for its way to another node or to the disk.
+// Serialises a session for another node or for the disk.
 
 #include <cstdint>
 #include <string>
@@ -16,9 +16,9 @@
 
 namespace meshmq::broker {
 
-/// One message of a session's. Form: docs/wire/session-v1.md.
+/// One message of a session. Format: docs/wire/session-v1.md.
 void write_outgoing(ByteWriter& w, const Outgoing& outgoing);
-/// Empty message if the bytes are no good.
+/// The message is null if the bytes are malformed.
 Outgoing read_outgoing(ByteReader& r, WallMillis clock_ahead = 0);
 
 struct SavedSubscription {
@@ -29,17 +29,15 @@ struct SavedSubscription {
 /// Its memberships of shared groups, by the groups' names.
 std::vector<SavedSubscription> shared_subscriptions(const Session& session);
 
-/// How long a copy of a message that the session has got may be under way to its new home, at most.
+/// The longest that a copy of a delivered message may be in transit to the new owner.
 inline constexpr WallMillis transit_max_ms = 1000;
 
-/// Everything that MQTT calls session state ([MQTT5 4.1]) and what is counted; no will, no connection: its
-/// client is there.
-/// `recent`: what was dispatched here lately, if the session was here to get it.
+/// The session state of [MQTT5 4.1] and the counters, for a client that is connecting; without the will.
+/// `recent`: the messages dispatched here lately, if the session was here to receive them.
 std::string session_snapshot(Session& session, const RecentMessages* recent, Now now);
-/// The same of a session that goes on waiting for its client: with its will, and the time since when it
-/// waits.
+/// The same for a session that stays offline, with its will and the time of its disconnection.
 std::string offline_snapshot(Session& session, const RecentMessages* recent, Now now);
-/// The image of a durable session that leaves `home`, with where it has been and what it has taken.
+/// Adds the former owners, now including `home`, and the deduplication window of a durable session.
 std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home);
 /// The outermost layer of a snapshot.
 std::string with_attributes(std::string_view snapshot, const Session& session);
@@ -48,10 +46,10 @@ std::string_view without_attributes(std::string_view snapshot);
 SessionAttributes snapshot_attributes(std::string_view snapshot);
 /// For a node without cluster::wire::feature_copies.
 std::string_view without_former_owners(std::string_view snapshot);
-/// The client id in an image; empty if it is none.
+/// Empty if this is not a snapshot.
 std::string_view snapshot_client_id(std::string_view snapshot);
-/// Fills a fresh session and its arrival; the subscriptions are left to the caller. One that rests has
-/// detached_at and disconnected_at; they are 0 otherwise.
+/// Fills a new session and its Arrival; the subscriptions are left to the caller. detached_at and
+/// disconnected_at are set only by an offline snapshot.
 Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot, Session& session, Now now,
                                                        WallMillis clock_ahead = 0);
 

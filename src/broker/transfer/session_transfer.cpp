@@ -13,13 +13,13 @@ namespace meshmq::broker {
 
 using mqtt::ReasonCode;
 
-// ---------------------------------------------------------------- old home
+// ---------------------------------------------------------------- former owner
 
 std::optional<std::string> SessionTransfer::export_snapshot(std::string_view client_id, Now now,
                                                             Departure departure) {
   Session* session = world_.sessions.find(client_id);
   if (session == nullptr) return std::nullopt;
-  // Messages that are queued from here on are part of the image, and must stay in memory.
+  // Messages that are queued from here on are part of the snapshot, and must stay in memory.
   if (session->journal) session->journal->pinned = true;
   if (session->online) {
     closing_.close(*world_.channels.find(session->conn), CloseReason::taken_over,
@@ -30,9 +30,9 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
     life_.end(*session, SessionEnd::terminated, now);
     return std::nullopt;
   }
-  // One that has begun anew has left a stub of before, if it did not hear of its end yet.
+  // After a clean start, the previous session's forwarding entry may still be here.
   end_leaving(client_id);
-  // What came here while the session was elsewhere is recent too, but the session has not got it.
+  // Messages dispatched here while the session was elsewhere are recent too, but it has not received them.
   const bool fresh = session->moving == Moving::arriving && session->arrival->relaying;
   if (fresh) {
     drain(*session, now);
@@ -41,7 +41,7 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   const RecentMessages* recent = fresh ? nullptr : &world_.dispatcher.recent();
   std::string snapshot;
   if (departure == Departure::to_client) {
-    // [MQTT-3.1.3-9] The client is back before the delay was over.
+    // [MQTT-3.1.3-9] The client has reconnected before the will delay expired.
     life_.drop_will(*session);
     snapshot = session_snapshot(*session, recent, now);
   } else {
@@ -52,8 +52,8 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   snapshot = with_attributes(snapshot, *session);
   world_.journal.unpin(*session);
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
-  // Of a group it is a member in one place only. What is picked for it here from now on finds another, or
-  // waits until it is known where it went.
+  // A session is a group member on one node only. A message picked for it here from now on goes to another
+  // member, or waits until its new owner is known.
   world_.groups.depart_all(*session, [this](std::string_view group, GroupWeight weight) {
     world_.node.router.share(group, weight);
   });
@@ -89,7 +89,7 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
   return true;
 }
 
-/// For take_back(): the new home may never get it.
+/// Queues a relayed message for take_back(), in case the new owner never receives it.
 void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
   if (world_.journal.is_repetition(forwarder, outgoing)) return;
   if (forwarder.arrival && !forwarder.arrival->seen.insert(copy_id(outgoing)).second) return;
@@ -127,7 +127,7 @@ void SessionTransfer::end_leaving(std::string_view client_id) {
   committed_elsewhere(client_id);
   Leaving leaving = std::move(it->second);
   leaving_.erase(it);
-  // Its new home has it now, unless there is another session here.
+  // The will belongs to the new owner now, unless another session is here.
   if (leaving.forwarder->will && world_.sessions.find(client_id) == nullptr)
     life_.drop_will(*leaving.forwarder);
   life_.forget(std::move(leaving.forwarder));
@@ -138,7 +138,7 @@ void SessionTransfer::end_departure(std::string_view client_id,
                                     const std::vector<SavedSubscription>& groups) {
   for (const SavedSubscription& group : groups) {
     world_.node.router.share(group.filter, world_.groups.departed(group.filter));
-    // It may have come back without it, or have begun anew.
+    // The session may have returned without that subscription, or have been replaced.
     if (topic::is_exclusive(group.filter)) subscribing_.release_if_unused(client_id, group.filter);
   }
 }
@@ -171,11 +171,11 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
   const auto [group, is_new] = world_.groups.join(session, wanted.filter, wanted.options);
   if (is_new) world_.node.router.share(wanted.filter, group.weight());
   world_.shared.stranded().note(wanted.filter);
-  // Another client may have it by now: the node decides.
+  // Another client may hold it by now; the node decides.
   if (topic::is_exclusive(wanted.filter)) world_.node.exclusive.arrived(session.client_id, wanted.filter);
 }
 
-// ---------------------------------------------------------------- new home
+// ---------------------------------------------------------------- new owner
 
 Result<SessionTransfer::Incoming> SessionTransfer::decode(std::string_view snapshot, Now now,
                                                           WallMillis clock_ahead) {
@@ -216,7 +216,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, B
   Session& session = *local;
   session.arrival->due = now.mono + buffering_max;
   buffering_.emplace_back(session.arrival->due, client_id);
-  // It may have been here before: once its filters have a subscriber again, the stub may go.
+  // If the session has been here before, its forwarding entry may end once its filters have a subscriber.
   subscribe_all(session, incoming.subscriptions);
   if (older) {
     auto other = decode(*older, now);
@@ -253,7 +253,7 @@ void SessionTransfer::add_subscriptions(Session& session, const std::vector<Save
   const std::unordered_set<std::string_view> had(session.arrival->here.filters.begin(),
                                                  session.arrival->here.filters.end());
   for (const SavedSubscription& wanted : subscriptions) {
-    // The newer session's own one stands.
+    // The newer session's own subscription wins.
     if (had.contains(wanted.filter)) continue;
     world_.journal.subscribe(session, wanted.filter, wanted.options.packed());
     if (topic::is_shared(wanted.filter)) {

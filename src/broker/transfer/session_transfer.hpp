@@ -1,5 +1,5 @@
 #pragma once
-// Sessions that move between nodes, as one worker sees them.
+// One worker's part in moving sessions between nodes.
 
 #include <chrono>
 #include <cstdint>
@@ -27,24 +27,23 @@ namespace meshmq::broker {
 
 struct ReplayedSession;
 
-/// A session is found in one place at a time. At its old home it stays as a stub: its subscriptions still
-/// catch what was sent there, and every message follows it. At its new home it takes what comes from the
-/// stub first and what comes directly behind that, each message once.
+/// A session lives on one node at a time. It leaves a forwarding entry at its former owner, whose
+/// subscriptions catch the messages still routed there and relay them. The new owner delivers the relayed
+/// messages first, then the direct ones, each once.
 ///
-///     old home:  export_snapshot() -> leaving ----------------------------------> end_leaving()
-///     new home:             import() -> arriving, buffering -> caught_up() -> arrival_over()
+///     former owner:  export_snapshot() -> leaving --------------------------------> end_leaving()
+///     new owner:               import() -> arriving, buffering -> caught_up() -> arrival_over()
 ///
-/// Which node has it, and when the stages begin, is decided by node::SessionMoves. Thread rule: one owner.
+/// node::SessionMoves decides which node owns it, and when each stage begins. Thread rule: one owner.
 class SessionTransfer final : public Diversion {
  public:
-  /// Held messages of one arriving session; what would be more is let through.
+  /// Buffered direct messages of one arriving session; at this number they are released.
   static constexpr std::size_t buffered_max = 100'000;
-  /// How long what comes directly waits for an old home that has stopped to answer. Order is worth so much
-  /// and no more.
+  /// How long direct messages wait for a former owner that does not answer, to preserve their order.
   static constexpr Duration buffering_max = std::chrono::seconds(3);
-  /// How long a straggler waits for what it would overtake.
+  /// How long a straggler waits for the messages that it would overtake.
   static constexpr Duration straggler_wait = Duration(200);
-  /// QoS 2 messages that a session with an older one out of reach remembers; later ones may come twice.
+  /// QoS 2 ids that a session remembers while an older one is unreachable; later ones may be duplicated.
   static constexpr std::size_t remembered_max = 10'000;
 
   SessionTransfer(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
@@ -52,30 +51,29 @@ class SessionTransfer final : public Diversion {
     world_.delivery.set_diversion(*this);
   }
 
-  // --- old home
-  /// Ends the client's connection ([MQTT-3.1.4-3]); nothing if there is no session that outlives it.
+  // --- former owner
+  /// Closes the client's connection ([MQTT-3.1.4-3]). Returns nothing if no session outlives it.
   std::optional<std::string> export_snapshot(std::string_view client_id, Now now,
                                              Departure departure = Departure::to_client);
-  /// Ends connection and session: another node has begun anew. False: there was none.
+  /// Ends connection and session after a clean start on another node. False: there was no session.
   bool discard(std::string_view client_id, Now now);
-  /// The session is on disk, or the stub that it has left here.
+  /// The session, or its forwarding entry, is in the journal.
   bool is_durable(std::string_view client_id) const;
-  /// The new home has it on disk: the stub goes from this one.
+  /// The new owner has committed the session, so the forwarding entry is erased from this journal.
   void committed_elsewhere(std::string_view client_id);
-  /// The new home is on its own from now on.
+  /// Ends the forwarding entry.
   void end_leaving(std::string_view client_id);
-  /// The new home is lost: the session waits here again.
-  /// `arriving`: its own old home still relays.
+  /// The new owner is lost, so the session is restored here. `arriving`: its own former owner still relays.
   void take_back(std::string_view client_id, bool arriving, Now now);
 
-  // --- new home
-  /// The session waits for its client, and its routes to be known: SessionPort::adopted(). If there is one
-  /// here already (the cluster was split), the newer one takes the other one in: it is the one that its
-  /// client knows, with the packet ids of what is under way. True: its old home may have something to relay.
-  /// `clock_ahead`: how far the clock here is ahead of that of the node which made the image.
+  // --- new owner
+  /// The session waits for its client, and for its routes to be replicated: SessionPort::adopted(). If there
+  /// is one here already, after a partition, the older is merged into the newer, whose packet ids the client
+  /// knows. True: the former owner may have messages to relay. `clock_ahead`: of this node, compared with
+  /// that one.
   Result<bool> import(std::string_view snapshot, Now now, bool newer = false, WallMillis clock_ahead = 0,
                       BacklogId backlog = 0);
-  /// A message from the old home.
+  /// A message from the former owner.
   void relayed(std::string_view client_id, std::string_view outgoing, Relayed how, Now now,
                WallMillis clock_ahead = 0);
   void caught_up(std::string_view client_id, Now now);
@@ -83,28 +81,27 @@ class SessionTransfer final : public Diversion {
   void tick(Now now);
 
   // --- disk: session_restart.cpp
-  /// Up to `count` more sessions that outlive their connection and are not durable, by client id; none: these
-  /// were all. Durable ones write their last changes. The worker must be at rest from the first call on: no
-  /// event changes a session any more.
+  /// Up to `count` more persistent in-memory sessions, by client id; none: that was all. Durable ones write
+  /// their last changes. From the first call on, the worker must be frozen.
   std::vector<SessionSnapshot> snapshot_for_shutdown(std::size_t count, Now now);
-  /// One of those, in a new process: it waits for its client as if nothing had happened. A will or an end
-  /// that was due meanwhile comes after `grace`: by then other nodes have said if the client was there.
+  /// Restores such a session in a new process. A will or an expiry that fell due meanwhile is delayed by
+  /// `grace`, so that other nodes can report that the client has connected there.
   Result<void> restore(std::string_view snapshot, Duration grace, Now now);
-  /// Sessions of the journal come back likewise. Their routes are made together, before any client comes.
+  /// The same for the sessions of the journal. Their routes are added together, before any client connects.
   void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
-  /// See SessionJournal::begin(). Sessions that have come back as images become durable.
+  /// See SessionJournal::begin(). Sessions that were restored from snapshots become durable.
   void begin_journal(RowNumber first);
 
-  // --- copies and paged queues: session_failover.cpp
-  /// As import(), for a session from the copy of another node's journal.
+  // --- failover: session_failover.cpp
+  /// As import(), for a session from a replica.
   void promote_replica(ReplayedSession& replayed, bool newer, Now now, BacklogId backlog = 0);
-  /// A message that has waited for a node goes to the durable sessions that have left that node.
+  /// Delivers a hint for a node to the durable sessions that have left that node.
   void follow(const JournalHint& late, Now now);
-  /// The sessions that came from the disk end without a trace: their copies have woken elsewhere. Rows from
-  /// `first_row` on are not in those.
+  /// Drops the sessions that were read from the disk, because their replica has been promoted elsewhere. It
+  /// lacks the rows from `first_row` on.
   void discard_restored(RowNumber first_row, Now now);
-  /// The client sends an unrouted message of QoS 2 again elsewhere, and a crash here would route it too.
-  /// So this ends its connection, and is false until the disk has erased the message, a second at most.
+  /// The client resends an unrouted QoS 2 message elsewhere, and a crash here would route it too. This closes
+  /// the connection, and returns false until the record is erased, for a second at most.
   bool cancel_inbound_qos2(std::string_view client_id, Now now);
 
   // --- paged queues: session_paging.cpp
@@ -153,15 +150,16 @@ class SessionTransfer final : public Diversion {
   void complete_journal(Session& session);
   /// Its filters have a subscriber now; SessionPort::adopted() when everybody knows.
   void subscribe_all(Session& session, const std::vector<SavedSubscription>& subscriptions);
-  /// Appends to `filters` what the router has to hear of.
+  /// Appends to `filters` what the router must be told.
   void add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
   void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now);
-  /// Leaves of a dormant copy of this very session only the messages that it still wants and has not got.
+  /// If `other` is an unused replica of this very session, keeps only its messages that are still wanted and
+  /// have not been delivered.
   void strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
   /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ.
   void strip_if_other_identity(Session& session, Incoming& incoming);
-  /// Since it came here.
+  /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void forget_got_there(Session& session);
   static bool got_directly(const Arrival& arrival, const Outgoing& outgoing);
@@ -198,11 +196,11 @@ class SessionTransfer final : public Diversion {
     Outgoing outgoing;
   };
   std::deque<Straggler> stragglers_;
-  /// When arrivals stop to hold back, if they have not come anew since.
+  /// When arriving sessions stop buffering, unless they have arrived again since.
   std::deque<std::pair<TimePoint, std::string>> buffering_;
-  /// The same of arrivals that are over, until no late copy can come any more.
+  /// When completed arrivals are forgotten, because no late copy can come any more.
   std::deque<std::pair<TimePoint, std::string>> lingering_;
-  /// Client ids that rest() has not reached yet, the last one first.
+  /// Client ids that snapshot_for_shutdown() has not reached yet, in reverse order.
   std::optional<std::vector<std::string>> to_snapshot_;
 };
 
