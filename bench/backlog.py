@@ -150,7 +150,7 @@ def main() -> int:
     options = parser.parse_args()
     if not 8 <= options.payload <= 1_000_000 or options.messages < 1:
         parser.error("--payload must be from 8 to 1,000,000, and --messages at least 1")
-    about = f"{options.messages:,} QoS 1 messages of {options.payload:,} bytes for one offline client, on 10,000 topics."
+    about = f"{options.messages:,} QoS 1 messages of {options.payload:,} bytes on 10,000 topics, for one client."
     report = Report("A long offline queue", about)
     with tempfile.TemporaryDirectory(prefix="meshmq-backlog-") as name, contextlib.ExitStack() as stack:
         epmd_port = free_port()
