@@ -71,7 +71,7 @@ void SessionJournal::enqueue_durable(Session& session, Outgoing&& outgoing, std:
 }
 
 void SessionJournal::page_out(Session& session) {
-  if (!session.journal || !session.queue || session.journal->pinned) return;
+  if (!session.journal || !session.queue || session.journal->pinned || session.journal->staged) return;
   JournalState& state = *session.journal;
   const PageSize front = state.stream ? PageSize{} : config_.paging.front;
   if (!front.reached_by(session.queue->resident_size(), session.queue->resident_bytes())) return;

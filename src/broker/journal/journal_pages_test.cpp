@@ -240,19 +240,28 @@ TEST_F(PagedQueue, AMoveThatIsCancelledOrInterruptedLeavesNoTrace) {
 }
 
 TEST_F(PagedQueue, MergesWithAnotherWithoutDuplicates) {
-  reader("a").vanishes();
-  fill(0, 40);
-  const std::vector<std::string> pages = stream([] {});
-  const std::string snapshot = h->broker.transfer().export_snapshot("a", h->now).value();
-  stage_at_another_node(pages);
-  reader("a").vanishes();
-  fill(30, 50);
-  while (!h->broker.transfer().load_for_merge("a", 7)) ASSERT_TRUE(read_pages());
-  ASSERT_TRUE(h->broker.transfer().import(snapshot, h->now, false, 0, 7));
-  Numbers got = drain("a");
-  std::ranges::sort(got);
-  EXPECT_EQ(got, numbers_from(0, 50));
-  EXPECT_EQ(rows(RowKind::message), 0);
+  for (const bool newer : {false, true}) {
+    disk.clear();
+    crash(config);
+    reader("a").vanishes();
+    fill(0, 40);
+    const std::vector<std::string> pages = stream([] {});
+    const std::string snapshot = h->broker.transfer().export_snapshot("a", h->now).value();
+    stage_at_another_node(pages);
+    reader("a").vanishes();
+    fill(30, 50);
+    SessionTransfer& transfer = h->broker.transfer();
+    rows_read = 0;
+    while (!transfer.load_for_merge("a", 7, newer)) ASSERT_TRUE(read_pages());
+    EXPECT_EQ(rows_read, newer ? 57U : 17U) << "an older queue is merged page by page";
+    ASSERT_TRUE(transfer.import(snapshot, h->now, newer, 0, 7));
+    while (!transfer.continue_merge("a", h->now)) ASSERT_TRUE(read_pages());
+    Numbers got = drain("a");
+    std::ranges::sort(got);
+    EXPECT_EQ(got, numbers_from(0, 50));
+    settle();
+    EXPECT_EQ(rows(RowKind::message), 0);
+  }
 }
 
 TEST_F(PagedQueue, AReplicaYieldsItsMessagesAsItIsRead) {

@@ -96,7 +96,7 @@ void SessionJournal::change_head(Session& session) {
 }
 
 void SessionJournal::change_window(Session& session, Urgency urgency) {
-  if (!session.journal) return;
+  if (!session.journal || session.journal->staged) return;
   session.journal->window_changed = true;
   list(*session.journal, urgency);
 }
@@ -188,7 +188,7 @@ void SessionJournal::discard(Session& session, const Removed& removed, bool expe
   const auto message =
       removed.message ? remove_open(session.journal->open, row) : MessageRow::of(removed.entry);
   MESHMQ_ASSERT(message, "a resident message of a durable session has an open row");
-  if (!session.journal->staged) change_window(session, Urgency::lazy);
+  change_window(session, Urgency::lazy);
   mark_finished(session, row, expendable || (message->exclusive && row != joinable_));
   release(*message, false);
 }

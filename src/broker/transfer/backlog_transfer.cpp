@@ -73,6 +73,10 @@ void BacklogTransfer::unstage(BacklogId id, Session& session) {
   staged_.erase({id, session.client_id.str()});
 }
 
+void BacklogTransfer::discard(BacklogId id, std::string_view client_id) {
+  if (auto staged = staged_.extract({id, std::string(client_id)})) world_.journal.close(staged.mapped());
+}
+
 void BacklogTransfer::discard(BacklogId id) {
   for (auto it = staged_.lower_bound({id, {}}); it != staged_.end() && it->first.first == id;) {
     world_.journal.close(it->second);

@@ -46,6 +46,7 @@ class BacklogTransfer {
   void adopt(BacklogId id, Session& session);
   /// The same for a session that will be merged into another. They must have been loaded, and leave the disk.
   void unstage(BacklogId id, Session& session);
+  void discard(BacklogId id, std::string_view client_id);
   /// For all client ids.
   void discard(BacklogId id);
 

@@ -52,7 +52,7 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
 /// Merges a duplicate session: the local one keeps its subscriptions and gets the other's messages, except
 /// those that either has delivered already.
 void SessionTransfer::merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other,
-                            Now now) {
+                            Now now, bool complete) {
   if (session.moving == Moving::arriving) drain(session, now);
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
@@ -90,7 +90,7 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   for (const SavedSubscription& subscription : of_other) {
     if (!topic::is_shared(subscription.filter)) arrival.there.filters.push_back(subscription.filter);
   }
-  if (!session.online) forget_got_there(session);
+  if (!session.online && complete) forget_got_there(session);
   for (Outgoing& outgoing : waiting) {
     // A direct copy may be buffered, and then is not marked as seen yet.
     if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) continue;
@@ -98,7 +98,7 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   }
 }
 
-void SessionTransfer::strip_if_other_identity(Session& session, Incoming& incoming) {
+bool SessionTransfer::strip_if_other_identity(Session& session, Incoming& incoming) {
   Session& other = *incoming.session;
   std::vector<SavedSubscription>& of_other = incoming.subscriptions;
   const auto is_outside = [&](const SavedSubscription& one) {
@@ -109,7 +109,7 @@ void SessionTransfer::strip_if_other_identity(Session& session, Incoming& incomi
   const bool same_zone = zone.empty() || session.zone->zone_name.empty() || zone == session.zone->zone_name;
   const bool same = session.username.view() == other.username.view() && same_zone &&
                     std::none_of(of_other.begin(), of_other.end(), is_outside);
-  if (same || !session.zone->reauthorize_sessions) return;
+  if (same || !session.zone->reauthorize_sessions) return false;
   std::erase_if(of_other, [&](const SavedSubscription& one) {
     return !may_inherit_subscription(world_, session, one.filter);
   });
@@ -120,6 +120,7 @@ void SessionTransfer::strip_if_other_identity(Session& session, Incoming& incomi
     if (entry->outgoing.message && denied(entry->outgoing)) other.inflight.remove(*entry);
   }
   if (other.queue) (void)other.queue->take_if(denied);
+  return true;
 }
 
 void SessionTransfer::note_delivered(const Session& session, Delivered& delivered) const {

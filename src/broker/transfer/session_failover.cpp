@@ -15,14 +15,14 @@ void SessionTransfer::promote_replica(ReplayedSession& replayed, bool newer, Now
   arrive(decode(replayed), Origin::replica, newer, backlog, now).arrived_at = 0;
 }
 
-void SessionTransfer::strip_if_same_session(Session& session, Session& other,
-                                            std::vector<SavedSubscription>& of_other) {
+SessionTransfer::Unwanted SessionTransfer::strip_if_same_session(Session& session, Session& other,
+                                                                 std::vector<SavedSubscription>& of_other) {
   // Creation times are adjusted to the clock of each node that they pass.
   constexpr WallMillis same_moment = 50;
   const bool same_origin = other.created_at >= session.created_at - same_moment &&
                            other.created_at <= session.created_at + same_moment;
   const bool has_gone_on = !session.arrival || !session.arrival->former_owners.is_dormant();
-  if (!same_origin || !has_gone_on || !other.arrival->former_owners.is_dormant()) return;
+  if (!same_origin || !has_gone_on || !other.arrival->former_owners.is_dormant()) return {};
   of_other.clear();
   MessageIds dispatched;
   // A session that was promoted here does not know since when it receives what this worker dispatches.
@@ -33,12 +33,13 @@ void SessionTransfer::strip_if_same_session(Session& session, Session& other,
   world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : session.arrived_at + 1,
                                    session.arrived_at,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.insert(id); });
-  const auto is_needless = [&](Outgoing outgoing) {
+  Unwanted is_needless = [this, dispatched](Session& heir, Outgoing outgoing) {
     if (outgoing.group) return false;
     if (outgoing.qos == mqtt::QoS::at_most_once || dispatched.contains(outgoing.message->id())) return true;
-    return !world_.dispatcher.reconsider(session, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
+    return !world_.dispatcher.reconsider(heir, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
   };
-  if (other.queue) (void)other.queue->take_if(is_needless);
+  if (other.queue)
+    (void)other.queue->take_if([&](const Outgoing& queued) { return is_needless(session, queued); });
   // The duplicate has sent nothing, so its ids must not count as delivered.
   const FormerOwners former_owners = std::exchange(*other.arrival, {}).former_owners;
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
@@ -48,6 +49,7 @@ void SessionTransfer::strip_if_same_session(Session& session, Session& other,
   world_.dispatcher.recent().since(session.subscribed_at, 0,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
   session.arrival->seen.merge(dispatched);
+  return is_needless;
 }
 
 void SessionTransfer::follow(const JournalHint& late, Now now) {

@@ -201,11 +201,15 @@ Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool ne
 Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, BacklogId backlog, Now now) {
   const std::string client_id = incoming.session->client_id.str();
   bool ids_uncertain = incoming.attributes.packet_ids_uncertain;
-  if (world_.sessions.find(client_id) != nullptr) backlogs_.unstage(backlog, *incoming.session);
+  const Session* resident = world_.sessions.find(client_id);
+  const bool in_pages = resident != nullptr && merges_in_pages(*resident, backlog, newer);
+  if (resident != nullptr && !in_pages) backlogs_.unstage(backlog, *incoming.session);
   std::optional<std::string> older;
   if (newer) older = export_snapshot(client_id, now);
   Session* local = world_.sessions.find(client_id);
-  if (local != nullptr) {
+  if (in_pages) {
+    begin_paged_merge(*local, incoming, backlog, now);
+  } else if (local != nullptr) {
     strip_if_same_session(*local, *incoming.session, incoming.subscriptions);
     strip_if_other_identity(*local, incoming);
     merge(*local, *incoming.session, incoming.subscriptions, now);
@@ -230,7 +234,7 @@ Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, B
   end_leaving(client_id);
   life_.update_journal(session);
   if (ids_uncertain && session.journal) session.journal->qos2_ids = std::make_unique<Qos2Ids>();
-  world_.journal.inherit(session);
+  if (!in_pages) world_.journal.inherit(session);
   world_.journal.unpin(session);
   if (!session.online) {
     life_.leave_will(session);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -107,8 +108,10 @@ class SessionTransfer final : public Diversion {
   // --- paged queues: session_paging.cpp
   /// Loads the whole queue for a snapshot. False: call again after page_in().
   bool load_queue(std::string_view client_id);
-  /// The same before a session arrives: if there is one here already, the merge needs both queues.
-  bool load_for_merge(std::string_view client_id, BacklogId backlog);
+  /// The same before a session arrives, for what a merge with the one that is here needs in memory.
+  bool load_for_merge(std::string_view client_id, BacklogId backlog, bool newer);
+  /// After a session has arrived: merges the next page of its long queue. False: call again after page_in().
+  bool continue_merge(std::string_view client_id, Now now);
   /// Starts to stream the queue if it is long, and closes the client's connection. True: it is being
   /// streamed.
   bool begin_stream(std::string_view client_id, Departure departure, Now now);
@@ -153,12 +156,33 @@ class SessionTransfer final : public Diversion {
   /// Appends to `filters` what the router must be told.
   void add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
-  void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now);
+  /// Selects messages that a session is not to inherit; empty: none.
+  using Unwanted = std::function<bool(Session&, const Outgoing&)>;
+  /// A long queue that is merged page by page after the rest of its session. Its source keeps it meanwhile.
+  struct PagedMerge {
+    BacklogId backlog = 0;
+    std::uint64_t serial = 0;     ///< of the session here
+    WallMillis connected_at = 0;  ///< of that session, at the start
+    Unwanted needless{};
+    bool other_identity = false;
+    /// Arrival::there before the merge. The other session's own ids include the messages of its queue.
+    MessageIds delivered_earlier{};
+    /// Queued here, and either delivered by the other session or still in its queue.
+    std::vector<Outgoing> suspects{};
+  };
+  bool merges_in_pages(const Session& local, BacklogId backlog, bool newer);
+  void begin_paged_merge(Session& session, Incoming& incoming, BacklogId backlog, Now now);
+  void merge_paged_message(Session& session, const PagedMerge& merging, Outgoing outgoing, Now now);
+  void end_paged_merge(Session& session, const PagedMerge& merging);
+
+  /// `complete`: `other` has all its queued messages.
+  void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now,
+             bool complete = true);
   /// If `other` is an unused replica of this very session, keeps only its messages that are still wanted and
-  /// have not been delivered.
-  void strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
-  /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ.
-  void strip_if_other_identity(Session& session, Incoming& incoming);
+  /// have not been delivered. Returns the test for the others.
+  Unwanted strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
+  /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ: true.
+  bool strip_if_other_identity(Session& session, Incoming& incoming);
   /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void forget_got_there(Session& session);
@@ -189,6 +213,7 @@ class SessionTransfer final : public Diversion {
   Subscribing& subscribing_;
   BacklogTransfer backlogs_{world_};
   std::map<std::string, Leaving, std::less<>> leaving_;
+  std::map<std::string, PagedMerge, std::less<>> merging_;
   std::map<SubscribeToken, std::string> adopting_;
   struct Straggler {
     TimePoint due;

@@ -124,13 +124,22 @@ void WorkerSessions::handle(const DiscardBacklog& m, Now) {
 void WorkerSessions::handle(SessionImport& m, Now now) {
   if (is_put_off(m)) return;
   broker::SessionTransfer& transfer = worker_.broker.transfer();
-  if (!transfer.load_for_merge(m.client_id, m.backlog)) return put_off(m);
+  if (!transfer.load_for_merge(m.client_id, m.backlog, m.newer)) return put_off(m);
   const auto imported = transfer.import(m.snapshot, now, m.newer, m.clock_ahead, m.backlog);
-  if (imported) return worker_.ports.to_control(SessionImported{std::move(m.client_id), *imported});
+  if (imported) {
+    worker_.ports.to_control(SessionImported{m.client_id, *imported});
+    return handle(ContinueMerge{m.client_id}, now);
+  }
   transfer.backlogs().discard(m.backlog);
   worker_.log.error("The session of client '{}' was lost in transfer to this node: {}", m.client_id,
                     imported.error().message);
   remove(m.client_id);
+}
+
+/// CommitSession and JournalBarrier wait behind it, so the queue's source keeps it until the merge is
+/// complete.
+void WorkerSessions::handle(const ContinueMerge& m, Now now) {
+  if (!worker_.broker.transfer().continue_merge(m.client_id, now)) put_off(m);
 }
 
 void WorkerSessions::handle(const SessionRelayed& m, Now now) {
@@ -263,11 +272,12 @@ void WorkerSessions::handle(const FullQueues& m, Now) {
 
 void WorkerSessions::handle(SessionPromoted& m, Now now) {
   if (frozen_ || is_put_off(m)) return;
-  if (!worker_.broker.transfer().load_for_merge(m.client_id, m.backlog)) return put_off(m);
+  if (!worker_.broker.transfer().load_for_merge(m.client_id, m.backlog, m.newer)) return put_off(m);
   for (const broker::InboundQos2Record& qos2_record : m.session->qos2_records)
     worker_.broker.publishing().inherit_inbound_qos2(qos2_record);
   worker_.broker.transfer().promote_replica(*m.session, m.newer, now, m.backlog);
-  worker_.ports.to_control(SessionImported{std::move(m.client_id), true});
+  worker_.ports.to_control(SessionImported{m.client_id, true});
+  handle(ContinueMerge{m.client_id}, now);
 }
 
 void WorkerSessions::handle(const DiscardRestored&, Now now) {

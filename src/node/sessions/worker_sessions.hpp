@@ -75,6 +75,10 @@ class WorkerSessions final : public broker::SessionPort {
   void say_goodbye();
 
  private:
+  struct ContinueMerge {
+    std::string client_id;
+  };
+  void handle(const ContinueMerge& m, Now now);
   /// True: earlier messages for this client wait for the disk, and this one is handled after them.
   template <class Message>
   bool is_put_off(Message& m);
