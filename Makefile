@@ -12,7 +12,7 @@ KUBE_BIN ?= build/kubernetes/bin
 WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BIN))
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
-.PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest
+.PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest upgrade-test
 
 help:
 	@echo "Build and run"
@@ -59,6 +59,11 @@ package: deps
 package-test: deps
 	@packaging/test/test_archive.py $$(tools/package_portable.sh | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
 	@packaging/test/test_package.py $$(tools/package.sh | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
+
+# Builds the last release into build/releases/, unless EARLIER_BIN names its programs. Not part of `make test`.
+upgrade-test: deps build
+	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh)) && \
+	  MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) python3 tests/e2e/test_upgrade.py
 
 # Helm and Kubernetes are not in Debian: they come from conda-forge, or from KUBE_BIN. Not part of `make test`.
 kubernetes-tools:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What durable sessions cost: on disk, in memory, and with Debian's mosquitto, RabbitMQ and NATS.
 
-usage: durable.py [--bin DIRECTORY] [--rounds N] [--patience SECONDS] [--out FILE]
+usage: durable.py [--bin DIRECTORY] [--rounds N] [--patience SECONDS] [--only SECTION] [--out FILE]
 
 Writes bench/DURABLE.md. The packages rabbitmq-server and nats-server are measured if they are installed.
 """
@@ -24,8 +24,18 @@ from functools import partial
 from typing import TypeVar
 
 from brokers import BenchError, MeshNode, free_port
-from durable_brokers import AnyDurable, installed, started
-from durable_loads import connected, half_asleep, kills, publishes, put_to_sleep, restart_time, sleeping, slow_reader
+from durable_brokers import UNMODERATED, AnyDurable, installed, started
+from durable_loads import (
+    connected,
+    half_asleep,
+    kills,
+    prompt_reader,
+    publishes,
+    put_to_sleep,
+    restart_time,
+    sleeping,
+    slow_reader,
+)
 from report import ROOT, Report, add_out, place
 from restart import kill, packet, publish_all, text
 
@@ -124,6 +134,15 @@ def compare(report: Report, options: argparse.Namespace) -> None:
         report.row(title, *(one if isinstance(one, str) else f"{statistics.median(one):,.0f}" for one in sizes))
 
 
+def moderation(report: Report, options: argparse.Namespace) -> None:
+    report.section("A connected persistent subscriber", "One publisher at QoS 1; the subscriber acknowledges at once.")
+    report.table("messages a second", "`node.wake_moderation = on`", "`off`", "on / off")
+    for window in (1, 10):
+        measured = in_turns(["disk", UNMODERATED], options, partial(prompt_reader, window=window))
+        on, off = (column(rounds, 0) for rounds in measured.values())
+        report.row(f"{window} in flight", spread(on), spread(off), ratio(on, off))
+
+
 def crash(report: Report, options: argparse.Namespace) -> None:
     about = "A publisher sends 32 messages of QoS 1 to a connected session, waits for their PUBACKs and pauses 5 ms."
     report.section(f"{KILLS} times kill -9", about)
@@ -187,6 +206,8 @@ def main() -> None:
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     parser.add_argument("--rounds", type=int, default=5, metavar="N")
     parser.add_argument("--patience", type=int, default=120, metavar="SECONDS", help="for one load on one broker")
+    sections = {section.__name__: section for section in (compare, moderation, crash, restore, lose_node)}
+    parser.add_argument("--only", choices=sections, help="one section, which does not replace bench/DURABLE.md")
     add_out(parser)
     options = parser.parse_args()
     files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
@@ -199,11 +220,10 @@ def main() -> None:
         {options.rounds} alternating rounds (with minimum and maximum). A broker gets no further round of a load after
         {ENOUGH_SECONDS} s.""",
     )
-    compare(report, options)
-    crash(report, options)
-    restore(report, options)
-    lose_node(report, options)
-    report.write(place(options, "DURABLE.md"))
+    for section in sections.values() if options.only is None else [sections[options.only]]:
+        section(report, options)
+    if options.only is None or options.out:
+        report.write(place(options, "DURABLE.md"))
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from brokers import Broker, MeshNode, Mosquitto, free_port, wait_until
 
 START_SECONDS = 600
+UNMODERATED = "unmoderated"  # as `disk`, with node.wake_moderation = off
 
 
 class RabbitMQ(Broker):
@@ -98,6 +99,8 @@ def make(kind: str, directory: pathlib.Path, programs: pathlib.Path) -> AnyDurab
         return broker
     node = MeshNode(directory, programs, kind, free_port())
     node.settings = {"zone.external.session_store": kind, "zone.external.max_mqueue_len": 0}
+    if kind == UNMODERATED:
+        node.settings |= {"zone.external.session_store": "disk", "node.wake_moderation": "off"}
     return node
 
 

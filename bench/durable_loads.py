@@ -96,6 +96,19 @@ def slow_reader(broker: Broker, rounds: int = 200) -> tuple[float, float]:
         return rounds * WINDOW / (time.monotonic() - began), (written(broker) - before) / (rounds * WINDOW)
 
 
+def prompt_reader(broker: Broker, window: int, rounds: int = 3000) -> tuple[float, float]:
+    """The publisher's PUBACK waits for that of a connected persistent subscriber, or for the disk."""
+    put_to_sleep(broker, [b"t"])
+    reader, batch = Reader(broker), b"".join(publishes([b"t"] * window))
+    with reader.socket, connect(broker.port, b"publisher") as publisher:
+        before, began = written(broker), time.monotonic()
+        for _ in range(rounds):
+            publisher.sendall(batch)
+            reader.read(len(reader.got) + window)
+            publisher.recv(4 * window, socket.MSG_WAITALL)
+        return rounds * window / (time.monotonic() - began), (written(broker) - before) / (rounds * window)
+
+
 def prepare(broker: AnyDurable, topics: list[bytes], messages: int = 0) -> None:
     """Many sleeping sessions. mosquitto saves them once: after each change it would take hours."""
 

@@ -13,8 +13,9 @@ WINDOW = 10
 class Device(threading.Thread):
     """MQTT 3.1.1 with a session. It reads `t/#` at QoS 2, and publishes numbers at its own QoS while `publishing`."""
 
-    def __init__(self, nodes, client_id, qos):
+    def __init__(self, nodes, client_id, qos, topic_filter="t/#"):
         super().__init__(daemon=True)
+        self.topic_filter = topic_filter
         self.nodes, self.client_id, self.qos = collections.deque(nodes), client_id, qos
         self.publishing = self.over = False
         self.acknowledged = set()
@@ -36,7 +37,7 @@ class Device(threading.Thread):
             self._unreleased.clear()
             self._subscribed = False
         if not self._subscribed:
-            self._subscribed = bool(self._client.subscribe("t/#", qos=2))
+            self._subscribed = bool(self._client.subscribe(self.topic_filter, qos=2))
         for packet_id in self.in_flight:
             self._send(packet_id, dup=8)
 

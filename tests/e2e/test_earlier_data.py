@@ -8,6 +8,7 @@ import time
 
 from harness import Node, SceneTest, main
 from mqtt_client import PUBLISH, binary
+from test_history import start_together
 
 DUP_QOS_2 = 0b1100
 SAMPLES = pathlib.Path(__file__).parent / "samples"
@@ -27,8 +28,10 @@ TABLES = {
 
 class Samples(SceneTest):
     def node_on(self, archive: str, directory: str, name: str = "n1") -> Node:
+        return self.unpack(self.scene.node(self.scene.host(alone=True), f"{name}@127.0.0.1"), archive, directory).start()
+
+    def unpack(self, node: Node, archive: str, directory: str) -> Node:
         """The node's clock is a minute past the sample's, so that nothing has expired."""
-        node = self.scene.node(self.scene.host(alone=True), f"{name}@127.0.0.1")
         with tarfile.open(SAMPLES / f"{archive}.tar.gz") as files:
             files.extractall(node.directory)
             written = max(member.mtime for member in files)
@@ -39,7 +42,7 @@ class Samples(SceneTest):
             "FAKETIME_DONT_FAKE_MONOTONIC": "1",
             "ASAN_OPTIONS": "verify_asan_link_order=0",
         }
-        return node.start()
+        return node
 
     def assert_store_is_whole(self, node: Node, retained: dict[str, str]) -> None:
         retained |= {f"sample/{n}": f"retained {n}" for n in range(20)} | {"sample/properties": "with properties"}
@@ -79,6 +82,31 @@ class Samples(SceneTest):
         for version in (4, 5):
             self.assertEqual(node.client(f"sleeper{version}", version, clean=False).receive_payloads(152), queue)
         self.assertEqual(node.client("member", clean=False).receive_payloads(2), ["job", "new"])
+
+    def assert_cluster_of_format_2_is_whole(self, names: list[str]) -> None:
+        """Each node had an offline session with a replica, and `silent` on n1 had messages in flight."""
+        host, settings = self.scene.host(alone=True), {"cluster.start_wait": "3s"}
+        nodes = [self.scene.node(host, f"{name}@127.0.0.1", "relcookie", settings) for name in names]
+        start_together([self.unpack(node, "journal-format-2", name) for node, name in zip(nodes, names, strict=True)])
+        forever = {"session_expiry": 0xFFFFFFFF}
+        for number in (1, 2, 3):
+            away = nodes[-1].client(f"away{number}", 5, clean=False, properties=forever)
+            self.assertEqual(away.receive_payloads(300), [f"waits {n}" for n in range(300)])
+            nodes[0].client("publisher").publish("shared/x", f"job {number}", qos=1)
+            self.assertEqual(away.receive_payloads(number), [f"job {n + 1}" for n in range(number)])
+            away.unsubscribe(f"$share/g{number}/shared/#")
+        silent = nodes[-1].client("silent", 5, clean=False, properties=forever)
+        self.assertEqual(silent.receive_payloads(5), [f"sent {n}" for n in range(5)])
+        ann = nodes[-1].client("ann", username="ann", password="ann-secret")
+        self.assertEqual(ann.try_subscribe("sample/retained", "meters/+"), [0, 0x80])
+        self.assertEqual(ann.receive_payloads(1), ["kept"])
+        self.assertIn("viewer", nodes[-1].ctl("--json", "admins", "list").out)
+
+    def test_a_cluster_with_journals_of_format_2(self) -> None:
+        self.assert_cluster_of_format_2_is_whole(["n1", "n2", "n3"])
+
+    def test_a_replica_of_format_2_is_promoted(self) -> None:
+        self.assert_cluster_of_format_2_is_whole(["n2", "n3"])
 
     def test_sessions_are_set_aside_once_if_a_version_without_them_has_run(self) -> None:
         node = self.node_on("journal-format-1", "gone-back")

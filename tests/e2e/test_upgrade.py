@@ -1,0 +1,68 @@
+"""A rolling upgrade from the last release, whose programs are in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
+
+import os
+import pathlib
+
+from harness import BIN, SceneTest, main, wait_running
+from test_durable import sleeper, waiting
+from workload import UNLIMITED_QUEUES, Workload
+
+EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
+
+
+class Upgrade(SceneTest):
+    def cluster_of(self, programs, settings):
+        nodes = [self.scene.node(settings=settings) for _ in programs]
+        for node, directory in zip(nodes, programs, strict=True):
+            node.programs = directory
+            node.start()
+        for node in nodes[1:]:
+            node.ctl("cluster", "join", nodes[0].name)
+        wait_running(nodes)
+        return nodes
+
+    def switch(self, node, programs):
+        node.stop()
+        node.programs = programs
+        node.start()
+
+    def test_under_load_there_and_back(self):
+        nodes = self.cluster_of([EARLIER] * 3, UNLIMITED_QUEUES)
+        load = Workload(self, nodes)
+        for programs in (BIN, EARLIER):
+            for number, node in enumerate(nodes):
+                load.publish()
+                load.subscribers[number].offline = load.members[number].offline = True
+                load.publish()
+                self.switch(node, programs)
+                wait_running(nodes)
+                for device in load.devices:
+                    device.roam = True
+                load.publish()
+                load.check(exactly_once=True)
+            nodes[0].ctl("cluster", "verify")
+        load.stop()
+        self.assertEqual({device.sessions_begun for device in load.devices}, {1})
+        print(f"{len(load.checked)} acknowledged messages, none lost")
+
+    def test_a_session_from_an_earlier_node_keeps_its_long_queue(self):
+        settings = {"listener.tcp.external.zone": "fleet", "zone.fleet.max_mqueue_len": 100}
+        earlier, later = self.cluster_of([EARLIER, BIN], settings | {"zone.external.max_mqueue_len": 5})
+        sleeper(earlier)
+        earlier.stop()
+        payloads = [str(n) for n in range(50)]
+        later.client("publisher").publish_all("q", payloads)
+        self.assertEqual(waiting(later, 50), payloads)
+
+    def test_sessions_fail_over_between_the_versions(self):
+        for programs in ([EARLIER, BIN], [BIN, EARLIER]):
+            primary, replica = self.cluster_of(programs, {"cluster.session_copies_min": 1})
+            sleeper(primary)
+            primary.client("publisher").publish("q", "one", qos=2)
+            primary.kill()
+            self.assertEqual(waiting(replica, 1), ["one"])
+            replica.kill()
+
+
+if __name__ == "__main__":
+    main()
