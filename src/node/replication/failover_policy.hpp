@@ -1,5 +1,5 @@
 #pragma once
-// When a node has been away long enough, or surely enough, for its copy to wake.
+// Decides when a node has been down long enough, or certainly enough, to promote its replica.
 
 #include <map>
 #include <string>
@@ -12,7 +12,7 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class FailoverPolicy {
  public:
-  /// A client's wish for a session counts for so long.
+  /// How long a client's request for a failover is valid.
   static constexpr Duration request_lifetime = std::chrono::seconds(15);
 
   explicit FailoverPolicy(ReplicationContext& context) : context_(context) {}
@@ -33,14 +33,14 @@ class FailoverPolicy {
       node.dead = node.closed && nobody_there;
     }
   }
-  /// A client wants one of its sessions. A wish that still counts is not renewed: false.
+  /// A client needs one of the node's sessions. False: a recent request is still valid.
   bool request(const std::string& name, Now now) {
     TimePoint& until = of(name, now).requested_until;
     if (now.mono + request_lifetime - std::chrono::seconds(1) < until) return false;
     until = now.mono + request_lifetime;
     return true;
   }
-  /// A copy that is not `current` does not wake for a crash alone: its home may be back soon, and know more.
+  /// A crash alone does not promote a replica that is not `current`: its primary may return soon, with more.
   bool allows_promotion(const std::string& name, bool current, Now now) {
     Node& node = of(name, now);
     if (context_.cluster.running(name) || context_.cluster.seen_by_others(name)) {
@@ -64,14 +64,14 @@ class FailoverPolicy {
     const auto it = nodes_.find(name);
     return it == nodes_.end() ? 0 : it->second.incarnation;
   }
-  /// How long the node has been there, away, or no member.
+  /// Time since the node came up, went down, or was removed.
   Duration age_of(const std::string& name, Now now) { return now.mono - of(name, now).since; }
 
  private:
   struct Node {
     std::uint64_t incarnation = 0;
     TimePoint since{};
-    TimePoint seen{};  ///< by anybody
+    TimePoint seen{};  ///< by any running node
     TimePoint requested_until{};
     bool lost = false;
     bool closed = false;

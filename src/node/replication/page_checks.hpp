@@ -1,5 +1,5 @@
 #pragma once
-// A keeper compares a page of a copy with the sums that its home has sent.
+// The replica's side of `cluster verify`: compares a page with the primary's checksums.
 
 #include <cstdint>
 #include <map>
@@ -10,16 +10,16 @@
 
 namespace meshmq::node {
 
-/// The disk is read when it has all that came before the sums. Rows that have come since may be there
-/// already, so they do not count. Thread rule: one owner.
+/// The page is read once all rows that preceded the checksums are on disk. Rows that have changed since are
+/// excluded. Thread rule: one owner.
 class PageChecks {
  public:
-  /// The home has given up by then.
+  /// The primary has timed out by then.
   static constexpr Duration lifetime = std::chrono::seconds(5);
 
   explicit PageChecks(ReplicationContext& context) : context_(context) {}
 
-  /// `prefix`: of the copy's keys on this disk.
+  /// `prefix`: of the replica's keys on this disk.
   void begin(const std::string& primary, replica_wire::Sums sums, std::string prefix, Now now);
   void note_change(ReplicaId replica, const std::string& key);
   void advance(Now now);
@@ -30,7 +30,7 @@ class PageChecks {
     replica_wire::Sums sums;  ///< its rows: those that were not found yet
     std::string prefix;
     TimePoint ends_at{};
-    std::uint64_t after_change = 0;  ///< as StoreWriter counts
+    std::uint64_t after_change = 0;  ///< a change number of StoreWriter
     std::set<std::string> unequal{};
     std::set<std::string> changed{};
   };

@@ -17,7 +17,7 @@ BrokenLinks PartialPartitions::own_broken(Now now) {
   return broken_links;
 }
 
-bool PartialPartitions::may_wake(const std::string& node) const {
+bool PartialPartitions::may_fail_over(const std::string& node) const {
   return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
     return replica.primary == node && replica.state != ReplicaInfo::State::streaming;
   });
@@ -28,18 +28,18 @@ void PartialPartitions::review(Now now) {
   const std::string& self = context_.config.name;
   BrokenLinks broken_links = own_broken(now);
   for (const auto& [reporter, report] : replica_reports_.reports()) {
-    for (const auto& cut : report.broken_links) {
-      if (cut.first == reporter && reporter != self) broken_links.insert(cut);
+    for (const auto& link : report.broken_links) {
+      if (link.first == reporter && reporter != self) broken_links.insert(link);
       // Routes come before the report that misses their acknowledgement.
-      const replica_wire::Report* direct = replica_reports_.report_of(cut.first);
-      if (cut.second == self && reporter != self &&
-          (direct == nullptr || !direct->broken_links.contains(cut)))
-        unheard_[cut.first] = now.mono + echo_wait;
+      const replica_wire::Report* direct = replica_reports_.report_of(link.first);
+      if (link.second == self && reporter != self &&
+          (direct == nullptr || !direct->broken_links.contains(link)))
+        partitioned_until_[link.first] = now.mono + echo_wait;
     }
   }
-  std::erase_if(unheard_, [&](const auto& item) {
+  std::erase_if(partitioned_until_, [&](const auto& item) {
     return !context_.cluster.membership().is_member(item.first) ||
-           (item.second <= now.mono && !may_wake(item.first));
+           (item.second <= now.mono && !may_fail_over(item.first));
   });
   if (broken_links != known_) context_.changed = true;
   known_ = std::move(broken_links);
@@ -47,8 +47,8 @@ void PartialPartitions::review(Now now) {
 
 std::vector<std::string> PartialPartitions::partitioned() const {
   std::vector<std::string> nodes;
-  nodes.reserve(unheard_.size());
-  for (const auto& [node, until] : unheard_) nodes.push_back(node);
+  nodes.reserve(partitioned_until_.size());
+  for (const auto& [node, until] : partitioned_until_) nodes.push_back(node);
   return nodes;
 }
 

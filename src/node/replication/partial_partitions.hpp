@@ -1,5 +1,5 @@
 #pragma once
-// Two nodes that do not hear each other, while a third one hears both.
+// Partial partitions: two nodes cannot reach each other, while a third reaches both.
 
 #include <map>
 #include <string>
@@ -10,34 +10,34 @@
 
 namespace meshmq::node {
 
-/// Sessions come to a node behind such a cut, and publishers here never learn their routes. That node
-/// notices first, the others repeat its report, and this one keeps every message for it. Thread rule: one
-/// owner.
+/// If sessions move to a node behind a broken link, publishers here never learn their routes. That node
+/// notices first, the others relay its report, and this one stores every message as a hint for it. Thread
+/// rule: one owner.
 class PartialPartitions {
  public:
   /// Nodes notice a crash or a start within this time of each other.
   static constexpr Duration agreement_wait{200};
-  /// A cut counts for so long after its last report: the reporter may have died.
+  /// A broken link is assumed for this long after its last report: the reporter may have died.
   static constexpr Duration echo_wait = std::chrono::seconds(1);
 
   PartialPartitions(ReplicationContext& context, const ReplicaReports& reports, FailoverPolicy& failover)
       : context_(context), replica_reports_(reports), failover_(failover) {}
 
   void review(Now now);
-  /// The cuts of this node, and those that its peers report of themselves.
+  /// This node's broken links, and those that its peers report as their own.
   const BrokenLinks& known() const { return known_; }
-  /// Members whose routes do not come here.
+  /// Members whose routes do not reach this node.
   std::vector<std::string> partitioned() const;
 
  private:
   BrokenLinks own_broken(Now now);
-  bool may_wake(const std::string& node) const;
+  bool may_fail_over(const std::string& node) const;
 
   ReplicationContext& context_;
   const ReplicaReports& replica_reports_;
   FailoverPolicy& failover_;
   BrokenLinks known_;
-  std::map<std::string, TimePoint> unheard_;  ///< until when
+  std::map<std::string, TimePoint> partitioned_until_;  ///< until when
 };
 
 }  // namespace meshmq::node

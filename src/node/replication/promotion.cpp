@@ -130,7 +130,7 @@ void Promotion::hand_over(Now now) {
   });
 }
 
-// ---------------------------------------------------------------- what was on its way
+// ---------------------------------------------------------------- messages in transit
 
 void Promotion::advance(Now now) {
   if (stage_ == Stage::handing) hand_over(now);
@@ -139,7 +139,7 @@ void Promotion::advance(Now now) {
   if (flush_barriers_.has_passed(flush_barrier_) || hints_until_ <= now.mono) route_qos2_records(now);
 }
 
-/// The report leaves before the fence, so each node's late messages come before its answer.
+/// The report precedes the flush barrier, so each node's hints arrive before its answer.
 void Promotion::announce_routes(Now now) {
   replica().state = ReplicaInfo::State::routes_published;
   context_.changed = true;

@@ -21,7 +21,7 @@ namespace meshmq::node {
 ///       -> their hints have arrived -> the primary's unrouted messages are routed -> committed -> promoted
 class Promotion {
  public:
-  /// Sessions of one turn. Workers, the disk and the keeper have one portion while the next is handed over.
+  /// Sessions per iteration of the event loop. One batch is committed while the next is handed over.
   static constexpr std::size_t portion_sessions = 500;
   static constexpr Duration hints_wait = std::chrono::seconds(1);
 
@@ -38,7 +38,7 @@ class Promotion {
   std::function<void(const replica_wire::Duplicates&, Now)> on_duplicates;
 
   bool busy() const { return stage_ != Stage::idle; }
-  /// Another turn is to follow at once.
+  /// The event loop must not sleep.
   bool has_work() const { return !unoffered_.empty(); }
   /// `owns_wills`: no running node holds the wills of the primary's clients.
   void begin(ReplicaId id, bool owns_wills);

@@ -16,9 +16,9 @@ void ReplicaComparisons::begin(const replica_wire::Verify& question, Answer answ
 
 void ReplicaComparisons::advance(Now now) {
   for (auto it = comparisons_.begin(); it != comparisons_.end();) {
-    if (it->has_keeper) follow_feed(*it, now);
-    while (!it->has_keeper && choose_keeper(*it, now)) follow_feed(*it, now);
-    if (it->has_keeper) {
+    if (it->has_node) follow_stream(*it, now);
+    while (!it->has_node && choose_node(*it, now)) follow_stream(*it, now);
+    if (it->has_node) {
       ++it;
       continue;
     }
@@ -28,20 +28,20 @@ void ReplicaComparisons::advance(Now now) {
   }
 }
 
-bool ReplicaComparisons::choose_keeper(Comparison& comparison, Now now) {
+bool ReplicaComparisons::choose_node(Comparison& comparison, Now now) {
   std::vector<Finding>& findings = comparison.found.findings;
   for (const std::string& node : streams_.chosen()) {
     if (std::ranges::count(findings, node, &Finding::replica_node) != 0) continue;
     findings.push_back({node});
-    comparison.has_keeper = true;
+    comparison.has_node = true;
     comparison.deadline = now.mono + page_wait;
     return true;
   }
   return false;
 }
 
-/// A copy may be completed, replaced or given up while it is compared.
-void ReplicaComparisons::follow_feed(Comparison& comparison, Now now) {
+/// A replica may be completed, replaced or released during the comparison.
+void ReplicaComparisons::follow_stream(Comparison& comparison, Now now) {
   Finding& finding = comparison.found.findings.back();
   if (const ReplicaId replica = streams_.complete_replica(finding.replica_node);
       std::exchange(comparison.replica, replica) != replica) {
@@ -51,7 +51,7 @@ void ReplicaComparisons::follow_feed(Comparison& comparison, Now now) {
   const bool overdue = comparison.deadline <= now.mono;
   if (!overdue && now.mono < comparison.ends_at) return;
   const bool silent = overdue && comparison.replica != 0 && comparison.sums_sent;
-  finish_keeper(comparison, silent ? Finding::Outcome::silent : Finding::Outcome::incomplete, now);
+  finish_node(comparison, silent ? Finding::Outcome::silent : Finding::Outcome::incomplete, now);
 }
 
 ReplicaComparisons::Comparison* ReplicaComparisons::waiting_for(std::uint64_t page) {
@@ -71,7 +71,7 @@ void ReplicaComparisons::read_page(Comparison& comparison, const std::string& fr
 }
 
 void ReplicaComparisons::send_sums(Comparison& comparison, const std::string& from, const StorePage& page) {
-  // A batch that has failed may be on the disk, and is in no copy.
+  // A failed batch may be on the disk, but is in no replica.
   if (context_.journal.writer().failing()) return;
   Finding& finding = comparison.found.findings.back();
   finding.rows += page.rows.size();
@@ -88,16 +88,16 @@ void ReplicaComparisons::handle(const std::string& replica_node, const replica_w
   if (comparison == nullptr || comparison->replica != streams_.complete_replica(replica_node)) return;
   Finding& finding = comparison->found.findings.back();
   finding.unequal += f.rows;
-  if (comparison->next_key.empty()) return finish_keeper(*comparison, Finding::Outcome::compared, now);
+  if (comparison->next_key.empty()) return finish_node(*comparison, Finding::Outcome::compared, now);
   comparison->deadline = now.mono + page_wait;
   comparison->answer({comparison->found.id}, now);
   read_page(*comparison, comparison->next_key);
 }
 
-void ReplicaComparisons::finish_keeper(Comparison& comparison, Finding::Outcome outcome, Now now) {
+void ReplicaComparisons::finish_node(Comparison& comparison, Finding::Outcome outcome, Now now) {
   Finding& finding = comparison.found.findings.back();
   finding.outcome = finding.unequal != 0 ? Finding::Outcome::compared : outcome;
-  comparison.has_keeper = false;
+  comparison.has_node = false;
   comparison.replica = comparison.page = 0;
   comparison.answer({comparison.found.id}, now);
   if (finding.unequal == 0) return;

@@ -1,5 +1,5 @@
 #pragma once
-// A home compares its journal with each of its copies.
+// The primary's side of `cluster verify`: compares the journal with each of its replicas.
 
 #include <cstdint>
 #include <functional>
@@ -10,12 +10,12 @@
 
 namespace meshmq::node {
 
-/// The sums of a page travel between the batches of the feed, as a page of a snapshot does. So the keeper
-/// knows which changes they include, and the journal need not stand still. A copy that differs is made anew.
-/// Thread rule: one owner.
+/// A page's checksums travel in the replication stream, between batches. The replica node therefore knows
+/// which changes they include, and writes need not pause. A replica that differs is rebuilt. Thread rule: one
+/// owner.
 class ReplicaComparisons {
  public:
-  /// A comparison gives up on a keeper before the node that asked gives up on this one.
+  /// Shorter than the time-out of the node that asked.
   static constexpr Duration page_wait = std::chrono::seconds(4);
   /// `meshmq_ctl` waits for a minute, and the tables come first.
   static constexpr Duration time_max = std::chrono::seconds(30);
@@ -29,24 +29,24 @@ class ReplicaComparisons {
   void advance(Now now);
 
  private:
-  /// One keeper after the other; the last finding is the one under way.
+  /// One replica node at a time; the last finding is in progress.
   struct Comparison {
     Answer answer;
     replica_wire::Verified found;
     TimePoint ends_at{};
     TimePoint deadline{};  ///< of the page
-    bool has_keeper = false;
+    bool has_node = false;
     bool sums_sent = false;
-    ReplicaId replica = 0;   ///< 0: the keeper has no complete one
-    std::uint64_t page = 0;  ///< the number of the page that is under way
-    std::string next_key{};  ///< behind that page; empty: it is the last
+    ReplicaId replica = 0;   ///< 0: the node has no complete replica
+    std::uint64_t page = 0;  ///< the page in progress
+    std::string next_key{};  ///< after that page; empty: it is the last
   };
 
-  bool choose_keeper(Comparison& comparison, Now now);
-  void follow_feed(Comparison& comparison, Now now);
+  bool choose_node(Comparison& comparison, Now now);
+  void follow_stream(Comparison& comparison, Now now);
   void read_page(Comparison& comparison, const std::string& from);
   void send_sums(Comparison& comparison, const std::string& from, const StorePage& page);
-  void finish_keeper(Comparison& comparison, replica_wire::Finding::Outcome outcome, Now now);
+  void finish_node(Comparison& comparison, replica_wire::Finding::Outcome outcome, Now now);
   Comparison* waiting_for(std::uint64_t page);
 
   ReplicationContext& context_;

@@ -22,7 +22,7 @@ void ReplicaReports::note(const JournalStatuses& statuses, bool any_durable) {
     news = news || status.term < heard.term || !status.promoted.includes(heard.promoted);
     status.term = std::max(status.term, heard.term);
     if (heard.promoted.includes(status.promoted)) status.promoted = heard.promoted;
-    // A node with an old disk learns here which terms it has had.
+    // A node that starts from an old disk learns here which terms it has already used.
     context_.cluster.observe({status.term, 0});
   }
   if (!news) return;

@@ -1,5 +1,5 @@
 #pragma once
-// Who has which copy and what has woken, by the reports of all running nodes.
+// Which node holds which replica, and what has been promoted, according to all running nodes.
 
 #include <map>
 #include <optional>
@@ -9,16 +9,16 @@
 
 namespace meshmq::node {
 
-/// Nodes that see each other draw the same conclusions, so nobody has to be elected. Thread rule: one owner.
+/// Connected nodes reach the same conclusions, so no election is needed. Thread rule: one owner.
 class ReplicaReports {
  public:
-  /// The fates of so many journals are kept, the latest ones.
+  /// The statuses of this many journals are kept, the most recent ones.
   static constexpr std::size_t statuses_max = 256;
 
   explicit ReplicaReports(ReplicationContext& context) : context_(context) {}
 
   bool load(ByteReader& r);
-  /// Reports of this node count as well.
+  /// Also for this node's own report.
   void receive(const std::string& node, replica_wire::Report report);
   void peer_down(const std::string& node) { reports_.erase(node); }
   void note(const JournalStatuses& statuses, bool any_durable);
@@ -31,19 +31,19 @@ class ReplicaReports {
   const std::map<std::string, replica_wire::Report>& reports() const { return reports_; }
   const replica_wire::Report* report_of(const std::string& node) const;
   bool all_have_reported() const;
-  /// The report of the running node that the copy is of, also under a new name.
+  /// The report of the replica's primary, even under a new name; nullptr: it is not running.
   const replica_wire::Report* primary_of(const ReplicaInfo& replica) const;
 
   bool is_promoted(const LogPosition& position) const;
-  /// The home has begun a later term.
+  /// The primary has begun a later term.
   bool is_outdated(const ReplicaInfo& replica) const;
-  /// The latest term of this node's latest journal has woken.
+  /// The latest term of this primary's latest journal has been promoted.
   bool is_promoted(const std::string& primary) const;
-  /// No running node has a better copy of that journal, or wakes one.
+  /// No running node has a better replica of that journal, or is promoting one.
   bool is_best(const ReplicaInfo& own) const;
-  /// A copy of this running node is waking, or may know more than its disk.
+  /// A replica of this running node is being promoted, or may be ahead of its disk.
   bool is_contested(const std::string& primary) const;
-  /// Whether `wanted(copy)` holds for a copy on any running node.
+  /// Whether `wanted(replica)` holds for a replica on any running node.
   template <class Wanted>
   bool any_replica(Wanted&& wanted) const {
     return std::any_of(reports_.begin(), reports_.end(), [&](const auto& item) {

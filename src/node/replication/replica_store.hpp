@@ -1,5 +1,5 @@
 #pragma once
-// A keeper's half of copies: other nodes' journals on this node's disk.
+// The replica's side of journal replication: other nodes' journals on this node's disk.
 
 #include <deque>
 #include <map>
@@ -13,8 +13,8 @@ namespace meshmq::node {
 struct StoredReplica : ReplicaInfo {
   bool complete = false;
   cluster::ClusterId cluster{};
-  std::uint64_t last_change = 0;  ///< as StoreWriter counts
-  std::string pieces{};           ///< of a batch whose end has not come
+  std::uint64_t last_change = 0;  ///< a change number of StoreWriter
+  std::string pieces{};           ///< of an incomplete batch
   std::uint64_t received = 0;
   std::uint64_t answered = 0;
   /// A read has hit damage. The rows stay, because a restart salvages what is readable.
@@ -28,21 +28,21 @@ struct StoredReplica : ReplicaInfo {
   bool is_usable() const { return complete && !damaged && !held_back; }
 };
 
-/// Rows are answered from memory, because their home's disk has them; this one follows. Thread rule: one
-/// owner.
+/// Rows are acknowledged from memory and written afterwards, because the primary's disk has them. Thread
+/// rule: one owner.
 class ReplicaStore {
  public:
-  /// Answers stop while so much waits for the disk.
+  /// Backpressure: acknowledgements stop while this much waits for the disk.
   static constexpr std::size_t unwritten_bytes_max = 32 * 1024 * 1024;
 
   explicit ReplicaStore(ReplicationContext& context) : context_(context) {}
 
   bool load(ReplicaId id, ByteReader& r);
-  /// `damaged`: copies may have holes, and stand for nothing that their homes have.
+  /// `damaged`: the store was repaired, so any replica may lack rows.
   void loaded(bool damaged);
   void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Rows& f);
   void handle(const std::string& node, replica_wire::Sums sums, Now now);
-  /// Nothing more comes from this node, for one copy or (0) for any.
+  /// The stream from this node has ended, for one replica or (0) for all.
   void detach(const std::string& node, ReplicaId id = 0);
   void erase(ReplicaId id);
   void mark_left_behind(ReplicaId id);
@@ -53,7 +53,7 @@ class ReplicaStore {
   bool is_on_disk(const StoredReplica& replica) const {
     return replica.last_change <= context_.journal.writer().durable();
   }
-  /// The rows of a copy. Their keys are those of its home behind the copy's id.
+  /// A replica's keys are its id followed by the primary's key.
   static StoreQuery rows_of(ReplicaId id);
 
  private:

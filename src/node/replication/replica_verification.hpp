@@ -1,5 +1,5 @@
 #pragma once
-// `cluster verify` for copies: the node that was asked gathers what each home has found.
+// `cluster verify` for replicas: the node that was asked collects the findings of all primaries.
 
 #include <cstdint>
 #include <map>
@@ -10,8 +10,7 @@
 
 namespace meshmq::node {
 
-/// A large journal takes long, so its home says after each page that it is still at work. Thread rule: one
-/// owner.
+/// A large journal takes long, so its primary reports progress after each page. Thread rule: one owner.
 class ReplicaVerification {
  public:
   static constexpr Duration silence_max = std::chrono::seconds(5);
@@ -19,8 +18,8 @@ class ReplicaVerification {
   ReplicaVerification(ReplicationContext& context, const ReplicaReports& reports)
       : context_(context), replica_reports_(reports) {}
 
-  /// Adds to what the tables have shown, and ends in ControlPorts::verified(). Returns the question that
-  /// this node has to answer too.
+  /// Extends the report on the tables, and ends in ControlPorts::verified(). Returns the request that this
+  /// node must answer too.
   replica_wire::Verify begin(OperationId operation, cluster::VerifyReport tables, Now now);
   void handle(const std::string& primary, const replica_wire::Verified& f, Now now);
   void advance(Now now);
@@ -29,7 +28,7 @@ class ReplicaVerification {
   struct Running {
     OperationId operation;
     cluster::VerifyReport report;
-    std::map<std::string, TimePoint> heard{};  ///< homes that are not done
+    std::map<std::string, TimePoint> heard{};  ///< primaries that have not finished
   };
 
   static void note(cluster::VerifyReport& report, const std::string& primary,

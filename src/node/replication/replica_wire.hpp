@@ -1,5 +1,5 @@
 #pragma once
-// What nodes say to each other about copies of their journals: docs/wire/copies-v1.md.
+// The frames of journal replication: docs/wire/copies-v1.md.
 
 #include <cstdint>
 #include <map>
@@ -17,12 +17,12 @@
 
 namespace meshmq::node {
 
-/// Names a journal from its first row on: an empty disk has another one.
+/// Identifies a journal for its whole life: an empty disk gets a new id.
 using LogId = std::uint64_t;
 using ReplicaId = std::uint64_t;
 
-/// How far a journal has come. A new term begins before anything counts as kept without a copy that was
-/// waited for until then.
+/// A position in a journal. The primary begins a new term before it commits anything without a replica that
+/// was in sync until then.
 struct LogPosition {
   LogId log = 0;
   std::uint64_t term = 0;
@@ -34,27 +34,27 @@ struct LogPosition {
   friend bool operator==(const LogPosition&, const LogPosition&) = default;
 };
 
-/// What has become of a journal. All nodes pass it on, and both numbers only grow.
+/// Gossiped by all nodes; both numbers only grow.
 struct JournalStatus {
   std::string primary{};
-  std::uint64_t term = 0;  ///< the latest that anybody has heard of
-  LogPosition promoted{};  ///< all that counted as kept up to here has woken elsewhere
+  std::uint64_t term = 0;  ///< the latest known to any node
+  LogPosition promoted{};  ///< all that was committed up to here has failed over
 
   friend bool operator==(const JournalStatus&, const JournalStatus&) = default;
 };
 using JournalStatuses = std::map<LogId, JournalStatus>;
 
-/// A complete copy, as its keeper tells of it.
+/// A complete replica, as its node reports it.
 struct ReplicaInfo {
   enum class State : std::uint8_t { streaming, detached, promoting, routes_published };
 
   std::string primary{};
   LogPosition position{};
   State state = State::detached;
-  bool exact = false;  ///< the copy has all that was kept in its term: its keeper has not crashed since
-  std::uint64_t included_by = 0;  ///< the incarnation of its home that is known to have all of it
+  bool exact = false;             ///< it has all commits of its term: its node has not restarted since
+  std::uint64_t included_by = 0;  ///< the primary's incarnation that is known to contain it
 
-  /// The position up to which waking this copy leaves nothing out.
+  /// Promoting this replica covers everything up to this position.
   LogPosition reach() const { return {position.log, position.term, exact ? UINT64_MAX : position.batch}; }
 };
 
@@ -63,25 +63,25 @@ using BrokenLinks = std::set<std::pair<std::string, std::string>>;
 
 namespace replica_wire {
 
-/// A node's own journal and the copies that it keeps; sent to all whenever it changes.
+/// A node's own journal and the replicas that it holds; broadcast on every change.
 struct Report {
   static constexpr PeerFrame kind = PeerFrame::replica_report;
   std::uint64_t incarnation = 0;
   LogPosition start{};       ///< what this process found on its disk
-  bool settled = false;      ///< the node knows which of those sessions are still its own
-  bool syncing = false;      ///< a copy of its journal is being made
-  bool has_room = true;      ///< for copies
+  bool settled = false;      ///< the node knows which of those sessions it still owns
+  bool syncing = false;      ///< an initial sync of its journal is running
+  bool has_room = true;      ///< for replicas
   bool any_durable = false;  ///< some node has had a durable session
   std::vector<ReplicaInfo> replicas{};
   JournalStatuses statuses{};
   BrokenLinks broken_links{};
 };
-/// Changed rows, or rows of the snapshot. The pieces of one batch count together.
+/// Changed rows, or rows of the initial sync. The pieces of one batch are applied together.
 struct Rows {
   static constexpr PeerFrame kind = PeerFrame::replica_rows;
   ReplicaId replica = 0;
   std::uint64_t number = 0;  ///< from 1; 0: more pieces of this batch follow
-  bool complete = false;     ///< the snapshot is through
+  bool complete = false;     ///< the initial sync is complete
   LogPosition position{};
   std::string_view rows{};
 };
@@ -90,27 +90,27 @@ struct Replicated {
   ReplicaId replica = 0;
   std::uint64_t number = 0;
 };
-/// The home goes on without this copy.
+/// The primary continues without this replica.
 struct Released {
   static constexpr PeerFrame kind = PeerFrame::replica_released;
   ReplicaId replica = 0;
 };
-/// A client asks for a session of this node.
+/// A client needs a session of this primary.
 struct Promote {
   static constexpr PeerFrame kind = PeerFrame::promote;
   std::string primary;
 };
-/// Messages that the home of a woken copy may have routed already.
+/// Messages that the primary of a promoted replica may already have routed.
 struct Duplicates {
   static constexpr PeerFrame kind = PeerFrame::duplicates;
   std::vector<std::uint64_t> ids;
 };
-/// `cluster verify` asks a home to compare its copies.
+/// `cluster verify` asks a primary to compare its replicas.
 struct Verify {
   static constexpr PeerFrame kind = PeerFrame::replica_verify;
   std::uint64_t id = 0;
 };
-/// What a home has found of one copy.
+/// The result for one replica.
 struct Finding {
   enum class Outcome : std::uint8_t { compared, incomplete, silent };
 
@@ -122,10 +122,10 @@ struct Finding {
 struct Verified {
   static constexpr PeerFrame kind = PeerFrame::replica_verified;
   std::uint64_t id = 0;
-  bool done = false;  ///< false: the home is still at work, and has no findings
+  bool done = false;  ///< false: a progress report without findings
   std::vector<Finding> findings{};
 };
-/// The rows of a journal in [from, to), behind all Rows so far.
+/// Checksums of the rows in [from, to), after all Rows sent so far.
 struct Sums {
   static constexpr PeerFrame kind = PeerFrame::replica_sums;
   ReplicaId replica = 0;
@@ -134,7 +134,7 @@ struct Sums {
   std::string to;
   std::map<std::string, std::uint64_t> rows{};  ///< keys, and the hashes of their values
 };
-/// How many rows of that page differ in the copy.
+/// How many rows of that page differ in the replica.
 struct Unequal {
   static constexpr PeerFrame kind = PeerFrame::replica_unequal;
   std::uint64_t page = 0;

@@ -1,5 +1,5 @@
 #pragma once
-// What the pieces of SessionReplication have in common.
+// What the parts of SessionReplication share.
 
 #include <string>
 
@@ -16,7 +16,7 @@ struct ReplicationContext {
   JournalStore& journal;
   const Logger log;
   Random random;
-  /// The node's report is outdated, and so is what follows from all reports.
+  /// This node's report, and the decisions derived from all reports, need updating.
   bool changed = true;
 
   bool supports_replicas(const std::string& node) const {

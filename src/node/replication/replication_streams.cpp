@@ -33,7 +33,7 @@ bool ReplicationStreams::load(ByteReader& r) {
 void ReplicationStreams::begin(Now now) {
   MESHMQ_ASSERT(!begun(), "a process continues its journal once");
   next_ = start_;
-  // A directory that was cloned for another node must not share the fate of its original.
+  // A directory that was cloned for another node must not share its original's promotion status.
   if (owner_ != context_.config.name) next_.log = context_.random.next();
   begin_term(now);
   first_term_change_ = term_change_;
@@ -41,12 +41,12 @@ void ReplicationStreams::begin(Now now) {
 
 void ReplicationStreams::begin_term(Now now) {
   next_.term = std::max(next_.term + 1, context_.cluster.row_stamp(now).time);
-  // The value is that of writing().
+  // writing() fills in the value.
   term_change_ = context_.journal.writer().write(StoreArea::journal, position_key(), {});
   context_.changed = true;
 }
 
-// ---------------------------------------------------------------- keepers
+// ---------------------------------------------------------------- replica nodes
 
 void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
   if (!begun()) return;
@@ -152,7 +152,7 @@ void ReplicationStreams::send_page(const std::string& node, Stream& stream, cons
 void ReplicationStreams::send(const std::string& node, Stream& stream, std::string_view rows, Now now) {
   for (; rows.size() > piece_bytes; rows.remove_prefix(piece_bytes))
     context_.send(node, replica_wire::Rows{.replica = stream.replica, .rows = rows.substr(0, piece_bytes)});
-  // A copy has no position before the disk has one of this process.
+  // A replica has no position until this process has written one to disk.
   const bool complete = stream.stage != Stage::syncing && written_.term != 0;
   context_.send(node, replica_wire::Rows{stream.replica, ++stream.last_number, complete, written_, rows});
   stream.unanswered.push_back(

@@ -1,5 +1,5 @@
 #pragma once
-// A home's half of copies: its journal goes to its keepers.
+// The primary's side of journal replication.
 
 #include <deque>
 #include <map>
@@ -10,34 +10,34 @@
 
 namespace meshmq::node {
 
-/// A keeper gets a snapshot, page by page, and between the pages each batch that the disk has taken. So a
-/// copy is never ahead of a sound disk. Thread rule: one owner.
+/// A replica node gets an initial sync page by page, interleaved with each batch that the disk has confirmed.
+/// A replica is therefore never ahead of an intact disk. Thread rule: one owner.
 class ReplicationStreams final : public JournalReplication {
  public:
-  /// A keeper that is silent for so long is replaced, before cluster.forward_ack_wait refuses publishers.
+  /// A replica node that is silent this long is replaced, before cluster.forward_ack_wait refuses publishers.
   static constexpr Duration replica_timeout = std::chrono::seconds(2);
-  /// Publishers wait so long for a new copy: a small journal is never without one.
+  /// Commits wait this long for an initial sync, so a small journal is never without a replica.
   static constexpr Duration snapshot_wait = std::chrono::seconds(1);
 
   explicit ReplicationStreams(ReplicationContext& context) : context_(context) {}
 
   bool load(ByteReader& r);
-  /// The disk may have lost rows: every copy of its term knows more.
+  /// The disk may have lost rows: every replica of its term is ahead of it.
   void distrust_disk() { start_.batch = 0; }
   const LogPosition& start() const { return start_; }
-  /// The journal goes on from what the disk has. Until then nothing is copied, and its position stands.
+  /// Continues the journal from the disk's position. Nothing is replicated before this.
   void begin(Now now);
   bool begun() const { return first_term_change_ != 0; }
-  /// The first term of this process counts.
+  /// The first term of this process is committed.
   bool settled() const { return settled_; }
   /// The position that the disk has.
   const LogPosition& position() const { return written_; }
 
-  /// `candidates`: nodes that would keep a copy, the preferred first.
+  /// `candidates`: nodes that can hold a replica, the preferred first.
   void choose(std::vector<std::string> candidates, Now now);
   void handle(const std::string& node, const replica_wire::Replicated& f);
   void peer_down(const std::string& node, Now now);
-  /// The journal goes on without this node's copy. The node may be chosen for a new one.
+  /// Continues without this node's replica. The node may be chosen for a new one.
   void release(const std::string& node, Now now);
   void advance(Now now);
 
@@ -45,23 +45,23 @@ class ReplicationStreams final : public JournalReplication {
   void written(Now now) override;
   std::uint64_t committed() const override;
 
-  /// Nodes that have a complete copy.
+  /// Nodes that have a complete replica.
   std::vector<std::string> replica_nodes() const;
-  /// Chosen nodes have a copy, or are getting one.
+  /// Nodes that have a replica, or are in their initial sync.
   std::vector<std::string> chosen() const;
-  /// 0: the node has no complete copy.
+  /// 0: the node has no complete replica.
   ReplicaId complete_replica(const std::string& node) const;
-  /// Rows with smaller keys are copied.
+  /// Rows with smaller keys are replicated.
   static std::string end_of_replicated();
   bool syncing() const { return replica_nodes().size() < streams_.size(); }
-  /// How long the oldest batch without an answer has waited.
+  /// The age of the oldest unacknowledged batch.
   Duration lag() const { return lag_; }
 
  private:
   enum class Stage : std::uint8_t { syncing, sent, complete };
   struct Sent {
     std::uint64_t number = 0;
-    std::uint64_t change = 0;  ///< the keeper has all up to this one then; 0: the snapshot is not through
+    std::uint64_t change = 0;  ///< what its acknowledgement confirms; 0: in the initial sync
     TimePoint at{};
   };
   struct Stream {
@@ -70,7 +70,7 @@ class ReplicationStreams final : public JournalReplication {
     Stage stage = Stage::syncing;
     bool in_sync = true;
     std::uint64_t last_number = 0;
-    std::uint64_t page_number = 0;  ///< whose answer lets the next page be read
+    std::uint64_t page_number = 0;  ///< its acknowledgement triggers the next page
     std::string next_key{};
     std::deque<Sent> unanswered{};
     std::uint64_t replicated = 0;
@@ -87,12 +87,12 @@ class ReplicationStreams final : public JournalReplication {
   LogPosition next_;
   LogPosition writing_;
   LogPosition written_;
-  std::string rows_;               ///< of the batch that is under way
-  std::uint64_t term_change_ = 0;  ///< nothing counts as committed before the disk has it
+  std::string rows_;               ///< of the batch being written
+  std::uint64_t term_change_ = 0;  ///< nothing is committed before this is durable
   std::uint64_t first_term_change_ = 0;
   bool settled_ = false;
   std::map<std::string, Stream> streams_;
-  std::map<std::string, TimePoint> slow_;  ///< keepers that were replaced, and from when they may be chosen
+  std::map<std::string, TimePoint> slow_;  ///< replaced nodes, and when they are eligible again
   Duration lag_{0};
 };
 

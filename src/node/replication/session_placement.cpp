@@ -14,7 +14,7 @@ SessionPlacement SessionReplication::placement(Now now) {
     for (const ReplicaInfo& replica : report.replicas) {
       if (replica.state >= ReplicaInfo::State::promoting) found.complete = false;
       if (replica.state == ReplicaInfo::State::routes_published) found.promoted.push_back(replica.primary);
-      // A node may be removed right after its crash, and its routes go before the workers hear of that.
+      // A node may be removed right after its crash, and its routes go before the workers are told.
       const bool is_lost =
           !context_.cluster.running(replica.primary) && !context_.cluster.said_goodbye(replica.primary);
       if (is_lost && failover_.age_of(replica.primary, now) < std::chrono::seconds(1))
@@ -34,7 +34,7 @@ void SessionReplication::locate_running(const std::string& node, SessionPlacemen
       (is_self || context_.cluster.replicator().in_sync_with(node)))
     return;
   found.missing.push_back(node);
-  // Every message is written for a node that is unsure, so that must not last.
+  // Every message is stored as a hint for a node with stale routes, so that state must not last.
   if (failover_.age_of(node, now) < 2 * context_.config.start_wait) found.stale_routes.push_back(node);
 }
 
@@ -46,7 +46,7 @@ void SessionReplication::locate_absent(const std::string& node, SessionPlacement
   const bool promoted =
       !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);
   (promoted ? found.promoted : found.missing).push_back(node);
-  // Routes go with a node's membership, and those of a node that came back with less were never whole.
+  // Routes end with a node's membership, and are incomplete if the node returned with less data.
   const bool had_less = replica_reports_.any_replica([&](const ReplicaInfo& replica) {
     return replica.primary == node && replica.included_by != failover_.incarnation_of(node);
   });

@@ -24,7 +24,7 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
   };
 }
 
-// ---------------------------------------------------------------- the beginning and the end
+// ---------------------------------------------------------------- start and shutdown
 
 bool SessionReplication::owns(std::string_view key) {
   const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
@@ -66,10 +66,10 @@ void SessionReplication::settle(Now now) {
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
   LogPosition start = streams_.start();
-  // A damaged disk may still have what an inexact copy lacks.
+  // A damaged disk may still have what an inexact replica lacks.
   if (damaged_) start.batch = UINT64_MAX;
   if (!replica_reports_.is_promoted(start)) return serve(now);
-  // The node that has them now may have been alone: this disk is their second place until it has a copy.
+  // The new owner may have been alone: this disk is the only backup until it has a replica.
   const bool syncing =
       std::ranges::any_of(replica_reports_.reports(), [](const auto& item) { return item.second.syncing; });
   if (syncing && waited < ReplicationStreams::replica_timeout) return;
@@ -164,7 +164,7 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
   replica_reports_.peer_down(event.node);
   streams_.peer_down(event.node, now);
   held_.detach(event.node);
-  // A node that leaves takes its sessions along. One that another has removed may be dead, unnoticed here.
+  // A node that leaves takes its sessions along. One that was removed by another may be dead.
   const cluster::MemberRecords& records = context_.cluster.membership().records();
   const auto record = records.find(event.node);
   if (record != records.end() && (record->second.is_member() || record->second.stamp.writer != event.node))
@@ -189,7 +189,7 @@ bool SessionReplication::promote_replica(const std::string& primary) {
     const bool meant =
         primary.empty() ? failover_.incarnation_of(replica.primary) == 0 && !cluster.running(replica.primary)
                         : replica.primary == primary;
-    // A home that is back with less has no row for what it lacks.
+    // A primary that returned with less data has no directory rows for the missing sessions.
     if (!meant)
       return primary.empty() && (replica.state >= ReplicaInfo::State::promoting ||
                                  std::ranges::count(told_->stale_routes, replica.primary) != 0);
@@ -211,13 +211,13 @@ bool SessionReplication::rows_are_missing() {
     const replica_wire::Report* primary = replica_reports_.report_of(replica.primary);
     const bool is_back = primary != nullptr ? replica.included_by != primary->incarnation
                                             : context_.supports_replicas(replica.primary);
-    // A copy that cannot wake must not hold up all clients.
+    // A replica that cannot be promoted must not block all clients.
     return (is_back || !context_.cluster.membership().is_member(replica.primary)) &&
            failover_.age_of(replica.primary, now_) < SessionMoves::answer_wait;
   });
 }
 
-// ---------------------------------------------------------------- standing checks
+// ---------------------------------------------------------------- decisions
 
 void SessionReplication::write_rows(Now now) {
   if (stage_ == Stage::off) return;
@@ -252,7 +252,7 @@ void SessionReplication::review(Now now) {
   moves_.replicas_changed(now);
 }
 
-/// The names form a ring, so that every node keeps as many copies as it has.
+/// The names form a ring, so that every node holds as many replicas as it has.
 std::vector<std::string> SessionReplication::candidates() const {
   std::vector<std::string> nodes = context_.cluster.lasting();
   std::erase_if(nodes, [this](const std::string& node) {
@@ -279,14 +279,14 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
   if (primary != nullptr &&
       (replica.included_by == primary->incarnation || primary->start.includes(replica.position))) {
     if (std::exchange(replica.included_by, primary->incarnation) != primary->incarnation) {
-      // The home goes on from its last batch, which nobody had been promised and the copy may lack.
+      // The primary continues from its last batch, which was not committed and may be missing here.
       replica.exact = replica.exact && primary->start == replica.position;
       context_.changed = true;
     }
     if (primary->settled && !primary->syncing) held_.erase(id);
     return;
   }
-  // A home that runs has less on its disk than the copy.
+  // If the primary is running, its disk is behind the replica.
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
                                               replica.exact && !replica_reports_.is_outdated(replica), now);
@@ -304,7 +304,7 @@ void SessionReplication::report() {
   replica_reports_.note(own_status, context_.journal.size() != 0);
   replica_wire::Report report{incarnation_,       streams_.start(), streams_.settled(),
                               streams_.syncing(), has_room_,        replica_reports_.any_durable()};
-  // A damaged disk may lack rows of any term, so it makes no copy needless.
+  // A damaged disk may lack rows of any term, so it supersedes no replica.
   if (damaged_) report.start.term = 0;
   for (const auto& [id, replica] : held_.all()) {
     if (replica.is_usable()) report.replicas.push_back(replica);

@@ -1,5 +1,5 @@
 #pragma once
-// Durable sessions outlive their node: copies of journals, and when they wake. Why: ADR 17.
+// Replication and failover of durable sessions. Why: ADR 17.
 
 #include <map>
 #include <optional>
@@ -16,25 +16,25 @@
 
 namespace meshmq::node {
 
-/// Every decision is a standing check of the reports, not the answer to an event. A node that starts asks
-/// first whether its sessions have woken elsewhere, and gives them up if so. Thread rule: one owner.
+/// Decisions are level-triggered: each is derived anew from the reports. A starting node first asks whether
+/// its sessions have failed over, and discards them if so. Thread rule: one owner.
 class SessionReplication final : public ControlPart {
  public:
-  /// A copy may be missing for so long without an alarm.
+  /// A replica may be missing this long without an alarm.
   static constexpr Duration alarm_wait = std::chrono::seconds(2);
 
   SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
                      FlushBarriers& flush_barriers, Alarms& alarms);
 
-  // --- the beginning and the end
+  // --- start and shutdown
   static bool owns(std::string_view key);
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
   void loaded(bool damaged, Now now);
-  /// The node can meet others: the wait for their word begins.
+  /// Starts the time-out for the peers' reports.
   void restored(Now now) { asking_since_ = now.mono; }
   /// The node knows which sessions are its own.
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
-  /// The node is about to end, and wakes nothing more. True while others are replacing it as their keeper.
+  /// Shutdown: nothing is promoted any more. True while primaries are still moving their replicas away.
   bool wind_up();
 
   void handle(const PromotionWanted& m, Now now);
@@ -46,7 +46,7 @@ class SessionReplication final : public ControlPart {
   void handle(const BacklogStaged& m, Now) { promotion_.handle(m); }
   bool answer_waiting(Now) override { return promotion_.has_work(); }
 
-  /// Goes on with `cluster verify` behind the tables. Ends in ControlPorts::verified().
+  /// Continues `cluster verify` after the tables. Ends in ControlPorts::verified().
   void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
 
   const ReplicationStreams& streams() const { return streams_; }
@@ -110,9 +110,9 @@ class SessionReplication final : public ControlPart {
   bool has_room_ = true;
   bool review_due_ = true;
   TimePoint reviewed_at_{};
-  Now now_;  ///< of the last turn
+  Now now_;  ///< of the last iteration
   std::optional<SessionPlacement> told_;
-  TimePoint replicated_at_{};                      ///< when no copy was missing, for the last time
+  TimePoint replicated_at_{};                      ///< the last time that no replica was missing
   std::map<std::uint64_t, TimePoint> duplicates_;  ///< message ids, until when
 };
 

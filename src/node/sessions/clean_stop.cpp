@@ -90,7 +90,7 @@ void CleanStop::advance(Now now) {
     enter(Stage::sessions, now);
   }
   if (stage_ == Stage::sessions && ask_for_sessions(now)) {
-    // Whoever has been waited for in vain is not waited for twice.
+    // A disk that has already timed out gets no second time-out.
     const bool refuses = store_.failing() && since_ + disk_wait <= now.mono;
     stage_ = Stage::disk;
     journal_.note_stop();

@@ -1,5 +1,5 @@
 #pragma once
-// How a node ends, so that what it has promised is kept.
+// Graceful shutdown without losing what was acknowledged.
 
 #include <cstddef>
 #include <set>
@@ -21,15 +21,15 @@
 
 namespace meshmq::node {
 
-/// Clients are sent away, sessions are handed over to running members, links are hung up, the sessions that
-/// are left are written down, and the disk has everything. No stage waits for ever. Thread rule: one owner.
+/// Disconnects the clients, hands their sessions over to running members, closes the links, and writes the
+/// remaining sessions to disk. Every stage has a time-out. Thread rule: one owner.
 ///
 ///     clients -> handover -> copies -> links -> sessions -> disk -> over
 class CleanStop final : public ControlPart {
  public:
   static constexpr Duration worker_wait = std::chrono::seconds(5);
   static constexpr Duration link_wait = std::chrono::seconds(2);
-  /// For a disk that refuses; a slow one has longer.
+  /// For a disk that fails writes; a slow one gets longer.
   static constexpr Duration disk_wait = std::chrono::seconds(5);
   static constexpr Duration slow_disk_wait = std::chrono::seconds(30);
   static constexpr std::size_t sessions_per_batch = 1000;
@@ -48,7 +48,7 @@ class CleanStop final : public ControlPart {
         log_(log),
         handover_(config, cluster, moves_, log) {}
 
-  /// Whether other nodes still need the copies that this one keeps for them.
+  /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
 
   void begin(Now now);
@@ -65,7 +65,7 @@ class CleanStop final : public ControlPart {
   void advance(Now now);
   void enter(Stage stage, Now now);
   bool links_are_down() const;
-  /// True: all sessions are with the disk, or it is of no use.
+  /// True: all sessions have been handed to the disk, or the disk is unusable.
   bool ask_for_sessions(Now now);
   bool disk_is_done(Now now) const;
   void conclude();
@@ -87,7 +87,7 @@ class CleanStop final : public ControlPart {
   Stage stage_ = Stage::none;
   TimePoint since_{};                    ///< this stage
   std::set<std::uint16_t> waiting_for_;  ///< workers
-  std::uint16_t resting_ = 0;            ///< the worker that is asked for its sessions
+  std::uint16_t resting_ = 0;            ///< the worker whose sessions are being saved
   bool asked_ = false;
   std::size_t handed_ = 0;  ///< sessions of the batch that the disk may not have yet
   std::size_t kept_ = 0;

@@ -26,7 +26,7 @@ void ClientShedding::end() {
 void ClientShedding::ask(std::size_t quota) {
   std::size_t left = std::accumulate(connections_.begin(), connections_.end(), std::size_t{0});
   for (std::uint16_t i = 0; i < connections_.size(); ++i) {
-    // Each in the measure of what it has.
+    // In proportion to each worker's connections.
     const std::size_t share = left == 0 ? 0 : (quota * connections_[i] + left - 1) / left;
     left -= connections_[i];
     quota -= std::min(quota, share);

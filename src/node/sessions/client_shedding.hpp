@@ -1,5 +1,5 @@
 #pragma once
-// Sends clients away, so many per second, evenly from all workers of the node.
+// Disconnects clients at a given rate, evenly from all workers.
 
 #include <cstddef>
 #include <cstdint>
@@ -19,12 +19,12 @@ class ClientShedding {
   ClientShedding(std::uint16_t workers, ControlPorts& ports)
       : ports_(ports), connections_(workers), sessions_(workers) {}
 
-  /// Begins to count; nobody is sent away before allow().
+  /// Starts counting; nobody is disconnected before allow().
   void begin(std::size_t rate, Now now);
-  /// Shedding ends: no client is sent away or refused any more.
+  /// No client is disconnected or refused any more.
   void end();
   bool on() const { return on_; }
-  /// Up to so many clients may be sent away from now on; whether new ones are refused.
+  /// Sets how many clients may be disconnected from now on, and whether new ones are refused.
   void allow(std::size_t count, bool turn_away) {
     allowance_ = count;
     turn_away_ = turn_away;
@@ -32,11 +32,11 @@ class ClientShedding {
   void handle(const SentAway& m);
   void tick(Now now);
 
-  /// All workers have said how many clients they have.
+  /// All workers have reported their number of clients.
   bool counted() const { return on_ && uncounted_.empty(); }
   std::size_t connections() const;
   std::size_t sessions() const;
-  /// Sent away since begin().
+  /// Disconnected since begin().
   std::size_t sent() const { return sent_; }
   std::size_t rate() const { return rate_; }
 
@@ -44,7 +44,7 @@ class ClientShedding {
   void ask(std::size_t quota);
 
   ControlPorts& ports_;
-  std::vector<std::size_t> connections_;  ///< by worker, as it said last
+  std::vector<std::size_t> connections_;  ///< by worker, as last reported
   std::vector<std::size_t> sessions_;
   std::set<std::uint16_t> uncounted_;
   std::set<std::uint16_t> asked_;

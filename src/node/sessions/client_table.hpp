@@ -1,5 +1,5 @@
 #pragma once
-// Who has the session of a client id, as far as this node has heard.
+// The replicated rows of the session directory.
 
 #include <algorithm>
 #include <cstdint>
@@ -18,8 +18,8 @@ using cluster::ClientRow;
 using cluster::RowStamp;
 using cluster::Slot;
 
-/// A session that wakes from a copy is a little older than its original, which wins if that still runs. Its
-/// stamp keeps the time, and has a writer from a range that hashes of names do not hit.
+/// A promoted session is slightly older than its original, which wins if it is still running. Its timestamp
+/// keeps the time, and has a writer from a range that no hash of a node name hits.
 inline RowStamp promoted_stamp(RowStamp original, std::uint64_t chance) {
   return {original.time, std::min(original.writer, std::uint64_t{1} << 40) - 1 - chance % (1U << 20)};
 }
@@ -27,8 +27,7 @@ inline bool is_promoted(RowStamp stamp) {
   return stamp.writer >> 39 == 1;
 }
 
-/// Nearly every key has one holder; several only while a session moves, or after a split. Thread rule: one
-/// owner.
+/// Nearly every key has one holder; several only during a move or after a partition. Thread rule: one owner.
 class ClientTable {
  public:
   struct Holder {
@@ -48,7 +47,7 @@ class ClientTable {
 
  private:
   std::size_t holder_count(ClientKey key) const;
-  /// Returns the row that `row` takes the place of.
+  /// Returns the row that was replaced.
   std::optional<ClientRow> exchange(ClientKey key, Slot slot, const std::optional<ClientRow>& row);
 
   PackedMap holders_;  ///< all of one key in one value

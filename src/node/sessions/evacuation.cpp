@@ -30,7 +30,7 @@ void Evacuation::broadcast(const std::string& bytes) {
   for (const std::string& node : running()) (void)cluster_.send_message(node, bytes);
 }
 
-// ---------------------------------------------------------------- beginning and end
+// ---------------------------------------------------------------- start and stop
 
 Result<void> Evacuation::may_begin() const {
   if (what_ == Shedding::evacuation) return fail(Errc::already_exists, "this node is being evacuated");
@@ -155,7 +155,7 @@ std::optional<double> Evacuation::mean_load(Now now) const {
   return sum / nodes;
 }
 
-// ---------------------------------------------------------------- at work
+// ---------------------------------------------------------------- progress
 
 void Evacuation::tick(Now now) {
   if (what_ == Shedding::none) return;
@@ -167,7 +167,7 @@ void Evacuation::tick(Now now) {
 }
 
 void Evacuation::tick_evacuation(Now now) {
-  // With nobody to go to they stay; nobody new comes all the same.
+  // Without another node the clients stay, but new ones are still refused.
   shedding_.allow(running().empty() ? 0 : SIZE_MAX, true);
   if (shedding_.connections() > 0) {
     done_ = false;

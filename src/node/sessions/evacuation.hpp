@@ -1,6 +1,5 @@
 #pragma once
-// Clients that other nodes are to serve: all of this node's (evacuation), or those that it has too many of
-// (rebalancing).
+// Moves clients to other nodes: all of them (evacuation), or this node's excess (rebalancing).
 
 #include <cstddef>
 #include <cstdint>
@@ -24,45 +23,45 @@ namespace meshmq::node {
 
 enum class Shedding : std::uint8_t { none, evacuation, rebalancing };
 
-/// How far it is; what counts is of the last one when there is none.
+/// The progress of the current operation, or else of the last one.
 struct EvacuationStatus {
   Shedding what = Shedding::none;
-  bool done = false;  ///< nobody and nothing is left to send away
+  bool done = false;  ///< no client or session is left to move
   std::size_t rate = 0;
   WallMillis begun_at = 0;
   std::size_t connections_at_start = 0;
   std::size_t connections = 0;
   std::size_t sessions = 0;
   std::size_t sent_away = 0;                   ///< clients
-  std::size_t sessions_moved = 0;              ///< of clients that were away
+  std::size_t sessions_moved = 0;              ///< of offline clients
   std::map<std::string, std::size_t> loads{};  ///< connections of each node, while rebalancing
 };
 
-/// Evacuation: new connections are refused, clients are sent away at a rate, and then every session that no
-/// client has taken along is handed over as at a clean stop. That lasts until an operator ends it.
+/// Evacuation refuses new connections, disconnects clients at a rate, and then hands over the remaining
+/// sessions as a clean stop does. It lasts until an operator ends it.
 ///
-/// Rebalancing: an operator says it to one node, which tells all. Each says every second how many clients it
-/// has; one that has more than the mean and cluster.rebalance_tolerance percent sends the difference away,
-/// and refuses new ones meanwhile. No node sends more away than it had too many at the beginning: clients
-/// that come back to where they were do not go in circles. It ends when no node sheds any more, or nothing
-/// has changed for a while. Thread rule: one owner.
+/// Rebalancing starts on one node, which tells all. Each reports its number of clients every second; one that
+/// exceeds the mean by more than cluster.rebalance_tolerance percent disconnects the difference, and refuses
+/// new clients meanwhile. No node disconnects more than its initial excess, so clients that return to the
+/// same node cause no loop. It ends when no node sheds any more, or nothing has changed for a while. Thread
+/// rule: one owner.
 class Evacuation final : public ControlPart {
  public:
   static constexpr Duration report_interval = std::chrono::seconds(1);
-  /// Even for so long is even.
+  /// The load must stay balanced this long.
   static constexpr Duration even_wait = std::chrono::seconds(3);
   static constexpr Duration give_up_wait = std::chrono::seconds(60);
-  /// What a node said longer ago does not count.
+  /// Older load reports are ignored.
   static constexpr Duration load_lifetime = std::chrono::seconds(5);
 
   Evacuation(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, SessionMoves& moves,
              Logger log);
 
-  /// `rate` 0: cluster.evacuation_rate. Refused if nobody else could serve the clients, or something is
-  /// under way.
+  /// `rate` 0: cluster.evacuation_rate. Refused if no other node could serve the clients, or an operation is
+  /// running.
   Result<void> evacuate(std::size_t rate, Now now);
   Result<void> rebalance(std::size_t rate, Now now);
-  /// False: nothing of this kind was under way. Rebalancing ends on all nodes.
+  /// False: no such operation was running. Rebalancing ends on all nodes.
   bool stop(Shedding what);
   EvacuationStatus status() const;
   /// While rebalancing: this node has too many clients and takes no new ones.
@@ -88,7 +87,7 @@ class Evacuation final : public ControlPart {
   void tick_evacuation(Now now);
   void tick_rebalancing(Now now);
   void report_load(Now now);
-  /// Nothing if some node has not said it.
+  /// Nothing if a node has not reported yet.
   std::optional<double> mean_load(Now now) const;
   void broadcast(const std::string& bytes);
 
@@ -105,11 +104,11 @@ class Evacuation final : public ControlPart {
   std::size_t moved_ = 0;
   // --- rebalancing
   std::map<std::string, Load> loads_;
-  std::optional<std::size_t> budget_;  ///< clients that may be sent away in all
+  std::optional<std::size_t> budget_;  ///< clients that may be disconnected in all
   TimePoint next_report_{};
   bool sheds_ = false;
   TimePoint busy_{};     ///< some node was shedding clients
-  TimePoint changed_{};  ///< somebody was sent away here
+  TimePoint changed_{};  ///< a client was disconnected here
   std::size_t sent_before_ = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// How a node finds out that everything has come which was matched with older routes.
+// Detects that all messages which were matched with older routes have arrived.
 
 #include <cstdint>
 #include <functional>
@@ -16,25 +16,23 @@
 
 namespace meshmq::node {
 
-/// Rounds, one at a time: all running nodes are asked, and send fences from all their workers the way that
-/// messages go. Whoever asks while a round is under way is served by the next one, so that a storm costs as
-/// many rounds as there is time for. A round that takes too long (a node hangs) is given up: whoever asked
-/// has a clock of his own. Wire form: docs/wire/forward-v1.md. Pure. Thread rule: one owner (the control
-/// thread).
+/// In a round, every worker of every running node sends a barrier along the path of messages. One round runs
+/// at a time, and requests made meanwhile share the next. A round that takes too long (a node hangs) is
+/// abandoned: callers have their own time-outs. Wire form: docs/wire/forward-v1.md. Pure. Thread rule: one
+/// owner (the control thread).
 class FlushBarriers final : public ControlPart {
  public:
-  /// Between the beginnings of two rounds; the clock's unit.
+  /// The minimum between the starts of two rounds; the clock's resolution.
   static constexpr Duration interval{1};
   static constexpr Duration patience{200};
 
   FlushBarriers(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
       : config_(config), ports_(ports), cluster_(cluster) {}
 
-  /// Called with a round that has come to its end. Those before it may have been given up: it shows what they
-  /// would have shown.
+  /// Called with a completed round, which also covers earlier, abandoned ones.
   std::function<void(std::uint64_t round)> on_passed;
 
-  /// The round that shows that everything has come which was sent before now.
+  /// Returns the round that covers everything sent before now.
   std::uint64_t ask() {
     asked_ = true;
     return last_ + 1;
@@ -58,7 +56,7 @@ class FlushBarriers final : public ControlPart {
   std::uint64_t last_ = 0;
   std::uint64_t passed_ = 0;
   TimePoint begun_{};
-  /// Of the round that is under way, by node: workers here that have not all of its fences.
+  /// For the current round, by node: the local workers that still miss one of its barriers.
   std::map<std::string, std::uint16_t, std::less<>> waiting_;
 };
 

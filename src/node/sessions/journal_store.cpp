@@ -30,7 +30,7 @@ std::size_t JournalStore::size() const {
   return std::accumulate(sizes_.begin(), sizes_.end(), std::size_t{0});
 }
 
-// ---------------------------------------------------------------- the beginning and the end
+// ---------------------------------------------------------------- start and shutdown
 
 bool JournalStore::load(std::string_view key, std::string_view value) {
   const bool read = replay_->load(key, value);
@@ -45,7 +45,7 @@ bool JournalStore::supersedes(std::string_view client_id, RowStamp snapshot) {
   return false;
 }
 
-/// Any row of it may be missing, so it knows no better than its copy what was subscribed and what was got.
+/// Any of its rows may be missing, so it is treated like a session promoted from a replica.
 void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   broker::Arrival& arrival = *replayed.session->arrival;
   arrival.former_owners.promote_from(config_.name);
@@ -59,7 +59,7 @@ void JournalStore::distrust(broker::ReplayedSession& replayed) const {
 std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   if (ports_.journal_disk() == nullptr) return 0;
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
-  disk_.tick(now);  // its patience counts from here
+  disk_.tick(now);  // starts its time-out
   open_workers(replayed);
   if (!cluster_.membership().alone()) {
     for (broker::ReplayedSession& session : replayed.sessions) {
@@ -70,7 +70,7 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   }
   restore(std::move(replayed.sessions), grace);
   enable_worker_acks(size() + sessions_.keeper().size() != 0);
-  // What seems to belong to nobody may belong to a row that a later version can read.
+  // Apparent orphans may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();
   for (const std::string& key : replayed.garbage) writer_.erase(StoreArea::journal, key);
   if (readable_) garbage_ = std::move(replayed.garbage_messages);
@@ -97,7 +97,7 @@ void JournalStore::open_workers(broker::Replayed& replayed) {
   }
 }
 
-/// Sessions go in portions, so that the workers begin while the rows of the rest are made.
+/// Sessions go in batches, so that the workers start while the rest are being registered.
 void JournalStore::restore(std::vector<broker::ReplayedSession> sessions, Duration grace) {
   constexpr std::size_t portion_sessions = 256;
   using Portion = std::vector<broker::ReplayedSession>;
@@ -225,7 +225,7 @@ void JournalStore::handle(JournalStored& m, Now now) {
 
 bool JournalStore::answer_waiting(Now now) {
   writer_.end_of_turn(now);
-  // A SUBACK waits for its batch: behind it no worker acknowledges a message without asking the others.
+  // A SUBACK waits for its batch; after it, no worker may acknowledge a message without the others.
   if (unaware_workers_ != 0) return false;
   for (; !batches_.empty() && batches_.front().change <= replication_->committed(); batches_.pop_front()) {
     const Batch& batch = batches_.front();

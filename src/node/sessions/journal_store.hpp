@@ -24,43 +24,43 @@ namespace meshmq::node {
 
 ClientRow client_row_of(const broker::ReplayedSession& replayed);
 
-/// The way of a journal's changes to its copies.
+/// How the journal's changes reach its replicas.
 class JournalReplication {
  public:
   virtual ~JournalReplication() = default;
   /// The batch goes to the disk, and may get more rows.
   virtual void writing(StoreBatch& batch) = 0;
   virtual void written(Now now) = 0;
-  /// The newest change, as StoreWriter counts, that disk and copies have.
+  /// The newest change number of StoreWriter that is both durable and replicated.
   virtual std::uint64_t committed() const = 0;
 };
 
-/// Workers' batches become one write, and each worker hears when its own is kept. At a start the
-/// sessions go to the workers that are their homes now. Thread rule: one owner.
+/// Group commit: the workers' batches become one write, and each worker is told when its batch is committed.
+/// At a start, sessions go to the workers that own their client ids now. Thread rule: one owner.
 class JournalStore final : public ControlPart, private StorePort {
  public:
-  /// So many ids of messages stay on disk at most.
+  /// The limit of deduplication ids on disk.
   static constexpr std::size_t taken_max = 1'000'000;
 
   JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster, Sessions& sessions,
                Alarms& alarms, Logger log);
 
-  // --- the beginning
+  // --- start
   /// False: the row cannot be read.
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
-  /// Whether the journal has this session, and none that is older than an image with this stamp. If not, it
-  /// gives its own up.
+  /// Whether the journal's session is at least as new as a snapshot with this timestamp. If it is older, it
+  /// is discarded.
   bool supersedes(std::string_view client_id, RowStamp snapshot);
-  /// Returns how many sessions have come back. `grace`: as in SessionRestore.
+  /// Returns the number of restored sessions. `grace`: as in SessionRestore.
   std::size_t loaded(bool damaged, Duration grace, Now now);
   void routes_restored();
-  /// The node has met its cluster.
+  /// Once the node has rejoined its cluster.
   void resume_qos2_records();
-  /// What came from the disk has woken elsewhere.
+  /// The restored sessions have failed over to another node.
   void discard_restored();
 
   void set_replication(JournalReplication& feed) { replication_ = &feed; }
-  /// Calls `passed` when all that the workers have been given so far is kept.
+  /// Calls `passed` when all that the workers have been given so far is committed.
   void await_workers(std::function<void(Now)> passed);
   void handle(const JournalBarrier& m, Now now);
   void handle(JournalRead& m, Now now) { reads_.handle(m, now); }
@@ -71,14 +71,14 @@ class JournalStore final : public ControlPart, private StorePort {
   void tick(Now now) override;
   bool answer_waiting(Now now) override;
 
-  /// The node has said goodbye: no other one publishes the wills of its sessions.
+  /// Records a clean stop: no other node publishes the wills of these sessions.
   void note_stop();
   std::size_t size() const;
   std::size_t message_bytes() const { return message_bytes_; }
   std::uint64_t spared_messages() const { return spared_; }
   const Histogram& keeping_times() const { return keeping_times_; }
   JournalReads& reads() { return reads_; }
-  /// A reason of its owner for the alarm session_store_full; empty: none.
+  /// An additional reason for the alarm session_store_full; empty: none.
   void set_warning(std::string text) { disk_.set_warning(std::move(text)); }
   StoreWriter& writer() { return writer_; }
   const StoreWriter& writer() const { return writer_; }
@@ -90,7 +90,7 @@ class JournalStore final : public ControlPart, private StorePort {
     broker::BatchNumber number = 0;
     TimePoint since{};
     std::uint64_t change = 0;          ///< its last one
-    std::vector<std::string> saved{};  ///< client ids whose images it replaces
+    std::vector<std::string> saved{};  ///< client ids whose shutdown snapshots it replaces
   };
   struct Taken {
     broker::RowNumber row = 0;
@@ -125,15 +125,15 @@ class JournalStore final : public ControlPart, private StorePort {
   Histogram keeping_times_;
   std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>(config_.broker);
   bool readable_ = true;
-  std::vector<broker::InboundQos2Record> qos2_records_;  ///< until the cluster is met
+  std::vector<broker::InboundQos2Record> qos2_records_;  ///< until the node has rejoined
   broker::MessageReaders readers_;
   broker::PagedIndex garbage_;  ///< messages that no session needed at the start
   std::deque<Taken> taken_;
   std::size_t taken_ids_ = 0;
-  TimePoint incomplete_at_{};       ///< when a member was last out of reach
+  TimePoint incomplete_at_{};       ///< when a member was last unreachable
   std::vector<std::size_t> sizes_;  ///< durable sessions of each worker
   bool worker_acks_ = false;
-  std::size_t unaware_workers_ = 0;  ///< that do not ask for receipts yet
+  std::size_t unaware_workers_ = 0;  ///< that have not confirmed EnableWorkerAcks
 };
 
 }  // namespace meshmq::node

@@ -13,14 +13,14 @@ namespace meshmq::node {
 
 struct OwnSession {
   cluster::RowStamp stamp;
-  /// A clean start: what was there before is not to come back. A time, as in the row.
+  /// The time of the last clean start: older sessions of this client id are void.
   std::uint64_t void_before = 0;
-  /// The session has ended. Its row stays as long as another node, out of reach, has one that it made void.
+  /// A tombstone: the session has ended, but another node still has one that it voided.
   bool over = false;
   std::string client_id;
 };
 
-/// Hands out copies: a change counts when it is put(). Thread rule: one owner.
+/// Returns copies: a change takes effect with put(). Thread rule: one owner.
 class OwnSessions {
  public:
   std::optional<OwnSession> find(cluster::ClientKey key) const {

@@ -16,7 +16,7 @@ std::size_t SessionHandover::refusals(const std::string& client_id) const {
   return it == refused_.end() ? 0 : it->second;
 }
 
-/// What is here and was not refused too often.
+/// Lists the sessions that are here and have not been declined too often.
 void SessionHandover::list() {
   const std::size_t tries_max = cluster_.lasting().size() * tries_per_node;
   for (std::string& client_id : moves_.client_ids()) {
@@ -42,7 +42,7 @@ void SessionHandover::look_after_offers(Now now) {
 void SessionHandover::offer_more(Now now) {
   const std::vector<std::string> nodes = cluster_.lasting();
   const auto age = static_cast<std::size_t>((now.mono - begun_).count());
-  // Some at once: a small node need not wait for a clock.
+  // An initial burst, so that a small node need not wait.
   allowed_ = std::max<std::size_t>(config_.handover_rate / 10, 1) + config_.handover_rate * age / 1000;
   while (!waiting_.empty() && made_ < allowed_ && offered_.size() < under_way_max) {
     const std::string client_id = std::move(waiting_.back());

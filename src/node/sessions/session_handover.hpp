@@ -1,5 +1,5 @@
 #pragma once
-// A node gives its sessions to the others: it ends, or is evacuated.
+// Hands this node's sessions to the others, for a shutdown or an evacuation.
 
 #include <cstddef>
 #include <map>
@@ -14,17 +14,17 @@
 
 namespace meshmq::node {
 
-/// Every session is offered to one running member, which takes it over as if its client had connected there.
-/// One that does not in time is offered to the next one, twice to each; one that is about to stop itself is
-/// not asked. At most cluster.handover_rate per second. Thread rule: one owner.
+/// Each session is offered to one running member, which claims it as if its client had connected there. After
+/// a time-out it is offered to the next, twice to each; members that are stopping are skipped. At most
+/// cluster.handover_rate per second. Thread rule: one owner.
 class SessionHandover {
  public:
   static constexpr Duration offer_wait = std::chrono::seconds(5);
   static constexpr Duration report_interval = std::chrono::seconds(5);
-  /// Offered and not gone yet.
+  /// The limit of open offers.
   static constexpr std::size_t under_way_max = 1000;
   static constexpr std::size_t tries_per_node = 2;
-  /// For what is under way when nobody is left who will stay.
+  /// For moves in progress when all other members are stopping.
   static constexpr Duration last_wait = std::chrono::seconds(1);
 
   SessionHandover(const Config& config, const cluster::Cluster& cluster, SessionMoves& moves, Logger log)
@@ -32,7 +32,7 @@ class SessionHandover {
 
   /// For no longer than `wait`.
   void begin(Duration wait, Now now);
-  /// Call often. True: done, or time is over. What is still here then stays here.
+  /// True: finished or timed out. The remaining sessions stay here.
   [[nodiscard]] bool advance(Now now);
   std::size_t moved() const { return moved_; }
 
@@ -50,10 +50,10 @@ class SessionHandover {
   std::vector<std::string> waiting_;  ///< client ids, the next one last
   struct Offer {
     std::string node;
-    TimePoint until{};  ///< when an answer counts
+    TimePoint until{};  ///< the offer's time-out
   };
   std::map<std::string, Offer> offered_;        ///< by client id
-  std::map<std::string, std::size_t> refused_;  ///< how often an offer of this client id was not taken
+  std::map<std::string, std::size_t> refused_;  ///< offers that were not accepted, by client id
   bool deserted_ = false;
   std::size_t moved_ = 0;
   std::size_t allowed_ = 0;  ///< offers, so far

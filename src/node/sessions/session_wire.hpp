@@ -1,5 +1,5 @@
 #pragma once
-// What two nodes say to each other about a session that moves: docs/wire/session-v1.md.
+// The frames of a session's move: docs/wire/session-v1.md.
 
 #include <cstdint>
 #include <string>
@@ -13,10 +13,10 @@
 
 namespace meshmq::node::wire {
 
-/// Numbers of one asking node; an answer carries the asker's number.
+/// Chosen by the new owner; every answer carries it.
 using RequestId = std::uint64_t;
 
-/// "The client is here now: give me its session" or, with clean start, "end its session".
+/// Requests the client's session or, with clean start, its end.
 struct TakeOver {
   static constexpr PeerFrame kind = PeerFrame::take_over;
   RequestId request = 0;
@@ -28,7 +28,7 @@ struct TakeOver {
 };
 enum class Outcome : std::uint8_t {
   none,        ///< there is no session (any more)
-  superseded,  ///< a newer connection came in here
+  superseded,  ///< a newer CONNECT has arrived here
   moved,       ///< ask `node`
 };
 struct Answer {
@@ -37,61 +37,61 @@ struct Answer {
   Outcome outcome = Outcome::none;
   std::string node;
 };
-/// A piece of the session's image.
+/// A piece of the session's snapshot.
 struct Image {
   static constexpr PeerFrame kind = PeerFrame::snapshot;
   RequestId request = 0;
   bool last = false;
   std::string bytes;
 };
-/// A message that reached the old home after the image was made.
+/// A message that reached the former owner after the snapshot.
 struct Relay {
   static constexpr PeerFrame kind = PeerFrame::relay;
   RequestId request = 0;
   std::string bytes;
 };
-/// New home to old: everybody knows its routes.
+/// New owner to former: all nodes know the new routes.
 struct Adopted {
   static constexpr PeerFrame kind = PeerFrame::adopted;
   RequestId request = 0;
 };
-/// Old home to new: nothing older will come but by bad luck; what came directly may go.
+/// Former owner to new: only stragglers follow, so buffered messages may be delivered.
 struct CaughtUp {
   static constexpr PeerFrame kind = PeerFrame::caught_up;
   RequestId request = 0;
 };
-/// Old home to new: nothing will come any more.
+/// Former owner to new: nothing more will be relayed.
 struct Over {
   static constexpr PeerFrame kind = PeerFrame::over;
   RequestId request = 0;
 };
-/// An operator somewhere ends this client.
+/// An operator on another node kicks this client.
 struct Kick {
   static constexpr PeerFrame kind = PeerFrame::kick;
   std::string client_id;
 };
 
-/// New home to old: the image came too late, keep the session.
+/// New owner to former: the snapshot came too late; keep the session.
 struct Refused {
   static constexpr PeerFrame kind = PeerFrame::refused;
   RequestId request = 0;
 };
 
-/// A node that ends asks another one to take over this session, whose client is away.
+/// A stopping node asks another to take over this offline session.
 struct Offer {
   static constexpr PeerFrame kind = PeerFrame::offer;
   std::string client_id;
 };
 
-/// "Your row of this session has come when another node's was here, which says that it is newer." Sent before
-/// the row is acknowledged.
+/// The receiver's row arrived after another node's that has a newer timestamp. Sent before the row is
+/// acknowledged.
 struct Behind {
   static constexpr PeerFrame kind = PeerFrame::behind;
   cluster::ClientKey key = 0;
   cluster::RowStamp newer;
 };
 
-/// New home to old, behind CaughtUp: its disk has the session and all that was relayed.
+/// New owner to former, after CaughtUp: the session and all relayed messages are committed.
 struct Committed {
   static constexpr PeerFrame kind = PeerFrame::committed;
   RequestId request = 0;

@@ -25,7 +25,7 @@ namespace meshmq::node {
 /// session's row: a client that leaves after CONNACK finds its session at every node. Thread rule: one owner.
 class Sessions final : public ControlPart, private SessionMovesPorts {
  public:
-  /// Everything must outlive it. `cluster` needs moves(), and is made after it.
+  /// The arguments must outlive it. `cluster` needs moves(), and is constructed later.
   Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
            FlushBarriers& flush_barriers, StoreWriter& store, Logger log);
 
@@ -37,7 +37,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
   ShutdownSnapshots& keeper() { return keeper_; }
-  /// Ends a client that another node has. False: none has it.
+  /// Kicks a client on another node. False: no other node has it.
   bool kick_elsewhere(const std::string& client_id);
 
   template <class Moving>
@@ -94,7 +94,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void wait_anew(cluster::ClientKey key, Now now) override;
   std::uint64_t request_flush_barrier() override { return flush_barriers_.ask(); }
 
-  /// Whose CONNACK waits.
+  /// A client whose CONNACK is held.
   struct Client {
     WorkerIndex worker;
     Token token = 0;

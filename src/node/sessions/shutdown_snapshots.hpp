@@ -1,5 +1,5 @@
 #pragma once
-// Sessions that are not durable, on disk between two processes of a node.
+// Snapshots that carry non-durable sessions across a clean restart.
 
 #include <functional>
 #include <string>
@@ -14,10 +14,10 @@
 
 namespace meshmq::node {
 
-/// A node that ends writes down the sessions that nobody else has taken, and finds them when it starts. A
-/// record is erased as soon as it is not the whole truth: when the client is back, when the session is over
-/// or elsewhere. So an old session never comes back in the place of a newer one. Form on disk:
-/// docs/operate/replication.md. Thread rule: one owner.
+/// A stopping node saves the sessions that no other node has taken, and restores them at its next start. A
+/// record is erased as soon as it is stale: when the client reconnects, or the session ends or moves. An old
+/// session therefore never replaces a newer one. Form on disk: docs/operate/replication.md. Thread rule: one
+/// owner.
 class ShutdownSnapshots {
  public:
   ShutdownSnapshots(SessionMovesPorts& node, SessionMoves& moves, StoreWriter& writer)
@@ -27,9 +27,9 @@ class ShutdownSnapshots {
   /// instead if `superseded(its stamp)`.
   Result<void> load(std::string_view client_id, std::string_view record, Duration grace,
                     const std::function<bool(RowStamp)>& superseded);
-  /// To disk.
+  /// Writes the record.
   void keep(const broker::SessionSnapshot& session);
-  /// Another node has it, its client is back, or it is over.
+  /// Erases the record: the session has moved, ended, or got a client.
   void changed(std::string_view client_id);
   bool has(std::string_view client_id) const { return kept_.contains(client_id); }
   std::size_t size() const { return kept_.size(); }

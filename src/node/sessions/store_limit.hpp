@@ -9,8 +9,8 @@
 
 namespace meshmq::node {
 
-/// A node that is nearly full names the filters of its longest queues, and all nodes refuse what is published
-/// to them. At the limit it names those of all queues. Thread rule: one owner.
+/// A nearly full node broadcasts the filters of its longest queues, and all nodes refuse messages that match
+/// them. At the limit it broadcasts those of all queues. Thread rule: one owner.
 class StoreLimit final : public ControlPart {
  public:
   StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal)

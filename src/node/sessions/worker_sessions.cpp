@@ -165,7 +165,7 @@ void WorkerSessions::handle(const SessionTakeBack& m, Now now) {
   worker_.broker.transfer().take_back(m.client_id, m.arriving, now);
 }
 
-// ---------------------------------------------------------------- the end of a node and its next beginning
+// ---------------------------------------------------------------- shutdown and start
 
 void WorkerSessions::handle(const SendAway& m, Now now) {
   broker::Clients& clients = worker_.broker.clients();
@@ -249,7 +249,7 @@ void WorkerSessions::tick(Now now) {
   for (const std::string& client_id : std::exchange(cancelling_, {})) resume(client_id, now);
 }
 
-/// A message that still has to wait is put off again.
+/// A message that must still wait is deferred again.
 void WorkerSessions::resume(const std::string& client_id, Now now) {
   const auto waiting = put_off_.extract(client_id);
   if (!waiting || frozen_) return;

@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of sessions that move, rest on the disk, and end with their node.
+// The worker's side of session moves, the journal, and shutdown.
 
 #include <functional>
 #include <map>
@@ -66,11 +66,11 @@ class WorkerSessions final : public broker::SessionPort {
   void end_of_turn(Now now);
   void tick(Now now);
 
-  /// The routes of sessions that come from the disk are missing: a message would pass them by.
+  /// The routes of restored sessions are not committed yet: a message would miss them.
   bool restoring() const { return restoring_; }
-  /// The sessions are being written down: nothing may change them any more.
+  /// The sessions are being saved for a shutdown and must not change.
   bool frozen() const { return frozen_; }
-  /// All clients were sent away, and their wills are under way: the node may end when these have arrived.
+  /// All clients are disconnected; the node may stop once their wills have arrived.
   bool owes_goodbye() const { return owes_goodbye_; }
   void say_goodbye();
 
@@ -91,11 +91,11 @@ class WorkerSessions final : public broker::SessionPort {
 
   const WorkerContext worker_;
   std::map<std::string, std::vector<std::function<void(Now)>>> put_off_;  ///< by client id
-  std::vector<JournalBarrier> barriers_;                                  ///< behind those
+  std::vector<JournalBarrier> barriers_;                                  ///< deferred behind those
   std::vector<std::string> cancelling_;  ///< put off by SessionTransfer::cancel_inbound_qos2()
   broker::RowNumber first_row_ = 0;
   bool alone_ = true;              ///< there are no other nodes: nobody else can have a session
-  bool failover_pending_ = false;  ///< that of the last other node, too
+  bool failover_pending_ = false;  ///< then a node that is alone must ask too
   bool owes_goodbye_ = false;
   bool frozen_ = false;
   bool restoring_ = false;
