@@ -28,7 +28,8 @@ TABLES = {
 
 class Samples(SceneTest):
     def node_on(self, archive: str, directory: str, name: str = "n1") -> Node:
-        return self.unpack(self.scene.node(self.scene.host(alone=True), f"{name}@127.0.0.1"), archive, directory).start()
+        node = self.scene.node(self.scene.host(alone=True), f"{name}@127.0.0.1")
+        return self.unpack(node, archive, directory).start()
 
     def unpack(self, node: Node, archive: str, directory: str) -> Node:
         """The node's clock is a minute past the sample's, so that nothing has expired."""

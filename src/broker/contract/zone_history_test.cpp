@@ -39,5 +39,33 @@ TEST(ZoneHistory, ForgetsWhatNobodyPointsTo) {
   EXPECT_EQ(zones.zone(1).inflight_max, 6);
 }
 
+Config with_fleet() {
+  return {.queue_messages_max = 5,
+          .zone_name = "external",
+          .more_zones = {{.queue_messages_max = 50, .zone_name = "fleet"}}};
+}
+
+TEST(ZoneHistory, ASavedZoneIsFoundByNameAndNotByNumber) {
+  ZoneHistory zones(with_fleet());
+  EXPECT_EQ(&zones.resolve({.name = "fleet", .queue_messages_max = 7}, 0), &zones.zone(1));
+  EXPECT_EQ(&zones.resolve({.name = "external"}, 1), &zones.zone(0));
+}
+
+TEST(ZoneHistory, AnUnknownZoneKeepsItsSavedLimitsAndItsName) {
+  ZoneHistory zones(with_fleet());
+  const SavedZone saved{"ships", 500, 4096, true, true};
+  const Config& substitute = zones.resolve(saved);
+  zones.keep_only({&substitute});
+  EXPECT_EQ(SavedZone::of(substitute), saved);
+  EXPECT_EQ(&zones.resolve(saved), &substitute);
+  EXPECT_EQ(zones.index_of(substitute), ZoneHistory::unlisted);
+}
+
+TEST(ZoneHistory, ASessionWithoutAZoneNameGetsTheWidestLimits) {
+  ZoneHistory zones(with_fleet());
+  EXPECT_EQ(&zones.resolve({}, 1), &zones.zone(1));
+  for (const std::size_t index : {0U, 9U}) EXPECT_EQ(zones.resolve({}, index).queue_messages_max, 50U);
+}
+
 }  // namespace
 }  // namespace meshmq::broker

@@ -295,6 +295,19 @@ TEST_F(Hurried, AFenceThatDoesNotPassIsNotWaitedForForLong) {
   EXPECT_EQ(taken(), Log{"c@h: caught up"});
 }
 
+TEST_F(Hurried, RedirectsOnlyWhileTheNewOwnerHasTheSession) {
+  const std::string take_over = wire::encode(wire::TakeOver{9, {900, 1}, false, "x"});
+  leave_for_c();
+  told_row(c, 800);
+  moves.message("c@h", wire::encode(wire::Adopted{7}), now);
+  taken();
+  moves.message("b@h", take_over, now);
+  EXPECT_EQ(taken(), Log{"b@h: answer 2"}) << "moved";
+  moves.erase(key_x, c);
+  moves.message("b@h", take_over, now);
+  EXPECT_EQ(taken(), Log{"b@h: answer 0"}) << "none";
+}
+
 TEST_F(SessionMovesTest, ANewerSessionThanTheOneHereTakesThatOneIn) {
   connect();
   told_row(b, 50);
