@@ -26,6 +26,52 @@ groups:
         annotations:
           summary: "The cluster is split, as {{ $labels.node }} sees it"
           description: "Every side goes on serving; they heal when they meet. `meshmq_ctl cluster status` shows the views."
+      - alert: MeshmqMemberMissing
+        expr: meshmq_cluster_nodes_missing > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} reports nodes that vanished without leaving the cluster"
+          description: "{{ $value }} nodes have crashed or are cut off. Restart them, or remove them with `meshmq_ctl cluster force-leave`."
+      - alert: MeshmqNotReady
+        expr: meshmq_ready == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} is running but not ready"
+          description: "`meshmq_ctl status ready` gives the reason."
+      - alert: MeshmqConfigDrift
+        expr: meshmq_cluster_config_drift > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The configuration of {{ $labels.node }} differs from that of other nodes"
+          description: "{{ $value }} keys differ. `meshmq_ctl cluster verify` names them."
+      - alert: MeshmqCertificateExpiring
+        expr: meshmq_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A certificate of {{ $labels.node }} expires within 14 days"
+          description: "Renew {{ $labels.file }} ({{ $labels.setting }})."
+      - alert: MeshmqCertificateExpired
+        expr: meshmq_certificate_expiry_timestamp_seconds < time()
+        labels:
+          severity: critical
+        annotations:
+          summary: "A certificate of {{ $labels.node }} has expired"
+          description: "New TLS connections that rely on {{ $labels.file }} ({{ $labels.setting }}) fail."
+      - alert: MeshmqRevocationListExpired
+        expr: meshmq_crl_expiry_timestamp_seconds < time()
+        labels:
+          severity: critical
+        annotations:
+          summary: "A revocation list of {{ $labels.node }} has expired"
+          description: "Certificates of its CA are rejected until {{ $labels.file }} is replaced."
       - alert: MeshmqStoreFailing
         expr: meshmq_store_failing == 1
         labels:
