@@ -161,7 +161,6 @@ void add_health(Exposition& page, const Exposed& exposed) {
         page.sample(file.at_s, {{"setting", file.setting}, {"file", file.path}});
     }
   };
-  if (exposed.certificates.empty()) return;
   expiries("meshmq_certificate_expiry_timestamp_seconds", "When the first certificate of a file expires",
            false);
   expiries("meshmq_crl_expiry_timestamp_seconds", "When the first revocation list of a file expires", true);
