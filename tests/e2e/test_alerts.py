@@ -78,7 +78,8 @@ class Alerts(SceneTest):
         second.kill()
         self.expect(second, "MeshmqNodeDown")
         publisher = first.client("publisher", version=5)
-        self.expect(first, "MeshmqMemberStopped", "MeshmqForwardsDropped", during=lambda: publisher.puback_code("t", "x"))
+        self.expect(first, "MeshmqMemberStopped")
+        self.expect(first, "MeshmqForwardsDropped", during=lambda: publisher.puback_code("t", "x"))
         first.ctl("conf", "set", "cluster.autoclean=1s")
         self.expect(first, "MeshmqMemberMissing", "MeshmqAlarm")
 
@@ -96,7 +97,8 @@ class Alerts(SceneTest):
         authority = pki.Authority(self.scene.directory / "pki")
         cert, key = authority.issue("server")
         crl = authority.revocations()
-        files = {"certfile": cert, "keyfile": key, "cacertfile": authority.cert, "crlfile": crl, "verify": "verify_peer"}
+        files = {"certfile": cert, "keyfile": key, "cacertfile": authority.cert, "crlfile": crl}
+        files["verify"] = "verify_peer"
         listener = {f"listener.ssl.external.{name}": value for name, value in files.items()}
         node = self.node(**listener, **{"listener.ssl.external": "127.0.0.1:0"}).start()
         self.assertEqual(self.firing(node), set())
@@ -138,7 +140,8 @@ class Alerts(SceneTest):
         for number in range(150):
             node.client(f"c{number}")
         limits = resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE)
-        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (int(gauge(node, "meshmq_open_fds")) + 12, limits[1]))
+        tight = int(gauge(node, "meshmq_open_fds")) + 12
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (tight, limits[1]))
         self.expect(node, "MeshmqListenerNearlyFull", "MeshmqDescriptorsNearlyExhausted")
         resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, limits)
 
