@@ -77,7 +77,7 @@ ControlStats ControlParts::stats() const {
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),
           .keeping_times = journal.keeping_times(),
-          .store_waiting = store.waiting() + journal.writer().waiting(),
+          .store_waiting = store.unwritten() + journal.writer().unwritten(),
           .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),
           .store_refusing = !disk.trouble().empty() || !journal.disk().trouble().empty(),
           .replicated_bytes_sent = cluster.replicator().bytes_sent(),

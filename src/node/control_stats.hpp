@@ -21,7 +21,7 @@ struct ControlStats {
   std::size_t session_store_bytes = 0;
   std::uint64_t messages_spared = 0;  ///< acknowledged by all their readers before they were written
   Histogram keeping_times{};
-  std::size_t store_waiting = 0;  ///< changed rows that are not handed to the disk yet
+  std::size_t store_waiting = 0;  ///< changed rows that are not on disk yet
   bool store_failing = false;     ///< alarm of that name, or session_store_full
   bool store_refusing = false;    ///< the disk does not take them
   std::uint64_t replicated_bytes_sent = 0;

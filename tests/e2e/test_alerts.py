@@ -71,7 +71,7 @@ class Alerts(SceneTest):
 
     @causes("MeshmqNodeDown", "MeshmqMemberStopped", "MeshmqMemberMissing", "MeshmqAlarm", "MeshmqForwardsDropped")
     def test_a_node_crashes(self):
-        settings = {**MONITORED, "cluster.forward_keep_bytes": 0, "cluster.session_copies": 0}
+        settings = {**MONITORED, "cluster.forward_keep_bytes": 0, "zone.external.session_store": "memory"}
         first, second = self.scene.cluster(2, settings=settings)
         second.client("away", clean=False).subscribe("t", qos=1)
         self.assertEqual(self.firing(first), set())
@@ -130,6 +130,9 @@ class Alerts(SceneTest):
             publisher.socket.sendall(b"".join(publish_packet(f"{n}", retain=True) for n in range(101_000)))
             eventually(lambda: gauge(node, "meshmq_store_waiting_rows") > 100_000, "rows pile up", 120)
             self.expect(node, "MeshmqStoreBehind")
+            for _ in range(10):
+                self.assertGreater(gauge(node, "meshmq_store_waiting_rows"), 100_000, "a dip would reset the alert")
+                time.sleep(0.15)
         finally:
             node.kill()
             subprocess.run(["umount", "-l", data], check=False)

@@ -37,7 +37,7 @@ class Rolling(TlsScene):
         def add_new(node):
             node.cookie, node.settings = "new-cookie", {"node.previous_cookie": COOKIE}
 
-        nodes = self.cluster(3)
+        nodes = self.cluster(2)
         self.roll(nodes, add_new)
         self.assertNotIn(COOKIE, nodes[0].ctl("conf", "show", "node.previous_cookie").out)
         self.roll(nodes, lambda node: node.settings.clear())

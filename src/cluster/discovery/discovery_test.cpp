@@ -91,7 +91,7 @@ TEST_F(DiscoveryTest, DoesNotWaitLongForNodesThatAreDown) {
   tick(3000);
   EXPECT_EQ(said(), "probe:d@h join:a@h ");
   EXPECT_EQ(standing("d@h"), "not contacted yet");
-  EXPECT_EQ(standing("c@h").substr(0, 17), "unreachable");
+  EXPECT_EQ(standing("c@h").substr(0, 11), "unreachable");
 }
 
 TEST_F(DiscoveryTest, ARefusedJoinIsTriedAgainAfterAMoment) {

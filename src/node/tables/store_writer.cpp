@@ -29,6 +29,7 @@ void StoreWriter::end_of_turn(Now now) {
   if (under_way_ != 0 || next_.empty() || now.mono < not_before_) return;
   if (on_batch) on_batch();
   under_way_ = last_;
+  batch_size_ = next_.size();
   places_ = decltype(places_)();
   disk_.store(std::exchange(next_, {}));
 }

@@ -38,6 +38,8 @@ class StoreWriter {
   bool idle() const { return durable_ == last_; }
   /// Changes that are not on disk yet, but for those under way.
   std::size_t waiting() const { return next_.size(); }
+  /// The same with those under way, which a disk that fails or hangs holds most of the time.
+  std::size_t unwritten() const { return next_.size() + (under_way_ == 0 ? 0 : batch_size_); }
   /// The disk refuses: changes are kept in memory only.
   bool failing() const { return failing_; }
 
@@ -56,6 +58,7 @@ class StoreWriter {
   boost::unordered_flat_map<std::uint64_t, std::size_t> places_;
   std::uint64_t last_ = 0;
   std::uint64_t under_way_ = 0;  ///< last_ when that batch was handed over; 0: there is none
+  std::size_t batch_size_ = 0;
   std::uint64_t durable_ = 0;
   bool failing_ = false;
   TimePoint not_before_{};
