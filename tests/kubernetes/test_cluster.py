@@ -155,7 +155,8 @@ class Cluster(unittest.TestCase):
         load = self.start_load()
         self.roll({"cookie": {"value": "rotated", "previous": generated}})
         self.roll({"cookie": {"previous": ""}, "distTls": {"enabled": True, "secret": "nodes", "allowPlaintext": True}})
-        self.roll({"distTls": {"allowPlaintext": False}})
+        for step in ({"allowPlaintext": False}, {"allowPlaintext": True}, {"enabled": False}):
+            self.roll({"distTls": step})
         self.assert_nothing_lost(load)
         self.assertEqual(self.cookie(), "rotated")
 
