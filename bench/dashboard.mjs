@@ -55,7 +55,7 @@ const browser = await chromium.launch({
 });
 const page = await browser.newPage({ viewport: { width: 1360, height: 900 }, locale: "en-US" });
 await page.goto(url);
-await page.getByRole("textbox", { name: "User name" }).fill("admin");
+await page.getByRole("textbox", { name: "Username" }).fill("admin");
 await page.locator("input[type=password]").fill(password);
 await page.getByRole("button", { name: "Log in" }).click();
 await page.locator("svg.picture").waitFor();

@@ -23,6 +23,7 @@ meshmq_tidy_test(dashboard_texts ${CMAKE_SOURCE_DIR}/tools/check_dashboard_texts
 add_executable(rest_reference rest_reference.cpp)
 target_link_libraries(rest_reference PRIVATE meshmq_rest)
 meshmq_tidy_test(rest_doc ${CMAKE_SOURCE_DIR}/tools/check_rest_doc.py $<TARGET_FILE:rest_reference>)
+meshmq_tidy_test(api_types ${CMAKE_SOURCE_DIR}/tools/check_api_types.py $<TARGET_FILE:rest_reference>)
 
 meshmq_tidy_test(cli_doc ${CMAKE_SOURCE_DIR}/tools/check_cli_doc.py $<TARGET_FILE:meshmq_write_manual>)
 meshmq_tidy_test(manual ${CMAKE_SOURCE_DIR}/tools/check_manual.py $<TARGET_FILE:meshmq_write_manual>

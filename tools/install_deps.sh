@@ -50,3 +50,4 @@ fi
 
 tools/install_npm.sh dashboard
 [ "$part" = node ] || tools/install_npm.sh tests/e2e/js
+[ "$part" = node ] || tools/install_npm.sh tools/api_types

@@ -1,7 +1,7 @@
 // The management API of the node that served this page. Addresses are relative to it.
 
 import { loginIsOver, session, setSession } from "./session";
-import type { Role } from "./types";
+import type { Token } from "./types";
 
 export interface Meta {
   page?: number;
@@ -120,16 +120,9 @@ export function save(content: Blob, name: string): void {
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-interface Login {
-  token: string;
-  expires_in: number;
-  change_password: boolean;
-  role: Role;
-}
-
 /** The token that may do nothing but choose another password is given back instead of kept. */
 export async function logIn(username: string, password: string): Promise<{ mustChange: string | null }> {
-  const { data } = await call<Login>("POST", "auth", { body: { username, password }, token: "" });
+  const { data } = await call<Token>("POST", "auth", { body: { username, password }, token: "" });
   if (data.change_password) return { mustChange: data.token };
   setSession({ token: data.token, username, role: data.role, until: Date.now() + data.expires_in * 1000 });
   return { mustChange: null };

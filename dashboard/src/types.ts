@@ -1,210 +1,56 @@
-// What the API answers, as far as the pages show it. The whole is in api/v4/openapi.json.
+// The API's types. They are generated from its OpenAPI document (api_schema.ts); this file only narrows fields that
+// the document describes as any string or any value.
 
-export interface Client {
-  node: string;
-  clientid: string;
-  username: string;
-  ip_address: string;
-  port: number;
-  proto_name: string;
-  proto_ver: number;
-  connected: boolean;
-  connected_at: string;
-  disconnected_at?: string;
-  created_at: string;
-  clean_start: boolean;
-  keepalive: number;
-  expiry_interval: number;
-  zone: string;
-  mountpoint: string;
-  subscriptions_cnt: number;
-  max_subscriptions: number;
-  inflight: number;
-  max_inflight: number;
-  awaiting_rel: number;
-  max_awaiting_rel: number;
-  mqueue_len: number;
-  max_mqueue: number;
-  mqueue_dropped: number;
-  /** Absent on nodes of a version without durable sessions. */
-  kept?: "copy" | "disk" | "memory";
-  copies_at?: string;
-}
+import type { components } from "./api_schema";
 
-export interface Subscription {
-  node: string;
-  clientid: string;
-  topic: string;
-  qos: number;
-}
+type Schemas = components["schemas"];
 
-export interface Route {
-  topic: string;
-  node: string;
-}
+/** A schema with more specific types for some fields. Does not compile if the schema lacks one of them. */
+type Narrow<
+  Name extends keyof Schemas,
+  Fields extends { [Key in keyof Fields]: Key extends keyof Schemas[Name] ? Schemas[Name][Key] : never },
+> = Omit<Schemas[Name], keyof Fields> & Fields;
 
-export interface Explanation {
-  routes: Route[];
-  groups: { group: string; node: string; online: number; members: number }[];
-  away: Route[];
-  subscribers: Record<string, Subscriber[] | { error: string }>;
-}
-
-export type Subscriber = Record<string, unknown>;
-
-export interface Listener {
-  protocol: string;
-  listen_on: string;
-  identifier?: string;
-  acceptors: number;
-  max_conns: number;
-  current_conns: number;
-  shutdown_count: Record<string, number> | unknown[];
-  /** Missing: it runs. */
-  running?: boolean;
-}
-
-export interface Alarm {
-  name: string;
-  message: string;
-  details: Record<string, unknown>;
-  activated: boolean;
-  /** Microseconds since 1970. */
-  activate_at: number;
-  deactivate_at: number | string;
-}
-
-export interface Ban {
-  as: string;
-  who: string;
-  by: string;
-  reason: string;
-  at: number;
-  until: number | string;
-}
-
-export interface RetainedMessage {
-  topic: string;
-  qos: number;
-  from_clientid: string;
-  payload_size: number;
-  publish_at: string;
-  payload?: string;
-}
-
-export interface DelayedMessage {
-  id: string;
-  topic: string;
-  qos: number;
-  from_clientid: string;
-  payload_size: number;
-  node: string;
-  expected_at: string;
-}
-
-export interface Cluster {
-  running_nodes: string[];
-  stopped_nodes: string[];
-  partitions?: string[][];
-  apart?: string[];
-}
-
-export interface Heal {
-  id: number | string;
-  split_view: string[][];
-  coordinator: string;
-  split_at: number;
-  met_at: number;
-  healed_at: number;
-  merged: unknown;
-}
-
-export interface Shedding {
-  state: "off" | "running" | "done";
-  begun_at?: number;
-  rate?: number;
-  sent_away?: number;
-  connections?: number;
-  connections_at_start?: number;
-  sessions?: number;
-  sessions_moved?: number;
-  loads?: Record<string, number>;
-}
+export type Alarm = Schemas["Alarm"];
+export type AuditEntry = Schemas["AuditEntry"];
+export type Ban = Schemas["Ban"];
+export type Client = Schemas["Client"];
+export type Cluster = Schemas["Cluster"];
+export type ConfigRow = Schemas["ConfigEntry"];
+export type DataImport = Schemas["DataImport"];
+export type DelayedMessage = Schemas["DelayedMessage"];
+export type DeliveryExplanation = Schemas["DeliveryExplanation"];
+export type ExportedFile = Schemas["ExportedFile"];
+export type Heal = Schemas["Heal"];
+export type Listener = Schemas["Listener"];
+export type RetainedMessage = Schemas["RetainedMessage"];
+export type Route = Schemas["Route"];
+export type SlowSubscription = Schemas["SlowSubscription"];
+export type Subscription = Schemas["Subscription"];
+export type Verification = Schemas["Verification"];
 
 export type Role = "administrator" | "viewer";
+export type Administrator = Narrow<"Administrator", { role: Role }>;
+export type Application = Narrow<"Application", { role: Role }>;
+export type Token = Narrow<"Token", { role: Role }>;
 
-export interface Administrator {
-  username: string;
-  tags: string;
-  role: Role;
-}
+export type ConfigChange = Narrow<"ConfigChange", { result: "changed" | "restart" | "refused" | "later" }>;
+export type Shedding = Narrow<"Shedding", { state: "off" | "running" | "done" }>;
+export type TopicMetrics = Narrow<"TopicMetrics", { metrics: Record<string, number> }>;
+export type TraceRow = Narrow<"Trace", { status: "waiting" | "running" | "stopped" }>;
 
-export interface Application {
-  role: Role;
-  app_id: string;
-  secret: string;
-  name: string;
-  desc: string;
-  status: boolean;
-  expired: number | string;
-}
+export type Subscriber = Record<string, unknown>;
+export type Explanation = Narrow<
+  "Explanation",
+  { subscribers: Record<string, Subscriber[] | { error: string }> }
+>;
 
-export interface ConfigRow {
-  key: string;
-  value: string;
-  default: string;
-  type: string;
-  unit: string;
-  expects: string;
-  hot: boolean;
-  effect: string;
-  scope: string;
-  group: string;
-  help: string;
-  source: string;
-  /** What it is after a restart, if that is something else. */
-  pending?: string;
-}
-
-export interface AccessZone {
-  name: string;
-  allow_anonymous: boolean;
-  acl_nomatch: "allow" | "deny";
-  auth_order: string[];
-  acl_order: string[];
-}
-
-/** What a backend says of a client. */
+/** A backend's result for a client. */
 export type Says = "allow" | "deny" | "unknown" | "failed";
-
-export interface AccessBackend
-  extends Record<Says | "queries" | "cache_hits" | "query_ms" | "pending", number> {
-  name: string;
-  server: string;
-  state: "up" | "down";
-  on_error: "deny" | "ignore";
-  last_error: string;
-  last_error_at: number;
-}
-
-export interface AccessChain {
-  node: string;
-  zones: AccessZone[];
-  backends: AccessBackend[];
-}
-
-export interface AccessTrial {
-  result: "allow" | "anonymous" | "deny" | "failed";
-  reason_code: number;
-  backend: string;
-  why: string;
-  backends: {
-    name: string;
-    says: Says;
-    why: string;
-    question: string;
-    superuser: boolean;
-    rules: string[];
-    ms: number;
-  }[];
-}
+export type AccessZone = Narrow<"AccessZone", { acl_nomatch: "allow" | "deny" }>;
+export type AccessBackend = Narrow<"AccessBackend", { state: "up" | "down"; on_error: "deny" | "ignore" }>;
+export type AccessChain = Narrow<"AccessChain", { zones: AccessZone[]; backends: AccessBackend[] }>;
+export type AccessTrial = Narrow<
+  "AccessTrial",
+  { result: "allow" | "anonymous" | "deny" | "failed"; backends: Narrow<"AccessOpinion", { says: Says }>[] }
+>;

@@ -15,19 +15,19 @@ export const access = {
     const http = page.locator(".backends .card").filter({ hasText: "2. http" });
     await http.getByText("Last error").waitFor();
     const attempt = async (username, password, outcome) => {
-      await hand.field("User name").fill(username);
+      await hand.field("Username").fill(username);
       await hand.password(0, password);
-      await hand.button("Try").click();
+      await hand.button("Test").click();
       await page.getByText(outcome).waitFor();
     };
     await attempt("ann", "wrong", "This client is refused");
-    await attempt("ann", "her-password", "This client comes in.");
-    await attempt("bob", "any", "although no backend knows it");
-    await page.locator(".answers li").filter({ hasText: "http" }).getByText("No answer", { exact: true }).waitFor();
+    await attempt("ann", "her-password", "This client is accepted.");
+    await attempt("bob", "any", "accepted as anonymous");
+    await page.locator(".answers li").filter({ hasText: "http" }).getByText("No response", { exact: true }).waitFor();
     await http.getByText(/^[\d.]+\/s/).first().waitFor();
     await browser.inspect("access");
-    await hand.button("Forget answers").click();
-    await hand.confirm("Forget answers");
+    await hand.button("Clear cache").click();
+    await hand.confirm("Clear cache");
     hand.ctl(scene.ctl[0], "user", "del", "ann");
   },
 

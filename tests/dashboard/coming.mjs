@@ -7,7 +7,7 @@ export const coming = {
     browser.expected.push("401", "429");
     await page.goto(scene.url);
     await hand.logIn("admin", "wrong");
-    await page.getByRole("alert").getByText("The user name or the password is wrong.").waitFor();
+    await page.getByRole("alert").getByText("Incorrect username or password.").waitFor();
     await browser.inspect("login");
     // Who guesses waits.
     await hand.pressUntil(hand.button("Log in"), page.getByText("Too many attempts. Try again in"));
@@ -15,7 +15,7 @@ export const coming = {
 
   async "wants another password first"({ page, browser, hand, scene }) {
     await hand.password(0, "public");
-    await hand.pressUntil(hand.button("Log in"), page.getByText("Choose another password"));
+    await hand.pressUntil(hand.button("Log in"), page.getByText("Change the default password", { exact: true }));
     browser.expected.length = 0;
     await browser.inspect("login-change");
     for (const index of [0, 1]) await hand.password(index, scene.password);
@@ -26,7 +26,7 @@ export const coming = {
   async "shows the cluster live"({ page, browser, scene }) {
     await page.getByText("live", { exact: true }).waitFor();
     for (const node of scene.nodes) await page.locator(`a[href*="${node}"]`).first().waitFor();
-    await page.getByText("3 of 3 nodes run").waitFor();
+    await page.getByText("3 of 3 nodes running").waitFor();
     // Rates need two figures; links are measured with the first.
     await page.locator("svg.picture text").filter({ hasText: " ms" }).first().waitFor();
     await page.locator("svg.picture text").filter({ hasText: /ms · [1-9].*\/s/ }).first().waitFor();
@@ -37,7 +37,7 @@ export const coming = {
     }
     for (const node of scene.nodes) {
       const card = page.locator("a.node-card").filter({ hasText: node });
-      for (const part of ["Connections", "CPU", "Memory", "Uptime", /\d+\.\d+\.\d+/])
+      for (const part of ["Connections", "CPU", "System memory", "Broker memory", "Uptime", /\d+\.\d+\.\d+/])
         await card.getByText(part).first().waitFor();
     }
     await browser.inspect("overview");
@@ -56,16 +56,16 @@ export const coming = {
   async "is the same over HTTPS"({ page, hand, scene }) {
     await page.goto(scene.secure_url);
     await hand.logIn("admin", scene.password);
-    await page.getByText("3 of 3 nodes run").waitFor();
+    await page.getByText("3 of 3 nodes running").waitFor();
     await page.goto(scene.url);
-    await page.getByText("3 of 3 nodes run").waitFor();
+    await page.getByText("3 of 3 nodes running").waitFor();
   },
 
   async "works below a proxy's path"({ page, hand, scene }) {
     const address = await startProxy(scene.url, "/mqtt-admin/");
     await page.goto(`${address}nodes/none`);
     await hand.logIn("admin", scene.password);
-    await page.getByText("Nothing matches.").waitFor();
+    await page.getByText("No results.").waitFor();
     await page.getByText("live", { exact: true }).waitFor();
   },
 
@@ -84,7 +84,7 @@ export const coming = {
     const join = async () => {
       await browser.go("/nodes");
       await hand.button("Join a cluster").click();
-      await hand.field("Name of a node there", hand.dialog()).fill(scene.nodes[0]);
+      await hand.field("Name of a node in that cluster", hand.dialog()).fill(scene.nodes[0]);
       await hand.confirm("Join a cluster");
     };
     const seen = async (state) => {
@@ -99,10 +99,10 @@ export const coming = {
     // A node joins the cluster of another: this is done where it runs.
     await page.goto(scene.fourth.url);
     await hand.logIn("admin", scene.fourth.password);
-    await page.getByText("1 of 1 nodes run").waitFor();
+    await page.getByText("1 of 1 nodes running").waitFor();
     await join();
     // The users of that cluster are its users from now on: who was logged in is not.
-    await page.getByText("Your login is over").waitFor();
+    await page.getByText("Your login has expired").waitFor();
     await hand.logIn("admin", scene.password);
     await seen("visible");
     await members(4);
@@ -115,7 +115,7 @@ export const coming = {
     await seen("visible");
     await members(4);
     await page.goto(scene.url);
-    await page.getByText("4 of 4 nodes run").waitFor();
+    await page.getByText("4 of 4 nodes running").waitFor();
     // What that page had still asked is refused by now.
     browser.expected.length = 0;
   },
@@ -137,8 +137,8 @@ export const coming = {
 
   async "evens clients out"({ page, browser, hand, scene }) {
     await browser.go("/nodes");
-    await hand.pressUntil(hand.button("Compare tables"), page.getByText("All nodes hold the same"));
-    const rebalance = page.locator("section.card").filter({ hasText: "Evens out the clients" });
+    await hand.pressUntil(hand.button("Compare tables"), page.getByText("All nodes are consistent"));
+    const rebalance = page.locator("section.card").filter({ hasText: "Distributes the clients evenly" });
     await hand.field("Clients per second", rebalance).fill("7");
     await hand.button("Start", rebalance).click();
     await rebalance.getByText("running", { exact: true }).waitFor();
@@ -162,7 +162,7 @@ export const coming = {
     await hand.button("Remove from the cluster").click();
     await hand.confirm("Remove from the cluster");
     await browser.go("/");
-    await page.getByText("3 of 3 nodes run").waitFor();
+    await page.getByText("3 of 3 nodes running").waitFor();
     const gone = (said) => !said.includes(scene.fourth.name);
     await hand.ctlSays(scene.ctl[1], ["cluster", "status"], gone);
   },

@@ -5,7 +5,7 @@ export const diagnosis = {
     await browser.go("/trace");
     await hand.button("Start a trace").click();
     await hand.field("Name", hand.dialog()).fill("of-far");
-    await hand.field("Which", hand.dialog()).fill("far");
+    await hand.field("Target", hand.dialog()).fill("far");
     await hand.confirm("Start");
     const trace = hand.row("of-far");
     await trace.getByText("running").waitFor();
@@ -22,12 +22,12 @@ export const diagnosis = {
     await Promise.all([page.waitForEvent("download"), hand.button("Download", trace).click()]);
     await hand.button("Delete", trace).click();
     await hand.confirm("Delete");
-    await page.getByText("Nothing here.").waitFor();
+    await page.getByText("No entries.").waitFor();
   },
 
   async "says why a client gets a message"({ page, browser, hand }) {
-    await hand.tab("Why not?").click();
-    await hand.field("Client id").fill("far");
+    await hand.tab("Explain delivery").click();
+    await hand.field("Client ID").fill("far");
     await hand.field("Topic").fill("sensors/1");
     await hand.button("Explain").click();
     await page.getByText(/^delivered: /).waitFor();
@@ -37,13 +37,13 @@ export const diagnosis = {
   async "counts a topic, tells who did what"({ browser, hand }) {
     await hand.tab("Topic metrics").click();
     await hand.field("Topic").fill("sensors/1/temperature");
-    await hand.button("Count a topic").click();
+    await hand.button("Add topic").click();
     await hand.row("sensors/1/temperature").waitFor();
     await browser.inspect("trace-topics");
     await hand.tab("Slow subscriptions").click();
     await browser.settle();
     await browser.inspect("trace-slow");
-    await hand.tab("Audit").click();
+    await hand.tab("Audit log").click();
     await hand.row("/api/v4/configs").first().waitFor();
     await browser.inspect("trace-audit");
   },

@@ -79,7 +79,7 @@ export class Hand {
   }
 
   async logIn(username, password) {
-    await this.field("User name").fill(username);
+    await this.field("Username").fill(username);
     await this.password(0, password);
     await this.button("Log in").click();
   }

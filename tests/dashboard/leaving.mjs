@@ -53,7 +53,7 @@ export const leaving = {
     await hand.button("admin").click();
     await page.getByRole("menuitem", { name: "Log out" }).click();
     await page.getByRole("heading", { name: "Log in" }).waitFor();
-    if (await page.getByText("Your login is over").isVisible()) browser.note("logging out is no surprise");
+    if (await page.getByText("Your login has expired").isVisible()) browser.note("logging out is no surprise");
   },
 
   async "says that a login is over, and goes on behind it"({ page, browser, hand, scene }) {
@@ -63,7 +63,7 @@ export const leaving = {
       hand.logIn("admin", scene.password),
     ]);
     if (!feed.isClosed()) await feed.waitForEvent("close");
-    await page.getByText("Your login is over").waitFor();
+    await page.getByText("Your login has expired").waitFor();
     await browser.inspect("login-over");
     if (await page.locator(".mantine-Notification-root").count()) browser.note("a login that is over is no error");
     hand.ctl(scene.ctl[0], "conf", "unset", "dashboard.token_lifetime");

@@ -22,11 +22,11 @@ export const managing = {
   async "raises alarms, and sees their end"({ page, browser, hand, scene }) {
     const change = async () => {
       await browser.go("/settings");
-      await hand.field("Key or meaning").fill("os_mon.listener_high_watermark");
+      await hand.field("Key or description").fill("os_mon.listener_high_watermark");
       await hand.button("Change os_mon.listener_high_watermark").click();
     };
     await browser.go("/alarms");
-    await page.getByText("All is quiet").waitFor();
+    await page.getByText("No active alarms").waitFor();
     await change();
     await hand.field("Value", hand.dialog()).fill("0%");
     await hand.button("Save", hand.dialog()).click();
@@ -40,16 +40,16 @@ export const managing = {
     await page.locator(".sidebar .nav-count").getByText(/^[3-9]$/).waitFor();
     await browser.inspect("alarms");
     await change();
-    await hand.button("Take the change back", hand.dialog()).click();
+    await hand.button("Remove override", hand.dialog()).click();
     await hand.dialog().waitFor({ state: "detached" });
     await browser.go("/alarms");
-    await page.getByText("All is quiet").waitFor();
-    await hand.tab("Over").click();
+    await page.getByText("No active alarms").waitFor();
+    await hand.tab("History").click();
     await hand.row("listener_full/mqtt:tcp").first().waitFor();
     await browser.inspect("alarms-over");
     await hand.button("Clear history").click();
     await hand.confirm("Clear history");
-    await page.getByText("Nothing here.").waitFor();
+    await page.getByText("No entries.").waitFor();
   },
 
   async "bans and lifts"({ page, browser, hand }) {
@@ -57,27 +57,27 @@ export const managing = {
     await hand.button("Ban").click();
     await hand.confirm("Ban");
     await browser.go("/banned");
-    await hand.button("Lift", hand.row("speaker")).click();
-    await hand.confirm("Lift");
-    await page.getByText("Nothing here.").waitFor();
-    await hand.button("Ban somebody").click();
-    await hand.field("Who", hand.dialog()).fill("noisy");
+    await hand.button("Unban", hand.row("speaker")).click();
+    await hand.confirm("Unban");
+    await page.getByText("No entries.").waitFor();
+    await hand.button("Add ban").click();
+    await hand.field("Value", hand.dialog()).fill("noisy");
     await hand.field("Reason", hand.dialog()).fill("too many messages");
     await browser.picture("ban");
     await browser.axe("ban");
     await hand.confirm("Ban");
     await hand.row("noisy").waitFor();
     await browser.inspect("banned");
-    await hand.button("Lift", hand.row("noisy")).click();
-    await hand.confirm("Lift");
-    await page.getByText("Nothing here.").waitFor();
+    await hand.button("Unban", hand.row("noisy")).click();
+    await hand.confirm("Unban");
+    await page.getByText("No entries.").waitFor();
   },
 
   async "manages users and keys"({ page, browser, hand }) {
     await browser.go("/users");
     await hand.row("admin").waitFor();
     await hand.button("Add").click();
-    await hand.field("User name", hand.dialog()).fill("eve");
+    await hand.field("Username", hand.dialog()).fill("eve");
     await hand.password(0, "a-password");
     await hand.confirm("Save");
     await hand.row("eve").waitFor();
@@ -95,7 +95,7 @@ export const managing = {
     await hand.row("eve").waitFor({ state: "detached" });
     await hand.tab("API keys").click();
     await hand.button("Add").click();
-    await hand.field("Id", hand.dialog()).fill("ops");
+    await hand.field("ID", hand.dialog()).fill("ops");
     await hand.confirm("Save");
     await page.getByText("The secret of ops:").waitFor();
     const key = hand.row("ops");
@@ -105,11 +105,11 @@ export const managing = {
     await page.waitForFunction((one) => !one.checked, await enabled.elementHandle());
     await browser.inspect("users-keys");
     for (const [tab, field] of [
-      ["Users", "User name"],
-      ["Client ids", "Client id"],
+      ["MQTT users", "Username"],
+      ["Client IDs", "Client ID"],
     ]) {
       await hand.tab(tab).click();
-      await page.getByText("Nothing here.").waitFor();
+      await page.getByText("No entries.").waitFor();
       await hand.button("Add").click();
       await hand.field(field, hand.dialog()).fill("ann");
       await hand.password(0, "one");
@@ -126,7 +126,9 @@ export const managing = {
 
   async "changes a setting of all nodes"({ page, browser, hand, scene }) {
     await browser.go("/settings");
-    await hand.field("Key or meaning").fill("alarm.size_limit");
+    await hand.field("Key or description").fill("node.cookie");
+    await hand.row("node.cookie").getByText("read-only").waitFor();
+    await hand.field("Key or description").fill("alarm.size_limit");
     const edit = hand.button("Change alarm.size_limit");
     await edit.click();
     await hand.field("Value", hand.dialog()).fill("77");
@@ -136,7 +138,7 @@ export const managing = {
     await hand.row("alarm.size_limit").getByText("77", { exact: true }).waitFor();
     // What counts after a restart stays to be read.
     const key = "dashboard.listener.http.max_clients";
-    await hand.field("Key or meaning").fill(key);
+    await hand.field("Key or description").fill(key);
     await hand.button(`Change ${key}`).click();
     await hand.field("Value", hand.dialog()).fill("500");
     await hand.button("Save", hand.dialog()).click();
@@ -148,16 +150,16 @@ export const managing = {
     await hand.row(key).getByText("500 after a restart").waitFor();
     const [answer] = await Promise.all([
       page.waitForResponse((response) => response.url().endsWith("/configs/reload")),
-      hand.button("Read the file again").click(),
+      hand.button("Reload configuration file").click(),
     ]);
     if ((await answer.json()).code !== 0) browser.note(`the file is not read again: ${await answer.text()}`);
-    await hand.field("Key or meaning").fill("");
+    await hand.field("Key or description").fill("");
     await browser.inspect("settings");
   },
 
   async "writes a backup and takes it in"({ page, browser, hand }) {
     await browser.go("/backups");
-    await hand.button("Write one now").click();
+    await hand.button("Create backup").click();
     const file = hand.row(".json");
     await file.waitFor();
     const [saved] = await Promise.all([

@@ -1,5 +1,6 @@
 // Clients, and where messages go.
 
+import assert from "node:assert/strict";
 import { PHONE, WIDE } from "./browser.mjs";
 
 export const messages = {
@@ -7,7 +8,7 @@ export const messages = {
     await browser.go("/clients");
     await hand.row("sensor").first().waitFor();
     await browser.inspect("clients");
-    await hand.field("Client id").fill("^fa");
+    await hand.field("Client ID").fill("^fa");
     await hand.row("sensor").waitFor({ state: "detached" });
     await hand.row("far").getByRole("link", { name: "far", exact: true }).click();
     await page.getByRole("heading", { name: "far", exact: true }).waitFor();
@@ -17,6 +18,30 @@ export const messages = {
     const sent = page.locator('dt:text-is("Messages sent") + dd');
     const first = await sent.textContent();
     await sent.filter({ hasNotText: new RegExp(`^${first}$`) }).waitFor();
+  },
+
+  async "keeps the filter on Back, and sorts"({ page, hand }) {
+    await page.goBack();
+    await hand.row("far").waitFor();
+    assert.equal(await hand.field("Client ID").inputValue(), "^fa");
+    await hand.field("Client ID").fill("");
+    await hand.row("victim").waitFor();
+    const ids = async () => page.locator("table.data tbody td:first-child").allTextContents();
+    await hand.button("Client ID").click();
+    await page.locator("th[aria-sort=ascending]").waitFor();
+    const ascending = await ids();
+    assert.deepEqual(ascending, [...ascending].sort());
+    await hand.button("Client ID").click();
+    await page.locator("th[aria-sort=descending]").waitFor();
+    assert.deepEqual(await ids(), ascending.reverse());
+  },
+
+  async "says that kicking an offline client deletes its session, also on a phone"({ page, hand }) {
+    await page.setViewportSize(PHONE);
+    const box = await hand.button("Delete session", hand.row("away")).boundingBox();
+    assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "the action is off the screen");
+    assert.equal(await hand.button("Disconnect", hand.row("away")).count(), 0);
+    await page.setViewportSize(WIDE);
   },
 
   async "disconnects a client"({ browser, hand }) {
@@ -38,7 +63,7 @@ export const messages = {
 
   async "lists subscriptions"({ browser, hand }) {
     await browser.go("/subscriptions");
-    await hand.row("$share/workers/sensors/#").waitFor();
+    await hand.row("$share/workers/sensors/#").first().waitFor();
     await hand.field("Matches topic").fill("sensors/1");
     await hand.row("sensors/+/temperature").waitFor({ state: "detached" });
     await hand.row("far").waitFor();
@@ -52,12 +77,14 @@ export const messages = {
     await hand.tab("Explain a topic").click();
     await hand.field("Topic").fill("sensors/1/temperature");
     await hand.button("Explain").click();
-    for (const part of ["sensors/+/temperature", "far", "away", "one copy each"])
+    for (const part of ["sensors/+/temperature", "far", "away", "forwarded once"])
       await page.locator("svg.picture text").filter({ hasText: part }).first().waitFor();
+    // The shared group has one member on each of two nodes.
+    await page.locator("svg.picture text").filter({ hasText: "2 of 2 online" }).waitFor();
     await browser.inspect("explain");
     await page.setViewportSize(PHONE);
     const stack = page.locator(".way-tall");
-    for (const part of ["sensors/+/temperature", "far", "away", "one copy each"])
+    for (const part of ["sensors/+/temperature", "far", "away", "forwarded once"])
       await stack.getByText(part, { exact: true }).first().waitFor();
     if (await page.locator(".way").evaluate((way) => way.scrollWidth > way.clientWidth))
       browser.note("the way of a message does not fit a phone");
@@ -67,7 +94,7 @@ export const messages = {
     await page.setViewportSize(WIDE);
     await hand.field("Topic").fill("nobody/here");
     await hand.button("Explain").click();
-    await page.getByText("Nobody is subscribed").waitFor();
+    await page.getByText("No matching subscriptions").waitFor();
   },
 
   async "shows what waits"({ page, browser, hand }) {
@@ -81,13 +108,13 @@ export const messages = {
     await hand.dialog().waitFor({ state: "detached" });
     await hand.button("Delete", hand.row("rooms/1")).click();
     await hand.confirm("Delete");
-    await page.getByText("Nothing here.").waitFor();
+    await page.getByText("No entries.").waitFor();
     await browser.go("/delayed");
     await hand.row("late/1").waitFor();
     await browser.inspect("delayed");
     await hand.button("Delete", hand.row("late/1")).click();
     await hand.confirm("Delete");
-    await page.getByText("Nothing here.").waitFor();
+    await page.getByText("No entries.").waitFor();
   },
 
   async "is a client of two nodes"({ page, browser, hand, scene }) {

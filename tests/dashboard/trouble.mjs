@@ -8,19 +8,19 @@ export const trouble = {
     const cable = ([program, ...words]) => execFileSync(program, words);
     await browser.go("/");
     cable(scene.cable.pull);
-    await page.getByText("2 of 3 nodes run").waitFor();
+    await page.getByText("2 of 3 nodes running").waitFor();
     await page.locator("a.node-card").filter({ hasText: lost }).getByText("stopped").waitFor();
-    await page.getByText("2 of 3 nodes run").waitFor();
+    await page.getByText("2 of 3 nodes running").waitFor();
     await browser.inspect("overview-split");
     await browser.go(`/nodes/${lost}`);
-    await page.getByText("does not answer").waitFor();
+    await page.getByText("is not responding").waitFor();
     await browser.inspect("node-away");
     cable(scene.cable.plug);
     await browser.go("/nodes");
-    await page.getByText("The cluster has never been split.").waitFor();
+    await page.getByText("No network partitions recorded.").waitFor();
     await hand.row(lost).filter({ hasText: scene.nodes[0] }).waitFor();
     await browser.inspect("nodes-healed");
     await browser.go("/");
-    await page.getByText("3 of 3 nodes run").waitFor();
+    await page.getByText("3 of 3 nodes running").waitFor();
   },
 };

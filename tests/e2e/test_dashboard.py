@@ -83,6 +83,7 @@ class Dashboard(SceneTest):
         away.subscribe("sensors/+/temperature", qos=1)
         away.drop()
         node3.client("member", keepalive=0).subscribe("$share/workers/sensors/#")
+        node2.client("member2", keepalive=0).subscribe("$share/workers/sensors/#")
         victim = node3.client("victim", keepalive=0)
         speaker = node1.client("speaker", keepalive=0)
         speaker.publish("rooms/1", b'{"light": "on"}', qos=1, retain=True)

@@ -40,10 +40,15 @@ function List({ which }: { which: "activated" | "deactivated" }) {
       empty={which === "activated" ? t("alarms.quiet") : t("common.none")}
       rowKey={(row) => `${row.node} ${row.name} ${row.activate_at}`}
       columns={[
-        { title: t("common.name"), cell: (row) => <Name>{row.name}</Name> },
-        { title: t("common.details"), kind: "wrap", cell: (row) => serverText(row.message) },
-        { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
-        { title: t("alarms.since"), cell: (row) => at(row.activate_at) },
+        { title: t("common.name"), sort: (row) => row.name, cell: (row) => <Name>{row.name}</Name> },
+        {
+          title: t("common.details"),
+          kind: "wrap",
+          sort: (row) => row.message,
+          cell: (row) => serverText(row.message),
+        },
+        { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
+        { title: t("alarms.since"), sort: (row) => row.activate_at, cell: (row) => at(row.activate_at) },
         which === "activated"
           ? {
               title: t("common.actions"),
@@ -58,7 +63,11 @@ function List({ which }: { which: "activated" | "deactivated" }) {
                 </ActButton>
               ),
             }
-          : { title: t("alarms.until"), cell: (row: Row) => at(row.deactivate_at) },
+          : {
+              title: t("alarms.until"),
+              sort: (row: Row) => row.deactivate_at,
+              cell: (row: Row) => at(row.deactivate_at),
+            },
       ]}
     />
   );

@@ -8,20 +8,9 @@ import { bytes, count } from "../format";
 import { useServerText, useText } from "../i18n";
 import { Card, ConfirmButton, Note, Page, Pairs, useAct } from "../parts/basics";
 import { DataTable } from "../parts/table";
+import type { DataImport, ExportedFile } from "../types";
 
-interface ExportedFile {
-  filename: string;
-  size: number;
-  created_at: string;
-  node: string;
-}
-
-interface ImportReport {
-  imported: Record<string, number>;
-  notes: string[];
-}
-
-function Report({ filename, report }: { filename: string; report: ImportReport }) {
+function Report({ filename, report }: { filename: string; report: DataImport }) {
   const t = useText();
   const serverText = useServerText();
   return (
@@ -41,7 +30,7 @@ function Report({ filename, report }: { filename: string; report: ImportReport }
 export function Backups() {
   const t = useText();
   const { act, busy } = useAct([["backups"]]);
-  const [taken, setTaken] = useState<{ filename: string; report: ImportReport } | null>(null);
+  const [taken, setTaken] = useState<{ filename: string; report: DataImport } | null>(null);
   const found = useQuery({ queryKey: ["backups"], queryFn: () => get<ExportedFile[]>("data/export") });
   const parsed = async (file: File): Promise<unknown> => {
     try {
@@ -59,7 +48,7 @@ export function Backups() {
     });
   const take = (filename: string) =>
     act(async () => {
-      const { data } = await post<ImportReport>("data/import", { filename });
+      const { data } = await post<DataImport>("data/import", { filename });
       setTaken({ filename, report: data });
     });
   return (
@@ -88,15 +77,23 @@ export function Backups() {
         error={found.error}
         rowKey={(row) => row.filename}
         columns={[
-          { title: t("common.name"), cell: (row) => <span className="mono">{row.filename}</span> },
-          { title: t("common.size"), kind: "num", cell: (row) => bytes(row.size) },
-          { title: t("common.at"), cell: (row) => row.created_at },
-          { title: t("common.node"), cell: (row) => <span className="mono">{row.node}</span> },
+          {
+            title: t("common.name"),
+            sort: (row) => row.filename,
+            cell: (row) => <span className="mono">{row.filename}</span>,
+          },
+          { title: t("common.size"), kind: "num", sort: (row) => row.size, cell: (row) => bytes(row.size) },
+          { title: t("common.at"), sort: (row) => row.created_at, cell: (row) => row.created_at },
+          {
+            title: t("common.node"),
+            sort: (row) => row.node,
+            cell: (row) => <span className="mono">{row.node}</span>,
+          },
           {
             title: t("common.actions"),
             kind: "acts",
             cell: (row) => (
-              <span className="row" style={{ justifyContent: "flex-end", flexWrap: "nowrap" }}>
+              <span className="row actions">
                 <Button size="xs" variant="default" onClick={() => void download(row.filename)}>
                   {t("common.download")}
                 </Button>

@@ -79,12 +79,26 @@ export function Banned() {
         paging={list.paging}
         rowKey={(row) => `${row.as} ${row.who}`}
         columns={[
-          { title: t("banned.as"), cell: (row) => <Tag>{t(`banned.${row.as as Kind}`)}</Tag> },
-          { title: t("banned.who"), cell: (row) => <span className="mono">{row.who}</span> },
-          { title: t("common.reason"), kind: "wrap", cell: (row) => given(row.reason) },
-          { title: t("banned.by"), cell: (row) => given(row.by) },
+          {
+            title: t("banned.as"),
+            sort: (row) => row.as,
+            cell: (row) => <Tag>{t(`banned.${row.as as Kind}`)}</Tag>,
+          },
+          {
+            title: t("banned.who"),
+            sort: (row) => row.who,
+            cell: (row) => <span className="mono">{row.who}</span>,
+          },
+          {
+            title: t("common.reason"),
+            kind: "wrap",
+            sort: (row) => row.reason,
+            cell: (row) => given(row.reason),
+          },
+          { title: t("banned.by"), sort: (row) => row.by, cell: (row) => given(row.by) },
           {
             title: t("banned.until"),
+            sort: (row) => row.until,
             cell: (row) => (typeof row.until === "number" ? moment(row.until * 1000) : t("common.forever")),
           },
           {

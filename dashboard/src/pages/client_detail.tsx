@@ -1,13 +1,12 @@
 import { Select, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { get, path, post, remove } from "../api";
+import { get, path, post } from "../api";
 import { bytes, count, given } from "../format";
 import { textKeysBelow, useText } from "../i18n";
 import {
   ActButton,
   Card,
-  ConfirmButton,
   ErrorNote,
   FormButton,
   Loading,
@@ -23,7 +22,7 @@ import { NodeLink } from "../parts/links";
 import { DataTable } from "../parts/table";
 import type { Client, Subscription } from "../types";
 import { BanForm } from "./banned";
-import { version } from "./clients";
+import { KickButton, version } from "./clients";
 
 function Fill({ label, value, max }: { label: string; value: number; max: number }) {
   const t = useText();
@@ -55,8 +54,12 @@ function Subscriptions({ id }: { id: string }) {
         error={found.error}
         rowKey={(row) => row.topic}
         columns={[
-          { title: t("subs.filter"), cell: (row) => <span className="mono">{row.topic}</span> },
-          { title: t("common.qos"), kind: "num", cell: (row) => row.qos },
+          {
+            title: t("subs.filter"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
+          { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
           {
             title: t("common.actions"),
             kind: "acts",
@@ -122,7 +125,6 @@ function Traffic({ client }: { client: Client }) {
 
 export function ClientDetail({ id }: { id: string }) {
   const t = useText();
-  const { act } = useAct([["client", id], ["clients"]]);
   const found = useQuery({
     queryKey: ["client", id],
     queryFn: () => get<Client[]>(path("clients", id)),
@@ -143,12 +145,7 @@ export function ClientDetail({ id }: { id: string }) {
           <FormButton label={t("clients.ban")} variant="default">
             {(close) => <BanForm initial={{ as: "clientid", who: id }} done={close} />}
           </FormButton>
-          <ConfirmButton
-            size="sm"
-            label={t("clients.kick")}
-            help={t("clients.kickHelp", { client: id })}
-            onConfirm={() => act(() => remove(path("clients", id)), t("clients.kicked"))}
-          />
+          {client && <KickButton client={client} size="sm" />}
         </div>
       }
     >

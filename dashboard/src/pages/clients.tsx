@@ -1,10 +1,10 @@
 import { Select, TextInput } from "@mantine/core";
-import { useState } from "react";
 import { path, remove } from "../api";
 import { given, roughly } from "../format";
 import { useText } from "../i18n";
 import { useNodeNames } from "../live";
 import { ConfirmButton, Page, Refresh, Tag, useAct } from "../parts/basics";
+import { useHistoryState } from "../parts/history_state";
 import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
@@ -16,12 +16,27 @@ export function version(client: Client): string {
   return versions[client.proto_ver] ?? String(client.proto_ver);
 }
 
+/** The API call always deletes the session. The label says so whenever the session would outlive a disconnect. */
+export function KickButton({ client, size }: { client: Client; size: "xs" | "sm" }) {
+  const t = useText();
+  const { act } = useAct([["client", client.clientid], ["clients"]]);
+  const persistent = !client.connected || client.expiry_interval > 0;
+  const done = t(persistent ? "clients.deleted" : "clients.kicked");
+  return (
+    <ConfirmButton
+      size={size}
+      label={t(persistent ? "clients.delete" : "clients.kick")}
+      help={t(persistent ? "clients.deleteHelp" : "clients.kickHelp", { client: client.clientid })}
+      onConfirm={() => act(() => remove(path("clients", client.clientid)), done)}
+    />
+  );
+}
+
 export function Clients() {
   const t = useText();
   const nodes = useNodeNames();
-  const [node, setNode] = useState<string | null>(null);
+  const [node, setNode] = useHistoryState<string | null>("clients.node", null);
   const list = useList<Client>("clients", node ? `${path("nodes", node)}/clients` : "clients");
-  const { act } = useAct([["clients"]]);
   const text = (name: string) => ({
     value: list.filters[name] ?? "",
     onChange: (event: { currentTarget: { value: string } }) =>
@@ -90,10 +105,15 @@ export function Clients() {
         empty={t("common.noMatch")}
         rowKey={(row) => `${row.node} ${row.clientid}`}
         columns={[
-          { title: t("clients.clientid"), cell: (row) => <ClientLink id={row.clientid} /> },
-          { title: t("clients.username"), cell: (row) => given(row.username) },
+          {
+            title: t("clients.clientid"),
+            sort: (row) => row.clientid,
+            cell: (row) => <ClientLink id={row.clientid} />,
+          },
+          { title: t("clients.username"), sort: (row) => row.username, cell: (row) => given(row.username) },
           {
             title: t("clients.state"),
+            sort: (row) => row.connected,
             cell: (row) => (
               <Tag tone={row.connected ? "good" : "plain"} dot>
                 {t(row.connected ? "clients.connected" : "clients.away")}
@@ -102,26 +122,32 @@ export function Clients() {
           },
           {
             title: t("clients.address"),
+            sort: (row) => row.ip_address,
             cell: (row) => <span className="mono">{`${row.ip_address}:${row.port}`}</span>,
           },
-          { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
-          { title: "MQTT", cell: version },
-          { title: t("clients.subscriptions"), kind: "num", cell: (row) => row.subscriptions_cnt },
-          { title: t("clients.queue"), kind: "num", cell: (row) => row.mqueue_len },
+          { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
+          { title: "MQTT", sort: (row) => row.proto_ver, cell: version },
+          {
+            title: t("clients.subscriptions"),
+            kind: "num",
+            sort: (row) => row.subscriptions_cnt,
+            cell: (row) => row.subscriptions_cnt,
+          },
+          {
+            title: t("clients.queue"),
+            kind: "num",
+            sort: (row) => row.mqueue_len,
+            cell: (row) => row.mqueue_len,
+          },
           {
             title: t("clients.connectedAt"),
+            sort: (row) => row.connected_at,
             cell: (row) => <span title={row.connected_at}>{roughly(row.connected_at)}</span>,
           },
           {
             title: t("common.actions"),
             kind: "acts",
-            cell: (row) => (
-              <ConfirmButton
-                label={t("clients.kick")}
-                help={t("clients.kickHelp", { client: row.clientid })}
-                onConfirm={() => act(() => remove(path("clients", row.clientid)), t("clients.kicked"))}
-              />
-            ),
+            cell: (row) => <KickButton client={row} size="xs" />,
           },
         ]}
       />

@@ -27,19 +27,35 @@ export function ListenersOf({ node }: { node: string }) {
       columns={[
         {
           title: t("common.name"),
+          sort: (row) => row.identifier ?? row.protocol,
           cell: (row) => <Name>{row.identifier ?? row.protocol}</Name>,
         },
-        { title: t("listeners.address"), cell: (row) => <span className="mono">{row.listen_on}</span> },
+        {
+          title: t("listeners.address"),
+          sort: (row) => row.listen_on,
+          cell: (row) => <span className="mono">{row.listen_on}</span>,
+        },
         {
           title: t("common.status"),
+          sort: (row) => row.running ?? true,
           cell: (row) => (
             <Tag tone={row.running !== false ? "good" : "bad"} dot>
               {t(row.running !== false ? "listeners.running" : "listeners.stopped")}
             </Tag>
           ),
         },
-        { title: t("listeners.connections"), kind: "num", cell: (row) => count(row.current_conns) },
-        { title: t("listeners.limit"), kind: "num", cell: (row) => count(row.max_conns) },
+        {
+          title: t("listeners.connections"),
+          kind: "num",
+          sort: (row) => row.current_conns,
+          cell: (row) => count(row.current_conns),
+        },
+        {
+          title: t("listeners.limit"),
+          kind: "num",
+          sort: (row) => row.max_conns,
+          cell: (row) => count(row.max_conns),
+        },
         {
           title: t("listeners.ended"),
           kind: "wrap",
@@ -55,7 +71,7 @@ export function ListenersOf({ node }: { node: string }) {
             row.identifier === undefined ? (
               <span className="hint">{t("listeners.http")}</span>
             ) : row.running !== false ? (
-              <span className="row" style={{ justifyContent: "flex-end", flexWrap: "nowrap" }}>
+              <span className="row actions">
                 <ConfirmButton
                   label={t("common.restart")}
                   help={t("listeners.restartHelp", { listener: row.identifier, node })}

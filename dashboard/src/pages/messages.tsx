@@ -73,6 +73,7 @@ export function Retained() {
         columns={[
           {
             title: t("common.topic"),
+            sort: (row) => row.topic,
             cell: (row) => (
               <button
                 type="button"
@@ -84,13 +85,19 @@ export function Retained() {
               </button>
             ),
           },
-          { title: t("common.qos"), kind: "num", cell: (row) => row.qos },
-          { title: t("common.size"), kind: "num", cell: (row) => bytes(row.payload_size) },
+          { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
+          {
+            title: t("common.size"),
+            kind: "num",
+            sort: (row) => row.payload_size,
+            cell: (row) => bytes(row.payload_size),
+          },
           {
             title: t("common.from"),
+            sort: (row) => row.from_clientid,
             cell: (row) => <span className="mono">{given(row.from_clientid)}</span>,
           },
-          { title: t("retained.publishedAt"), cell: (row) => row.publish_at },
+          { title: t("retained.publishedAt"), sort: (row) => row.publish_at, cell: (row) => row.publish_at },
           {
             title: t("common.actions"),
             kind: "acts",
@@ -130,15 +137,25 @@ export function Delayed() {
         paging={list.paging}
         rowKey={(row) => row.id}
         columns={[
-          { title: t("common.topic"), cell: (row) => <span className="mono">{row.topic}</span> },
-          { title: t("delayed.due"), cell: (row) => row.expected_at },
-          { title: t("common.qos"), kind: "num", cell: (row) => row.qos },
-          { title: t("common.size"), kind: "num", cell: (row) => bytes(row.payload_size) },
+          {
+            title: t("common.topic"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
+          { title: t("delayed.due"), sort: (row) => row.expected_at, cell: (row) => row.expected_at },
+          { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
+          {
+            title: t("common.size"),
+            kind: "num",
+            sort: (row) => row.payload_size,
+            cell: (row) => bytes(row.payload_size),
+          },
           {
             title: t("common.from"),
+            sort: (row) => row.from_clientid,
             cell: (row) => <span className="mono">{given(row.from_clientid)}</span>,
           },
-          { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
+          { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
           {
             title: t("common.actions"),
             kind: "acts",

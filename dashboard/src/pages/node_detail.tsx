@@ -39,9 +39,19 @@ function Sizes({ node }: { node: string }) {
       error={stats.error}
       rowKey={(name) => name}
       columns={[
-        { title: t("node.sizes"), cell: (name) => name },
-        { title: t("node.value"), kind: "num", cell: (name) => count(data?.[`${name}.count`] ?? 0) },
-        { title: t("node.peak"), kind: "num", cell: (name) => count(data?.[`${name}.max`] ?? 0) },
+        { title: t("node.sizes"), sort: (name) => name, cell: (name) => name },
+        {
+          title: t("node.value"),
+          kind: "num",
+          sort: (name) => data?.[`${name}.count`],
+          cell: (name) => count(data?.[`${name}.count`] ?? 0),
+        },
+        {
+          title: t("node.peak"),
+          kind: "num",
+          sort: (name) => data?.[`${name}.max`],
+          cell: (name) => count(data?.[`${name}.max`] ?? 0),
+        },
       ]}
     />
   );
@@ -70,8 +80,17 @@ function CounterTable({ node }: { node: string }) {
         error={metrics.error}
         rowKey={([name]) => name}
         columns={[
-          { title: t("node.counter"), cell: ([name]) => <span className="mono">{name}</span> },
-          { title: t("node.value"), kind: "num", cell: ([, value]) => count(value) },
+          {
+            title: t("node.counter"),
+            sort: ([name]) => name,
+            cell: ([name]) => <span className="mono">{name}</span>,
+          },
+          {
+            title: t("node.value"),
+            kind: "num",
+            sort: ([, value]) => value,
+            cell: ([, value]) => count(value),
+          },
         ]}
       />
     </div>
@@ -130,10 +149,10 @@ export function NodeDetail({ node }: { node: string }) {
                     `${percent(point?.cpu ?? Number.NaN)}, ${t("node.process")}: ${percent(point?.process ?? Number.NaN)}`,
                   ],
                   [t("node.load"), now.load1.toFixed(2)],
+                  [t("node.memory"), bytes(now.memory_used)],
                   [
-                    t("node.memory"),
+                    t("node.systemMemory"),
                     t("node.memoryOf", {
-                      used: bytes(now.memory_used),
                       free: bytes(now.memory_available),
                       total: bytes(now.memory_total),
                     }),

@@ -21,7 +21,7 @@ import {
   useAct,
 } from "../parts/basics";
 import { DataTable } from "../parts/table";
-import type { Cluster, Heal } from "../types";
+import type { Cluster, Heal, Verification } from "../types";
 import { NodeCards } from "./overview";
 import { Shed } from "./shedding";
 
@@ -108,14 +108,6 @@ export function Nodes() {
   );
 }
 
-interface Verification {
-  nodes: string[];
-  silent: string[];
-  differences: string[];
-  rows: number;
-  shared_rows: number;
-}
-
 function Tables() {
   const t = useText();
   const { act, busy } = useAct([]);
@@ -167,17 +159,22 @@ function History() {
         empty={t("nodes.noHistory")}
         rowKey={(heal) => String(heal.id)}
         columns={[
-          { title: t("nodes.split"), cell: (heal) => moment(heal.split_at) },
-          { title: t("nodes.met"), cell: (heal) => moment(heal.met_at) },
+          { title: t("nodes.split"), sort: (heal) => heal.split_at, cell: (heal) => moment(heal.split_at) },
+          { title: t("nodes.met"), sort: (heal) => heal.met_at, cell: (heal) => moment(heal.met_at) },
           {
             title: t("nodes.healed"),
+            sort: (heal) => heal.healed_at,
             cell: (heal) => (
               <Tag tone={heal.healed_at ? "good" : "warn"} dot>
                 {heal.healed_at ? moment(heal.healed_at) : t("nodes.healing")}
               </Tag>
             ),
           },
-          { title: t("nodes.coordinator"), cell: (heal) => <span className="mono">{heal.coordinator}</span> },
+          {
+            title: t("nodes.coordinator"),
+            sort: (heal) => heal.coordinator,
+            cell: (heal) => <span className="mono">{heal.coordinator}</span>,
+          },
           {
             title: t("nodes.views"),
             kind: "wrap",

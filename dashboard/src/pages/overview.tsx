@@ -57,10 +57,8 @@ function useCharts(live: Live, node?: string) {
     ["overview.in", (p) => p.received, 1],
     ["overview.out", (p) => p.sent, 2],
   ]);
-  const dropped = rates("overview.dropped", [
-    ["overview.dropped", (p) => p.dropped, 3],
-    ["overview.forwarded", (p) => p.forwarded, 4],
-  ]);
+  const dropped = rates("overview.dropped", [["overview.dropped", (p) => p.dropped, 3]]);
+  const forwarded = rates("overview.forwarded", [["overview.forwarded", (p) => p.forwarded, 4]]);
   const traffic = rates(
     "overview.bytes",
     [
@@ -70,7 +68,7 @@ function useCharts(live: Live, node?: string) {
     bytes,
   );
   return {
-    flows: [messages, dropped],
+    flows: [messages, forwarded, dropped],
     sizes: [traffic, size("connections", 1), size("subscriptions", 2), size("topics", 4)],
   };
 }
@@ -113,7 +111,8 @@ function NodeCard({ node, point, here }: { node: LiveNode; point: Point | undefi
       {(
         [
           ["node.cpu", point?.cpu ?? Number.NaN, percent(point?.cpu ?? Number.NaN)],
-          ["node.memory", memory, `${bytes(node.memory_used)} / ${percent(memory)}`],
+          ["node.systemMemory", memory, percent(memory)],
+          ["node.memory", node.memory_used / node.memory_total, bytes(node.memory_used)],
         ] as const
       ).map(([name, value, text]) => (
         <div key={name} style={{ marginBottom: 9 }}>

@@ -20,14 +20,7 @@ import {
 } from "../parts/basics";
 import { DataTable } from "../parts/table";
 import { tellDone } from "../parts/told";
-import type { ConfigRow } from "../types";
-
-interface Outcome {
-  key: string;
-  node: string;
-  result: "changed" | "restart" | "refused" | "later";
-  message: string;
-}
+import type { ConfigChange, ConfigRow } from "../types";
 
 /** What changes for the whole cluster holds on this node a moment later: so long is looked. */
 const WATCH_MS = 15_000;
@@ -80,13 +73,13 @@ function Edit({ row, onChanged, close }: { row: ConfigRow; onChanged: () => void
   const { act, busy } = useAct([["configs"]]);
   const [value, setValue] = useState(row.value === HIDDEN ? "" : row.value);
   const [everywhere, setEverywhere] = useState(true);
-  const [outcomes, setOutcomes] = useState<Outcome[]>([]);
+  const [outcomes, setOutcomes] = useState<ConfigChange[]>([]);
   /** Nothing: as the other sources say. What did not simply happen stays to be read. */
   const change = async (to: string | null) => {
-    let all: Outcome[] = [];
+    let all: ConfigChange[] = [];
     const submit = async () => {
       const body = { changes: { [row.key]: to }, cluster: everywhere };
-      all = (await put<Outcome[]>("configs", body)).data;
+      all = (await put<ConfigChange[]>("configs", body)).data;
     };
     await act(submit, "");
     onChanged();
@@ -198,15 +191,21 @@ export function Settings() {
           </div>
           <DataTable
             label={t("nav.settings")}
-            rows={rows?.slice((page - 1) * paging.limit, page * paging.limit)}
+            rows={rows}
             meta={{ count: rows?.length ?? 0 }}
-            paging={{ page, limit: paging.limit, set: (next, limit) => setPaging({ page: next, limit }) }}
+            paging={{
+              local: true,
+              page,
+              limit: paging.limit,
+              set: (next, limit) => setPaging({ page: next, limit }),
+            }}
             empty={t("common.noMatch")}
             rowKey={(row) => row.key}
             columns={[
               {
                 title: t("settings.key"),
                 kind: "wrap",
+                sort: (row) => row.key,
                 cell: (row) => (
                   <div style={{ maxWidth: 560 }}>
                     <span className="mono">{row.key}</span>
@@ -216,6 +215,7 @@ export function Settings() {
               },
               {
                 title: t("settings.value"),
+                sort: (row) => row.value,
                 cell: (row) => (
                   <span
                     className="mono"
@@ -230,14 +230,17 @@ export function Settings() {
               },
               {
                 title: t("settings.default"),
+                sort: (row) => row.default,
                 cell: (row) => <span className="mono hint">{text(row.default)}</span>,
               },
               {
                 title: t("settings.source"),
+                sort: (row) => row.source,
                 cell: (row) => <span className="hint">{serverText(text(row.source))}</span>,
               },
               {
                 title: t("settings.takesEffect"),
+                sort: (row) => row.hot,
                 cell: (row) => (
                   <Tag tone={row.hot ? "good" : "plain"}>
                     {t(row.hot ? "settings.hot" : "settings.restart")}
@@ -247,16 +250,21 @@ export function Settings() {
               {
                 title: t("common.actions"),
                 kind: "acts",
-                cell: (row) => (
-                  <ActButton
-                    size="xs"
-                    variant="default"
-                    aria-label={t("settings.edit", { key: row.key })}
-                    onClick={() => setEdited(row.key)}
-                  >
-                    {t("settings.change")}
-                  </ActButton>
-                ),
+                cell: (row) =>
+                  !row.editable ? (
+                    <span className="hint" title={t("settings.readOnlyHelp")}>
+                      {t("settings.readOnly")}
+                    </span>
+                  ) : (
+                    <ActButton
+                      size="xs"
+                      variant="default"
+                      aria-label={t("settings.edit", { key: row.key })}
+                      onClick={() => setEdited(row.key)}
+                    >
+                      {t("settings.change")}
+                    </ActButton>
+                  ),
               },
             ]}
           />

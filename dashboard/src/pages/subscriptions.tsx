@@ -50,10 +50,18 @@ export function Subscriptions() {
         empty={t("common.noMatch")}
         rowKey={(row) => `${row.node} ${row.clientid} ${row.topic}`}
         columns={[
-          { title: t("subs.filter"), cell: (row) => <span className="mono">{row.topic}</span> },
-          { title: t("common.client"), cell: (row) => <ClientLink id={row.clientid} /> },
-          { title: t("common.qos"), kind: "num", cell: (row) => row.qos },
-          { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
+          {
+            title: t("subs.filter"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
+          {
+            title: t("common.client"),
+            sort: (row) => row.clientid,
+            cell: (row) => <ClientLink id={row.clientid} />,
+          },
+          { title: t("common.qos"), kind: "num", sort: (row) => row.qos, cell: (row) => row.qos },
+          { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
         ]}
       />
     </Page>

@@ -36,8 +36,12 @@ function Routes() {
         empty={t("common.noMatch")}
         rowKey={(row) => `${row.topic} ${row.node}`}
         columns={[
-          { title: t("subs.filter"), cell: (row) => <span className="mono">{row.topic}</span> },
-          { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
+          {
+            title: t("subs.filter"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
+          { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
         ]}
       />
     </div>

@@ -1,4 +1,4 @@
-// Why something happened or did not: traces, explanations, slow subscribers, counted topics, who did what.
+// Diagnostics: traces, delivery explanations, slow subscribers, topic metrics and the audit log.
 
 import { Button, Select, Tabs, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -26,19 +26,10 @@ import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { useViewer } from "../session";
+import type { AuditEntry, DeliveryExplanation, SlowSubscription, TopicMetrics, TraceRow } from "../types";
 
 const LOG_BYTES = 65536;
 const KINDS = ["clientid", "topic", "ip_address"] as const;
-
-interface TraceRow {
-  name: string;
-  type: string;
-  value: string;
-  status: "waiting" | "running" | "stopped";
-  start_at: number;
-  /** Bytes that each node has written. */
-  log_size: Record<string, number>;
-}
 
 function NewTrace({ close }: { close: () => void }) {
   const t = useText();
@@ -146,18 +137,27 @@ function Traces() {
         meta={found.data?.meta}
         rowKey={(row) => row.name}
         columns={[
-          { title: t("common.name"), cell: (row) => <strong className="mono">{row.name}</strong> },
-          { title: t("trace.type"), cell: (row) => <Tag>{row.type}</Tag> },
-          { title: t("trace.value"), cell: (row) => <span className="mono">{row.value}</span> },
+          {
+            title: t("common.name"),
+            sort: (row) => row.name,
+            cell: (row) => <strong className="mono">{row.name}</strong>,
+          },
+          { title: t("trace.type"), sort: (row) => row.type, cell: (row) => <Tag>{row.type}</Tag> },
+          {
+            title: t("trace.value"),
+            sort: (row) => row.value,
+            cell: (row) => <span className="mono">{row.value}</span>,
+          },
           {
             title: t("common.status"),
+            sort: (row) => row.status,
             cell: (row) => (
               <Tag tone={row.status === "running" ? "good" : "plain"} dot>
                 {t(`trace.status.${row.status}`)}
               </Tag>
             ),
           },
-          { title: t("alarms.since"), cell: (row) => moment(row.start_at) },
+          { title: t("alarms.since"), sort: (row) => row.start_at, cell: (row) => moment(row.start_at) },
           {
             title: t("trace.lines"),
             kind: "num",
@@ -167,7 +167,7 @@ function Traces() {
             title: t("common.actions"),
             kind: "acts",
             cell: (row) => (
-              <span className="row" style={{ justifyContent: "flex-end", flexWrap: "nowrap" }}>
+              <span className="row actions">
                 <Button size="xs" variant="default" onClick={() => setShown(row)}>
                   {t("trace.view")}
                 </Button>
@@ -211,11 +211,6 @@ function Traces() {
   );
 }
 
-interface Why {
-  steps: { step: string; node: string; ok: boolean; text: string }[];
-  verdict: string;
-}
-
 function WhyNot() {
   const t = useText();
   const serverText = useServerText();
@@ -224,7 +219,7 @@ function WhyNot() {
   const [clientid, setClient] = useState("");
   const [topic, setTopic] = useState("");
   const [node, setNode] = useState<string | null>(null);
-  const [found, setFound] = useState<Why | null>(null);
+  const [found, setFound] = useState<DeliveryExplanation | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [busy, setBusy] = useState(false);
   const ask = async () => {
@@ -232,7 +227,10 @@ function WhyNot() {
     setError(null);
     setFound(null);
     try {
-      setFound((await post<Why>("trace_explain", { clientid, topic, ...(node ? { node } : {}) })).data);
+      setFound(
+        (await post<DeliveryExplanation>("trace_explain", { clientid, topic, ...(node ? { node } : {}) }))
+          .data,
+      );
     } catch (problem) {
       setError(problem);
     }
@@ -298,21 +296,13 @@ function WhyNot() {
   );
 }
 
-interface Slow {
-  clientid: string;
-  topic: string;
-  node: string;
-  latency_ms: number;
-  last_update: number;
-}
-
 function SlowSubscriptions() {
   const t = useText();
   const keys = [["slow_subscriptions"]];
   const { act } = useAct(keys);
   const found = useQuery({
     queryKey: ["slow_subscriptions"],
-    queryFn: () => get<Slow[]>("slow_subscriptions"),
+    queryFn: () => get<SlowSubscription[]>("slow_subscriptions"),
   });
   return (
     <div className="stack">
@@ -333,20 +323,28 @@ function SlowSubscriptions() {
         meta={found.data?.meta}
         rowKey={(row) => `${row.node} ${row.clientid} ${row.topic}`}
         columns={[
-          { title: t("common.client"), cell: (row) => <ClientLink id={row.clientid} /> },
-          { title: t("common.topic"), cell: (row) => <span className="mono">{row.topic}</span> },
-          { title: t("trace.latency"), kind: "num", cell: (row) => `${count(row.latency_ms)} ms` },
-          { title: t("trace.last"), cell: (row) => moment(row.last_update) },
-          { title: t("common.node"), cell: (row) => <NodeLink node={row.node} /> },
+          {
+            title: t("common.client"),
+            sort: (row) => row.clientid,
+            cell: (row) => <ClientLink id={row.clientid} />,
+          },
+          {
+            title: t("common.topic"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
+          {
+            title: t("trace.latency"),
+            kind: "num",
+            sort: (row) => row.latency_ms,
+            cell: (row) => `${count(row.latency_ms)} ms`,
+          },
+          { title: t("trace.last"), sort: (row) => row.last_update, cell: (row) => moment(row.last_update) },
+          { title: t("common.node"), sort: (row) => row.node, cell: (row) => <NodeLink node={row.node} /> },
         ]}
       />
     </div>
   );
-}
-
-interface TopicMetrics {
-  topic: string;
-  metrics: Record<string, number>;
 }
 
 function CountedTopics() {
@@ -391,10 +389,15 @@ function CountedTopics() {
         meta={found.data?.meta}
         rowKey={(row) => row.topic}
         columns={[
-          { title: t("common.topic"), cell: (row) => <span className="mono">{row.topic}</span> },
+          {
+            title: t("common.topic"),
+            sort: (row) => row.topic,
+            cell: (row) => <span className="mono">{row.topic}</span>,
+          },
           ...figures.map(([title, name]) => ({
             title: t(title),
             kind: "num" as const,
+            sort: (row: TopicMetrics) => row.metrics[name],
             cell: (row: TopicMetrics) => figure(row, name),
           })),
           {
@@ -414,19 +417,9 @@ function CountedTopics() {
   );
 }
 
-interface AuditRow {
-  at: number;
-  node: string;
-  who: string;
-  from: string;
-  action: string;
-  detail: string;
-  result: string;
-}
-
 function Audit() {
   const t = useText();
-  const list = useList<AuditRow>("audit", "audit");
+  const list = useList<AuditEntry>("audit", "audit");
   return (
     <div className="stack">
       <div className="row" style={{ justifyContent: "flex-end" }}>
@@ -440,20 +433,25 @@ function Audit() {
         paging={list.paging}
         rowKey={(row, index) => `${index} ${row.at} ${row.node}`}
         columns={[
-          { title: t("common.at"), cell: (row) => moment(row.at) },
-          { title: t("trace.who"), cell: (row) => <strong>{row.who}</strong> },
+          { title: t("common.at"), sort: (row) => row.at, cell: (row) => moment(row.at) },
+          { title: t("trace.who"), sort: (row) => row.who, cell: (row) => <strong>{row.who}</strong> },
           {
             title: t("common.from"),
+            sort: (row) => row.from,
             cell: (row) => (
               <span className="mono" style={{ whiteSpace: "normal" }}>
                 {row.from}
               </span>
             ),
           },
-          { title: t("trace.action"), kind: "wrap", cell: (row) => row.action },
-          { title: t("trace.detail"), kind: "wrap", cell: (row) => row.detail },
-          { title: t("trace.result"), cell: (row) => row.result },
-          { title: t("common.node"), cell: (row) => <span className="mono">{row.node}</span> },
+          { title: t("trace.action"), kind: "wrap", sort: (row) => row.action, cell: (row) => row.action },
+          { title: t("trace.detail"), kind: "wrap", sort: (row) => row.detail, cell: (row) => row.detail },
+          { title: t("trace.result"), sort: (row) => row.result, cell: (row) => row.result },
+          {
+            title: t("common.node"),
+            sort: (row) => row.node,
+            cell: (row) => <span className="mono">{row.node}</span>,
+          },
         ]}
       />
     </div>

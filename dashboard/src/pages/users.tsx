@@ -61,11 +61,7 @@ function AskButton({
 
 /** What can be done about a row. */
 function Acts({ children }: { children: ReactNode }) {
-  return (
-    <span className="row" style={{ justifyContent: "flex-end", flexWrap: "nowrap" }}>
-      {children}
-    </span>
-  );
+  return <span className="row actions">{children}</span>;
 }
 
 function Section({
@@ -123,9 +119,14 @@ function Admins() {
         error={found.error}
         rowKey={(row) => row.username}
         columns={[
-          { title: t("login.username"), cell: (row) => <strong>{row.username}</strong> },
+          {
+            title: t("login.username"),
+            sort: (row) => row.username,
+            cell: (row) => <strong>{row.username}</strong>,
+          },
           {
             title: t("role.title"),
+            sort: (row) => row.role,
             cell: (row) => (
               <RoleSelect
                 size="xs"
@@ -136,7 +137,7 @@ function Admins() {
               />
             ),
           },
-          { title: t("users.tags"), cell: (row) => given(row.tags) },
+          { title: t("users.tags"), sort: (row) => row.tags, cell: (row) => given(row.tags) },
           {
             title: t("common.actions"),
             kind: "acts",
@@ -211,9 +212,14 @@ function Keys() {
         error={found.error}
         rowKey={(row) => row.app_id}
         columns={[
-          { title: t("users.id"), cell: (row) => <strong className="mono">{row.app_id}</strong> },
+          {
+            title: t("users.id"),
+            sort: (row) => row.app_id,
+            cell: (row) => <strong className="mono">{row.app_id}</strong>,
+          },
           {
             title: t("role.title"),
+            sort: (row) => row.role,
             cell: (row) => (
               <RoleSelect
                 size="xs"
@@ -224,7 +230,7 @@ function Keys() {
               />
             ),
           },
-          { title: t("common.name"), cell: (row) => given(row.name) },
+          { title: t("common.name"), sort: (row) => row.name, cell: (row) => given(row.name) },
           {
             title: t("users.secret"),
             cell: (row) =>
@@ -243,6 +249,7 @@ function Keys() {
           },
           {
             title: t("users.expires"),
+            sort: (row) => row.expired,
             cell: (row) =>
               typeof row.expired === "number" && row.expired > 0
                 ? moment(row.expired * 1000)
@@ -250,6 +257,7 @@ function Keys() {
           },
           {
             title: t("users.enabled"),
+            sort: (row) => row.status,
             cell: (row) => (
               <Switch
                 aria-label={`${t("users.enabled")} ${row.app_id}`}
@@ -308,7 +316,11 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
         paging={list.paging}
         rowKey={(row) => row[by] ?? ""}
         columns={[
-          { title: t(label), cell: (row) => <strong className="mono">{row[by]}</strong> },
+          {
+            title: t(label),
+            sort: (row) => row[by],
+            cell: (row) => <strong className="mono">{row[by]}</strong>,
+          },
           {
             title: t("common.actions"),
             kind: "acts",

@@ -2,8 +2,8 @@
 
 import { useDebouncedValue } from "@mantine/hooks";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { useState } from "react";
 import { type Answer, get, type Query } from "../api";
+import { useHistoryState } from "./history_state";
 import type { Paging } from "./table";
 
 export interface List<Row> {
@@ -16,9 +16,9 @@ export interface List<Row> {
 }
 
 export function useList<Row>(key: string, target: string, initial: Record<string, string> = {}): List<Row> {
-  const [filters, setFilters] = useState(initial);
-  const [page, setPage] = useState(1);
-  const [limit, setLimit] = useState(20);
+  const [filters, setFilters] = useHistoryState(`${key}.filters`, initial);
+  const [page, setPage] = useHistoryState(`${key}.page`, 1);
+  const [limit, setLimit] = useHistoryState(`${key}.limit`, 20);
   const [settled] = useDebouncedValue(filters, 300);
   const query: Query = { ...settled, _page: page, _limit: limit };
   const found = useQuery({

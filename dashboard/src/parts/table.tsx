@@ -1,16 +1,21 @@
 // A table of rows that the server has in pages, or that are all here.
 
 import { ActionIcon, Select } from "@mantine/core";
-import { ChevronLeft, ChevronRight } from "lucide-react";
+import { ArrowDown, ArrowUp, ChevronLeft, ChevronRight, ChevronsUpDown } from "lucide-react";
 import type { ReactNode } from "react";
 import type { Meta } from "../api";
 import { count } from "../format";
 import { useText } from "../i18n";
 import { ErrorNote, Loading, Note } from "./basics";
+import { useHistoryState } from "./history_state";
+
+type SortValue = string | number | boolean | undefined;
 
 export interface Column<Row> {
-  title: ReactNode;
+  title: string;
   cell: (row: Row) => ReactNode;
+  /** The value to sort by. Without it the column is not sortable. */
+  sort?: (row: Row) => SortValue;
   /** num: numbers to the right; acts: buttons; wrap: sentences. */
   kind?: "num" | "acts" | "wrap";
 }
@@ -19,6 +24,58 @@ export interface Paging {
   page: number;
   limit: number;
   set: (page: number, limit: number) => void;
+  /** The table gets all rows and cuts the page out itself, so that sorting covers every page. */
+  local?: boolean;
+}
+
+interface Order {
+  column: number;
+  descending: boolean;
+}
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+function compare(a: SortValue, b: SortValue): number {
+  if (typeof a === "number" && typeof b === "number") return a - b;
+  return collator.compare(String(a ?? ""), String(b ?? ""));
+}
+
+function sorted<Row>(rows: Row[], columns: Column<Row>[], order: Order | null): Row[] {
+  const value = order && columns[order.column]?.sort;
+  if (!order || !value) return rows;
+  return [...rows].sort((a, b) => compare(value(a), value(b)) * (order.descending ? -1 : 1));
+}
+
+/** A click cycles through ascending, descending and the server's order. */
+function Heading<Row>({
+  column,
+  index,
+  order,
+  setOrder,
+}: {
+  column: Column<Row>;
+  index: number;
+  order: Order | null;
+  setOrder: (order: Order | null) => void;
+}) {
+  if (!column.sort) {
+    return (
+      <th className={column.kind} scope="col">
+        {column.title}
+      </th>
+    );
+  }
+  const direction = order?.column !== index ? "none" : order.descending ? "descending" : "ascending";
+  const Icon = { none: ChevronsUpDown, ascending: ArrowUp, descending: ArrowDown }[direction];
+  const next = direction === "descending" ? null : { column: index, descending: direction === "ascending" };
+  return (
+    <th className={column.kind} scope="col" aria-sort={direction}>
+      <button type="button" className="sort" onClick={() => setOrder(next)}>
+        {column.title}
+        <Icon size={12} aria-hidden />
+      </button>
+    </th>
+  );
 }
 
 export function DataTable<Row>({
@@ -41,6 +98,10 @@ export function DataTable<Row>({
   empty?: string;
 }) {
   const t = useText();
+  const [order, setOrder] = useHistoryState<Order | null>(`${label}.order`, null);
+  const all = sorted(rows ?? [], columns, order);
+  const shown = paging?.local ? all.slice((paging.page - 1) * paging.limit, paging.page * paging.limit) : all;
+  const hasActions = columns.some((column) => column.kind === "acts");
   return (
     <section className="card flush" aria-label={label}>
       {error ? (
@@ -53,23 +114,21 @@ export function DataTable<Row>({
         <div className="empty">{empty ?? t("common.none")}</div>
       ) : (
         <div className="scroller" role="region" aria-label={label} tabIndex={0}>
-          <table className="data">
+          <table className={hasActions ? "data with-actions" : "data"}>
             <thead>
               <tr>
                 {columns.map((column, index) => (
                   // biome-ignore lint/suspicious/noArrayIndexKey: columns stay where they are
-                  <th key={index} className={column.kind} scope="col">
-                    {column.title}
-                  </th>
+                  <Heading key={index} column={column} index={index} order={order} setOrder={setOrder} />
                 ))}
               </tr>
             </thead>
             <tbody>
-              {rows.map((row, index) => (
+              {shown.map((row, index) => (
                 <tr key={rowKey(row, index)}>
                   {columns.map((column, at) => (
                     // biome-ignore lint/suspicious/noArrayIndexKey: columns stay where they are
-                    <td key={at} className={column.kind}>
+                    <td key={at} className={column.kind} data-label={column.title}>
                       {column.cell(row)}
                     </td>
                   ))}
@@ -85,13 +144,23 @@ export function DataTable<Row>({
         </div>
       )}
       {paging && rows !== undefined && !error && (
-        <Pager paging={paging} meta={meta ?? {}} shown={rows.length} />
+        <Pager paging={paging} meta={meta ?? {}} shown={shown.length} isSorted={order !== null} />
       )}
     </section>
   );
 }
 
-function Pager({ paging, meta, shown }: { paging: Paging; meta: Meta; shown: number }) {
+function Pager({
+  paging,
+  meta,
+  shown,
+  isSorted,
+}: {
+  paging: Paging;
+  meta: Meta;
+  shown: number;
+  isSorted: boolean;
+}) {
   const t = useText();
   const { page, limit, set } = paging;
   const known = meta.count !== undefined && meta.count >= 0;
@@ -99,6 +168,7 @@ function Pager({ paging, meta, shown }: { paging: Paging; meta: Meta; shown: num
   return (
     <div className="table-foot">
       <span>{known && t("common.total", { n: count(meta.count ?? 0) })}</span>
+      {isSorted && !paging.local && (page > 1 || more) && <span>{t("common.sortedPage")}</span>}
       <div className="row">
         <Select
           size="xs"

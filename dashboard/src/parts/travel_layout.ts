@@ -65,7 +65,10 @@ export function layout(
   };
   for (const route of way.routes) link(route.topic, route.node, undefined, false);
   for (const group of way.groups) {
-    const members = t("topics.members", { online: group.online, members: group.members });
+    // The API has one entry per group and node; the group's box stands for all of them.
+    const parts = way.groups.filter((other) => other.group === group.group);
+    const sum = (field: "online" | "members") => parts.reduce((total, part) => total + part[field], 0);
+    const members = t("topics.members", { online: sum("online"), members: sum("members") });
     link(group.group, group.node, `${t("topics.oneMember")}, ${members}`, false);
   }
   for (const route of way.away) link(route.topic, route.node, undefined, true);

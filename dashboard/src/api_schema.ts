@@ -1,0 +1,566 @@
+// Generated from the OpenAPI document by `tools/check_api_types.py --update`. Do not edit.
+
+export type paths = Record<string, never>;
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        AccessBackend: {
+            name: string;
+            server: string;
+            state: string;
+            on_error: string;
+            questions: string[];
+            allow: number;
+            deny: number;
+            unknown: number;
+            failed: number;
+            queries: number;
+            cache_hits: number;
+            coalesced: number;
+            errors: number;
+            timeouts: number;
+            query_ms: number;
+            pending: number;
+            cached: number;
+            last_error: string;
+            last_error_at: number;
+        };
+        AccessChain: {
+            node: string;
+            zones: components["schemas"]["AccessZone"][];
+            backends: components["schemas"]["AccessBackend"][];
+        };
+        AccessClient: {
+            username?: string;
+            password?: string;
+            clientid?: string;
+            peerhost?: string;
+            zone?: string;
+        };
+        AccessForget: {
+            username?: string;
+            clientid?: string;
+            all?: boolean;
+        };
+        AccessOpinion: {
+            name: string;
+            says: string;
+            why: string;
+            question: string;
+            superuser: boolean;
+            rules: string[];
+            ms: number;
+        };
+        AccessTrial: {
+            result: string;
+            reason_code: number;
+            backend: string;
+            why: string;
+            superuser: boolean;
+            backends: components["schemas"]["AccessOpinion"][];
+        };
+        AccessZone: {
+            name: string;
+            allow_anonymous: boolean;
+            acl_nomatch: string;
+            auth_order: string[];
+            acl_order: string[];
+        };
+        Administrator: {
+            username: string;
+            tags: string;
+            role: string;
+        };
+        AdministratorChange: {
+            tags?: string;
+            password?: string;
+            role?: string;
+        };
+        Alarm: {
+            name: string;
+            message: string;
+            details: unknown;
+            activated: boolean;
+            activate_at: number;
+            deactivate_at: number | string;
+        };
+        AlarmName: {
+            node: string;
+            name: string;
+        };
+        Application: {
+            app_id: string;
+            secret: string;
+            name: string;
+            desc: string;
+            status: boolean;
+            expired: number | string;
+            role: string;
+        };
+        ApplicationChange: {
+            name?: string;
+            desc?: string;
+            status?: boolean;
+            expired?: number;
+            role?: string;
+        };
+        AuditEntry: {
+            at: number;
+            node: string;
+            who: string;
+            from: string;
+            action: string;
+            detail: string;
+            result: string;
+        };
+        Ban: {
+            as: string;
+            who: string;
+            by: string;
+            reason: string;
+            at: number;
+            until: number | string;
+        };
+        Broker: {
+            node: string;
+            node_status: string;
+            version: string;
+            sysdescr: string;
+            otp_release: string;
+            uptime: string;
+            datetime: string;
+        };
+        Client: {
+            node: string;
+            clientid: string;
+            username: string;
+            ip_address: string;
+            port: number;
+            proto_name: string;
+            proto_ver: number;
+            connected: boolean;
+            connected_at: string;
+            disconnected_at?: string;
+            created_at: string;
+            clean_start: boolean;
+            keepalive: number;
+            expiry_interval: number;
+            zone: string;
+            is_bridge: boolean;
+            mountpoint: string;
+            subscriptions_cnt: number;
+            max_subscriptions: number;
+            inflight: number;
+            max_inflight: number;
+            awaiting_rel: number;
+            max_awaiting_rel: number;
+            mqueue_len: number;
+            max_mqueue: number;
+            kept: string;
+            copies_at: string;
+            mqueue_dropped: number;
+            recv_pkt: number;
+            recv_msg: number;
+            send_pkt: number;
+            send_msg: number;
+            recv_oct?: number;
+            recv_cnt?: number;
+            send_oct?: number;
+            send_cnt?: number;
+            heap_size: number;
+            reductions: number;
+            mailbox_len: number;
+        };
+        ClientId: {
+            clientid: string;
+        };
+        ClientQuota: {
+            conn_messages_routing: string;
+        };
+        ClientRates: {
+            conn_messages_in?: string;
+            conn_bytes_in?: string;
+        };
+        Cluster: {
+            running_nodes: string[];
+            stopped_nodes: string[];
+            partitions?: string[][];
+            apart?: string[];
+            missing?: string[];
+            obstacles?: components["schemas"]["Obstacle"][];
+        };
+        ConfigChange: {
+            key: string;
+            node: string;
+            result: string;
+            message: string;
+        };
+        ConfigChanges: {
+            changes: unknown;
+            cluster?: boolean;
+        };
+        ConfigEntry: {
+            key: string;
+            value: string;
+            default: string;
+            type: string;
+            unit: string;
+            expects: string;
+            hot: boolean;
+            effect: string;
+            scope: string;
+            group: string;
+            help: string;
+            source: string;
+            editable: boolean;
+            pending?: string;
+            overrides?: string;
+        };
+        DataImport: {
+            imported: {
+                [key: string]: number;
+            };
+            notes: string[];
+            remarks: string[];
+        };
+        DelayedMessage: {
+            id: string;
+            topic: string;
+            qos: number;
+            from_clientid: string;
+            payload_size: number;
+            node: string;
+            expected_at: string;
+        };
+        DeliveryExplanation: {
+            steps: components["schemas"]["ExplainStep"][];
+            verdict: string;
+        };
+        Discovery: {
+            provider: string;
+            asked_at: number;
+            answered_at: number;
+            error: string;
+            acted_at: number;
+            action: string;
+            found: components["schemas"]["FoundNode"][];
+        };
+        Endpoint: {
+            name: string;
+            method: string;
+            path: string;
+            descr: string;
+        };
+        ExplainDelivery: {
+            clientid: string;
+            topic: string;
+            qos?: number;
+            node?: string;
+            publisher?: string;
+        };
+        ExplainStep: {
+            step: string;
+            node: string;
+            ok: boolean;
+            text: string;
+        };
+        Explanation: {
+            routes: components["schemas"]["Route"][];
+            groups: components["schemas"]["GroupRoute"][];
+            away: components["schemas"]["Route"][];
+            subscribers: unknown;
+        };
+        ExportedData: {
+            filename: string;
+            file: Record<string, never>;
+        };
+        ExportedFile: {
+            filename: string;
+            size: number;
+            created_at: string;
+            node: string;
+        };
+        FileName: {
+            filename: string;
+            env?: unknown;
+        };
+        FoundNode: {
+            node: string;
+            standing: string;
+        };
+        GroupRoute: {
+            group: string;
+            node: string;
+            online: number;
+            members: number;
+        };
+        Heal: {
+            id: number | string;
+            split_view: string[][];
+            coordinator: string;
+            split_at: number;
+            met_at: number;
+            healed_at: number;
+            merged: unknown;
+        };
+        Healing: {
+            nodes: string[];
+        };
+        Health: {
+            node: string;
+            status: string;
+        };
+        Listener: {
+            protocol: string;
+            listen_on: string;
+            identifier?: string;
+            acceptors: number;
+            max_conns: number;
+            current_conns: number;
+            shutdown_count: {
+                [key: string]: number;
+            } | unknown[];
+            running?: boolean;
+        };
+        Module: {
+            name: string;
+            description: string;
+            active: boolean;
+        };
+        NewAdministrator: {
+            username: string;
+            password: string;
+            tags?: string;
+            role?: string;
+        };
+        NewApplication: {
+            app_id: string;
+            secret?: string;
+            name?: string;
+            desc?: string;
+            status?: boolean;
+            expired?: number;
+            role?: string;
+        };
+        NewBan: {
+            as: string;
+            who: string;
+            by?: string;
+            reason?: string;
+            at?: number;
+            until?: number;
+        };
+        NewClientId: {
+            clientid: string;
+            password: string;
+        };
+        NewPassword: {
+            password: string;
+        };
+        NewTrace: {
+            name?: string;
+            type: string;
+            value?: string;
+            clientid?: string;
+            topic?: string;
+            ip_address?: string;
+            level?: string;
+            duration?: number;
+        };
+        NewUsername: {
+            username: string;
+            password: string;
+        };
+        Node: {
+            node: string;
+            node_status: string;
+            version: string;
+            otp_release: string;
+            uptime: string;
+            connections: number;
+            load1: string;
+            load5: string;
+            load15: string;
+            max_fds: number;
+            memory_total: string | number;
+            memory_used: string | number;
+            process_available: number;
+            process_used: number;
+        };
+        NodeAlarms: {
+            node: string;
+            alarms: components["schemas"]["Alarm"][];
+        };
+        NodeListeners: {
+            node: string;
+            listeners: components["schemas"]["Listener"][];
+        };
+        NodeMetrics: {
+            node: string;
+            metrics: {
+                [key: string]: number;
+            };
+        };
+        NodeModules: {
+            node: string;
+            modules: components["schemas"]["Module"][];
+        };
+        NodeName: {
+            node: string;
+        };
+        NodePlugins: {
+            node: string;
+            plugins: components["schemas"]["Module"][];
+        };
+        NodeStats: {
+            node: string;
+            stats: {
+                [key: string]: number;
+            };
+        };
+        Obstacle: {
+            node: string;
+            messages_only: boolean;
+            error: string;
+            detail: string;
+        };
+        Outcome: {
+            code: number;
+            topic: string;
+            clientid?: string;
+            message?: string;
+        };
+        Password: {
+            username: string;
+            password: string;
+        };
+        PasswordChange: {
+            old_pwd: string;
+            new_pwd: string;
+        };
+        Publish: {
+            topic?: string;
+            topics?: string;
+            payload?: unknown;
+            encoding?: string;
+            qos?: number;
+            retain?: boolean;
+            clientid?: string;
+        };
+        Rate: {
+            rate?: number;
+        };
+        RetainedMessage: {
+            topic: string;
+            qos: number;
+            from_clientid: string;
+            payload_size: number;
+            publish_at: string;
+            payload?: string;
+        };
+        Route: {
+            topic: string;
+            node: string;
+        };
+        Secret: {
+            secret: string;
+        };
+        Shedding: {
+            state: string;
+            begun_at?: number;
+            rate?: number;
+            sent_away?: number;
+            connections?: number;
+            connections_at_start?: number;
+            sessions?: number;
+            sessions_moved?: number;
+            loads?: {
+                [key: string]: number;
+            };
+        };
+        SlowSubscription: {
+            clientid: string;
+            topic: string;
+            node: string;
+            latency_ms: number;
+            last_update: number;
+        };
+        StoppedNode: {
+            name: string;
+            node: string;
+            node_status: string;
+        };
+        Subscribe: {
+            clientid: string;
+            topic?: string;
+            topics?: string;
+            qos?: number;
+        };
+        Subscription: {
+            node: string;
+            clientid: string;
+            topic: string;
+            qos: number;
+        };
+        Token: {
+            token: string;
+            expires_in: number;
+            change_password: boolean;
+            role: string;
+        };
+        TopicMetrics: {
+            topic: string;
+            create_time: number;
+            metrics: unknown;
+        };
+        TopicName: {
+            topic: string;
+        };
+        Trace: {
+            name: string;
+            type: string;
+            value: string;
+            level: string;
+            status: string;
+            start_at: number;
+            end_at: number;
+            log_size: {
+                [key: string]: number;
+            };
+        };
+        TraceLog: {
+            node: string;
+            position: number;
+            items: string;
+        };
+        Unsubscribe: {
+            clientid: string;
+            topic?: string;
+            topics?: string;
+        };
+        Username: {
+            username: string;
+        };
+        Verification: {
+            nodes: string[];
+            silent: string[];
+            differences: string[];
+            busy: string[];
+            rows: number;
+            shared_rows: number;
+            copies: number;
+            copied_rows: number;
+        };
+        Failure: {
+            code: number;
+            message: string;
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
+}
+export type $defs = Record<string, never>;
+export type operations = Record<string, never>;
