@@ -65,8 +65,11 @@ class JournalReplay {
   /// `clock_ahead`: of this node, compared with the primary.
   static JournalReplay of_replica(WallMillis clock_ahead);
 
-  /// The size of what take_backlog() would return, roughly.
-  std::size_t backlog_bytes() const { return backlog_bytes_; }
+  /// The size of what take_backlog() would return.
+  std::size_t backlog_bytes() {
+    give_messages();
+    return backlog_bytes_;
+  }
   /// Of a replica: the queued messages read since the last call, oldest first. Those that are never taken end
   /// up in their sessions' queues.
   std::vector<BacklogMessage> take_backlog();

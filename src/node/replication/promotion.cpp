@@ -84,6 +84,7 @@ void Promotion::take_page(const StorePage& page, Now now) {
   for (const StoreChange& row : page.rows) {
     if (!replay_->load(std::string_view(row.key).substr(sizeof(ReplicaId)), *row.value)) readable_ = false;
   }
+  read_on();
   if (!page.more) end_reading(now);
 }
 
