@@ -259,6 +259,7 @@ TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenAllHaveItAndPublishedWhenItIsT
   EXPECT_EQ(answer(), "9 refused ");
   write_to_disk();
   now.mono += config.forward_ack_wait;
+  now.wall += config.forward_ack_wait.count();
   turns();
   EXPECT_EQ(answer(), "9 refused 7 kept ");
   EXPECT_EQ(control->stats().delayed, 1U);
@@ -268,8 +269,8 @@ TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenAllHaveItAndPublishedWhenItIsT
   };
   write_to_disk();
   control->tick(now);
-  now.mono += std::chrono::seconds(60);
-  now.wall += 59'999;
+  now.mono += std::chrono::seconds(55);
+  now.wall += 54'999;
   control->tick(now);
   EXPECT_EQ(published(), 0);
   now.wall += 1;

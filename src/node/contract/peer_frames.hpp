@@ -56,13 +56,13 @@ enum class FrameOwner : std::uint8_t {
   nobody,
   sessions,
   calls,
-  profiles,
   wills,
   loads,
   flush_barriers,
   quarantine,
   replicas,
-  store_limit
+  store_limit,
+  profiles
 };
 
 struct FrameRow {

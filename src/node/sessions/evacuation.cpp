@@ -88,13 +88,17 @@ bool Evacuation::stop(Shedding what) {
             shedding_.connections());
   end();
   if (what == Shedding::evacuation) return true;
+  announce_end();
+  return true;
+}
+
+void Evacuation::announce_end() {
   std::string bytes;
   ByteWriter w(bytes);
   write(w, PeerFrame::rebalance);
   w.u8(0);
   w.u32(0);
   broadcast(bytes);
-  return true;
 }
 
 EvacuationStatus Evacuation::status() const {
@@ -201,7 +205,6 @@ void Evacuation::tick_rebalancing(Now now) {
   if (!budget_) budget_ = too_many ? excess : 0;
   const std::size_t left = *budget_ - std::min(*budget_, shedding_.sent());
   sheds_ = too_many && left > 0;
-  if (!sheds_) budget_ = 0;  // readiness must not flap
   shedding_.allow(sheds_ ? std::min(excess, left) : 0, sheds_);
 
   bool uneven = too_many;
@@ -222,6 +225,7 @@ void Evacuation::tick_rebalancing(Now now) {
   log_.info("Rebalancing finished: {} clients moved, {} remain, the cluster average is {:.0f}",
             shedding_.sent(), shedding_.connections(), *mean);
   end();
+  announce_end();
 }
 
 }  // namespace meshmq::node

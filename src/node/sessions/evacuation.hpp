@@ -84,6 +84,8 @@ class Evacuation final : public ControlPart {
   Result<void> may_begin() const;
   void begin(Shedding what, std::size_t rate, Now now);
   void end();
+  /// Rebalancing ends on all nodes together: none can go on without the loads of the others.
+  void announce_end();
   void tick_evacuation(Now now);
   void tick_rebalancing(Now now);
   void report_load(Now now);
