@@ -5,6 +5,7 @@ import pathlib
 
 from harness import BIN, SceneTest, main, wait_running
 from test_durable import sleeper, waiting
+from test_failover import wait_for_replica
 from workload import UNLIMITED_QUEUES, Workload
 
 EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
@@ -56,8 +57,9 @@ class Upgrade(SceneTest):
 
     def test_sessions_fail_over_between_the_versions(self):
         for programs in ([EARLIER, BIN], [BIN, EARLIER]):
-            primary, replica = self.cluster_of(programs, {"cluster.session_copies_min": 1})
+            primary, replica = self.cluster_of(programs, {})
             sleeper(primary)
+            wait_for_replica(primary)
             primary.client("publisher").publish("q", "one", qos=2)
             primary.kill()
             self.assertEqual(waiting(replica, 1), ["one"])
