@@ -82,9 +82,13 @@ void SessionReplication::settle(Now now) {
 void SessionReplication::serve(Now now) {
   if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
   streams_.begin(now);
-  if (context_.journal.size() != 0)
-    tell_workers(context_.ports, context_.config.workers, AssignWills{replica_reports_.has_survivor()});
+  assign_wills();
   moves_.resume(now);
+}
+
+void SessionReplication::assign_wills() {
+  if (std::exchange(wills_assigned_, true) || context_.journal.size() == 0) return;
+  tell_workers(context_.ports, context_.config.workers, AssignWills{replica_reports_.has_survivor()});
 }
 
 bool SessionReplication::wind_up() {
@@ -115,6 +119,8 @@ void SessionReplication::receive(const std::string& node, replica_wire::Report& 
     return replica.state == ReplicaInfo::State::routes_published;
   });
   replica_reports_.receive(node, std::move(f));
+  // At once: a restored session that ended before the decision would publish its will a second time.
+  if (replica_reports_.has_survivor()) assign_wills();
   review_due_ = true;
   if (precedes_barrier) review(now);
 }

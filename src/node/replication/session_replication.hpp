@@ -77,6 +77,7 @@ class SessionReplication final : public ControlPart {
   void review(Now now);
   void settle(Now now);
   void serve(Now now);
+  void assign_wills();
   std::vector<std::string> candidates() const;
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
@@ -106,6 +107,7 @@ class SessionReplication final : public ControlPart {
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
   bool damaged_ = false;
+  bool wills_assigned_ = false;
   bool ending_ = false;
   bool has_room_ = true;
   bool review_due_ = true;
