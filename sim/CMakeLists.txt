@@ -41,6 +41,8 @@ meshmq_sim_test(
   FIXED 11 14 26 31 68 106 135 289 442 462 2017 2113 2149 2283 2584 2788 3060 3456)
 meshmq_sim_test(losses_of_three OPTIONS --losses --nodes 3 FIXED 112767 117763 180787)
 meshmq_sim_test(losses_of_four OPTIONS --losses --nodes 4 FIXED 142792 157290 179889 4011959)
+meshmq_sim_test(combined SEEDS 600 OPTIONS --combined)
+meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
 meshmq_sim_test(verifying_crashes SEEDS 40 OPTIONS --crashes --verifying)
 meshmq_sim_test(verifying_losses SEEDS 20 OPTIONS --losses --verifying)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)

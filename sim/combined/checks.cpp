@@ -15,12 +15,17 @@ using broker::RowKind;
 void Combined::add_counted(Process& process, CountedLosses& sum) {
   for (std::size_t i = 0; i < process.workers(); ++i) {
     const broker::Metrics& metrics = process.worker(i).broker().metrics();
-    sum.evicted += metrics.delivery_dropped_queue_full;
+    sum.evicted += metrics.messages_evicted_acknowledged;
     sum.expired += metrics.messages_dropped_expired + metrics.delivery_dropped_expired;
   }
 }
 
 void Combined::check_clients(Violations& found) {
+  // Other nodes hold the wills of a crashed node in memory only, and may crash too before they publish them.
+  for (const Client& client : clients_) {
+    if (client.device->settings.will && plan_.nodes > 1 && plan_.faults == FaultKind::crashes && crashes_ > 1)
+      ledger_.forgive(*client.device->settings.will);
+  }
   CountedLosses counted = counted_;
   for (const auto& [node, process] : processes_) add_counted(*process, counted);
   outcome_.promises = ledger_.check(counted, found);

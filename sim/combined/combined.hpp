@@ -46,6 +46,11 @@ class Combined final : public Scenario {
   void lose(const std::string& node, Micros until_removed);
   /// No packet passes between the node and the others.
   void isolate(const std::string& node, Micros time);
+  void pause(const std::string& node, Micros time);
+  /// The client disconnects, and connects to the next node.
+  void move_client(std::size_t client);
+  /// The faults that follow overlap, so a session may be found late and QoS 2 may come twice.
+  void expect_duplicates() { exact_ = false; }
   /// The client disconnects, and stays offline for this time.
   void take_offline(std::size_t client, Micros time);
   /// Clients of features come first, in the order of the features' list.
@@ -121,6 +126,8 @@ class Combined final : public Scenario {
   std::set<std::string> stopping_;
   bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once
   bool disks_survive_ = true;
+  bool verifiable_ = true;  ///< after a partition shared tables differ for a moment, which verify reports
+  std::size_t crashes_ = 0;
   Micros acknowledgement_max_ = 0;  ///< 0: no bound
   Micros faults_until_ = 0;
   Micros calm_at_ = 0;

@@ -13,12 +13,15 @@ void Combined::start(const std::string& node) {
   node::Config& config = configs_[node];
   if (names_.size() == 1)
     config.broker.worker_count = config.workers = static_cast<std::uint16_t>(1 + random_.below(3));
+  // The number of a zone depends on the listeners, which may have changed.
+  if (random_.percent(50)) std::ranges::reverse(config.broker.more_zones);
   launch(config, ++starts_);
 }
 
 void Combined::crash(const std::string& node) {
   note("crash " + node);
   ++outcome_.faults;
+  ++crashes_;
   add_counted(*find(node), counted_);
   stopping_.erase(node);
   kill(node);
@@ -80,10 +83,15 @@ void Combined::isolate(const std::string& node, Micros time) {
 
 /// In one of three ways: paused, isolated, or cut off from the node that has its replica.
 void Combined::make_unreachable(const std::string& node, Micros time) {
+  verifiable_ = false;
   const std::uint64_t way = random_.below(3);
   if (way == 0) return isolate(node, time);
   const auto next = std::upper_bound(names_.begin(), names_.end(), node);
   if (way == 1) return partition(node, next == names_.end() ? names_.front() : *next, time);
+  pause(node, time);
+}
+
+void Combined::pause(const std::string& node, Micros time) {
   note("pause " + node);
   ++outcome_.faults;
   exact_ = exact_ && names_.size() == 1;
@@ -158,7 +166,10 @@ void Combined::next_single_fault() {
   if (find(node) == nullptr) return;
   const std::uint64_t dice = random_.below(100);
   calm_at_ = scheduler.now_us() + 1500_ms;
-  if (dice < 28) return lose(node, up_to(random_.percent(20) ? 300_ms : 6_s));
+  // The wills of a node that is removed before all members have noticed its failure are not published.
+  const Micros noticed =
+      std::ranges::count(plan_.clients, ClientPlan::Role::will, &ClientPlan::role) != 0 ? 200_ms : 0;
+  if (dice < 28) return lose(node, noticed + up_to(random_.percent(20) ? 300_ms : 6_s));
   if (dice < 42) return return_with(node, Disk::Rows(disk(node).rows()));
   if (dice < 55) return return_with(node, {});
   if (dice < 70)

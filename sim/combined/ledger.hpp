@@ -41,6 +41,7 @@ class Ledger {
   /// False if the subscription has received the message before.
   bool receive(MessageId message, Subscriptions by);
   bool matches(MessageId message, Subscriptions subscription) const;
+  void forgive(MessageId message) { entries_[message].owed = 0; }
   /// The subscription has ended with its session, and is owed nothing any more.
   void cancel(Subscriptions subscription);
 

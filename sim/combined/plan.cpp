@@ -10,9 +10,6 @@ namespace {
 
 using ClientRole = ClientPlan::Role;
 
-constexpr std::uint16_t large_zone = 1;
-constexpr std::uint16_t small_zone = 2;
-
 std::string any_topic(Random& random) {
   return fmt::format("t/{}", random.below(2));
 }
@@ -90,8 +87,11 @@ std::size_t draw_nodes(FaultKind faults, Random& random) {
 void add_zones(Plan& plan, Random& random) {
   broker::Config& first = plan.config.broker;
   first.queue_messages_max = 100'000;
+  first.zone_name = "external";
   first.more_zones = std::vector<broker::Config>(2, first);
-  first.more_zones[small_zone - 1].queue_messages_max = 5;
+  first.more_zones[0].zone_name = "large";
+  first.more_zones[1].zone_name = "small";
+  first.more_zones[1].queue_messages_max = 5;
   if (!plan.restricted_zone) return;
   first.queue_messages_max = 2;
   first.durable_sessions = random.percent(50);
@@ -114,6 +114,7 @@ Plan draw_plan(const PlanRequest& request, Random& random) {
   plan.faults = draw_faults(request.faults, random);
   plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
   plan.config.session_copies = plan.faults == FaultKind::losses ? 1 + random.percent(20) : random.below(3);
+  if (request.replicas) plan.config.session_copies = *request.replicas;
   for (const Feature& feature : all_features) {
     const bool chosen = request.features.empty() ? random.percent(feature.percent)
                                                  : std::ranges::count(request.features, feature.name) != 0;
@@ -127,9 +128,9 @@ Plan draw_plan(const PlanRequest& request, Random& random) {
   return plan;
 }
 
-std::uint16_t Plan::zone_of(const ClientPlan& client) const {
-  if (client.small_queue) return small_zone;
-  return restricted_zone ? large_zone : 0;
+std::uint16_t Plan::zone_of(const ClientPlan& client, const broker::Config& zones) const {
+  if (!client.small_queue && !restricted_zone) return 0;
+  return zones.zone(1).zone_name == (client.small_queue ? "small" : "large") ? 1 : 2;
 }
 
 Publication Plan::next_publication(Random& random) const {

@@ -2,6 +2,7 @@
 // What one seed of the combined mode consists of: features, clients, settings and a kind of faults.
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -62,7 +63,7 @@ struct Plan {
   bool verifying = false;        ///< `cluster verify` runs all the time
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
 
-  std::uint16_t zone_of(const ClientPlan& client) const;
+  std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;
   Publication next_publication(Random& random) const;
   std::string describe() const;
 };
@@ -72,6 +73,7 @@ struct PlanRequest {
   std::vector<std::string> features{};
   std::string faults{};
   std::size_t nodes = 0;
+  std::optional<std::size_t> replicas{};
 };
 
 Plan draw_plan(const PlanRequest& request, Random& random);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "sim/combined/combined.hpp"
 
 namespace meshmq::sim {
@@ -62,6 +64,38 @@ void lose_node_promptly(Combined& run) {
   lose_subscribers_node(run);
 }
 
+/// The node restarts after its failover, cannot learn of it because a member is down, and crashes again.
+void crash_before_learning_of_failover(Combined& run) {
+  const std::string node = run.node_of(0);
+  const auto position = static_cast<std::size_t>(std::ranges::find(run.nodes(), node) - run.nodes().begin());
+  const std::string uninvolved = run.nodes()[(position + 2) % run.nodes().size()];
+  run.expect_duplicates();
+  run.take_offline(0, 5_s);
+  run.crash(uninvolved);
+  run.wait(500_ms);
+  for (const Micros uptime : {500_ms, 1_s}) {
+    run.crash(node);
+    run.wait(500_ms);
+    run.start(node);
+    run.wait(uptime);
+  }
+  run.start(uninvolved);
+}
+
+/// The client begins a second session elsewhere, and the link breaks while the first one is being requested.
+void interrupt_merge(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.pause(node, 13_s);
+  run.move_client(0);
+  run.wait(14_s);
+}
+
+/// Links for messages are redialled later than cluster.forward_keep, while their node counts as running.
+void isolate_briefly(Combined& run) {
+  run.isolate(run.node_of(0), 4500_ms);
+  run.wait(10_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -72,6 +106,9 @@ std::vector<Regression> regressions() {
       {"delayed_at_crash", {{"delayed"}, "crashes", 1}, crash_repeatedly},
       {"api_at_crash", {{"api"}, "crashes", 1}, crash_repeatedly},
       {"hints_at_their_limit", {{"small_hints", "shared"}, "losses", 3}, isolate_subscribers_node},
+      {"hints_on_a_slow_link", {{"small_hints"}, "losses", 3}, isolate_briefly},
+      {"group_on_superseded_node", {{"exclusive"}, "losses", 4}, crash_before_learning_of_failover},
+      {"interrupted_merge", {{"qos0"}, "crashes", 2, 0}, interrupt_merge},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
   };
 }

@@ -27,7 +27,7 @@ void Combined::keep_verifying() {
     if (process->verified() && unequal_replicas(*process->verified()) != 0)
       violated(node + " finds " + process->verified()->differences.back());
   }
-  if (over_) return;
+  if (over_ || !verifiable_) return;
   scheduler.after(up_to(400_ms), [this] { keep_verifying(); });
   if (const auto process = find(any_node()); process != nullptr && !process->paused()) begin_verify(*process);
 }

@@ -36,7 +36,6 @@ void Combined::add_client(const ClientPlan& plan) {
   client.subscription =
       ledger_.subscription(topic::is_shared(plan.filter) ? plan.filter : id, plan.filter, plan.small_queue);
   Device::Settings& settings = client.device->settings;
-  settings.zone = plan_.zone_of(plan);
   settings.persistent = has_durable_session(plan);
   settings.clean_start = !settings.persistent && plan.role != ClientPlan::Role::transient;
   if (plan.role == ClientPlan::Role::clean) settings.subscription_qos = mqtt::QoS::at_least_once;
@@ -68,6 +67,7 @@ void Combined::connect(Client& client) {
     client.device->settings.persistent = random_.percent(60);
   note(client.device->id() + " connects to " + client.node);
   client.connecting_since = scheduler.now_us();
+  client.device->settings.zone = plan_.zone_of(client.plan, configs_[client.node].broker);
   client.device->connect(process);
 }
 
@@ -81,6 +81,13 @@ void Combined::disconnect(Client& client) {
 void Combined::take_offline(std::size_t client, Micros time) {
   clients_[client].device->vanish();
   clients_[client].offline_until = scheduler.now_us() + time;
+}
+
+void Combined::move_client(std::size_t client) {
+  std::string& node = clients_[client].node;
+  const auto next = std::upper_bound(names_.begin(), names_.end(), node);
+  node = next == names_.end() ? names_.front() : *next;
+  clients_[client].device->vanish();
 }
 
 void Combined::owe_will(Client& client) {

@@ -20,7 +20,8 @@ bool sets_up(std::span<const Setting> settings, std::string_view backend);
 
 /// What holds in 4.3 where these settings are silent, and would not hold here.
 std::vector<Setting> implied_backend_settings(std::span<const Setting> settings);
-/// The same for a translated file, whose reader is told: EMQ X does not verify the server of a key set either.
+/// The same for a translated file, whose reader is told: EMQ X does not verify the server of a key set
+/// either.
 std::vector<Setting> implied_by_files(std::span<const Setting> settings);
 /// A line for each sample of EMQ X's plugin files that is still set. EMQ X ignored its failures; here they
 /// refuse clients.

@@ -14,8 +14,8 @@ namespace meshmq::config {
 /// The terms `{name, true}.`, `{name, false}.` and `name.` of loaded_plugins or loaded_modules, in order.
 std::vector<std::pair<std::string, bool>> parse_load_list(std::string_view text);
 
-/// Switches off what `list`, the text of the file that `setting` names, does not load. Without a text, reports
-/// where that leaves the ACL in doubt.
+/// Switches off what `list`, the text of the file that `setting` names, does not load. Without a text,
+/// reports where that leaves the ACL in doubt.
 void apply_loaded_modules(const Setting& setting, const std::optional<std::string>& list,
                           EmqxSettings& settings);
 

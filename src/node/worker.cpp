@@ -76,7 +76,8 @@ void Worker::begin_turn(Now now) {
 void Worker::handle(ToWorker message, Now now) {
   Parts& p = *parts_;
   p.routing.set_now(now);
-  // Sessions that are being saved take no more messages. The request stays unanswered, like a frame of a link.
+  // Sessions that are being saved take no more messages. The request stays unanswered, like a frame of a
+  // link.
   if (p.sessions.frozen() && std::holds_alternative<PublishRequest>(message)) return;
   std::visit(
       [&](auto& m) {

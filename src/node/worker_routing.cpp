@@ -168,9 +168,8 @@ bool WorkerRouting::handle_control_message(const Envelope& envelope) {
 
 inline void WorkerRouting::deliver_own(const Envelope& envelope) {
   if (is_control_message(envelope) && handle_control_message(envelope)) return;
-  broker::Broker& broker = worker_.broker;
-  if (envelope.ordinary()) broker.dispatcher().deliver(envelope.message, now_);
-  if (envelope.picks) broker.shared().deliver(envelope.message, envelope.picks->picks(), now_);
+  if (envelope.ordinary()) worker_.broker.dispatcher().deliver(envelope.message, now_);
+  if (envelope.picks) deliver_picks(envelope);
 }
 
 // ---------------------------------------------------------------- from other workers and nodes
@@ -267,7 +266,7 @@ void WorkerRouting::end_of_turn() {
 void WorkerRouting::tick() {
   confirmed_.clear();
   handed_back_.clear();
-  links_.tick(now_, confirmed_, handed_back_, hint_replay_.retention(now_));
+  links_.tick(now_, confirmed_, handed_back_, hint_replay_.retention());
   take_back();
   stop_waiting_for_down_nodes();
   settle_confirmed();

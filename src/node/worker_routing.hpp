@@ -111,6 +111,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   bool routes_are_unknown();
   void watch_hint_limit();
+  void deliver_picks(const Envelope& envelope);
   void take_back();
   void stop_waiting_for_down_nodes();
   void tick_hints();

@@ -1,4 +1,5 @@
-// The part of WorkerRouting that stores messages for unreachable nodes, and reroutes what they never confirmed.
+// The part of WorkerRouting that stores messages for unreachable nodes, and reroutes what they never
+// confirmed.
 
 #include <algorithm>
 #include <utility>
@@ -39,8 +40,8 @@ bool WorkerRouting::routes_are_unknown() {
   return shared_.hints().durable() && handoff_.has_unmet() && !hint_replay_.complete();
 }
 
-/// Hints for durable sessions are never dropped. From half of their limit on, the replicas of the missing nodes
-/// are asked to take over, and every publisher is checked against the limit.
+/// Hints for durable sessions are never dropped. From half of their limit on, the replicas of the missing
+/// nodes are asked to take over, and every publisher is checked against the limit.
 void WorkerRouting::watch_hint_limit() {
   const std::size_t bytes = std::max(handoff_.guaranteed_bytes_max(), shared_.hints().bytes());
   const bool near_limit =
@@ -124,17 +125,30 @@ void WorkerRouting::handle(HintsInherited& m, Now now) {
   shared_.placement_changed(hint_replay_.sessions_are_missing());
 }
 
-/// The promoted replica has these hints too, and a group would get them twice.
+/// A group would get twice what the promoted replica has too.
 void WorkerRouting::handle(const DiscardRestored&, Now) {
-  for (const broker::JournalHint& hint : std::exchange(restored_group_hints_, {}))
+  std::erase_if(restored_group_hints_, [this](const broker::JournalHint& hint) {
+    if (GroupHints::is_unreplicated(hint)) return false;
     worker_.broker.journal().erase(broker::RowKind::hint, hint.row);
+    return true;
+  });
+}
+
+/// A session from this node's disk may yet be discarded in favour of its replica, which would lack the
+/// message.
+void WorkerRouting::deliver_picks(const Envelope& envelope) {
+  if (shared_.hints().replicated() || !shared_.hints().durable())
+    return (void)worker_.broker.shared().deliver(envelope.message, envelope.picks->picks(), now_);
+  for (const broker::SharedPick& pick : envelope.picks->picks())
+    shared_.park(envelope.message, pick.group, now_);
 }
 
 void WorkerRouting::handle(const PlacementChanged& m, Now now) {
   const std::vector<std::string> stale_before = hint_replay_.stale_routes();
-  hint_replay_.set_placement(m.now, now);
+  hint_replay_.set_placement(m.now);
   shared_.hints().set_durable(m.now->any_durable && handoff_.enabled());
-  if (std::ranges::count(m.now->missing, worker_.config.name) == 0) {
+  shared_.hints().set_replicated(!m.now->restored_in_doubt);
+  if (!m.now->restored_in_doubt) {
     for (const broker::JournalHint& hint : std::exchange(restored_group_hints_, {}))
       shared_.hints().restore(hint, now);
   }
@@ -145,7 +159,7 @@ void WorkerRouting::handle(const PlacementChanged& m, Now now) {
 
 void WorkerRouting::tick_hints() {
   shared_.replay_unmatched(!routes_are_unknown(), now_);
-  shared_.tick(complete_, now_);
+  if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);
   watch_hint_limit();
 }

@@ -68,8 +68,8 @@ class ForwardSender {
     for (Kept& kept : unacknowledged_) visit(kept.token);
   }
 
-  /// Takes the link for down. `change(Kept&, number, bool sent)` may take picks, message and token out of each
-  /// numbered message for groups; `sent`: the receiver may have it.
+  /// Takes the link for down. `change(Kept&, number, bool sent)` may take picks, message and token out of
+  /// each numbered message for groups; `sent`: the receiver may have it.
   template <class Change>
   void withdraw_shared(Change&& change) {
     link_down();

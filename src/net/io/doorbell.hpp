@@ -7,10 +7,10 @@
 
 namespace meshmq::net {
 
-/// Protocol of the one receiver:  prepare_to_sleep(); if (mailboxes are empty) sleep; get_up();  and of every sender:
-/// put something into a mailbox, then ring(). Whatever the interleaving, either the sender sees the receiver
-/// lying down or the receiver sees the mail: both sides store first and load second, in the single order of
-/// seq_cst operations.
+/// Protocol of the one receiver:  prepare_to_sleep(); if (mailboxes are empty) sleep; get_up();  and of every
+/// sender: put something into a mailbox, then ring(). Whatever the interleaving, either the sender sees the
+/// receiver lying down or the receiver sees the mail: both sides store first and load second, in the single
+/// order of seq_cst operations.
 class Doorbell {
  public:
   /// `wake` is called by senders, must make the receiver's sleep return (now or the next time) and be

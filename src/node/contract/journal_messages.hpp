@@ -153,6 +153,7 @@ struct SessionPlacement {
   std::vector<std::string> promoted{};     ///< nodes whose sessions run elsewhere
   std::vector<cluster::Slot> replay_targets{};  ///< running nodes that know late messages
   std::vector<std::string> replica_nodes{};     ///< of this node's copies
+  bool restored_in_doubt = false;               ///< the sessions from this node's disk may have failed over
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

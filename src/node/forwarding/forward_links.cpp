@@ -405,7 +405,7 @@ void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<Handed
     };
     if (out->sender.unacknowledged() != 0 && !out->sender.ready()) hand_back(*out, is_late, back);
     if (out->peer_up && !out->connected && !out->dialing && out->next_dial <= now.mono) dial(*out, now);
-    if (!retention.expires) continue;
+    if (retention.any_durable && !failed_over) continue;
     for (const Token token : out->sender.expire(now)) {
       ++counters_.dropped;
       if (token != 0) dropped.push_back(token);

@@ -41,10 +41,10 @@ struct HandedBack {
   std::uint64_t number = 0;  ///< on the link to that slot
 };
 
-/// How long messages wait for a node that is away.
+/// Messages that durable sessions may be owed do not expire, unless those sessions have failed over.
 struct HintRetention {
-  bool expires = true;                      ///< after cluster.forward_keep
-  std::span<const std::string> promoted{};  ///< nodes whose sessions have failed over
+  bool any_durable = false;
+  std::span<const std::string> promoted{};
 };
 
 /// What became of one copy.
@@ -81,7 +81,8 @@ class ForwardLinks {
   bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);
   /// Calls take(slot, tokens) with the publishers that still wait for a node that is down.
   void take_tokens_of_down_nodes(const std::function<void(Slot, const std::vector<Token>&)>& take);
-  /// A control message for the node itself, behind everything that has been forwarded there. Lost with the link.
+  /// A control message for the node itself, behind everything that has been forwarded there. Lost with the
+  /// link.
   void tell(Slot slot, const Envelope& word);
   /// Only of a node that has been up and is not gone.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }

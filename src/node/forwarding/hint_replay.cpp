@@ -29,11 +29,6 @@ bool HintReplay::is_guaranteed(const std::string& node) const {
   return placement_->any_durable && !is_among(node, placement_->promoted);
 }
 
-HintRetention HintReplay::retention(Now now) const {
-  const bool lately = missing_until_ && now.mono < *missing_until_ + worker_.config.forward_keep;
-  return {.expires = !sessions_are_missing() && !lately, .promoted = placement_->promoted};
-}
-
 std::size_t HintReplay::bytes(const std::string& node) const {
   const auto it = boxes_.find(node);
   return it == boxes_.end() ? 0 : it->second.bytes;
@@ -57,8 +52,7 @@ void HintReplay::erase_first(Box& box) {
   box.hints.pop_front();
 }
 
-void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement, Now now) {
-  if (sessions_are_missing()) missing_until_ = now.mono;
+void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
   placement_ = std::move(placement);
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;
@@ -75,10 +69,8 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
   if (boxes_.empty()) return;
   const SessionPlacement& known = *placement_;
   const bool done = known.complete && all_have_committed();
-  const WallMillis oldest = retention(now).expires ? now.wall - worker_.config.forward_keep.count() : 0;
   for (auto& [node, box] : boxes_) {
     while (done && box.offered != 0) erase_first(box);
-    while (!box.hints.empty() && box.hints.front().message->created_at() < oldest) erase_first(box);
     const bool sessions_run =
         is_among(node, known.promoted) || (!is_among(node, known.missing) && has_all(node));
     while (sessions_run && box.offered < box.hints.size()) offer(box, now);

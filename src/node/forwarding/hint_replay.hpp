@@ -6,7 +6,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <unordered_set>
 #include <vector>
@@ -28,14 +27,13 @@ class HintReplay {
 
   /// A hint without a row is written.
   void add(broker::JournalHint hint);
-  void set_placement(std::shared_ptr<const SessionPlacement> placement, Now now);
+  void set_placement(std::shared_ptr<const SessionPlacement> placement);
   bool any_durable() const { return placement_->any_durable; }
   /// Durable sessions may exist that run on no reachable node.
   bool sessions_are_missing() const { return placement_->any_durable && !placement_->complete; }
   /// Hints may be the only way for messages to reach the durable sessions of this node.
   bool is_guaranteed(const std::string& node) const;
-  /// No hint expires while sessions are missing, and cluster.forward_keep starts anew when they are back.
-  HintRetention retention(Now now) const;
+  HintRetention retention() const { return {placement_->any_durable, placement_->promoted}; }
   std::size_t bytes(const std::string& node) const;
   bool complete() const { return placement_->complete; }
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
@@ -86,7 +84,6 @@ class HintReplay {
   std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
   std::size_t uncommitted_here_ = 0;
   WallMillis stragglers_before_ = 0;
-  std::optional<TimePoint> missing_until_;  ///< when sessions were last missing
 };
 
 }  // namespace meshmq::node

@@ -180,9 +180,9 @@ bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::M
 }
 
 void HintedHandoff::tick(Now now) {
-  const WallMillis oldest =
-      hint_replay_.retention(now).expires ? now.wall - worker_.config.forward_keep.count() : 0;
   for (auto& [node, box] : boxes_) {
+    const WallMillis oldest =
+        hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
     const bool is_member = box.slot || std::ranges::count(unmet_, node) != 0;
     for (; !box.unsent.empty() && (!is_member || box.unsent.front().second->created_at() < oldest);
          box.unsent.pop_front()) {

@@ -39,7 +39,8 @@ class WorkerAcks {
     if (journal_ == nullptr) journal_ = &worker_.broker.journal();
     journal_->begin_message();
   }
-  /// For an envelope of the message that is handed out now. `always`: also on a node without durable sessions.
+  /// For an envelope of the message that is handed out now. `always`: also on a node without durable
+  /// sessions.
   WorkerAck ask(bool always) {
     if (!(asking_ || always) || sender_.kind == Sender::Kind::nobody) return {};
     return {expect(), worker_.self.value};

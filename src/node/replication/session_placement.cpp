@@ -21,6 +21,7 @@ SessionPlacement SessionReplication::placement(Now now) {
         found.stale_routes.push_back(replica.primary);
     }
   }
+  found.restored_in_doubt = !ready();
   found.complete = found.complete && found.missing.empty();
   return found;
 }

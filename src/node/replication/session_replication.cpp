@@ -82,6 +82,7 @@ void SessionReplication::settle(Now now) {
 void SessionReplication::serve(Now now) {
   if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
   streams_.begin(now);
+  review_due_ = true;
   assign_wills();
   moves_.resume(now);
 }

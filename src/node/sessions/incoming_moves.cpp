@@ -317,6 +317,8 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
     const auto it = claims_.find(client_id);
     if (it == claims_.end()) continue;
     Claim& claim = it->second;
+    // The node may still have its session, which is merged when the node is back.
+    context_.merges.check(client_id);
     if (claim.wanted() && !claim.clean_start && context_.ports.promote_replica(node))
       claim.awaits_replica = true;
     advance(it, now);

@@ -29,7 +29,8 @@ GroupHints::Hint GroupHints::create(std::string_view name, const mqtt::MessagePt
   if (!durable()) return {message, 0, now.mono};
   journal_->wait_for_original_commit();
   return {message,
-          journal_->write(broker::RowKind::hint, broker::hint_value({0, std::string(name), message})),
+          journal_->write(broker::RowKind::hint,
+                          broker::hint_value({0, std::string(name), message, !replicated_})),
           now.mono};
 }
 

@@ -17,9 +17,9 @@
 namespace meshmq::node {
 
 /// In a cluster with durable sessions each hint is a row of the journal, from the moment when the message's
-/// previous holder lets go of it until the next one has committed it. A hint names its group. If the routes of
-/// some node are unknown, it names the groups that were served instead, and is matched again later.
-/// Thread rule: one owner.
+/// previous holder lets go of it until the next one has committed it. A hint names its group. If the routes
+/// of some node are unknown, it names the groups that were served instead, and is matched again later. Thread
+/// rule: one owner.
 class GroupHints {
  public:
   struct Hint {
@@ -38,6 +38,11 @@ class GroupHints {
 
   void open(broker::SessionJournal& journal) { journal_ = &journal; }
   void set_durable(bool durable) { durable_ = durable; }
+  /// A node that has started does not replicate before it knows whether its sessions have failed over.
+  void set_replicated(bool replicated) { replicated_ = replicated; }
+  bool replicated() const { return replicated_; }
+  /// The row was written while the journal was not replicated, so no replica has it.
+  static bool is_unreplicated(const broker::JournalHint& row) { return row.for_residents; }
   bool durable() const { return durable_ && journal_ != nullptr; }
 
   /// The acknowledgement of the message that is being dispatched waits for the new row.
@@ -67,6 +72,7 @@ class GroupHints {
  private:
   broker::SessionJournal* journal_ = nullptr;
   bool durable_ = false;
+  bool replicated_ = true;
   Waiting waiting_;
   std::unordered_map<broker::Token, std::pair<std::string, Hint>> sending_;
   std::deque<Unmatched> unmatched_;

@@ -69,7 +69,8 @@ class DeadWills {
   static constexpr Duration noticed_by_all = std::chrono::seconds(10);
   /// How long the heirs wait for each other's word, all of them or those who have just come.
   static constexpr Duration heirs_wait = std::chrono::seconds(1);
-  /// A will of QoS 0 has arrived by then. Only after that, and after its commit, is a will announced as Taken.
+  /// A will of QoS 0 has arrived by then. Only after that, and after its commit, is a will announced as
+  /// Taken.
   static constexpr Duration arrival_wait = std::chrono::seconds(1);
   /// Earlier lives of a node that are remembered.
   static constexpr std::size_t lives_max = 64;
