@@ -416,7 +416,9 @@ class Mistakes(SceneTest):
     def test_a_node_without_its_driver_does_not_start_and_says_what_to_install(self):
         (self.scene.directory / "bin").mkdir()
         alone = shutil.copy(BIN / "meshmq", self.scene.directory / "bin")
-        self.assertNotRegex(self.scene.host(alone=True).run(["ldd", alone]).stdout, "libpq|mariadb|ldap|mongo")
+        # Not ldd, which also lists what libcurl needs.
+        needed = self.scene.host(alone=True).run(["readelf", "-d", alone]).stdout
+        self.assertNotRegex(needed, "libpq|mariadb|libldap|mongo")
         said = self.refusal("ldap.servers=127.0.0.1", program=alone, word="foreground")
         self.assertRegex(said, "meshmq-ldap.*libldap-dev")
 

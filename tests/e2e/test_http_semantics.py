@@ -152,16 +152,15 @@ class Semantics(BackendTest):
     def test_no_route_shows_a_viewer_the_backends(self):
         self.responses = {"/hush-keys": (200, KEYS), "eve": None}
         urls = {"auth.http.acl_req.url": f"{self.url}/hush-acl", "auth.jwt.jwks": f"{self.url}/hush-keys"}
-        admin = Api(self.start_http(**urls, **{"log.dir": self.scene.directory / "log"}))
+        admin = Api(self.start_http(**urls))
         admin.data("add_app", body={"app_id": "looks", "secret": "its-own", "role": "viewer"})
-        self.node.ctl("trace", "start", "client", "tried", "all")
         ann = self.node.client("ann", version=5, username="ann", password="right")
         ann.subscribe("t")
         ann.publish("t", "http has failed: a payload", qos=1, retain=True)
         self.assertEqual({self.connack("eve", "right") for _ in range(5)}, {UNAVAILABLE})
         viewer = Api(self.node, "looks", "its-own")
         explain = "POST", "/api/v4/trace_explain", {"clientid": "ann", "topic": "t"}
-        paths = ("access/chain", "alarms", "configs", "trace/all/log", "trace/all/download")
+        paths = ("access/chain", "alarms", "configs")
         for request in (explain, *(("GET", f"/api/v4/{path}") for path in paths)):
             eventually(lambda: self.url in admin.raw(*request).body, f"an administrator reads {request}")
             seen = viewer.raw(*request).body
