@@ -74,7 +74,8 @@ class Http(BackendTest):
         self.client("ann")
         first, second = self.service.requests
         where = {"port": str(node.mqtt_port), "ip": node.address}
-        self.assertEqual(first.params, {"username": "ann", "password": PASSWORD, "cn": "null", "fixed": "a=%u"} | where)
+        sent = {"username": "ann", "password": PASSWORD, "cn": "null", "fixed": "a=ann"}
+        self.assertEqual(first.params, sent | where)
         self.assertEqual(first.headers["x-api-key"], "sesame")
         self.assertEqual((second.method, second.params), ("GET", {"key": "1", "clientid": "ann", "username": "ann"}))
         self.assertNotIn("sesame", node.ctl("conf", "show").out)
@@ -171,10 +172,10 @@ class Http(BackendTest):
         self.assertEqual([ann.puback_code(topic, "x") for topic in ("no/ann", "yes")], [NOT_AUTHORIZED, 0])
         self.assertEqual(chief.receive().topic, "tenant/yes")
         told = self.node.ctl("trace", "explain", "chief", "no/ann", "--publisher", "ann", code=None).out
-        self.assertRegex(told, r"rule 1 \(deny publish 'no/%u'\) of http, queried \d+ s ago: POST .*%u = 'ann'")
+        self.assertRegex(told, r"rule 1 \(deny publish 'no/\${username}'\) of http, queried \d+ s ago: POST .*%u = 'ann'")
         trial = Api(self.node).data("try_access", body={"username": "ann", "password": PASSWORD})
         said = [(one["name"], one["says"], one["rules"]) for one in trial["backends"]]
-        self.assertEqual(said, [("mnesia", "unknown", []), ("http", "allow", ["deny publish 'no/%u'"])])
+        self.assertEqual(said, [("mnesia", "unknown", []), ("http", "allow", ["deny publish 'no/${username}'"])])
         self.assertIn("result: allow", self.node.ctl("auth", "try", "username=ann", f"password={PASSWORD}").out)
         self.assertNotIn("p&", told + str(trial) + self.node.log() + self.node.ctl("audit", "list").out)
 
