@@ -17,6 +17,7 @@ BAD_PASSWORD, NOT_AUTHORIZED, TRY_AGAIN = 0x86, 0x87, 0x88
 CLIENT_IDS = (f"client-{number}" for number in itertools.count())
 # Each CONNECT reaches the database.
 NO_CACHE = {"auth.cache.ttl": 0, "auth.cache.negative_ttl": 0}
+TLS_VERSION = "select version from pg_stat_ssl where pid = pg_backend_pid()"
 
 
 def example(page, backend):
@@ -98,6 +99,13 @@ class EveryDatabase:
         if self.has_superusers:
             begin(node, "chief").connected().subscribe("up/bob")
         self.assertNotIn(servers.SECRET, node.log())
+
+    def test_placeholders_have_a_long_form(self):
+        keys = {key: re.sub("'?%u'?", "${username}", value) for key, value in self.kind.keys.items() if "%u" in value}
+        ldap = {"custom_base_dn": "uid=${username},${device_dn}"}
+        node = self.node(keys or ldap, allow_anonymous="false", acl_nomatch="deny")
+        self.assert_checks(node)
+        self.assertEqual(begin(node).connected().try_subscribe("down/1", "up/bob"), [0, NOT_AUTHORIZED])
 
     def test_a_stopped_server_means_try_again_until_it_is_back(self):
         with self.server.stopped():
@@ -204,6 +212,11 @@ class Postgres(EverySql, WithServer):
         running = "select count(*) from pg_stat_activity where application_name = 'meshmq' and state = 'active'"
         eventually_equal(lambda: self.sql(running), "0", "the queries that still run")
 
+    def test_tls_versions_are_limited(self):
+        for key in ("ssl.tls_versions", "ssl_opts.tls_versions"):
+            node = self.node({**self.tls_keys(), key: "tlsv1.2", "auth_query": TLS_VERSION, "password_hash": "plain"})
+            self.assertEqual(connack(node, "ann", "TLSv1.2"), 0)
+
     def test_bytea_is_read_as_bytes(self):
         query = "select password::bytea, salt::bytea from mqtt_user where username = '%u'"
         self.assert_checks(self.node({"auth_query": query}))
@@ -288,6 +301,13 @@ class Redis(EveryDatabase, WithLogin, WithServer):
         self.assert_checks(node)
         self.assertNotIn("its-own", node.ctl("conf", "show").out)
         self.assert_fails(self.node({**keys, "sentinel_password": "wrong"}), "sentinel_password")
+        stranger = {"sentinel_username": "nobody", "sentinel_password": "its-own"}
+        self.assert_fails(self.node({**keys, **stranger}), "sentinel_password")
+
+    def test_older_names_of_the_tls_keys_work(self):
+        keys = self.tls_keys()
+        older = {"cafile": "ssl.cacertfile", "certfile": "ssl.certfile", "keyfile": "ssl.keyfile"}
+        self.assert_checks(self.node({name: keys.pop(newer) for name, newer in older.items()} | keys))
 
     def test_sentinel_names_the_next_master(self):
         master = self.another_server(servers.Redis, 6380, "repl-diskless-sync-delay 0")
@@ -345,6 +365,11 @@ class Ldap(EveryDatabase, WithLogin, WithServer):
         self.assertEqual([connack(node, name) for name in ("ANN", "ann ", "ann")], [NOT_AUTHORIZED, NOT_AUTHORIZED, 0])
         self.assertEqual(connack(self.node({"exact_names": "off"}, allow_anonymous="false"), "ANN"), 0)
 
+    def test_object_class_and_attributes_select_the_entry_and_its_password(self):
+        changes = {"match_objectclass": "person", "username.attributetype": "cn", "password.attributetype": "sn"}
+        for key, value in changes.items():
+            self.assertEqual(connack(self.node({key: value}, allow_anonymous="false")), NOT_AUTHORIZED, key)
+
     def test_filters_find_the_entry_on_the_second_server(self):
         first = {"filters.9.key": "${username_attr}", "filters.9.value": "${user}", "filters.9.op": "and"}
         second = {"filters.10.key": "objectClass", "filters.10.value": "mqttUser"}
@@ -365,6 +390,10 @@ class EveryMongo(EveryDatabase):
 
 class MockMongo(EveryMongo, WithServer):
     kind, row_of_room = servers.MockMongo, 2
+
+    def test_another_field_names_superusers(self):
+        chief = begin(self.node({"super_query.super_field": "other"}, acl_nomatch="deny"), "chief").connected()
+        self.assertEqual(chief.try_subscribe("up/bob"), [NOT_AUTHORIZED])
 
     def test_a_collation_does_not_let_another_spelling_log_in(self):
         node = self.node({"auth_query.collection": "caseless_user"})
