@@ -172,7 +172,8 @@ class Http(BackendTest):
         self.assertEqual([ann.puback_code(topic, "x") for topic in ("no/ann", "yes")], [NOT_AUTHORIZED, 0])
         self.assertEqual(chief.receive().topic, "tenant/yes")
         told = self.node.ctl("trace", "explain", "chief", "no/ann", "--publisher", "ann", code=None).out
-        self.assertRegex(told, r"rule 1 \(deny publish 'no/\${username}'\) of http, queried \d+ s ago: POST .*%u = 'ann'")
+        rule = r"rule 1 \(deny publish 'no/\${username}'\)"
+        self.assertRegex(told, rule + r" of http, queried \d+ s ago: POST .*%u = 'ann'")
         trial = Api(self.node).data("try_access", body={"username": "ann", "password": PASSWORD})
         said = [(one["name"], one["says"], one["rules"]) for one in trial["backends"]]
         self.assertEqual(said, [("mnesia", "unknown", []), ("http", "allow", ["deny publish 'no/${username}'"])])
