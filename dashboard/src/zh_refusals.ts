@@ -243,8 +243,8 @@ export const zhRefusals: Record<string, string> = {
     "按现在的规则它不能订阅 '{filter}'，但已订阅（{why}）：该订阅继续有效",
   "the client accepts packets of up to {bytes} bytes; larger ones are dropped (Maximum Packet Size)":
     "客户端最大接收 {bytes} 字节的报文：更大的会被丢弃（Maximum Packet Size）",
-  "the client reads too slowly: more than {bytes} bytes are buffered, so QoS 0 messages are dropped (listener.*.high_watermark)":
-    "它读取太慢：等待发送的数据超过 {bytes} 字节，QoS 0 消息被丢弃（listener.*.high_watermark）",
+  "the client reads too slowly: more than {bytes} bytes are buffered (listener.*.high_watermark) and its queue takes no more QoS 0 (zone.*.max_mqueue_bytes, zone.*.mqueue_store_qos0)":
+    "它读取太慢：等待发送的数据超过 {bytes} 字节（listener.*.high_watermark），且其队列不再接收 QoS 0 消息（zone.*.max_mqueue_bytes、zone.*.mqueue_store_qos0）",
   "the client is offline, and QoS 0 messages are not queued (zone.*.mqueue_store_qos0 = false)":
     "它已离线，且 QoS 0 消息不保留（zone.*.mqueue_store_qos0 = false）",
   "{n} of {limit} in-flight slots are in use (zone.*.max_inflight, Receive Maximum)":

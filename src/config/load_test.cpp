@@ -465,7 +465,8 @@ TEST(Zones, OfListenersWithAMountpointAreTheirOwn) {
 TEST(ForeignKeys, ThatWouldLeaveADoorOpenAreErrors) {
   const Loaded loaded = from_file("node.dist_use_interface = 10.0.0.1\n");
   ASSERT_EQ(loaded.errors.size(), 1u);
-  EXPECT_EQ(loaded.errors[0], "f:1: node.dist_use_interface = 10.0.0.1: not supported yet, only 0.0.0.0 is");
+  EXPECT_EQ(loaded.errors[0],
+            "f:1: node.dist_use_interface = 10.0.0.1: not supported yet, only 0.0.0.0 is supported");
 }
 
 TEST(DistributionKeys, TlsNeedsItsFile) {
@@ -496,7 +497,7 @@ TEST(DiscoveryKeys, APodFindsItsApiServer) {
   Request request;
   request.arguments = {"cluster.discovery=k8s", "cluster.k8s.service_name=meshmq"};
   ASSERT_EQ(load(request).errors.size(), 1u);
-  EXPECT_NE(load(request).errors[0].find("cluster.k8s.apiserver: needed"), std::string::npos);
+  EXPECT_NE(load(request).errors[0].find("cluster.k8s.apiserver: required"), std::string::npos);
   request.environment = {{"KUBERNETES_SERVICE_HOST", "10.96.0.1"}, {"KUBERNETES_SERVICE_PORT", "6443"}};
   EXPECT_TRUE(load(request).errors.empty());
   EXPECT_EQ(load(request).config.discovery.k8s.apiserver, "https://10.96.0.1:6443");

@@ -57,7 +57,7 @@ TEST(Upgrade, SaysWhatIsWrong) {
     EXPECT_NE(result.response.find("\r\nConnection: close\r\n"), std::string::npos);
     return result.error;
   };
-  EXPECT_EQ(why({.line = "POST /mqtt HTTP/1.1"}), "WebSocket: 405: only GET");
+  EXPECT_EQ(why({.line = "POST /mqtt HTTP/1.1"}), "WebSocket: 405: only GET is allowed");
   EXPECT_EQ(why({.line = "GET /mqtt HTTP/1.0"}), "WebSocket: 400: HTTP/1.1 is required");
   EXPECT_EQ(why({.line = "GET / HTTP/1.1"}), "WebSocket: 404: no MQTT endpoint at this path");
   EXPECT_EQ(why({.line = "GET /mqttx HTTP/1.1"}), "WebSocket: 404: no MQTT endpoint at this path");

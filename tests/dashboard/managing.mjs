@@ -127,7 +127,7 @@ export const managing = {
   async "changes a setting of all nodes"({ page, browser, hand, scene }) {
     await browser.go("/settings");
     await hand.field("Key or description").fill("node.cookie");
-    await hand.row("node.cookie").getByText("read-only").waitFor();
+    await hand.row("node.cookie").getByText("read-only").first().waitFor();
     await hand.field("Key or description").fill("alarm.size_limit");
     const edit = hand.button("Change alarm.size_limit");
     await edit.click();

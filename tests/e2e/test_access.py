@@ -256,7 +256,7 @@ class Cluster(SceneTest):
         self.eventually_code(BANNED, *who)
         self.eventually_code(0, *who)
         self.assertGreaterEqual(self.two.metric("client.auth.banned"), 4)
-        self.two.wait_log(r"is refused: clientid 'c' is banned by user: a test")
+        self.two.wait_log(r"authentication failed: clientid 'c' is banned by user: a test")
 
     def test_flapping_clients_are_banned_on_every_node(self):
         for _ in range(40):

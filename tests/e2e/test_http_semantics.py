@@ -156,7 +156,7 @@ class Semantics(BackendTest):
         admin.data("add_app", body={"app_id": "looks", "secret": "its-own", "role": "viewer"})
         ann = self.node.client("ann", version=5, username="ann", password="right")
         ann.subscribe("t")
-        ann.publish("t", "http has failed: a payload", qos=1, retain=True)
+        ann.publish("t", "http failed: a payload", qos=1, retain=True)
         self.assertEqual({self.connack("eve", "right") for _ in range(5)}, {UNAVAILABLE})
         viewer = Api(self.node, "looks", "its-own")
         explain = "POST", "/api/v4/trace_explain", {"clientid": "ann", "topic": "t"}

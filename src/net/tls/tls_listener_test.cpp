@@ -299,7 +299,7 @@ TEST_F(TlsListenerTest, OnlyTheCiphersThatWereNamedAreSpoken) {
   EXPECT_FALSE(TlsClient(start(), {.version = TLS1_2_VERSION}).handshake());
   options_.ciphers.clear();
   options_.psk_ciphers = "PSK-AES256-GCM-SHA384";
-  EXPECT_EQ(refusal(), "listener.ssl.external.psk_ciphers: needs listener.ssl.external.psk_file");
+  EXPECT_EQ(refusal(), "listener.ssl.external.psk_ciphers: requires listener.ssl.external.psk_file");
   options_.psk_ciphers.clear();
   options_.ciphers = "NONSENSE-1";
   EXPECT_EQ(refusal(), "listener.ssl.external.ciphers: OpenSSL supports none of these ciphers");
