@@ -61,8 +61,19 @@ def expand(name):
 
 class Reference(SceneTest):
     def test_the_reference_lists_exactly_the_metrics_of_a_node(self):
-        settings = {"dashboard.listener.http": "127.0.0.1:18083", "auth.http.auth_req.url": "http://127.0.0.1:1/"}
-        node = self.scene.node(self.scene.host(alone=True), settings=settings).start()
+        # Some metrics exist only with a backend or a certificate.
+        host = self.scene.host(alone=True)
+        certificate, key = self.scene.directory / "cert.pem", self.scene.directory / "key.pem"
+        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost"
+        host.run([*request.split(), "-out", certificate, "-keyout", key])
+        settings = {
+            "dashboard.listener.http": "127.0.0.1:18083",
+            "auth.http.auth_req.url": "http://127.0.0.1:1/",
+            "listener.ssl.external": "127.0.0.1:8883",
+            "listener.ssl.external.certfile": certificate,
+            "listener.ssl.external.keyfile": key,
+        }
+        node = self.scene.node(host, settings=settings).start()
         page = node.host.run(["curl", "-sSf", "http://127.0.0.1:18083/metrics"]).stdout
         served = set(re.findall(r"^# TYPE (\S+)", page, re.MULTILINE))
 
