@@ -22,7 +22,7 @@ struct Paging {
   /// One read for a connected client.
   PageSize read{512, 1024 * 1024};
   /// One step of a move, a failover, an expiry sweep or the deletion of a queue.
-  PageSize bulk{8192, 4 * 1024 * 1024};
+  PageSize bulk{4096, 2 * 1024 * 1024};
 };
 
 }  // namespace meshmq::broker
