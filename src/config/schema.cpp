@@ -227,13 +227,15 @@ constexpr Key node_table[] = {
      "Maximum time that PUBACK and PUBREC wait for other nodes to confirm a forwarded message",
      node<&N::forward_ack_wait>, positive_ms},
     {"cluster.forward_keep", Type::duration_ms, restart, "5m",
-     "How long QoS 1 and 2 messages are buffered for an unreachable node", node<&N::forward_keep>,
-     positive_ms},
+     "How long QoS 1 and 2 messages are buffered for an unreachable node, unless a durable session may need "
+     "them",
+     node<&N::forward_keep>, positive_ms},
     {"cluster.forward_keep_bytes",
      Type::bytes,
      at_once,
      "32MB",
-     "Maximum bytes that each worker buffers for one unreachable node; further messages are dropped",
+     "Maximum bytes that each worker buffers for one unreachable node; further messages are refused if a "
+     "durable session may need them, and dropped otherwise",
      node<&N::forward_keep_bytes>,
      {0, any}},
     {"cluster.handover_wait",
