@@ -23,8 +23,7 @@ void Combined::add_counted(Process& process, CountedLosses& sum) {
 void Combined::check_clients(Violations& found) {
   // Other nodes hold the wills of a crashed node in memory only, and may crash too before they publish them.
   for (const Client& client : clients_) {
-    if (client.device->settings.will && plan_.nodes > 1 && plan_.faults == FaultKind::crashes && crashes_ > 1)
-      ledger_.forgive(*client.device->settings.will);
+    if (client.device->settings.will && !wills_survive_) ledger_.forgive(*client.device->settings.will);
   }
   CountedLosses counted = counted_;
   for (const auto& [node, process] : processes_) add_counted(*process, counted);

@@ -127,7 +127,8 @@ class Combined final : public Scenario {
   bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once
   bool disks_survive_ = true;
   bool verifiable_ = true;  ///< after a partition shared tables differ for a moment, which verify reports
-  std::size_t crashes_ = 0;
+  bool wills_survive_ = true;
+  Micros last_crash_ = 0;
   Micros acknowledgement_max_ = 0;  ///< 0: no bound
   Micros faults_until_ = 0;
   Micros calm_at_ = 0;

@@ -21,7 +21,9 @@ void Combined::start(const std::string& node) {
 void Combined::crash(const std::string& node) {
   note("crash " + node);
   ++outcome_.faults;
-  ++crashes_;
+  const bool follows_closely = plan_.faults == FaultKind::crashes || scheduler.now_us() < last_crash_ + 4_s;
+  if (last_crash_ != 0 && follows_closely && plan_.nodes > 1) wills_survive_ = false;
+  last_crash_ = scheduler.now_us();
   add_counted(*find(node), counted_);
   stopping_.erase(node);
   kill(node);

@@ -96,6 +96,22 @@ void isolate_briefly(Combined& run) {
   run.wait(10_s);
 }
 
+/// The other node restarts twice while the subscriber's is paused, the second time with hints that are older
+/// than cluster.forward_keep.
+void restart_with_old_hints(Combined& run) {
+  const std::string node = run.node_of(0);
+  const std::string other = run.nodes()[run.nodes()[0] == node ? 1 : 0];
+  run.pause(node, 25_s);
+  run.crash(other);
+  run.start(other);
+  run.move_client(1);
+  run.move_client(0);
+  run.wait(13_s);
+  run.crash(other);
+  run.wait(7_s);
+  run.start(other);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -109,6 +125,7 @@ std::vector<Regression> regressions() {
       {"hints_on_a_slow_link", {{"small_hints"}, "losses", 3}, isolate_briefly},
       {"group_on_superseded_node", {{"exclusive"}, "losses", 4}, crash_before_learning_of_failover},
       {"interrupted_merge", {{"qos0"}, "crashes", 2, 0}, interrupt_merge},
+      {"old_hints_at_start", {{"small_hints"}, "crashes", 2, 0}, restart_with_old_hints},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
   };
 }

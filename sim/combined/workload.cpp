@@ -179,7 +179,7 @@ void Combined::received(const Client& client, MessageId message) {
   const bool shared = topic::is_shared(client.plan.filter);
   const bool once =
       publication.qos == mqtt::QoS::exactly_once && client.plan.role == ClientPlan::Role::persistent;
-  if (!first && once && (shared ? healthy : exact_))
+  if (!first && once && (shared || publication.delay_s != 0 ? healthy : exact_))
     violated(fmt::format("{} receives {} twice at QoS 2", client.device->id(), message));
   if (first && healthy && !shared && publication.delay_s == 0 && entry.acknowledged_at >= 0)
     bound_latency(client, "a message", entry.acknowledged_at, latency_max);

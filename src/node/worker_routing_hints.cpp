@@ -112,6 +112,7 @@ void WorkerRouting::handle(const PeerGone& m, Now) {
 
 void WorkerRouting::handle(JournalOpened& m, Now now) {
   shared_.hints().open(worker_.broker.journal());
+  hint_replay_.assume_durable();
   handoff_.restore(std::move(m.handoff), now);
   for (broker::JournalHint& hint : m.late)
     GroupHints::owns(hint) ? restored_group_hints_.push_back(std::move(hint))

@@ -22,8 +22,9 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
     }
   }
   parts.topic = target.topic;
-  // A delayed message keeps its id, by which durable sessions recognize it if a crash publishes it again.
-  if (origin != Origin::delayed) parts.id = world_.next_message_id();
+  // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
+  // for a duplicate, although a session that has moved there since may lack it.
+  parts.id = world_.next_message_id();
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   if (enter(message, target.due, token, now).settled) return done(PublishRefusal::none);

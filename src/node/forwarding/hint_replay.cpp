@@ -25,6 +25,10 @@ void HintReplay::add(broker::JournalHint hint) {
   box.hints.push_back(std::move(hint));
 }
 
+void HintReplay::assume_durable() {
+  if (!placed_) placement_ = std::make_shared<const SessionPlacement>(SessionPlacement{true, false});
+}
+
 bool HintReplay::is_guaranteed(const std::string& node) const {
   return placement_->any_durable && !is_among(node, placement_->promoted);
 }
@@ -54,6 +58,7 @@ void HintReplay::erase_first(Box& box) {
 
 void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
   placement_ = std::move(placement);
+  placed_ = true;
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;
 }

@@ -28,6 +28,8 @@ class HintReplay {
   /// A hint without a row is written.
   void add(broker::JournalHint hint);
   void set_placement(std::shared_ptr<const SessionPlacement> placement);
+  /// Until the first placement is known, hints from the disk must count as guaranteed.
+  void assume_durable();
   bool any_durable() const { return placement_->any_durable; }
   /// Durable sessions may exist that run on no reachable node.
   bool sessions_are_missing() const { return placement_->any_durable && !placement_->complete; }
@@ -84,6 +86,7 @@ class HintReplay {
   std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
   std::size_t uncommitted_here_ = 0;
   WallMillis stragglers_before_ = 0;
+  bool placed_ = false;
 };
 
 }  // namespace meshmq::node
