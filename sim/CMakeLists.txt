@@ -34,17 +34,8 @@ meshmq_sim_test(clocks SEEDS 60 OPTIONS --clocks --nodes 3 FIXED 146 1391 1575 4
 meshmq_sim_test(clocks_of_four OPTIONS --clocks --nodes 4 FIXED 3804)
 meshmq_sim_test(race SEEDS 20 OPTIONS --race)
 meshmq_sim_test(restarts SEEDS 60 OPTIONS --restarts)
-meshmq_sim_test(crashes SEEDS 200 OPTIONS --crashes FIXED 60 94 118 184 226 236 2166 2180 2401 2798 2927 3071 3347 3493 6294 8687)
-meshmq_sim_test(crashes_of_three OPTIONS --crashes --nodes 3 FIXED 133435 138452 153928 160450)
-meshmq_sim_test(
-  losses SEEDS 300 OPTIONS --losses
-  FIXED 11 14 26 31 68 106 135 289 442 462 2017 2113 2149 2283 2584 2788 3060 3456)
-meshmq_sim_test(losses_of_three OPTIONS --losses --nodes 3 FIXED 112767 117763 180787)
-meshmq_sim_test(losses_of_four OPTIONS --losses --nodes 4 FIXED 142792 157290 179889 4011959)
-meshmq_sim_test(combined SEEDS 600 OPTIONS --combined)
+meshmq_sim_test(combined SEEDS 1000 OPTIONS --combined)
 meshmq_sim_test(regressions SEEDS 10 OPTIONS --regression all)
-meshmq_sim_test(verifying_crashes SEEDS 40 OPTIONS --crashes --verifying)
-meshmq_sim_test(verifying_losses SEEDS 20 OPTIONS --losses --verifying)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)
 meshmq_sim_test(balance SEEDS 20 OPTIONS --balance)
 meshmq_sim_test(exclusive SEEDS 20 OPTIONS --exclusive FIXED 159 228 746 1244)

@@ -11,11 +11,9 @@
 #include "sim/balance.hpp"
 #include "sim/combined/combined.hpp"
 #include "sim/combined/regressions.hpp"
-#include "sim/crashes.hpp"
 #include "sim/deletions.hpp"
 #include "sim/exclusive.hpp"
 #include "sim/hanging.hpp"
-#include "sim/losses.hpp"
 #include "sim/node_deaths.hpp"
 #include "sim/openings.hpp"
 #include "sim/order.hpp"
@@ -37,9 +35,6 @@ struct Scenarios {
   bool deletions = false;
   bool hanging = false;
   bool backends = false;
-  bool crashes = false;
-  bool losses = false;
-  bool verifying = false;
   bool combined = false;
   meshmq::sim::PlanRequest plan;
   std::string regression;
@@ -57,9 +52,7 @@ meshmq::sim::Outcome run(const Scenarios& scenarios, std::uint64_t seed, const O
   if (scenarios.openings) return Openings(seed, options.verbose).run();
   if (scenarios.deletions) return Deletions(seed, options.verbose).run();
   if (scenarios.hanging) return Hanging(seed, options.verbose).run();
-  if (scenarios.crashes) return Crashes(seed, options.nodes, options.verbose).run(scenarios.verifying);
   if (scenarios.backends) return run_backends(seed, options.verbose);
-  if (scenarios.losses) return Losses(seed, options.nodes, options.verbose).run(scenarios.verifying);
   if (scenarios.order) return Order(seed, options.verbose).run();
   if (scenarios.exclusive) return Exclusive(seed, options.verbose).run();
   return Simulation(seed, options).run();
@@ -97,11 +90,7 @@ int main(int argc, char** argv) {
   app.add_flag("--openings", scenarios.openings, "clients come to nodes as soon as they are open");
   app.add_flag("--deletions", scenarios.deletions, "rows are deleted, and old disks come back");
   app.add_flag("--hanging", scenarios.hanging, "a node stands still while clients subscribe elsewhere");
-  app.add_flag("--crashes", scenarios.crashes, "nodes crash under clients with durable sessions");
   app.add_flag("--backends", scenarios.backends, "a backend of access is slow, dies and comes back");
-  app.add_flag("--losses", scenarios.losses, "nodes and disks are lost under such clients");
-  app.add_flag("--verifying", scenarios.verifying,
-               "with --crashes or --losses: `cluster verify` runs meanwhile");
   app.add_flag("--verbose", options.verbose, "print logs and faults");
   CLI11_PARSE(app, argc, argv);
   scenarios.plan.nodes = options.nodes;
