@@ -49,6 +49,8 @@ class Combined final : public Scenario {
   void pause(const std::string& node, Micros time);
   /// The client disconnects, and connects to the next node.
   void move_client(std::size_t client);
+  /// The client connects to this node now, with or without a session expiry.
+  void visit(std::size_t client, const std::string& node, bool persistent);
   /// The faults that follow overlap, so a session may be found late and QoS 2 may come twice.
   void expect_duplicates() { exact_ = false; }
   /// The client disconnects, and stays offline for this time.

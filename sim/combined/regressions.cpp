@@ -112,6 +112,16 @@ void restart_with_old_hints(Combined& run) {
   run.start(other);
 }
 
+/// The session ends at the last of three nodes, while the first two still have forwarding entries for it.
+void end_session_after_two_moves(Combined& run) {
+  for (const std::string& node : run.nodes()) {
+    run.visit(0, node, node != run.nodes().back());
+    run.wait(400_ms);
+  }
+  run.visit(0, run.nodes().back(), true);
+  run.wait(6_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -126,6 +136,7 @@ std::vector<Regression> regressions() {
       {"group_on_superseded_node", {{"exclusive"}, "losses", 4}, crash_before_learning_of_failover},
       {"interrupted_merge", {{"qos0"}, "crashes", 2, 0}, interrupt_merge},
       {"old_hints_at_start", {{"small_hints"}, "crashes", 2, 0}, restart_with_old_hints},
+      {"connack_after_two_moves", {{"transient"}, "none", 3}, end_session_after_two_moves},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
   };
 }

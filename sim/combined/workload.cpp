@@ -90,6 +90,15 @@ void Combined::move_client(std::size_t client) {
   clients_[client].device->vanish();
 }
 
+void Combined::visit(std::size_t client, const std::string& node, bool persistent) {
+  Client& visitor = clients_[client];
+  take_offline(client, 10_s);
+  visitor.node = node;
+  visitor.connecting_since = scheduler.now_us();
+  visitor.device->settings.persistent = persistent;
+  visitor.device->connect(find(node));
+}
+
 void Combined::owe_will(Client& client) {
   client.gone = true;
   // The will of a clean session is in memory only, and all nodes may crash together.

@@ -11,6 +11,12 @@ namespace meshmq::node {
 
 using wire::Outcome;
 
+namespace {
+
+constexpr RowStamp unknown_row{UINT64_MAX, UINT64_MAX};
+
+}  // namespace
+
 // ---------------------------------------------------------------- starting a claim
 
 void IncomingMoves::handle(const SessionClaim& m, Now now) {
@@ -131,8 +137,7 @@ void IncomingMoves::ask_for_row(const std::string& client_id, Claim& claim, cons
 void IncomingMoves::send_request(Claim& claim, const std::string& node, wire::TakeOver frame) {
   if (claim.asks(node)) return;
   frame.request = ++context_.last_request;
-  const RowStamp unknown{UINT64_MAX, UINT64_MAX};
-  const RowStamp row = context_.directory.row_at(node, frame.client_id).value_or(unknown);
+  const RowStamp row = context_.directory.row_at(node, frame.client_id).value_or(unknown_row);
   if (!context_.ports.send_to_peer(node, encode(frame))) return;
   claim.asked[frame.request] = {node, claim.stamp, row, {}};
   requests_[frame.request] = std::move(frame.client_id);
@@ -156,6 +161,10 @@ void IncomingMoves::handle(const std::string& node, const wire::Answer& f, Now n
   Claim& claim = it->second;
   const Request asked = std::move(claim.asked.extract(f.request).mapped());
   requests_.erase(f.request);
+  // Following a forwarding entry to a node that has no session either would go in circles.
+  const auto has_denied = [&](const std::string& other) {
+    return claim.without.contains({other, context_.directory.row_at(other, client_id).value_or(unknown_row)});
+  };
   if (f.outcome == Outcome::superseded) {
     // Unless a still newer client has connected here since we asked.
     if (asked.stamp < claim.stamp) {
@@ -163,7 +172,8 @@ void IncomingMoves::handle(const std::string& node, const wire::Answer& f, Now n
     } else {
       notify_waiters(claim, client_id, true);
     }
-  } else if (f.outcome == Outcome::moved && claim.wanted() && context_.ports.running(f.node)) {
+  } else if (f.outcome == Outcome::moved && claim.wanted() && context_.ports.running(f.node) &&
+             !has_denied(f.node)) {
     ask(client_id, claim, f.node, claim.clean_start);
   } else if (claim.wanted() && !claim.clean_start) {
     // The session may have been promoted elsewhere since the request.
