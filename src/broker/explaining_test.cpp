@@ -96,7 +96,7 @@ TEST_F(ExplainingTest, AFullWindowAndAFullQueue) {
   b.publishes("x", "1", 1).publishes("x", "2", 1).ignores();
   const std::string text =
       text_of(other.broker.explaining().delivery({"a", "x", mqtt::QoS::at_least_once, ""}, other.now));
-  EXPECT_NE(text.find("+ window: 1 of 1 messages wait"), std::string::npos) << text;
+  EXPECT_NE(text.find("+ window: 1 of 1 in-flight slots are in use"), std::string::npos) << text;
   EXPECT_NE(text.find("queued behind 1 messages, "), std::string::npos) << text;
   EXPECT_NE(text.find("backpressure begins at 33554432 bytes (zone.*.max_mqueue_bytes)"), std::string::npos)
       << text;

@@ -55,7 +55,7 @@ class HotSettings(SceneTest):
         node.client("third")
         wrong = node.ctl("conf", "set", "listener.tcp.external.max_connection=1", code=1)
         self.assertIn("did you mean listener.tcp.external.max_connections?", wrong.out)
-        self.assertIn("--set sets it", node.ctl("conf", "set", "log.level=debug", code=1).out)
+        self.assertIn("the key is set by --set", node.ctl("conf", "set", "log.level=debug", code=1).out)
         self.assertIn("can only be set in the configuration file", node.ctl("conf", "set", "node.cookie=x", code=1).out)
 
     def test_a_file_that_is_read_again(self):
@@ -104,7 +104,7 @@ class HotSettings(SceneTest):
         fourth = self.scene.node(settings={"alarm.size_limit": "9"}).start()
         fourth.ctl("cluster", "join", first.name)
         refused = first.ctl("conf", "set", "alarm.size_limit=6", "--cluster", code=1)
-        self.assertIn(f"{fourth.name}: alarm.size_limit: refused, --set sets it", refused.out)
+        self.assertIn(f"{fourth.name}: alarm.size_limit: refused, the key is set by --set", refused.out)
         self.assertEqual(self.value(first, "alarm.size_limit"), "5")
         # A restart needs nobody else.
         second.stop()

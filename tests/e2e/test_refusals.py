@@ -223,7 +223,7 @@ class OperatorMistakes(SceneTest):
         theirs.write_text("cluster.discovery = dns\n")
         done = translate("--from-emqx", theirs)
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stderr, r"the translation: .*cluster\.dns\.name")
+        self.assertRegex(done.stderr, r"configuration is invalid: .*cluster\.dns\.name")
         self.assertEqual(translate("--from-emqx", directory / "none").returncode, 1)
 
     def test_port_that_is_taken(self):
