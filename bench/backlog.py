@@ -79,7 +79,8 @@ def split_publishes(data: bytes) -> tuple[list[tuple[bytes, int]], bytes]:
         if body + length > len(data):
             break
         behind_topic = body + 2 + data[body + 1]
-        found.append(struct.unpack_from(">2sQ", data, behind_topic))
+        packet_id, number = struct.unpack_from(">2sQ", data, behind_topic)
+        found.append((packet_id, number))
         at = body + length
     return found, data[at:]
 
@@ -113,7 +114,8 @@ def measure(options: argparse.Namespace, nodes: list[MeshNode], report: Report) 
     wait_until(lambda: replica_of(primary) == replica.name, "a replica")
     baselines = {node.name: status_bytes(node, "VmRSS") for node in nodes}
     report.table("step", "seconds", *(f"peak growth of {name} (MB)" for name in "abc"), "on disk (MB)")
-    peaks, clients = [], []
+    peaks: list[int] = []
+    clients: list[socket.socket] = []
 
     def step(name: str, action: Callable[[], object]) -> None:
         seconds = timed(action)
