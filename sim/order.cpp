@@ -16,7 +16,10 @@ constexpr MessageId window = 20;
 
 }  // namespace
 
-Order::Order(std::uint64_t seed, bool verbose) : Scenario(seed, verbose) {}
+Order::Order(std::uint64_t seed, bool verbose) : Scenario(seed, verbose) {
+  // A queue that moves in tiny pages would never catch up with this publisher.
+  paging_.bulk = {256, 64 * 1024};
+}
 
 Order::~Order() {
   processes_.clear();

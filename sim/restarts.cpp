@@ -16,7 +16,10 @@ constexpr Micros storm = 240_s;
 
 }  // namespace
 
-Restarts::Restarts(std::uint64_t seed, bool verbose) : Scenario(seed, verbose) {}
+Restarts::Restarts(std::uint64_t seed, bool verbose) : Scenario(seed, verbose) {
+  // Disks take up to seconds here, and a client does not wait for many pages at that pace.
+  paging_.bulk = broker::Paging().bulk;
+}
 
 Restarts::~Restarts() {
   processes_.clear();

@@ -39,7 +39,7 @@ class GroupHintsTest : public ::testing::Test, public EnvelopePort {
     for (const auto& row : batch.rows)
       row.value ? void(disk_[row.key] = *row.value) : void(disk_.erase(row.key));
     journal_.confirm(batch.number);
-    broker::JournalReplay replay;
+    broker::JournalReplay replay(config_.broker);
     for (const auto& [key, value] : disk_) EXPECT_TRUE(replay.load(key, value));
     return replay.finish(now_).late;
   }
@@ -64,7 +64,7 @@ class GroupHintsTest : public ::testing::Test, public EnvelopePort {
   const mqtt::MessagePtr message_ = mqtt::Message::make({.topic = "t", .qos = mqtt::QoS::at_least_once});
   Config config_;
   cluster::RouteTable routes_;
-  broker::SessionJournal journal_;
+  broker::SessionJournal journal_{config_.broker};
   std::map<std::string, std::string> disk_;
   std::optional<SharedRouting> routing_;
   std::vector<Sent> sent_;
