@@ -84,7 +84,7 @@ Fate explained(Harness& h, const std::string& topic, mqtt::QoS qos, std::string&
     text += fmt::format("{} {}: {}\n", step.ok ? "ok  " : "STOP", step.step, step.text);
     if (!step.ok) return {};
     if (step.step == "topic") fate.topic = step.text;
-    const std::size_t number = std::string_view("waits ").size();
+    const std::size_t number = std::string_view("delayed by ").size();
     if (step.step == "delay")
       std::from_chars(step.text.data() + number, step.text.data() + step.text.size(), fate.delay_s);
   }

@@ -176,10 +176,10 @@ class AfterAKill(SceneTest):
         content = bytearray(log.read_bytes())
         content[len(content) // 2] ^= 0xFF
         log.write_bytes(content)
-        node.start().wait_log("All clients are refused: the store .*sessions/store is damaged")
+        node.start().wait_log("Refusing all clients: the store .*sessions/store is damaged")
         self.assertEqual(node.mqtt_port, 0)
         node.ctl("alarms", "deactivate", "store_damaged")
-        eventually(lambda: node.read_ports() and node.mqtt_port, ": accepting clients")
+        eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")
         self.assertGreater(int(waiting(node, 350)[-1]), 349)
 
 

@@ -147,7 +147,7 @@ class OneNode(SceneTest):
         (data / "store" / "CURRENT").unlink()
         for _ in range(2):  # another start mends nothing
             node.start()
-            node.wait_log("All clients are refused: the store .* is damaged: CURRENT is missing")
+            node.wait_log("Refusing all clients: the store .* is damaged: CURRENT is missing")
             self.assertEqual(node.ports["listener.tcp.external"], 0)
             self.assertIn("store_damaged", node.ctl("alarms", "list", "activated").out)
             node.kill()
@@ -155,7 +155,7 @@ class OneNode(SceneTest):
         node.start()
         self.assertIn("loud", node.ctl("banned", "list").out)
         node.ctl("alarms", "deactivate", "store_damaged")
-        eventually(lambda: node.read_ports() and node.mqtt_port, ": accepting clients")
+        eventually(lambda: node.read_ports() and node.mqtt_port, "clients may come")
         self.assertEqual(self.retained(node), {"t": "kept"})
         node.open("loud", version=5).connect(expect=0x8A)
         node.kill()
