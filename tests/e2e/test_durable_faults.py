@@ -164,7 +164,7 @@ class FlippedBytes(SceneTest):
                 flip(home, pattern, share)
                 keeper.start()
                 home.start()
-                eventually(lambda: home.read_ports() and home.mqtt_port, ": accepting clients")
+                eventually(lambda: home.read_ports() and home.mqtt_port, "clients may come")
                 self.assertEqual(sorted(waiting(home, len(PAYLOADS))), PAYLOADS)
             home.kill()
             keeper.kill()

@@ -302,7 +302,7 @@ class TwoNodes(SceneTest):
         self.assertEqual(node2.mqtt_port, 0)
         node1.start()
         node2.wait_log(f"Restored the tables from {node1.name}")
-        eventually(lambda: node2.read_ports() and node2.mqtt_port, ": accepting clients")
+        eventually(lambda: node2.read_ports() and node2.mqtt_port, "clients may come")
         node2.open("loud", version=5).connect(expect=0x8A)
 
     def test_a_member_with_another_address_takes_the_place_of_the_old_one(self):
