@@ -122,6 +122,20 @@ void end_session_after_two_moves(Combined& run) {
   run.wait(6_s);
 }
 
+/// The publisher's node is paused for longer than cluster.forward_keep after the subscriber has failed over.
+void replay_long_after_failover(Combined& run) {
+  const std::string node = run.node_of(0);
+  const auto position = static_cast<std::size_t>(std::ranges::find(run.nodes(), node) - run.nodes().begin());
+  const std::string publishers = run.nodes()[(position + 2) % run.nodes().size()];
+  run.take_offline(0, 30_s);
+  run.visit(1, publishers, true);
+  run.wait(500_ms);
+  run.pause(publishers, 25_s);
+  run.wait(10_s);
+  run.lose(node, 30_s);
+  run.wait(16_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -137,6 +151,7 @@ std::vector<Regression> regressions() {
       {"interrupted_merge", {{"qos0"}, "crashes", 2, 0}, interrupt_merge},
       {"old_hints_at_start", {{"small_hints"}, "crashes", 2, 0}, restart_with_old_hints},
       {"connack_after_two_moves", {{"transient"}, "none", 3}, end_session_after_two_moves},
+      {"hints_long_after_failover", {{"small_hints"}, "losses", 3}, replay_long_after_failover},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
   };
 }

@@ -1,5 +1,6 @@
 #include "node/worker.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <variant>
@@ -24,7 +25,9 @@ broker::Config broker_config(const Config& config) {
   broker::Config result = config.broker;
   result.node_name = config.name;
   result.server_reference = config.server_reference;
-  result.late_messages_max = config.forward_keep;
+  // Hints for durable sessions outlive cluster.forward_keep, for as long as their sender is a member.
+  const Duration membership = config.autoclean > Duration(0) ? config.autoclean : std::chrono::hours(1);
+  result.late_messages_max = std::max(config.forward_keep, membership);
   return result;
 }
 
