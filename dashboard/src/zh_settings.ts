@@ -60,10 +60,10 @@ export const zhSettings: Record<string, string> = {
     "副本数少于此值时，向持久会话发布消息的客户端等待",
   "Maximum size of the messages queued on disk for this node's durable sessions; above 90%, publishes to the longest queues are rejected; 0: unlimited":
     "本节点持久会话中等待的消息的最大字节数；达到 90% 后拒绝向最长队列发布的消息；0：不限",
-  "How long QoS 1 and 2 messages are buffered for an unreachable node":
-    "为离线节点保留 QoS 1 和 QoS 2 消息的时间",
-  "Maximum bytes that each worker buffers for one unreachable node; further messages are dropped":
-    "每个工作线程为每个离线节点最多保留的字节数；超出的消息被丢弃",
+  "How long QoS 1 and 2 messages are buffered for an unreachable node, unless a durable session may need them":
+    "为离线节点保留 QoS 1 和 QoS 2 消息的时间；持久会话可能需要的消息不受此限",
+  "Maximum bytes that each worker buffers for one unreachable node; further messages are refused if a durable session may need them, and dropped otherwise":
+    "每个工作线程为每个离线节点最多保留的字节数；超出的消息若持久会话可能需要则被拒绝，否则被丢弃",
   "Maximum time that a stopping node spends handing its sessions over to other nodes; the remaining sessions stay on its disk":
     "节点停止时向运行中的节点移交会话的最长时间；其余会话保存在磁盘上",
   "Maximum number of sessions handed over per second": "每秒最多移交的会话数",

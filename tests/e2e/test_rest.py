@@ -72,7 +72,7 @@ class RestApi(SceneTest):
         report = api.data("import_data", body={"filename": "other.json"})
         self.assertEqual((report["imported"], len(report["notes"])), ({"auth_mnesia": 1}, 2))
         eventually_equal(lambda: self.node2.ctl("user", "list").out, "taken\n", "what one node imports, all have")
-        self.assertEqual(api.call("import_data", body={"filename": "../other.json"})["code"], 0)
+        self.assertNotEqual(api.call("import_data", body={"filename": "../other.json"})["code"], 0)
         self.assertNotEqual(api.call("import_data", body={"filename": "none.json"})["code"], 0)
         api.data("delete_data", filename="other.json")
         self.assertEqual(len(api.data("list_exported_data")), 1)
