@@ -33,7 +33,7 @@ void run_membership(std::string_view image) {
   auto restored = cluster::Membership::restore(copy.bytes(), self);
   if (!restored) return;
   FUZZ_CHECK(restored->self() == self);
-  const auto again = cluster::Membership::restore(restored->snapshot(), self);
+  const auto again = cluster::Membership::restore(restored->image(), self);
   FUZZ_CHECK(again.has_value() && *again == *restored);
   FUZZ_CHECK(!restored->merge(again->records()));
 }
