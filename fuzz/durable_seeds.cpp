@@ -69,7 +69,7 @@ void add_copy_frames(Seeds& seeds) {
   seeds.add("cluster_wire", "\x09" + rows);
   const node::LogPosition position{1, 2, 3};
   const std::vector<wire::Frame> frames = {
-      wire::Report{.start = position, .copies = {{"b", position}}, .statuses = {{1, {"b", 2, position}}}},
+      wire::Report{.start = position, .replicas = {{"b", position}}, .statuses = {{1, {"b", 2, position}}}},
       wire::Rows{1, 2, true, position, rows},
       wire::Replicated{1, 2},
       wire::Released{1},

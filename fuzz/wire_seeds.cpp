@@ -81,7 +81,7 @@ void add_session_frames(Seeds& seeds) {
 void add_images(Seeds& seeds) {
   cluster::Membership membership("meshmq@10.0.0.1", ClusterId(3));
   membership.merge({{"b@10.0.0.2", {.standing = cluster::MemberStatus::member}}});
-  seeds.add("cluster_wire", of_kind(1, membership.snapshot()));
+  seeds.add("cluster_wire", of_kind(1, membership.image()));
 
   cluster::ForwardSender sender({.incarnation = 7, .node = "a@10.0.0.1", .worker = 1},
                                 std::chrono::seconds(1));

@@ -82,7 +82,10 @@ def fingerprint(paths):
 
 def pieces(paths):
     """Lists of files that are compiled as one."""
-    for room, members in itertools.groupby(paths, key=lambda path: pathlib.Path(*path.parent.parts[:2])):
+    def module_of(path: pathlib.Path) -> pathlib.Path:
+        return next(folder for folder in path.parents if (ROOT / folder / "CMakeLists.txt").exists())
+
+    for room, members in itertools.groupby(paths, key=module_of):
         text = (ROOT / room / "CMakeLists.txt").read_text()
         alone = {ROOT / room / name for name in " ".join(ALONE.findall(text)).split()}
         members = list(members)
