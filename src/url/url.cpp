@@ -65,6 +65,13 @@ bool is_host(const std::string& host, urls::host_type type) {
          (type == urls::host_type::name && !host.empty() && std::ranges::all_of(host, fits));
 }
 
+/// Boost 1.81 accepts `[::1]x`. A normalized URL has brackets in its host only.
+bool has_text_after_address(std::string_view url) {
+  const std::size_t bracket = url.find(']');
+  return bracket != std::string_view::npos && bracket + 1 < url.size() &&
+         url.find_first_of(":/?#", bracket) != bracket + 1;
+}
+
 }  // namespace
 
 std::optional<Parts> parse(std::string_view text, std::string_view literal) {
@@ -73,7 +80,7 @@ std::optional<Parts> parse(std::string_view text, std::string_view literal) {
   const std::string whole =
       std::string(text.substr(0, separator + 3)) + normalized(text.substr(separator + 3), literal);
   const auto view = urls::parse_uri(whole);
-  if (!view) return std::nullopt;
+  if (!view || has_text_after_address(whole)) return std::nullopt;
   Parts parts{.scheme = std::string(view->scheme()),
               .host = view->host_address(),
               .path = std::string(view->encoded_path()),

@@ -158,7 +158,9 @@ TEST_F(ConfKeeperTest, ReloadSaysWhatBecameOfEachKey) {
   set("zone.external.max_inflight", "64");
   write("listener.tcp.external = 127.0.0.1:0\nzone.external.max_inflight = 8\nnode.workers = 2\n");
   const auto changes = keeper_->reload();
-  ASSERT_EQ(changes.size(), 2U);
+  ASSERT_EQ(changes.size(), 3U);
+  EXPECT_EQ(changes[2].key, "zone.external.max_inflight");
+  EXPECT_EQ(changes[2].result, ConfigResult::overridden);
   EXPECT_EQ(changes[0].key, "log.level");
   EXPECT_EQ(changes[0].result, ConfigResult::changed);
   EXPECT_EQ(changes[1].key, "node.workers");
