@@ -83,8 +83,9 @@ void CurlTransfer::set_policy(const ClientOptions& options) {
   set(CURLOPT_TCP_KEEPALIVE, 1L);
   set(CURLOPT_MAXAGE_CONN,
       static_cast<long>(std::chrono::ceil<std::chrono::seconds>(options.idle_timeout).count()));
-  if (options.connect_timeout)
-    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(options.connect_timeout->count()));
+  // libcurl tries the next address of a name after half of this time, which is 300 s by default.
+  set(CURLOPT_CONNECTTIMEOUT_MS,
+      static_cast<long>(options.connect_timeout.value_or(options.timeout).count()));
 }
 
 void CurlTransfer::set_destination(const Setup& setup) {
