@@ -113,6 +113,8 @@ meshmq_e2e_test(wills threads)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.
 set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200)
+# The walk through every page is the longest test, and Chromium alone keeps a core busy.
+set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 
 add_test(NAME e2e.chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/chaos.py --seconds 12 split)
 set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")

@@ -95,7 +95,7 @@ void add_installed_acl(const std::string& config_file, Source& source) {
 }  // namespace
 
 std::string Override::describe(std::string_view key) const {
-  const std::string text = fmt::format("{} is overridden by {}", file_line, by);
+  std::string text = fmt::format("{} is overridden by {}", file_line, by);
   if (!by_saved_value()) return text;
   return fmt::format("{}; `meshmq_ctl conf unset {}{}` applies the file's value", text, key,
                      by.ends_with("--cluster") ? " --cluster" : "");

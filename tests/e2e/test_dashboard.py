@@ -107,7 +107,7 @@ class Dashboard(SceneTest):
         }
         with Traffic(node1):
             command = ["node", HERE.parent / "dashboard/walk.mjs", json.dumps(what)]
-            done = node1.host.run(command, timeout=400, check=False, env=self.scene.environment)
+            done = node1.host.run(command, timeout=900, check=False, env=self.scene.environment)
         print(done.stdout, done.stderr)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         victim.wait_closed()
