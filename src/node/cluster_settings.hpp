@@ -1,5 +1,5 @@
 #pragma once
-// What the cluster machine needs of a node's settings.
+// The part of a node's settings that cluster::Cluster needs.
 
 #include <cstdint>
 

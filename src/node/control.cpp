@@ -25,7 +25,7 @@ void Control::load(StoreArea area, std::string_view key, std::string_view value)
 }
 void Control::loaded(bool complete, Now now) {
   parts_->restoring.loaded(complete, now);
-  (void)parts_->access.tables().take_revoked(now);  // nobody is here yet
+  (void)parts_->access.tables().take_revoked(now);  // no client is connected yet
 }
 void Control::handle(ToControl message, Now now) {
   std::visit([&](auto& m) { hand_out(unboxed(m), now, parts_->all()); }, message);
@@ -79,7 +79,7 @@ void Control::tick(Now now) {
   pass_on(now);
 }
 
-/// The order is that of ControlPart, and the proof of SUBACK.
+/// The order is that described at ControlPart; the guarantee of SUBACK depends on it.
 bool Control::end_of_turn(Now now) {
   parts_->list.write_rows(now);
   const bool acknowledges = parts_->cluster.end_of_turn(now);

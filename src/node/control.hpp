@@ -1,5 +1,5 @@
 #pragma once
-// The node's one place of decisions: membership, replicated tables, retained messages, operators' commands.
+// The node's control core: membership, replicated tables, retained messages, operators' commands.
 
 #include <cstdint>
 #include <deque>
@@ -25,8 +25,8 @@ namespace meshmq::node {
 
 struct ControlParts;
 
-/// Carries events to the parts of the control thread (ControlPart), which do the work. Pure. Thread rule: one
-/// owner (the control thread).
+/// Dispatches events to the parts of the control thread (ControlPart), which do the work. Pure. Thread rule:
+/// one owner (the control thread).
 class Control {
  public:
   /// `image` is what ControlPorts::save() last stored, or empty. `incarnation` must differ for every start of
@@ -35,9 +35,9 @@ class Control {
           cluster::RouteWriter& routes, ControlPorts& ports, Logger log, std::uint64_t seed, Now now);
   ~Control();
 
-  // --- what was on disk; before any other event
+  // --- rows from the disk; before any other event
   void load(StoreArea area, std::string_view key, std::string_view value);
-  /// That was all. `complete`: the disk still has it; otherwise it is written again.
+  /// All rows are loaded. `complete`: the disk still has them; otherwise they are written again.
   void loaded(bool complete, Now now);
 
   void handle(ToControl message, Now now);
@@ -48,53 +48,52 @@ class Control {
   void link_frame(const std::string& node, std::string_view frame, Now now);
   /// The link is gone, or a dial failed. `detail` is for the log.
   void link_down(const std::string& node, LinkError error, std::string_view detail, Now now);
-  /// A worker has opened a link for messages to `node`, or why it could not.
+  /// A worker has opened a forwarding link to `node`, or has failed to.
   void forward_called(const std::string& node, const std::optional<cluster::LinkFailure>& failure, Now now);
-  /// A worker of `node` has opened one to here.
+  /// A worker of `node` has opened a forwarding link to this node.
   void forward_accepted(const std::string& node);
   /// Answer to ControlPorts::call_back().
   void called_back(const std::string& node, const std::optional<cluster::LinkFailure>& failure, Now now);
-  /// How much memory is in use; at least with every tick.
+  /// Reports the memory use; call at least with every tick.
   void memory(MemoryReading reading, Now now);
   /// Call at least every 100 ms.
   void tick(Now now);
-  /// Ends a batch of events: commits routes, sends what was appended to the log and what is to be
-  /// acknowledged, once for the whole batch. Returns true if it wants to be called again right after the
-  /// mailbox has been drained.
+  /// Ends a batch of events: commits routes, and sends new log entries and acknowledgements, once for the
+  /// whole batch. True: call again as soon as the mailbox has been drained.
   [[nodiscard]] bool end_of_turn(Now now);
 
   // --- operators; each ends in ControlPorts::operation_done() or query_done()
   void join(OperationId operation, const std::string& node, Now now);
   void leave(OperationId operation, Now now);
   void force_leave(OperationId operation, const std::string& node, Now now);
-  /// Brings together what cluster.autoheal = off keeps apart; returns the names of those nodes.
+  /// Heals the partitions that cluster.autoheal = off has left open; returns the names of those nodes.
   std::vector<std::string> heal(Now now);
-  /// Ends in ControlPorts::verified(): do all running nodes hold the same?
+  /// Checks that all running nodes hold the same data. Ends in ControlPorts::verified().
   void verify(OperationId operation, Now now);
-  /// The number of the query is given here.
+  /// Assigns the query's id.
   void query(OperationId operation, Query query, Now now);
-  /// The provider of discovery has answered.
+  /// The discovery provider has answered.
   void discovered(const Result<cluster::Discovered>& found, Now now);
   /// Answer to ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits);
-  /// Ends the node, so that what it has promised is kept: see CleanStop. stopped() tells when.
+  /// Starts a graceful shutdown: see CleanStop. stopped() reports its end.
   void shut_down(Now now);
   bool stopped() const;
-  /// What was on disk is in its place, and the cluster has been met: clients may come.
+  /// The disk is loaded and the node has rejoined its cluster: clients may connect.
   bool ready() const;
-  /// Why load balancers are to send no clients, now; empty: they are to.
+  /// Why load balancers should send no clients at the moment; empty: the node is ready.
   std::string hindrance() const;
   /// See Opening::set_copy_of().
   void set_copy_of(std::string original);
   bool is_copy() const;
-  /// Other settings, the workers are told. What needs a restart must be as it was: names, numbers of workers
-  /// and zones, what is kept where.
+  /// Applies new settings and passes them to the workers. Settings that need a restart must be unchanged:
+  /// names, the numbers of workers and zones, and what is stored where.
   void reconfigure(const Config& config);
 
-  // --- parts that operators ask and change
+  // --- parts that operators query and change
   AccessAdmin& access() { return managed_.access; }
   Alarms& alarms() { return managed_.alarms; }
-  /// Questions to other nodes, and answers to theirs.
+  /// Requests to other nodes, and answers to theirs.
   PeerCalls& calls() { return managed_.calls; }
   Evacuation& evacuation() { return managed_.evacuation; }
   const RouteListing& listing() const { return managed_.listing; }
@@ -108,14 +107,14 @@ class Control {
   // --- inspection
   ClusterStatus status() const;
   cluster::DiscoveryStatus discovery() const;
-  /// The oldest first.
+  /// Oldest first.
   const std::deque<cluster::HealRecord>& heal_log() const;
   ControlStats stats() const;
-  /// From SUBSCRIBE to the moment when every running node had the routes.
+  /// The time from SUBSCRIBE until every running node had the routes.
   const Histogram& route_lag() const;
 
  private:
-  /// What the cluster machine had to say to the parts while it was at work.
+  /// Delivers the events that cluster::Cluster has queued for the parts.
   void pass_on(Now now);
 
   std::unique_ptr<ControlParts> parts_;

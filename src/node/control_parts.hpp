@@ -1,5 +1,5 @@
 #pragma once
-// What a control thread consists of, and in which order its parts are called.
+// The parts of the control thread, and the order in which they are called.
 
 #include <cstdint>
 #include <string_view>
@@ -52,13 +52,13 @@
 
 namespace meshmq::node {
 
-/// A new feature is a member here and a word in all(). Thread rule: one owner.
+/// A new feature is a member here and an entry in all(). Thread rule: one owner.
 struct ControlParts {
   ControlParts(const Config& node_config, std::string_view image, std::uint64_t incarnation,
                cluster::RouteWriter& routes, ControlPorts& node_ports, Logger logger, std::uint64_t seed,
                Now now);
 
-  /// In the order of the calls. Messages of workers find the part that handles them here, too.
+  /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
     return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit, opening,
                     access, admissions, settings, watches, sessions, subscribes, flush_barriers, calls,
@@ -76,7 +76,7 @@ struct ControlParts {
   ControlPorts& ports;
   const Logger log;
 
-  // --- what parts have in common
+  // --- shared by the parts
   SharedTables tables;
   StoreWriter store;
   FlushBarriers flush_barriers;
@@ -113,7 +113,7 @@ struct ControlParts {
   FirstMeetings meetings{config, ports, cluster};
   Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 
-  // --- the beginning and the end
+  // --- start and shutdown
   Restoring restoring;
   Opening opening;
   CleanStop clean_stop;

@@ -15,15 +15,15 @@ struct ControlStats {
   std::size_t retained = 0;  ///< messages
   std::size_t delayed = 0;   ///< messages
   std::size_t durable_sessions = 0;
-  std::size_t session_copies = 0;  ///< complete ones, on other nodes
+  std::size_t session_copies = 0;  ///< complete replicas on other nodes
   Duration copy_lag{0};
   std::uint64_t sessions_woken = 0;
   std::size_t session_store_bytes = 0;
   std::uint64_t messages_spared = 0;  ///< acknowledged by all their readers before they were written
   Histogram keeping_times{};
   std::size_t store_waiting = 0;  ///< changed rows that are not on disk yet
-  bool store_failing = false;     ///< alarm of that name, or session_store_full
-  bool store_refusing = false;    ///< the disk does not take them
+  bool store_failing = false;     ///< the alarm store_failing or session_store_full is active
+  bool store_refusing = false;    ///< the disk rejects writes
   std::uint64_t replicated_bytes_sent = 0;
   std::uint64_t replicated_bytes_received = 0;
 };

@@ -1,5 +1,5 @@
 #pragma once
-// Discovery and the cluster machine: what one finds out, the other does.
+// Connects automatic discovery to cluster::Cluster, which carries out its decisions.
 
 #include <cstdint>
 #include <optional>
@@ -18,11 +18,11 @@
 
 namespace meshmq::node {
 
-/// Everything happens in tick(): what the cluster machine has to say meanwhile waits for the next one. Thread
-/// rule: one owner.
+/// All work is done in tick(): events from cluster::Cluster are queued until the next one. Thread rule: one
+/// owner.
 class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts {
  public:
-  /// Joins that no operator asked for; operators' commands count from 1.
+  /// Identifies automatic joins; operators' commands are numbered from 1.
   static constexpr OperationId operation{UINT64_MAX};
 
   DiscoveryDriver(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, Logger log,
@@ -31,7 +31,7 @@ class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts
         cluster_(cluster),
         discovery_(config.discovery, cluster.membership(), *this, log, seed) {}
 
-  /// The end of `operation`.
+  /// The result of `operation`.
   void joined(Result<void> result) { join_result_ = std::move(result); }
   void met(const std::string& node, const cluster::Meeting& meeting) {
     meetings_.emplace_back(node, meeting);
@@ -60,7 +60,7 @@ class DiscoveryDriver final : public ControlPart, public cluster::DiscoveryPorts
   cluster::Discovery discovery_;
   std::vector<std::pair<std::string, cluster::Meeting>> meetings_;
   std::optional<Result<void>> join_result_;
-  Now tick_{};  ///< the tick that runs
+  Now tick_{};  ///< the time of the current tick
 };
 
 }  // namespace meshmq::node

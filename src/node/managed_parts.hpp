@@ -1,5 +1,5 @@
 #pragma once
-// The parts of a control thread that operators, the API and the shell ask and change.
+// The parts of the control thread that operators, the API and the shell query and change.
 
 #include "node/access/access_admin.hpp"
 #include "node/calls/peer_calls.hpp"

@@ -35,7 +35,7 @@ std::uint64_t MemoryGuard::mark_of(MemoryReading reading) const {
   return config_.memory_mark != 0 ? config_.memory_mark : reading.limit / 100 * default_percent;
 }
 
-/// A state ends a sixteenth below where it begins: it does not come and go with every message.
+/// Hysteresis: a state ends a sixteenth below its threshold, so that it does not flap with every message.
 MemoryUse MemoryGuard::judge(std::uint64_t used, std::uint64_t mark) const {
   const auto reaches = [&](std::uint64_t begin, MemoryUse state) {
     return used >= (use_ >= state ? begin - mark / 16 : begin);

@@ -1,5 +1,5 @@
 #pragma once
-// When the node's memory is short, and what follows.
+// Detects memory pressure, and derives the node's restrictions from it.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,10 +17,10 @@ class MemoryGuard {
  public:
   MemoryGuard(const Config& config, Alarms& alarms) : config_(config), alarms_(alarms) {}
 
-  /// True: use() is another, and workers are to be told.
+  /// True: use() has changed, and the workers must be told.
   bool look(MemoryReading reading, Now now);
   broker::MemoryUse use() const { return use_; }
-  /// By how much what is retained may grow with one message.
+  /// How much one message may add to the retained messages, in bytes.
   std::size_t retained_growth_max() const;
 
  private:

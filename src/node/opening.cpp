@@ -62,7 +62,7 @@ std::string Opening::copy_notice() const {
 
 void Opening::tick(Now now) {
   if (!rejected_.empty()) {
-    // Discovery that answers again has yet to find the others.
+    // A discovery provider that answers again has not found the other nodes yet.
     std::string why = rejection();
     if (!why.empty() || discovery_.has_searched() || cluster_.has_reached_member())
       rejected_ = std::move(why);

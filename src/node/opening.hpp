@@ -1,5 +1,5 @@
 #pragma once
-// When clients may come to a node.
+// Decides when a starting node accepts clients, and whether it is ready.
 
 #include <functional>
 #include <string>
@@ -18,10 +18,10 @@
 
 namespace meshmq::node {
 
-/// A node that starts has no routes of the others yet: what it took from clients would reach nobody there. So
-/// it opens when all members that can be reached have been met, and their tables are here; with automatic
-/// discovery also when the search is over. Nobody waits for the opening of another node, and no node waits
-/// longer than Config::start_wait.
+/// A starting node lacks the other nodes' routes, so messages from its clients would not reach their
+/// subscribers. It therefore opens once it has the tables of all reachable members and, with automatic
+/// discovery, the search has finished. No node waits for another to open, or for longer than
+/// Config::start_wait.
 ///
 /// A node that its peers or discovery have refused by then, and that has reached no member, opens its
 /// listeners but is not ready: it would be a second broker behind the same load balancer. A node that has
@@ -42,19 +42,19 @@ class Opening final : public ControlPart {
     if (awaits(now).empty()) open();
   }
 
-  /// Called once, when clients may come.
+  /// Called once, when clients may connect.
   std::function<void()> on_ready;
 
   bool ready() const { return restoring_.settled() && quarantine_.reason().empty() && over_; }
-  /// Why no clients are to be sent here although the node runs; empty: they are.
+  /// Why the running node should get no clients; empty: it is ready.
   std::string hindrance() const;
-  /// This node's data are a copy of those of `original`, which was running. Holds until an operator says
-  /// `cluster join` or `cluster leave`.
+  /// This node's data directory is a copy of that of `original`, which was running. Holds until an operator
+  /// runs `cluster join` or `cluster leave`.
   void set_copy_of(std::string original) { copy_of_ = std::move(original); }
   /// Empty: the node is no such copy.
   std::string copy_notice() const;
   void tick(Now now) override;
-  /// The routes that have come are committed.
+  /// Runs after the received routes are committed.
   bool answer_waiting(Now now) override;
 
  private:
@@ -71,10 +71,10 @@ class Opening final : public ControlPart {
   const Evacuation& evacuation_;
   Alarms& alarms_;
   Logger log_;
-  bool over_ = false;   ///< once and for all
-  std::string awaits_;  ///< empty: nothing yet, or any more
+  bool over_ = false;   ///< never reset
+  std::string awaits_;  ///< what the node waits for; empty: nothing
   TimePoint deadline_{};
-  std::string rejected_;  ///< since the start, without a break
+  std::string rejected_;  ///< continuously since the start
   std::string copy_of_;
 };
 

@@ -31,7 +31,7 @@ void OwnRoutes::set_group(const GroupRequest& request) {
   const std::uint64_t rank = hash_bytes(config_.name);
   if (!routes_.set_group(request.group, {Slot(request.worker.value), request.weight, rank})) return;
   replicator_.note_local_change();
-  // The first and the last member are told of at once: a SUBACK waits for the row.
+  // A group's first and last member are replicated at once, because a SUBACK waits for the row.
   const topic::GroupWeight now = own_weight(request.group);
   const auto known = told_groups_.try_emplace(request.group, before).first;
   if ((known->second.total == 0) != (now.total == 0)) {

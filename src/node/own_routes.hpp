@@ -1,5 +1,5 @@
 #pragma once
-// What this node's workers have subscribers of: into the route table, and as rows to the other nodes.
+// This node's routes: enters its workers' subscriptions in the route table and replicates them.
 
 #include <cstdint>
 #include <map>
@@ -13,7 +13,8 @@
 
 namespace meshmq::node {
 
-/// The first worker of a filter on this node makes a row, the last one ends it. Thread rule: one owner.
+/// The first worker that subscribes to a filter creates its row, and the last one deletes it. Thread rule:
+/// one owner.
 class OwnRoutes {
  public:
   OwnRoutes(const Config& config, cluster::RouteWriter& routes, cluster::Replicator& replicator)
@@ -22,7 +23,7 @@ class OwnRoutes {
   void add(const SubscribeRequest& request);
   void remove(const UnrouteRequest& request);
   void set_group(const GroupRequest& request);
-  /// Members that came and went within a turn are told of once.
+  /// Changes of a group's members within one iteration are replicated together.
   void end_of_turn();
 
  private:
@@ -32,7 +33,7 @@ class OwnRoutes {
   const Config& config_;
   cluster::RouteWriter& routes_;
   cluster::Replicator& replicator_;
-  /// What the peers were told of groups that have changed in this turn.
+  /// The last replicated weights of the groups that have changed in this iteration.
   std::map<std::string, topic::GroupWeight, std::less<>> told_groups_;
 };
 

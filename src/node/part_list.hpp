@@ -1,5 +1,5 @@
 #pragma once
-// The parts of a control thread, in the order in which all of them are called.
+// Calls the parts of the control thread in their fixed order.
 
 #include <map>
 #include <vector>
@@ -13,15 +13,15 @@ namespace meshmq::node {
 /// Thread rule: one owner.
 class PartList {
  public:
-  /// Every owner of frames is among them, once.
+  /// `parts` must contain every FrameOwner exactly once.
   PartList(std::vector<ControlPart*> parts, Logger log);
 
-  /// To all parts; a frame to its owner.
+  /// Passes an event to all parts, and a frame to its owner only.
   void pass_on(const PeerEvent& event, Now now) const;
   void tick(Now now) const;
-  // --- the two phases of a turn that are theirs
+  // --- the parts' two phases at the end of an iteration
   void write_rows(Now now) const;
-  /// True: one of them has something to answer in the next turn.
+  /// True: a part has more to answer in the next iteration.
   [[nodiscard]] bool answer_waiting(Now now) const;
 
  private:

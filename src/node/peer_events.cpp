@@ -3,7 +3,7 @@
 namespace meshmq::node {
 
 void PeerEvents::pass_on(const PartList& parts, Now now) {
-  // Parts may cause more of them.
+  // Parts may append further events.
   for (std::size_t i = 0; i < events_.size(); ++i) {
     const PeerEvent event = std::move(events_[i]);
     parts.pass_on(event, now);
@@ -16,7 +16,7 @@ void PeerEvents::pass_on(const PartList& parts, Now now) {
 }
 
 void PeerEvents::write_rows(Now) {
-  // Messages also wait for a cut between two other nodes to end.
+  // Messages also wait for a partition between two other nodes to end.
   const bool complete = node_.cluster.everybody_runs() && !node_.cluster.members_are_partitioned();
   const MembersChanged now{node_.cluster.membership().alone(), complete};
   if (now != std::exchange(told_, now)) tell_workers(now);

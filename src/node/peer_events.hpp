@@ -1,5 +1,5 @@
 #pragma once
-// What the cluster machine has to say while it is at work, and who hears of it.
+// Receives the events of cluster::Cluster and distributes them.
 
 #include <cstdint>
 #include <functional>
@@ -22,11 +22,11 @@
 
 namespace meshmq::node {
 
-/// Workers hear of other nodes at once, parts when the cluster machine is done: they may have something to
-/// say to it. Thread rule: one owner.
+/// Workers are notified at once. Parts are notified after cluster::Cluster has returned, because they may
+/// call it. Thread rule: one owner.
 class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
  public:
-  /// All of it may be made after this object, but must outlive it.
+  /// These may be constructed after this object, but must outlive it.
   struct Node {
     const Config& config;
     ControlPorts& ports;
@@ -39,10 +39,10 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
 
   explicit PeerEvents(const Node& node) : node_(node) {}
 
-  /// An operator's `cluster verify` is through with the tables.
+  /// An operator's `cluster verify` has finished comparing the tables.
   std::function<void(OperationId, const cluster::VerifyReport&, Now)> on_verified;
 
-  /// A link to the node is gone, or a dial has failed.
+  /// A link to the node has closed, or a connection attempt has failed.
   void missed(const std::string& node, cluster::LinkError error) {
     events_.push_back({node, PeerMissed{error}});
   }
@@ -79,9 +79,9 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
 
   const Node node_;
   std::vector<PeerEvent> events_;
-  std::optional<std::string> split_;  ///< the alarm, if it has changed
+  std::optional<std::string> split_;  ///< the partition alarm, if it has changed
   std::vector<std::pair<OperationId, cluster::VerifyReport>> verified_;
-  MembersChanged told_;  ///< what the workers know
+  MembersChanged told_;  ///< as last sent to the workers
 };
 
 }  // namespace meshmq::node

@@ -40,10 +40,10 @@ class Profiles final : public ControlPart {
 
   /// Nothing is sent before the first call.
   void set_settings(SettingHashes settings);
-  /// The keys that differ from this node's, by running member.
+  /// For each running member, the keys whose values differ from this node's.
   using Drift = std::map<std::string, std::vector<std::string>>;
   Drift drift() const;
-  /// The same, a line for each member.
+  /// The same as text, one line per member.
   std::vector<std::string> describe_drift() const;
 
   FrameOwner frames() const override { return FrameOwner::profiles; }

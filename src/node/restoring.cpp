@@ -10,7 +10,7 @@ namespace meshmq::node {
 
 namespace {
 
-/// After a start the other members are met by then, and have said which sessions went on without this node.
+/// By this time after a start, the other members have reported which sessions continued without this node.
 constexpr Duration meeting_time = std::chrono::seconds(10);
 
 }  // namespace

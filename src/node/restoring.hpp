@@ -1,5 +1,5 @@
 #pragma once
-// What a node has on its disk, back in its place when it starts.
+// Restores a node's tables and sessions from its disk at a start.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,8 +24,8 @@
 
 namespace meshmq::node {
 
-/// Rows go into their tables at once, sessions to the workers, whose routes are then to be committed. Thread
-/// rule: one owner.
+/// Rows go straight into their tables. Sessions go to the workers, whose routes must then be committed.
+/// Thread rule: one owner.
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
@@ -41,16 +41,17 @@ class Restoring final : public ControlPart {
         quarantine_(quarantine),
         log_(log) {}
 
-  /// The journal comes before the other areas.
+  /// The journal must be loaded before the other areas.
   void load(StoreArea area, std::string_view key, std::string_view value);
   /// `complete`: the store has all rows that were ever written to it.
   void loaded(bool complete, Now now);
   void handle(const SessionsRestored& m, Now now);
   bool answer_waiting(Now now) override;
-  /// Events of links wait until over(): a peer that met this node sooner would drop its sessions' routes.
+  /// Link events wait until over(): a peer that connected sooner would drop the routes of this node's
+  /// sessions.
   void defer(std::function<void(Now)> event) { deferred_.push_back(std::move(event)); }
   bool over() const { return workers_.empty() && !routes_due_; }
-  /// The sessions are back, but for those that have woken elsewhere.
+  /// The sessions are restored, except for those that have failed over.
   bool settled() const { return over() && copies_.ready(); }
 
  private:
@@ -68,8 +69,8 @@ class Restoring final : public ControlPart {
   Quarantine& quarantine_;
   Logger log_;
   std::size_t unreadable_ = 0;
-  std::set<std::uint16_t> workers_;  ///< those that do not have all sessions yet
-  bool routes_due_ = false;          ///< theirs are to be committed
+  std::set<std::uint16_t> workers_;  ///< workers that are still restoring
+  bool routes_due_ = false;          ///< their routes await the commit
   std::vector<std::function<void(Now)>> deferred_;
 };
 

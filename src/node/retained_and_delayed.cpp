@@ -10,7 +10,7 @@ using broker::PublishRefusal;
 
 namespace {
 
-/// Those of the nodes that took delayed messages.
+/// The clock offsets of the nodes that accepted delayed messages.
 TakersClocks takers_clocks(const cluster::Cluster& cluster) {
   return {[&cluster](const std::string& node) { return cluster.clocks().ahead_of(node); },
           [&cluster] { return cluster.clocks().behind(); }};
@@ -106,7 +106,7 @@ bool RetainedAndDelayed::lacks_memory(const mqtt::Message& message) const {
          retainer_.growth(message) > memory_.retained_growth_max();
 }
 
-// ---------------------------------------------------------------- messages of the node
+// ---------------------------------------------------------------- system messages
 
 void RetainedAndDelayed::publish_system(const mqtt::MessagePtr& message, Now now) {
   if (message->retain()) {

@@ -1,5 +1,5 @@
 #pragma once
-// Messages that all nodes keep: retained ones, and those that are published later.
+// Retained and delayed messages, which are replicated to all nodes.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,11 +24,11 @@
 
 namespace meshmq::node {
 
-/// Workers give messages to be kept, and publishers hear of it when they are: a delayed one when all peers
-/// and the disk have it, a retained one when the disk has it. Thread rule: one owner.
+/// Workers submit the messages. A publisher is acknowledged when its delayed message is on the disk and on
+/// all peers, or its retained message is on the disk. Thread rule: one owner.
 class RetainedAndDelayed final : public ControlPart {
  public:
-  /// Everything must outlive it.
+  /// The arguments must outlive it.
   RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                      SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
                      const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
@@ -37,14 +37,14 @@ class RetainedAndDelayed final : public ControlPart {
   void handle(const RetainRequest& m, Now now);
   void tick(Now now) override;
   bool answer_waiting(Now now) override;
-  /// Answers those who have waited for the disk alone.
+  /// Answers the publishers that waited only for the disk.
   void stored(Now now);
 
-  /// What the broker says of itself, below `$SYS/brokers`. What is retained already is not stored again.
+  /// Publishes a message below `$SYS/brokers`. An identical retained message is not stored again.
   void publish_system(const mqtt::MessagePtr& message, Now now);
 
   std::vector<mqtt::MessagePtr> retained(std::string_view filter) const { return retained_.match(filter, 0); }
-  /// Deletes on all nodes what matches; returns how many.
+  /// Deletes the matching messages on all nodes; returns how many.
   std::size_t clean_retained(std::string_view filter, Now now) { return retainer_.clean(filter, now); }
   const RetainedStore& retained_store() const { return retained_; }
   Delayed& delayed() { return delayed_; }
@@ -55,10 +55,10 @@ class RetainedAndDelayed final : public ControlPart {
     WorkerIndex worker;
     Token token = 0;
   };
-  /// One whose delayed message is on its way to the peers.
+  /// A publisher whose delayed message is being replicated.
   struct Delaying {
     Publisher publisher;
-    std::uint64_t change = 0;  ///< for the disk
+    std::uint64_t change = 0;  ///< the change number to wait for on disk
     TimePoint deadline{};
   };
 
@@ -76,7 +76,7 @@ class RetainedAndDelayed final : public ControlPart {
   RetainedWriter retainer_;
   Delayed delayed_;
   PeerGate<Delaying> delaying_;
-  DiskGate<Publisher> delayed_here_;  ///< the peers have theirs
+  DiskGate<Publisher> delayed_here_;  ///< replicated; waiting for the disk
   DiskGate<Publisher> retaining_;
 };
 

@@ -49,7 +49,7 @@ void RouteListing::for_each(Visit&& visit) const {
 
 template <class Visit>
 void RouteListing::for_each_group(Visit&& visit) const {
-  // All destinations of a group follow each other, own ones together.
+  // A group's destinations are adjacent, and so are this node's among them.
   std::string_view own_group;
   routes_.for_each_group([&](std::string_view group, const cluster::GroupSlot& member) {
     if (member.slot.value < config_.workers && std::exchange(own_group, group) == group) return;

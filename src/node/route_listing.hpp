@@ -19,10 +19,10 @@ struct Route {
 
 struct FirstRoutes {
   std::vector<Route> routes;
-  std::size_t total = 0;  ///< with those that are left out
+  std::size_t total = 0;  ///< including the omitted routes
 };
 
-/// The share that a node has in a shared group.
+/// A node's share of a shared group.
 struct GroupRoute {
   std::string group;  ///< `$share/<group>/<filter>`
   std::string node;
@@ -30,11 +30,11 @@ struct GroupRoute {
   std::uint32_t members = 0;
 };
 
-/// How a message would travel. All sorted.
+/// Where a message would be routed. All lists are sorted.
 struct MatchedRoutes {
   std::vector<Route> routes;       ///< each node gets it once
   std::vector<GroupRoute> groups;  ///< one member of each gets it
-  std::vector<Route> away;         ///< kept for them, at QoS 1 and 2
+  std::vector<Route> away;         ///< unreachable nodes that get a hint, at QoS 1 and 2
 };
 
 struct RouteCounts {
@@ -42,7 +42,7 @@ struct RouteCounts {
   std::size_t topics = 0;  ///< distinct filters
 };
 
-/// Reads the whole table at each call, unless marked. Thread rule: one owner.
+/// Each call reads the whole table, unless noted otherwise. Thread rule: one owner.
 class RouteListing {
  public:
   RouteListing(const Config& config, const cluster::RouteWriter& routes, const cluster::Cluster& cluster)
@@ -51,23 +51,23 @@ class RouteListing {
   /// Sorted by filter, then node. Several groups of a filter on one node, or a group and ordinary
   /// subscribers, are one route.
   std::vector<Route> routes() const { return first_routes(SIZE_MAX, {}).routes; }
-  /// Routes whose filter contains `part`, as routes() has them; only the first `count` are sorted and kept.
+  /// Routes whose filter contains `part`, in the form of routes(); only the first `count` are returned.
   FirstRoutes first_routes(std::size_t count, std::string_view part) const;
   /// Routes of one filter, sorted by node. Only the groups are walked.
   std::vector<Route> routes_of(std::string_view filter) const;
-  /// Routes of members that are away: messages are kept for them.
+  /// Routes of unreachable members, for which hints are stored.
   std::vector<Route> away() const;
-  /// What a message to this topic would do.
+  /// Where a message to this topic would go.
   MatchedRoutes match(std::string_view topic) const;
   /// The wildcard filters, sorted.
   std::vector<std::string> trie() const;
-  /// Counts walk the groups alone, because they are asked for every few seconds.
+  /// Walks only the groups, because it is called every few seconds.
   RouteCounts counts() const;
-  /// Equal on nodes that agree.
+  /// Equal on nodes that have the same routes.
   std::uint64_t digest() const;
 
  private:
-  /// Calls visit(filter or group, node) once for every pair of it, in no order.
+  /// Calls visit(filter or group, node) once for each pair, in no particular order.
   template <class Visit>
   void for_each(Visit&& visit) const;
   template <class Visit>

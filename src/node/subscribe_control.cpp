@@ -38,8 +38,7 @@ void SubscribeControl::handle(SubscribeRequest& m, Now now) {
   routes_.add(m);
   exclusive_.ask(m, now);
   m.asked_at = now.mono;
-  // Another worker's SUBSCRIBE of the same filter may still be on its way to the peers: wait for everything
-  // so far.
+  // Another worker's SUBSCRIBE of the same filter may not be replicated yet, so wait for the whole log.
   waiting_.wait(std::move(m), config_.suback_wait, now);
 }
 

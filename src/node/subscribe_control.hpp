@@ -1,5 +1,5 @@
 #pragma once
-// What this node's workers subscribe to: its routes, the wait for every peer, the answer.
+// The control thread's side of SUBSCRIBE: adds the routes, waits for every peer, and answers.
 
 #include <cstdint>
 #include <deque>
@@ -27,7 +27,7 @@ namespace meshmq::node {
 /// it reaches the subscriber. Pure. Thread rule: one owner (the control thread).
 class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts {
  public:
-  /// Everything must outlive it. Before any peer is up.
+  /// The arguments must outlive it. Must be constructed before any peer is up.
   SubscribeControl(const Config& config, ControlPorts& ports, cluster::RouteWriter& routes,
                    cluster::Cluster& cluster, const SessionMoves& moves, const RetainedStore& retained);
 
@@ -43,7 +43,7 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
     routes_.end_of_turn();
   }
   bool answer_waiting(Now now) override;
-  /// From the request to its answer.
+  /// The time from a request to its answer.
   const Histogram& lag() const { return lag_; }
 
  private:
@@ -55,11 +55,11 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
   bool is_here(const std::string& client_id) const override { return moves_.has_session(client_id); }
   bool is_leaving(const std::string& client_id) const override { return moves_.is_leaving(client_id); }
 
-  /// So many retained messages are looked up in one turn: what else control has to do does not wait for a
-  /// hundred readers of `#`.
+  /// The limit of retained messages looked up per iteration, so that a hundred subscribers of `#` do not
+  /// starve the control thread.
   static constexpr std::size_t found_max = 10'000;
 
-  /// Returns how many retained messages go with it.
+  /// Returns the number of retained messages in the reply.
   std::size_t reply(SubscribeRequest& request, Now now);
 
   const Config& config_;
@@ -71,8 +71,8 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
   ExclusiveRows exclusive_rows_;
   ExclusiveClaims exclusive_;
   PeerGate<SubscribeRequest> waiting_;
-  /// Those that were let through in turns before: whoever published a retained message before these routes
-  /// were committed has told us by now, and a lookup sees it.
+  /// Requests that passed the gate in an earlier iteration. Every retained message that was published before
+  /// their routes were committed has arrived by now, so a lookup finds it.
   std::deque<SubscribeRequest> ready_;
   Histogram lag_;
 };

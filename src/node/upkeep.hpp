@@ -1,5 +1,5 @@
 #pragma once
-// What time does to shared tables: rows that are over, marks that nobody needs, clocks that are put right.
+// Periodic maintenance of shared tables: expired rows, obsolete tombstones, and clock steps.
 
 #include <algorithm>
 #include <cstdlib>
@@ -22,9 +22,10 @@ namespace meshmq::node {
 class Upkeep final : public ControlPart {
  public:
   static constexpr Duration sweep_interval = std::chrono::seconds(5);
-  /// Clocks drift by less between two looks.
+  /// A clock drifts by less than this between two checks.
   static constexpr WallMillis clock_step = 5000;
-  /// After a start the clock is set for the first time: what comes from the disk has better times than that.
+  /// A step this soon after a start is the clock's first synchronization; times from the disk are more
+  /// reliable.
   static constexpr Duration clock_settles = std::chrono::minutes(5);
   /// A clock that agreed with a peer's was set already, unless the step is this large: machines without a
   /// hardware clock all boot with the same wrong date.
@@ -40,7 +41,7 @@ class Upkeep final : public ControlPart {
         settled_(now.mono + clock_settles),
         clock_base_(base_of(now)) {}
 
-  /// Before anything else looks at the time.
+  /// Must run before anything else uses the time.
   void watch_clock(Now now) {
     const WallMillis by = base_of(now) - std::exchange(clock_base_, base_of(now));
     if (by > -clock_step && by < clock_step) return;
@@ -68,7 +69,7 @@ class Upkeep final : public ControlPart {
       return cluster_.running(node) && !cluster_.clocks().is_apart_from(node);
     });
   }
-  /// The difference of the clock to monotonic time.
+  /// The offset of the wall clock from monotonic time.
   static WallMillis base_of(Now now) { return now.wall - now.mono.time_since_epoch().count(); }
 
   cluster::Cluster& cluster_;

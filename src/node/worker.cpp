@@ -79,8 +79,7 @@ void Worker::begin_turn(Now now) {
 void Worker::handle(ToWorker message, Now now) {
   Parts& p = *parts_;
   p.routing.set_now(now);
-  // Sessions that are being saved take no more messages. The request stays unanswered, like a frame of a
-  // link.
+  // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
   if (p.sessions.frozen() && std::holds_alternative<PublishRequest>(message)) return;
   std::visit(
       [&](auto& m) {
@@ -117,7 +116,7 @@ void Worker::link_accepted(LinkId link, const std::string& origin, std::uint16_t
 
 void Worker::link_frame(LinkId link, std::string_view frame, Now now) {
   parts_->routing.set_now(now);
-  // At rest it is not acknowledged: whoever sent it keeps it.
+  // While sessions are being saved, the frame is not acknowledged, so its sender keeps it.
   if (!parts_->sessions.frozen()) parts_->routing.link_frame(link, frame);
 }
 

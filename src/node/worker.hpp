@@ -1,5 +1,5 @@
 #pragma once
-// One worker of a node: a broker, the way to the other workers and the forwarding links to other nodes.
+// One worker of a node: a broker, routing to the other workers, and the forwarding links to other nodes.
 
 #include <cstdint>
 #include <memory>
@@ -16,8 +16,8 @@
 
 namespace meshmq::node {
 
-/// Pure. Thread rule: one owner. After each batch of events the owner calls end_of_turn(), which lets
-/// forwarding frames and acknowledgements of the whole batch leave together.
+/// Pure. Thread rule: one owner. After each batch of events the owner calls end_of_turn(), which sends the
+/// forwarding frames and acknowledgements of the whole batch together.
 class Worker {
  public:
   /// `incarnation` must differ for every start of the node, and be the same for all its workers and its
@@ -34,14 +34,14 @@ class Worker {
   broker::Broker& broker();
 
   void handle(ToWorker message, Now now);
-  /// Parcels from other workers of this node.
+  /// Envelopes from other workers of this node.
   void deliver(std::span<const Envelope> envelopes, Now now);
   /// A mailbox that was congested has room.
   void uncongested(Now now);
 
   /// The link that dial(slot) asked for is open.
   void link_up(LinkId link, Slot slot, Now now);
-  /// dial(slot) failed; the worker tries again by itself while the peer is up.
+  /// dial(slot) failed; the worker retries while the peer is up.
   void dial_failed(Slot slot, Now now);
   /// Another node's worker opened a link to this one. `origin` names that node, `origin_worker` its worker:
   /// all links of one (origin, origin_worker) must come to the same worker here.

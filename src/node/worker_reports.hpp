@@ -1,12 +1,12 @@
 #pragma once
-// What a worker answers to operators.
+// A worker's answers to operators' queries.
 
 #include "node/contract/worker_context.hpp"
 #include "node/worker_routing.hpp"
 
 namespace meshmq::node {
 
-/// A worker's half of WorkerQueries: one QueryReply for each Query. Thread rule: one owner.
+/// The worker's side of WorkerQueries: one QueryReply for each Query. Thread rule: one owner.
 class WorkerReports {
  public:
   WorkerReports(const WorkerContext& worker, WorkerRouting& routing) : worker_(worker), routing_(routing) {}

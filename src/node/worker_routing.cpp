@@ -59,7 +59,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
       lasts && (handoff_.has_unmet() || !match_.away.empty() || !match_.away_groups.empty());
   const bool in_handoff = needs_hints && keep(message, result) && waits != 0;
   if (in_handoff) waits_.wait_for_handoff(waits, now_);
-  // Last, because it is borrowed until the next one.
+  // Last, because the result is valid only until the next call of picks_for().
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
   result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
   if (mailbox_congested_ || links_.congested()) congested_ = result.congested = true;
@@ -211,8 +211,8 @@ inline void WorkerRouting::match_received(const Envelope& envelope) {
   routes_.match(matched_, match_);
 }
 
-/// From another node: for this node's workers only, so that nothing travels in circles. Messages for groups
-/// that have lost their members here are the exception.
+/// A message from another node goes to this node's workers only, so that nothing loops. The exception is a
+/// message for a group that has lost its members here.
 void WorkerRouting::distribute(const Envelope& envelope) {
   if (is_control_message(envelope)) {
     if (is_slow_down(envelope)) return pass_on_slow_down(envelope);
@@ -231,11 +231,11 @@ void WorkerRouting::distribute(const Envelope& envelope) {
     }
   });
   if (own) shared ? deliver_own(envelope_for(*own, envelope.message, shared)) : deliver_own(envelope);
-  // Its subscriber has unsubscribed, or was here when it was kept for this node and is not any more.
+  // The subscriber has unsubscribed, or has left this node since the hint for it was stored.
   if (envelope.ordinary() && match_.slots.empty()) ++unclaimed_;
 }
 
-/// One of this node's clients is meant.
+/// The backpressure signal is for a client of this node.
 void WorkerRouting::pass_on_slow_down(const Envelope& envelope) {
   const std::string_view client_id = envelope.message->publisher();
   if (!worker_.broker.clients().has_session(client_id)) return slow_down(client_id, 0);
@@ -256,7 +256,7 @@ bool WorkerRouting::offer_here(const Envelope& late) {
 }
 
 void WorkerRouting::end_of_turn() {
-  // What was passed on to this worker itself. Each round has fewer attempts left.
+  // Envelopes that this worker passed on to itself. Each round has fewer attempts left, so the loop ends.
   while (!own_envelopes_.empty()) deliver(std::exchange(own_envelopes_, {}));
   worker_acks_.flush(
       [this](std::uint16_t worker, Envelope envelope) { send(Slot(worker), std::move(envelope), 0); });
@@ -276,16 +276,16 @@ void WorkerRouting::tick() {
   resume_if_uncongested();
 }
 
-// ---------------------------------------------------------------- messages at members that are away
+// ---------------------------------------------------------------- messages queued for offline members
 
-/// A session that may run in a second place as well keeps what it has.
+/// A session that may have a duplicate elsewhere keeps its messages.
 void WorkerRouting::offer_stranded() {
   if (!hint_replay_.complete()) return;
   for (const std::string& group : worker_.broker.shared().stranded().take_offers())
     tell(StrandedSignal::offer, group);
 }
 
-/// A node without durable sessions knows no such signal, and would count it as a dropped message.
+/// A node without support for durable sessions would count this signal as a dropped message.
 void WorkerRouting::tell(StrandedSignal signal, std::string_view group) {
   for (const Slot slot : shared_.concerned_by(signal, group)) {
     if (slot.value < worker_.config.workers) {
@@ -304,7 +304,7 @@ void WorkerRouting::handle_stranded_signal(std::string_view payload) {
   if (signal == StrandedSignal::offer && stranded.wants(group)) tell(StrandedSignal::want, group);
 }
 
-// ---------------------------------------------------------------- what is confirmed, and what is not
+// ---------------------------------------------------------------- confirmations
 
 void WorkerRouting::committed(WorkerAcks::Sender sender) {
   if (sender.kind == SenderKind::late) return hint_replay_.committed_here();

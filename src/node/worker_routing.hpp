@@ -1,5 +1,5 @@
 #pragma once
-// Messages of one worker on their way: to its own clients, to the other workers, to other nodes.
+// Routes one worker's messages to its own clients, to the other workers, and to other nodes.
 
 #include <cstdint>
 #include <optional>
@@ -69,11 +69,11 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void tick();
 
   ForwardLinks& links() { return links_; }
-  /// Messages that came for somebody who was not here any more.
+  /// Messages whose subscriber was no longer here when they arrived.
   std::uint64_t dropped() const { return shared_.dropped() + handoff_.dropped() + unclaimed_; }
 
  private:
-  /// One of those who get a message.
+  /// One destination of a message.
   struct Destination {
     Slot slot;
     bool ordinary = true;  ///< not only for members of groups
@@ -83,7 +83,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   bool send(Slot slot, Envelope envelope, Token token) override;
   bool usable(Slot slot) const override;
 
-  /// Calls visit(Destination) for all of match_, and of shared_ if wanted.
+  /// Calls visit(Destination) for each destination of match_ and, if wanted, of shared_.
   template <class Visit>
   void for_each_destination(bool shared, Visit&& visit);
   Envelope envelope_for(Destination to, const mqtt::MessagePtr& message, bool shared);
@@ -107,7 +107,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void resume_if_uncongested();
 
   // --- worker_routing_hints.cpp
-  /// Stores a message for the nodes that are away. True: HintedHandoff has written it.
+  /// Stores a message for the unreachable nodes. True: HintedHandoff has written it.
   bool keep(const mqtt::MessagePtr& message, broker::RouteResult& result);
   bool routes_are_unknown();
   void watch_hint_limit();
@@ -127,22 +127,22 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   Now now_;
   std::optional<Token> patient_;
   cluster::RouteMatch match_;      ///< scratch
-  std::string_view matched_;       ///< within a frame: the topic that match_ is of
+  std::string_view matched_;       ///< within a frame: the topic of match_
   cluster::SlotSet destinations_;  ///< scratch
   std::vector<Envelope> own_envelopes_;
   std::vector<Envelope> received_;
   std::vector<HandedBack> handed_back_;
   std::vector<Token> confirmed_;
-  /// Delayed messages that fall due while sessions come back from the disk; absent when these are there.
+  /// Delayed messages that fall due while sessions are being restored; absent afterwards.
   std::optional<std::vector<PublishRequest>> too_early_;
-  /// From the disk, until the node knows that its replica has not been promoted.
+  /// Restored from the disk, and held until the node knows that its replica has not been promoted.
   std::vector<broker::JournalHint> restored_group_hints_;
   TimePoint promotion_requested_at_{};
   FlushBarrierCount flush_barriers_;
-  std::uint64_t unclaimed_ = 0;     ///< messages of other nodes for which nobody is here
+  std::uint64_t unclaimed_ = 0;     ///< forwarded here without a subscriber
   bool complete_ = true;            ///< all other nodes are reachable
   bool congested_ = false;          ///< publishers were told to pause
-  bool mailbox_congested_ = false;  ///< some worker of this node is behind
+  bool mailbox_congested_ = false;  ///< a worker of this node has a full mailbox
 };
 
 }  // namespace meshmq::node

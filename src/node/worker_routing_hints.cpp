@@ -1,5 +1,4 @@
-// The part of WorkerRouting that stores messages for unreachable nodes, and reroutes what they never
-// confirmed.
+// The part of WorkerRouting that stores hints for unreachable nodes, and reroutes unconfirmed messages.
 
 #include <algorithm>
 #include <utility>
@@ -60,7 +59,7 @@ bool WorkerRouting::lacks_room_for_hints(std::string_view topic) {
          (needs_group_hint && shared_.hints().bytes() >= worker_.config.forward_keep_bytes);
 }
 
-// ---------------------------------------------------------------- what a node has not confirmed
+// ---------------------------------------------------------------- unconfirmed messages
 
 /// Other members of their groups get these messages.
 void WorkerRouting::take_back() {
@@ -126,7 +125,7 @@ void WorkerRouting::handle(HintsInherited& m, Now now) {
   shared_.placement_changed(hint_replay_.sessions_are_missing());
 }
 
-/// A group would get twice what the promoted replica has too.
+/// The promoted replica has these hints too, so their groups would get them twice.
 void WorkerRouting::handle(const DiscardRestored&, Now) {
   std::erase_if(restored_group_hints_, [this](const broker::JournalHint& hint) {
     if (GroupHints::is_unreplicated(hint)) return false;
@@ -135,8 +134,7 @@ void WorkerRouting::handle(const DiscardRestored&, Now) {
   });
 }
 
-/// A session from this node's disk may yet be discarded in favour of its replica, which would lack the
-/// message.
+/// A restored session may yet be discarded in favour of its replica, which would lack the message.
 void WorkerRouting::deliver_picks(const Envelope& envelope) {
   if (shared_.hints().replicated() || !shared_.hints().durable())
     return (void)worker_.broker.shared().deliver(envelope.message, envelope.picks->picks(), now_);

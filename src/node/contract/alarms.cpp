@@ -42,7 +42,7 @@ bool Alarms::deactivate(std::string_view name, Now now) {
   active_.erase(it);
   alarm.deactivated_at = now.wall;
   if (settings_.log) log_.warning("Alarm {} is deactivated", name);
-  // As EMQ X says it: what it was about stands in the history only.
+  // As in EMQ X, the deactivation message omits the details; only the history has them.
   if (settings_.publish)
     say("deactivate", {alarm.name, "no_details", alarm.name, alarm.activated_at, alarm.deactivated_at}, now);
   over_.push_back(std::move(alarm));

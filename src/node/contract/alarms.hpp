@@ -1,5 +1,5 @@
 #pragma once
-// What an operator should know and do something about, for as long as it lasts and a while after.
+// Alarms: conditions that need an operator's attention, and their recent history.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,33 +17,33 @@
 
 namespace meshmq::node {
 
-/// The alarm that lasts while no client may come in, because tables were lost: Quarantine.
+/// Active while all clients are refused because tables were lost: see Quarantine.
 constexpr std::string_view store_damaged_alarm = "store_damaged";
 
 struct AlarmSettings {
   bool log = true;                                    ///< alarm.actions
   bool publish = true;                                ///< alarm.actions: below $SYS/brokers/<node>/alarms
-  std::size_t size_limit = 1000;                      ///< alarm.size_limit: of those that are over
-  Duration validity_period = std::chrono::hours(24);  ///< alarm.validity_period: how long those are kept
+  std::size_t size_limit = 1000;                      ///< alarm.size_limit: entries of the history
+  Duration validity_period = std::chrono::hours(24);  ///< alarm.validity_period: the history's retention
 };
 
 struct Alarm {
   std::string name;
-  Json details;         ///< an object
-  std::string message;  ///< for people
+  Json details;         ///< a JSON object
+  std::string message;  ///< human-readable
   WallMillis activated_at = 0;
-  WallMillis deactivated_at = 0;  ///< 0: it lasts
+  WallMillis deactivated_at = 0;  ///< 0: still active
 
   bool active() const { return deactivated_at == 0; }
-  /// As EMQ X 4.3 has it, times in microseconds.
+  /// In the format of EMQ X 4.3, with times in microseconds.
   Json json() const;
 };
 
-/// The alarms of this node. An alarm has a name, and lasts from activate() to deactivate(); what is raised
-/// again while it lasts is the same alarm, in newer words. Thread rule: one owner, the control thread.
+/// The alarms of this node. An alarm is identified by its name and is active from activate() to deactivate().
+/// Raising an active alarm again only updates its text. Thread rule: one owner, the control thread.
 class Alarms {
  public:
-  /// Given to the whole cluster as what the broker says of itself.
+  /// Publishes a system message to the whole cluster.
   using Publish = std::function<void(const mqtt::MessagePtr&, Now)>;
 
   Alarms(std::string node, const AlarmSettings& settings, Logger log, Publish publish)
@@ -51,26 +51,26 @@ class Alarms {
 
   void reconfigure(const AlarmSettings& settings) { settings_ = settings; }
 
-  /// False: it lasts already, and nobody is told.
+  /// False: the alarm was already active, and nothing is logged or published.
   bool activate(std::string_view name, Json details, std::string_view message, Now now);
-  /// False: there is none.
+  /// False: the alarm was not active.
   bool deactivate(std::string_view name, Now now);
   /// The alarm `name` is active with `text` as its message; an empty text ends it.
   void set(std::string_view name, const std::string& text, Now now);
-  /// Forgets those that are over; returns how many.
+  /// Clears the history; returns the number of entries removed.
   std::size_t clear();
-  /// Forgets those that have been over for too long.
+  /// Removes history entries that are past their retention.
   void tick(Now now);
 
   bool is_active(std::string_view name) const { return active_.find(name) != active_.end(); }
-  /// Of an alarm that lasts; empty: it does not.
+  /// Empty if the alarm is not active.
   std::string message(std::string_view name) const {
     const auto it = active_.find(name);
     return it == active_.end() ? std::string() : it->second.message;
   }
-  /// By name.
+  /// Sorted by name.
   std::vector<Alarm> active() const;
-  /// The oldest first.
+  /// The history, oldest first.
   std::vector<Alarm> over() const { return {over_.begin(), over_.end()}; }
 
  private:

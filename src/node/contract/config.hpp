@@ -1,5 +1,5 @@
 #pragma once
-// Settings of a node's pure part; the configuration key stands beside each.
+// Settings of a node's pure core, each with its configuration key.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,7 +24,7 @@ struct ConfiguredUser {
   friend bool operator==(const ConfiguredUser&, const ConfiguredUser&) = default;
 };
 
-/// How long answers of backends are kept.
+/// How long the answers of backends are cached.
 struct AuthCacheSettings {
   Duration ttl = std::chrono::minutes(1);           ///< auth.cache.ttl
   Duration negative_ttl = std::chrono::seconds(5);  ///< auth.cache.negative_ttl
@@ -33,7 +33,7 @@ struct AuthCacheSettings {
   Duration acl_ttl = std::chrono::minutes(1);       ///< acl_cache_ttl
 };
 
-/// Derived from a cookie: hides a number from whoever lacks that cookie.
+/// Derived from a cookie: hides a number from nodes that lack that cookie.
 struct CookieMask {
   std::uint64_t id = 0;
   std::uint64_t bits = 0;
@@ -46,7 +46,7 @@ struct Config {
   cluster::DiscoverySettings discovery;
   AlarmSettings alarms;
   std::string rack;  ///< node.rack; empty: none
-  /// Secret, derived from the cookie. After a change of the cookie the cluster's holds instead: see Profiles.
+  /// Secret, derived from the cookie. After a change of the cookie, the cluster's seed applies: see Profiles.
   std::uint64_t client_key_seed = 0;
   std::vector<CookieMask> cookie_masks;  ///< of node.cookie and node.previous_cookie
 
@@ -54,32 +54,32 @@ struct Config {
   Duration suback_wait = std::chrono::seconds(5);   ///< cluster.suback_wait
   bool forward_ack = true;                          ///< cluster.forward_ack: PUBACK waits for the other nodes
   Duration forward_ack_wait = std::chrono::seconds(5);  ///< cluster.forward_ack_wait
-  std::size_t link_bytes_max = 16 * 1024 * 1024;        ///< cluster.link_high_watermark: waiting for one node
-  Duration forward_keep = std::chrono::minutes(5);      ///< cluster.forward_keep: for a node that is away
-  /// cluster.forward_keep_bytes: for one that is away, by each worker
+  std::size_t link_bytes_max = 16 * 1024 * 1024;        ///< cluster.link_high_watermark: queued per node
+  Duration forward_keep = std::chrono::minutes(5);      ///< cluster.forward_keep: retention of hints
+  /// cluster.forward_keep_bytes: hints per unreachable node and worker
   std::size_t forward_keep_bytes = 32 * 1024 * 1024;
   Duration redial_min = std::chrono::milliseconds(200);  ///< cluster.redial_min
   Duration redial_max = std::chrono::seconds(5);         ///< cluster.redial_max
   Duration join_wait = std::chrono::seconds(15);         ///< cluster.join_wait: for `cluster join`
-  Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: for members, before clients
+  Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: delays clients at a start
   bool autoheal = true;                                  ///< cluster.autoheal
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
-  Duration handover_wait = std::chrono::seconds(20);     ///< cluster.handover_wait: of a node that ends
+  Duration handover_wait = std::chrono::seconds(20);     ///< cluster.handover_wait: at a shutdown
   std::size_t handover_rate = 1000;                      ///< cluster.handover_rate: sessions per second
   std::size_t evacuation_rate = 100;                     ///< cluster.evacuation_rate: clients per second
   std::size_t rebalance_tolerance = 10;                  ///< cluster.rebalance_tolerance: percent
   std::string server_reference = {};                     ///< cluster.server_reference
-  /// cluster.dead_node_wills: how long a node must be silent to be dead; 0: only if that is certain
+  /// cluster.dead_node_wills: the silence after which a node is presumed dead; 0: never presumed
   Duration dead_node_wills = std::chrono::seconds(60);
-  std::size_t wills_bytes = 64 * 1024 * 1024;  ///< cluster.wills_bytes: of this node's wills, for the others
+  std::size_t wills_bytes = 64 * 1024 * 1024;  ///< cluster.wills_bytes: replicated wills of this node
   std::size_t log_entries_max = 100'000;       ///< cluster.log_entries: history kept for deltas
   std::size_t retained_max = 0;                ///< retainer.max_retained_messages; 0 = no limit
   std::size_t delayed_max = 100'000;           ///< module.delayed.max_delayed_messages; 0 = no limit
   bool retained_durable = true;                ///< retainer.storage_type is not ram
   std::size_t retained_payload_bytes_max = 1024 * 1024;  ///< retainer.max_payload_size
-  Duration retained_lifetime{};                          ///< retainer.expiry_interval; 0 = no end
+  Duration retained_lifetime{};                          ///< retainer.expiry_interval; 0 = never
 
-  /// node.memory_mark, in bytes; 0: a part of what the machine or the control group has
+  /// node.memory_mark, in bytes; 0: a share of the memory of the machine or the cgroup
   std::uint64_t memory_mark = 0;
 
   std::size_t session_copies = 1;       ///< cluster.session_copies
@@ -90,8 +90,8 @@ struct Config {
 
   std::vector<ConfiguredUser> users;
   sasl::PasswordHashing password_hashing;            ///< auth.mnesia.password_hash, auth.argon2.*
-  std::size_t auth_pending_max = 10'000;             ///< auth.max_pending: clients that wait for an answer
-  Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: for each of them
+  std::size_t auth_pending_max = 10'000;             ///< auth.max_pending: clients being authenticated
+  Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: per client
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
   AuthCacheSettings auth_cache;
 };

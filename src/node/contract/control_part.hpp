@@ -1,5 +1,5 @@
 #pragma once
-// A feature on the control thread, as the kernel sees it.
+// The interface between Control and one feature of the control thread.
 
 #include <string>
 #include <string_view>
@@ -10,14 +10,15 @@
 
 namespace meshmq::node {
 
-/// The kernel (Control) calls all parts in the order of ControlParts. Besides these calls a part has
-/// `handle(message, now)` for each message of the workers that is its business.
+/// Control calls all parts in the order of ControlParts. In addition, a part has `handle(message, now)` for
+/// each worker message that concerns it.
 ///
-/// A turn ends in three phases. SUBACK, CONNACK and PUBACK keep their promises because of this order:
+/// An iteration of the event loop ends in three phases. The guarantees of SUBACK, CONNACK and PUBACK rest on
+/// this order:
 ///
-///     write_rows()      parts write what other nodes are to know of this turn
-///     the kernel        these rows leave; rows of other nodes count from here on, and are acknowledged
-///     answer_waiting()  parts answer whoever has waited until all nodes, or the disk, had what he wrote
+///     write_rows()      parts write the rows that this iteration replicates
+///     Control           sends these rows; applies and acknowledges the rows of other nodes
+///     answer_waiting()  parts answer the requests whose rows all nodes, or the disk, now have
 class ControlPart {
  public:
   ControlPart() = default;
@@ -25,15 +26,15 @@ class ControlPart {
   ControlPart& operator=(const ControlPart&) = delete;
   virtual ~ControlPart() = default;
 
-  /// Whose frames come to frame().
+  /// Selects the frames that frame() receives.
   virtual FrameOwner frames() const { return FrameOwner::nobody; }
   virtual void frame(const std::string& /*node*/, std::string_view /*bytes*/, Now) {}
-  /// Everything but PeerMessage.
+  /// Receives every event except PeerMessage.
   virtual void peer(const PeerEvent&, Now) {}
-  /// At least every 100 ms.
+  /// Called at least every 100 ms.
   virtual void tick(Now) {}
   virtual void write_rows(Now) {}
-  /// True: there is something to answer in the next turn.
+  /// True: the part has more to answer in the next iteration.
   [[nodiscard]] virtual bool answer_waiting(Now) { return false; }
 };
 

@@ -18,7 +18,7 @@ constexpr std::uint8_t list_ordinary = 0x01;
 constexpr std::uint8_t pick_sticky = 0x01;
 constexpr std::uint8_t pick_last_resort = 0x02;
 
-/// nullptr if the bytes are short.
+/// Returns nullptr if the input is truncated.
 PickListPtr read_picks(ByteReader& r) {
   const bool ordinary = (r.u8() & list_ordinary) != 0;
   const std::uint64_t count = r.varint();

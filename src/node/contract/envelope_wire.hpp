@@ -1,5 +1,5 @@
 #pragma once
-// A parcel between nodes: docs/wire/forward-v1.md. Frozen once released.
+// The wire form of an Envelope between nodes: docs/wire/forward-v1.md. Frozen once released.
 
 #include <cstdint>
 #include <string>
@@ -11,12 +11,12 @@
 
 namespace meshmq::node {
 
-/// The picks, as they precede the message; empty if there are none.
+/// Encodes the picks that precede the message; empty if there are none.
 std::string encode_picks(const Envelope& envelope);
 /// Undoes encode_picks().
 broker::PickListPtr decode_picks(std::string_view bytes);
-/// `shared`: picks precede the message. `clock_ahead`: of ours before the sender's. `origin`: the sender's
-/// slot.
+/// `shared`: picks precede the message. `clock_ahead`: how far our clock is ahead of the sender's. `origin`:
+/// the sender's slot.
 Result<Envelope> decode_envelope(std::string_view bytes, bool shared, WallMillis clock_ahead = 0,
                                  std::uint16_t origin = 0);
 

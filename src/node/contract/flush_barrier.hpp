@@ -1,5 +1,6 @@
 #pragma once
-// A mark in the stream of messages: what was sent before it has come when it has come.
+// A flush barrier: a marker in the message stream whose arrival proves that all earlier messages have
+// arrived.
 
 #include <cstdint>
 #include <map>
@@ -19,7 +20,8 @@ inline bool is_flush_barrier(const Envelope& envelope) {
   return envelope.message->topic().front() == '\0';
 }
 
-/// Each worker of a node sends one to each worker of the node that asks: `workers` to each of them.
+/// Each worker of a node sends one barrier to each worker of the requesting node, which thus receives
+/// `workers` of them.
 inline Envelope make_flush_barrier(std::uint64_t round, std::string_view node, std::uint16_t workers) {
   std::string payload;
   ByteWriter(payload).u16(workers);
@@ -27,10 +29,10 @@ inline Envelope make_flush_barrier(std::uint64_t round, std::string_view node, s
       {.topic = flush_barrier_topic, .payload = payload, .publisher = node, .id = round})};
 }
 
-/// Those that have come to one worker. Thread rule: one owner.
+/// Counts the barriers that one worker has received. Thread rule: one owner.
 class FlushBarrierCount {
  public:
-  /// True: it was the last one of its node and round.
+  /// True: this was the last barrier of its node and round.
   bool add(const mqtt::Message& flush_barrier) {
     Seen& seen = seen_[std::string(flush_barrier.publisher())];
     if (flush_barrier.id() < seen.round) return false;

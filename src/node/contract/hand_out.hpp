@@ -1,5 +1,5 @@
 #pragma once
-// How a hub finds the parts that a message is for.
+// Compile-time dispatch of a message to the parts that handle it.
 
 #include <memory>
 #include <tuple>
@@ -13,7 +13,7 @@ concept Takes = requires(Part& part, Message& message, Now now) {
   part.handle(message, now);
 };
 
-/// A large message travels behind a pointer.
+/// Large messages are passed by pointer.
 template <class Message>
 Message& unboxed(std::unique_ptr<Message>& message) {
   return *message;
@@ -23,7 +23,7 @@ Message& unboxed(Message& message) {
   return message;
 }
 
-/// To every part that has a handle() for it.
+/// Calls every part that has a handle() for the message.
 template <class Message, class... Parts>
 void hand_out(Message& message, Now now, const std::tuple<Parts&...>& parts) {
   static_assert((Takes<Parts, Message> || ...), "no part takes this message");

@@ -1,5 +1,5 @@
 #pragma once
-// What a node's threads say to each other about durable sessions.
+// Messages between a node's threads about durable sessions.
 
 #include <cstdint>
 #include <memory>
@@ -34,12 +34,12 @@ struct JournalStored {
 struct JournalRead {
   Result<StorePage> page;
 };
-/// A page goes to the control thread without its values, and comes back with them.
+/// A read request: the page goes to the control thread without its values, and returns with them.
 struct PageTurn {
   broker::WorkerIndex worker;
   std::shared_ptr<broker::QueuePage> page;
 };
-/// A barrier goes to all workers, and comes back when what they were given before it is kept.
+/// Sent to all workers; each returns it once everything that it received earlier is committed.
 struct JournalBarrier {
   std::uint64_t number = 0;
 };
@@ -81,14 +81,14 @@ struct SessionsReplayed {
 };
 /// The routes of all sessions that were on disk are committed.
 struct RoutesRestored {};
-/// The node has met its cluster: what it was routing when it crashed is routed anew.
+/// The node has rejoined its cluster: a message that it was routing when it crashed is routed again.
 struct ResumeInboundQos2 {
-  broker::InboundQos2Record qos2_record;  ///< row 0: it comes from a copy
+  broker::InboundQos2Record qos2_record;  ///< row 0: it comes from a replica
 };
 struct JournalWritten {
   broker::BatchNumber batch = 0;
 };
-/// The node has durable sessions, or none any more: see WorkerAcks.
+/// Whether the node has durable sessions: see WorkerAcks.
 struct EnableWorkerAcks {
   bool on = false;
 };
@@ -96,12 +96,12 @@ struct EnableWorkerAcks {
 struct UnmetMembers {
   std::vector<std::string> nodes;
 };
-/// The old home of a session wants to hear when the disk has all that came from there.
+/// The former owner of a session waits until everything that it has sent is committed here.
 struct CommitSession {
   std::string client_id;
   SessionCommitted answer;
 };
-/// The new home of a session has said so.
+/// The new owner has committed the session.
 struct SessionCommittedElsewhere {
   std::string client_id;
 };
@@ -120,18 +120,18 @@ struct CancelBacklogStream {
   std::string client_id;
 };
 
-/// A session from the copy of another node's journal; answered by SessionImported.
+/// A session from the replica of another node's journal; answered by SessionImported.
 struct SessionPromoted {
   std::string client_id;
   std::shared_ptr<broker::ReplayedSession> session;
-  bool newer = false;         ///< than what is here
+  bool newer = false;         ///< than the local session of that client id
   std::uint64_t backlog = 0;  ///< under which its queue may have been staged
 };
-/// Messages that the home of such a copy kept for other nodes.
+/// Hints that the primary of a promoted replica had stored for other nodes.
 struct HintsInherited {
   std::vector<broker::JournalHint> envelopes;
 };
-/// The sessions that came from this node's disk have woken elsewhere.
+/// The sessions that were restored from this node's disk have failed over to another node.
 struct DiscardRestored {};
 /// Decides on the wills that came from the disk after a crash: see broker::WillOwner.
 struct AssignWills {
@@ -143,16 +143,16 @@ struct ExpectDuplicates {
 };
 /// See HintReplay::expect_stragglers().
 struct ExpectStragglers {};
-/// What is known of where the cluster's durable sessions are: see HintReplay.
+/// Where the cluster's durable sessions are, as far as this node knows: see HintReplay.
 struct SessionPlacement {
   bool any_durable = false;
-  bool complete = true;                     ///< every session is on a node that runs, and its routes are here
+  bool complete = true;                     ///< all sessions are on running nodes with known routes
   std::vector<std::string> stale_routes{};  ///< nodes whose routes may lack those of their sessions
-  std::vector<std::string> partitioned{};  ///< nodes whose new routes do not come here: see PartialPartitions
-  std::vector<std::string> missing{};      ///< nodes whose sessions are not running anywhere
-  std::vector<std::string> promoted{};     ///< nodes whose sessions run elsewhere
-  std::vector<cluster::Slot> replay_targets{};  ///< running nodes that know late messages
-  std::vector<std::string> replica_nodes{};     ///< of this node's copies
+  std::vector<std::string> partitioned{};   ///< nodes whose new routes do not arrive: see PartialPartitions
+  std::vector<std::string> missing{};       ///< nodes whose sessions are not running anywhere
+  std::vector<std::string> promoted{};      ///< nodes whose sessions run elsewhere
+  std::vector<cluster::Slot> replay_targets{};  ///< running nodes that support hint replay
+  std::vector<std::string> replica_nodes{};     ///< that hold this node's replicas
   bool restored_in_doubt = false;               ///< the sessions from this node's disk may have failed over
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;

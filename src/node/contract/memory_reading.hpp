@@ -1,14 +1,14 @@
 #pragma once
-// How much memory the process has, and may have.
+// The process's memory use and its limit.
 
 #include <cstdint>
 
 namespace meshmq::node {
 
-/// The limit is the machine's memory, or less if a control group says so.
+/// The limit is the machine's memory, or that of the cgroup if it is lower.
 struct MemoryReading {
   std::uint64_t used = 0;
-  std::uint64_t limit = 0;  ///< 0: not known
+  std::uint64_t limit = 0;  ///< 0: unknown
 };
 
 }  // namespace meshmq::node

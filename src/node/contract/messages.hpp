@@ -1,5 +1,5 @@
 #pragma once
-// What a node's threads say to each other. Values only: they cross mailboxes by move.
+// Messages between a node's threads. They are plain values, moved through mailboxes.
 
 #include <cstdint>
 #include <functional>
@@ -39,7 +39,7 @@ struct Config;
 using broker::Token;
 using broker::WorkerIndex;
 using cluster::Slot;
-/// Names one question to all workers; chosen by Control.
+/// Identifies one query to all workers; chosen by Control.
 using QueryId = StrongId<struct QueryIdTag, std::uint64_t>;
 
 // ---------------------------------------------------------------- worker -> control
@@ -48,8 +48,8 @@ struct SubscribeRequest {
   WorkerIndex worker;
   Token token = 0;
   std::vector<broker::SubscribeFilter> filters;
-  std::vector<std::size_t> refused{};  ///< by number, as far as is known
-  /// What waits for a verdict of ExclusiveClaims: by number, and which claim.
+  std::vector<std::size_t> refused{};  ///< indices of the filters refused so far
+  /// Filters that await a decision of ExclusiveClaims: the index of each, and its claim.
   std::vector<std::pair<std::size_t, cluster::RowStamp>> claims{};
   TimePoint asked_at{};  ///< by the control core's clock
 };
@@ -69,7 +69,7 @@ struct ExclusiveArrived {
   std::string name;
   std::string client_id;
 };
-/// The client has it no more, or does not ask for it any more.
+/// The client has released the subscription, or withdrawn its request.
 struct ExclusiveReleased {
   std::string name;
   std::string client_id;
@@ -93,18 +93,18 @@ struct PublishDone {
 };
 /// A worker's hints approach cluster.forward_keep_bytes: the replicas of missing nodes should take over.
 struct PromotionWanted {};
-/// How long things take on one worker.
+/// Latency histograms of one worker.
 struct WorkerTimes {
-  Histogram delivery{};  ///< from a publish to its sending
-  Histogram forward{};   ///< from a message's way to another node to its acknowledgement: the oldest of each
-  Histogram turns{};     ///< turns of the event loop
+  Histogram delivery{};  ///< from PUBLISH to delivery
+  Histogram forward{};   ///< from forwarding to the acknowledgement, for the oldest message of each
+  Histogram turns{};     ///< iterations of the event loop
 };
-/// Messages that were forwarded to a node since it came.
+/// Messages forwarded to a node since it came up.
 struct NodeTraffic {
   std::string node;
   std::uint64_t messages = 0;
 };
-/// One worker's answer to a Query; only the asked-for part is filled.
+/// One worker's answer to a Query; only the requested part is filled.
 struct QueryReply {
   QueryId query;
   WorkerIndex worker;
@@ -118,22 +118,22 @@ struct QueryReply {
   std::vector<broker::TopicCounts> topics{};
   std::vector<broker::ExplainStep> steps{};
   bool done = false;                                    ///< a kick, subscribe or unsubscribe found its client
-  mqtt::ReasonCode reason = mqtt::ReasonCode::success;  ///< what came of a subscribe or unsubscribe
+  mqtt::ReasonCode reason = mqtt::ReasonCode::success;  ///< the result of a subscribe or unsubscribe
 };
-// --- who may come in: Admissions
-/// A client wants to come in, or proves itself anew; answered by Admitted.
+// --- authentication: Admissions
+/// A client authenticates or re-authenticates; answered by Admitted.
 struct AdmitRequest {
   WorkerIndex worker;
   Token token = 0;
   broker::AdmissionRequest request;
 };
-/// Its next message in the same exchange; answered by Admitted.
+/// The client's next message in the same exchange; answered by Admitted.
 struct AdmitMore {
   WorkerIndex worker;
   Token token = 0;
   std::string data;
 };
-/// The client is gone, no answer is needed.
+/// The client has disconnected and needs no answer.
 struct AdmitNoMore {
   WorkerIndex worker;
   Token token = 0;
@@ -149,7 +149,7 @@ struct SessionClaim {
   std::string client_id;
   bool clean_start = false;
 };
-/// The client of a SessionClaim is gone.
+/// The client of a SessionClaim has disconnected.
 struct SessionUnclaimed {
   WorkerIndex worker;
   Token token = 0;
@@ -165,16 +165,16 @@ struct SessionRegistered {
 struct SessionReleased {
   std::string client_id;
 };
-/// Answer to SessionExport; no image: there is no session any more.
+/// Answer to SessionExport; without a snapshot, the session no longer exists.
 struct SessionExported {
   std::string client_id;
   std::optional<std::string> snapshot;
   bool durable = false;
 };
-/// A session has arrived: what was released before was an older one.
+/// A session has arrived; an earlier SessionReleased referred to an older one.
 struct SessionImported {
   std::string client_id;
-  bool relays = false;  ///< its old home may have something to relay
+  bool relays = false;  ///< its former owner may have messages to relay
 };
 struct SessionRelay {
   std::string client_id;
@@ -183,36 +183,36 @@ struct SessionRelay {
 struct SessionAdopted {
   std::string client_id;
 };
-// --- what is under way: Fences
-/// All fences of a node have come to this worker.
+// --- messages in transit: FlushBarriers
+/// This worker has received all barriers of a node.
 struct FlushBarrierPassed {
   std::string node;
   std::uint64_t round = 0;
 };
-// --- wills, for the case that this node dies: Wills
+// --- wills, replicated in case this node fails: Wills
 struct WillLeft {
   std::string client_id;
   mqtt::MessagePtr message;
   std::uint32_t delay_s = 0;
-  WallMillis detached_at = 0;  ///< 0: the client is there
+  WallMillis detached_at = 0;  ///< 0: the client is connected
 };
 struct WillDropped {
   std::string client_id;
 };
-// --- clients that other nodes are to serve: Evacuation
+// --- moving clients to other nodes: Evacuation
 /// Answer to SendAway.
 struct SentAway {
   WorkerIndex worker;
   std::size_t sent = 0;
-  std::size_t connections = 0;  ///< that are left
+  std::size_t connections = 0;  ///< remaining
   std::size_t sessions = 0;
 };
-// --- the end of a node and its next beginning: CleanStop, ShutdownSnapshots
+// --- shutdown and restart: CleanStop, ShutdownSnapshots
 /// Answer to ShutDown: all connections are closed.
 struct ClientsGone {
   WorkerIndex worker;
 };
-/// Answer to SnapshotSessions; none: there are no more.
+/// Answer to SnapshotSessions; empty when all sessions are done.
 struct SessionsSnapshotted {
   WorkerIndex worker;
   std::vector<broker::SessionSnapshot> sessions;
@@ -221,7 +221,7 @@ struct SessionsSnapshotted {
 struct SessionsRestored {
   WorkerIndex worker;
 };
-/// From one worker, by way of Control, to the others.
+/// Sent by one worker and relayed by Control to the others.
 struct QuotaUsed {
   WorkerIndex worker;
   std::shared_ptr<const broker::QuotaUse> use;
@@ -235,7 +235,7 @@ using ToControl =
                  ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
                  WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
                  BacklogPageRead, BacklogStaged, MessagesEvicted, QuotaUsed>;
-// Every message takes the room of the largest, so large ones travel behind a pointer.
+// A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 128);
 
 // ---------------------------------------------------------------- control -> worker
@@ -243,9 +243,9 @@ static_assert(sizeof(ToControl) <= 128);
 struct SubscribeDone {
   Token token = 0;
   std::vector<std::vector<mqtt::MessagePtr>> retained;
-  std::vector<std::size_t> refused{};  ///< filters that somebody else has for himself
+  std::vector<std::size_t> refused{};  ///< filters that another client holds exclusively
 };
-/// `winner` has it as well, and is to have it.
+/// `winner` holds the same exclusive subscription and keeps it.
 struct ExclusiveLost {
   std::string name;
   std::string client_id;
@@ -255,7 +255,7 @@ struct DelayDone {
   Token token = 0;
   broker::PublishRefusal refusal = broker::PublishRefusal::none;
 };
-/// What a RetainRequest asked for is on disk, or was not to be.
+/// The change of a RetainRequest is on disk, or needs no write.
 struct Retained {
   Token token = 0;
   broker::PublishRefusal refusal = broker::PublishRefusal::none;
@@ -267,25 +267,25 @@ struct PeerUp {
   std::string node;
   std::uint64_t incarnation = 0;
 };
-/// A member is not reachable now. Unacknowledged forwards are kept for a bounded time.
+/// A member is unreachable. Unacknowledged forwards are retained for a bounded time.
 struct PeerDown {
   Slot slot;
 };
-/// A node is no member any more: whatever waits for it is dropped, counted and settled.
+/// A node is no longer a member: messages that wait for it are dropped and counted, and their waits end.
 struct PeerGone {
   Slot slot;
 };
 struct MembersChanged {
-  bool alone = true;     ///< there are no others, reachable or not
+  bool alone = true;     ///< there are no other members, reachable or not
   bool complete = true;  ///< all others are reachable
 
   friend bool operator==(const MembersChanged&, const MembersChanged&) = default;
 };
-/// Who may do what.
+/// The access policy has changed.
 struct AccessChanged {
   broker::AccessPolicy policy;
 };
-/// Rules for single clients that have changed.
+/// The ACL rules of individual clients have changed.
 struct AclChanged {
   struct Rules {
     broker::AclSubject whom = broker::AclSubject::client_id;
@@ -294,7 +294,7 @@ struct AclChanged {
   };
   std::vector<Rules> changes;
 };
-/// Whoever is connected as one of these may not stay.
+/// Clients that are connected with one of these identities must be disconnected.
 struct AccessRevoked {
   using Names = std::set<std::string, std::less<>>;
   mqtt::ReasonCode reason = mqtt::ReasonCode::banned;
@@ -312,16 +312,16 @@ struct Admitted {
 /// A message that no client of this node has sent: see Submissions.
 struct PublishRequest {
   mqtt::MessagePtr message;
-  /// The broker speaks of itself ($SYS): no client's publish, and stored already if it is to be retained.
+  /// A $SYS message: not counted as a client's publish, and already stored if it is retained.
   bool system = false;
   broker::Origin origin = broker::Origin::api;
   Token token = 0;  ///< answered by PublishDone; 0: nobody waits
 };
-/// How short this node's memory is.
+/// The node's memory pressure has changed.
 struct MemoryChanged {
   broker::MemoryUse use = broker::MemoryUse::normal;
 };
-/// What operators watch: traces, and topics that are counted one by one.
+/// The traces and the per-topic metrics have changed.
 struct WatchesChanged {
   broker::TracesPtr traces;
   broker::WatchedTopics topics;
@@ -349,24 +349,24 @@ struct Query {
   std::string filter{};   ///< for subscribe and unsubscribe; of explain_*: the topic
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   std::string publisher{};  ///< for explain_publish and explain_delivery: a client id
-  std::string node{};       ///< for explain_link: where the message is to go
+  std::string node{};       ///< for explain_link: the destination
   std::shared_ptr<const broker::RateLimits> limits{};  ///< for set_rates and set_quota
 };
-/// Other settings; see Worker.
+/// New settings; see Worker.
 struct ConfigChanged {
   std::shared_ptr<const Config> config;
 };
 struct ShutDown {};
-/// Ends so many connections.
+/// Disconnects this many clients.
 struct SendAway {
   std::size_t count = 0;
-  bool turn_away = false;  ///< and no new ones
+  bool turn_away = false;  ///< also refuse new clients
 };
 // --- sessions that move between nodes: SessionMoves
 struct ClaimDone {
   Token token = 0;
-  bool superseded = false;   ///< a newer connection of this id came in elsewhere
-  bool left_behind = false;  ///< there is an older session, out of reach
+  bool superseded = false;   ///< a newer CONNECT with this id arrived elsewhere
+  bool left_behind = false;  ///< an older session is unreachable
 };
 struct SessionKnown {
   Token token = 0;
@@ -375,15 +375,15 @@ struct SessionExport {
   enum class Streaming : std::uint8_t { unsupported, if_long, next_page };
 
   std::string client_id;
-  bool discard = false;  ///< end it instead
+  bool discard = false;  ///< end the session instead
   broker::Departure departure = broker::Departure::to_client;
   Streaming streaming = Streaming::unsupported;
 };
 struct SessionImport {
   std::string client_id;
   std::string snapshot;
-  bool newer = false;          ///< than what is here
-  WallMillis clock_ahead = 0;  ///< of this node, compared with the one that made the image
+  bool newer = false;          ///< than the local session of that client id
+  WallMillis clock_ahead = 0;  ///< of this node, compared with the one that made the snapshot
   std::uint64_t backlog = 0;   ///< under which its queue was staged; 0: the snapshot has all of it
 };
 struct SessionRelayed {
@@ -403,25 +403,25 @@ struct SessionLeavingOver {
 };
 struct SessionTakeBack {
   std::string client_id;
-  bool arriving = false;  ///< its own old home still relays
+  bool arriving = false;  ///< its own former owner still relays
 };
-// --- what is under way: Fences
-/// Behind all messages for that node; a slot of this node's own workers: for all of them.
+// --- messages in transit: FlushBarriers
+/// The barrier follows all messages for that node. A slot of this node means all of its own workers.
 struct SendFlushBarrier {
   Slot slot;
   std::uint64_t round = 0;
 };
-/// Give up to `count` more sessions for the disk; from the first time on nothing else is done.
+/// Requests snapshots of up to `count` more sessions. The first request stops all other work of the worker.
 struct SnapshotSessions {
   std::size_t count = 0;
 };
-/// A session that was on disk.
+/// A session restored from its shutdown snapshot.
 struct SessionRestore {
   std::string client_id;
   std::string snapshot;
-  Duration grace{0};  ///< what was over meanwhile ends no sooner than in this time
+  Duration grace{0};  ///< a will or expiry that fell due meanwhile waits this long
 };
-/// These were all.
+/// All sessions have been sent.
 struct RestoreEnd {};
 using ToWorker =
     std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,

@@ -1,5 +1,5 @@
 #pragma once
-// What happens to other nodes, as the parts of the control thread hear of it.
+// Events about other nodes, as the parts of the control thread receive them.
 
 #include <cstdint>
 #include <string>
@@ -16,17 +16,17 @@ struct PeerCame {
 };
 struct PeerWent {
   cluster::Slot slot;
-  bool lost = false;  ///< it did not want to go
+  bool lost = false;  ///< without a graceful shutdown
 };
-/// It is no member any more.
+/// The node is no longer a member.
 struct PeerForgotten {
   cluster::Slot slot;
 };
-/// A link to it is gone, or a dial has failed.
+/// A link to the node has closed, or a connection attempt has failed.
 struct PeerMissed {
   cluster::LinkError error{};
 };
-/// A frame of a part: peer_frames.hpp.
+/// A frame for one part: see peer_frames.hpp.
 struct PeerMessage {
   std::string bytes;
 };

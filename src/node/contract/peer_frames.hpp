@@ -1,6 +1,6 @@
 #pragma once
 // All frames between the features of two nodes. They travel inside Message of the control protocol.
-// docs/wire/README.md lists them for people; tools/check_wire_doc.py compares.
+// docs/wire/README.md documents them, and tools/check_wire_doc.py keeps the two lists equal.
 
 #include <algorithm>
 #include <array>
@@ -12,7 +12,7 @@
 
 namespace meshmq::node {
 
-/// The first byte of a frame. Numbers are never given to another one.
+/// The first byte of a frame. Numbers are never reused.
 enum class PeerFrame : std::uint8_t {
   take_over = 0,
   answer = 1,
@@ -51,7 +51,7 @@ enum class PeerFrame : std::uint8_t {
   profile = 120,
 };
 
-/// The part of the control thread to which a frame comes.
+/// The part of the control thread that receives a frame.
 enum class FrameOwner : std::uint8_t {
   nobody,
   sessions,
@@ -109,7 +109,7 @@ inline constexpr auto peer_frames = std::to_array<FrameRow>({
     {PeerFrame::profile, FrameOwner::profiles},
 });
 
-/// nobody: the frame is empty, or of a later version.
+/// Returns FrameOwner::nobody if the frame is empty or from a later version.
 constexpr FrameOwner owner_of(std::string_view bytes) {
   if (bytes.empty()) return FrameOwner::nobody;
   const auto frame = static_cast<PeerFrame>(static_cast<std::uint8_t>(bytes.front()));

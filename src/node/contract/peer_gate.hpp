@@ -1,5 +1,5 @@
 #pragma once
-// Answers that wait until the other nodes know what they speak of.
+// Holds answers back until the other nodes have the rows that they depend on.
 
 #include <algorithm>
 #include <cstdint>
@@ -11,21 +11,21 @@
 
 namespace meshmq::node {
 
-/// Tickets wait until every live peer has what this node's log held when they came. A peer that lets one of
-/// them wait in vain is late, and no gate of the node waits for it until it has caught up: a node that hangs
-/// costs one wait, not one for each answer. Thread rule: one owner.
+/// A ticket waits until every live peer has this node's log up to the ticket's arrival. A peer that lets a
+/// ticket time out is marked late, and no gate of the node waits for it until it has caught up: a hung node
+/// costs one time-out, not one per answer. Thread rule: one owner.
 template <class Ticket, class Cluster = cluster::Cluster>
 class PeerGate {
  public:
-  /// `cluster` may be made after it.
+  /// `cluster` may be constructed later.
   explicit PeerGate(Cluster& cluster) : cluster_(cluster) {}
 
-  /// For no longer than `patience`, which is the same for all tickets of a gate; 0: for nobody.
+  /// `patience` is the time-out, which must be the same for all tickets of a gate; 0: no wait.
   void wait(Ticket ticket, Duration patience, Now now) {
     const std::uint64_t entry = patience > Duration(0) ? log().last() : 0;
     waiting_.push_back({std::move(ticket), entry, now.mono + patience});
   }
-  /// Those tickets wait for what the log holds now, as if they had just come.
+  /// Restarts the wait of the chosen tickets at the log's current position.
   template <class Chosen>
   void wait_anew(Chosen&& chosen, Duration patience, Now now) {
     const auto others = std::stable_partition(waiting_.begin(), waiting_.end(),
@@ -40,7 +40,7 @@ class PeerGate {
     return std::any_of(waiting_.begin(), waiting_.end(),
                        [&](const Waiting& one) { return wanted(one.ticket); });
   }
-  /// Calls pass(ticket) for each that need not wait any more, in the order in which they came.
+  /// Calls pass(ticket) for each ticket whose wait is over, in the order of arrival.
   template <class Pass>
   void open(Now now, Pass&& pass) {
     while (!waiting_.empty() && may_pass(waiting_.front(), now)) {
@@ -51,7 +51,7 @@ class PeerGate {
   }
 
  private:
-  /// Entries and deadlines only grow.
+  /// Log positions and deadlines never decrease along the queue.
   struct Waiting {
     Ticket ticket;
     std::uint64_t entry = 0;

@@ -21,12 +21,12 @@ namespace meshmq::node {
 
 /// One forwarding connection of one worker; chosen by the shell, never reused.
 using LinkId = StrongId<struct LinkIdTag, std::uint64_t>;
-/// Names one question about a password; chosen by Control.
+/// Identifies one password check; chosen by Control.
 using PasswordCheckId = StrongId<struct PasswordCheckIdTag, std::uint64_t>;
-/// Names an operator's command until it is done; chosen by the caller.
+/// Identifies an operator's command until it is done; chosen by the caller.
 using cluster::OperationId;
 
-/// The ways out of one worker, besides its clients (broker::Output). Never calls back from within a call.
+/// The outputs of one worker, apart from its clients (broker::Output). Never calls back from within a call.
 class WorkerPorts {
  public:
   virtual ~WorkerPorts() = default;
@@ -39,21 +39,21 @@ class WorkerPorts {
   /// Queues one forwarding frame; returns the bytes now waiting on that link.
   virtual std::size_t link_send(LinkId link, Gathered frame) = 0;
   virtual void link_close(LinkId link) = 0;
-  /// Orders a turn for that time, even if nothing happens.
+  /// Schedules an iteration of the event loop at that time, even without an event.
   virtual void turn_at(TimePoint time) = 0;
-  /// How long turns of this worker's loop have taken; nullptr: nobody measures.
+  /// The durations of this worker's loop iterations; nullptr: not measured.
   virtual const Histogram* turn_times() const { return nullptr; }
 };
 
 using cluster::LinkError;
 
-/// A question of another node.
+/// A request from another node.
 struct PeerCall {
   std::string node;
   std::uint64_t id = 0;
 };
 
-/// The ways out of the control core. Never calls back from within a call.
+/// The outputs of the control core. Never calls back from within a call.
 class ControlPorts : public StorePort {
  public:
   virtual void to_worker(WorkerIndex worker, ToWorker message) = 0;
@@ -63,36 +63,36 @@ class ControlPorts : public StorePort {
   virtual void dial(const std::string& node) = 0;
   /// Ends the control link after what was sent has been written; Control::link_down() follows.
   virtual void hang_up(const std::string& node) = 0;
-  /// One frame, in order. Dropped silently if the link is gone (link_down() tells).
+  /// Sends one frame, in order. It is dropped silently if the link is gone, which link_down() reports.
   virtual void send(const std::string& node, std::string frame) = 0;
-  /// Whether this node can open links to that one: opens one and ends it. Answered by Control::called_back().
+  /// Tests whether this node can open a link to that one, and closes it. Answered by Control::called_back().
   virtual void call_back(const std::string& /*node*/) {}
-  /// Replaces the durable image of what this node must remember (membership). Durable when it returns.
+  /// Replaces the node's saved state (membership). It is durable on return.
   virtual void save(std::string image) = 0;
-  /// An operator's command is done; the error text is what he reads, e.g. `{node_down,'n@h'}` plus a reason.
+  /// An operator's command is done. The error text is shown to the operator, e.g. `{node_down,'n@h'}` plus a
+  /// reason.
   virtual void operation_done(OperationId operation, Result<void> result) = 0;
-  /// The owner of another node's core wants to know something: PeerCalls::answer().
+  /// A request from another node's shell; answered with PeerCalls::answer().
   virtual void peer_asks(const PeerCall&, std::string /*question*/) {}
-  /// The end of PeerCalls::ask().
+  /// The result of PeerCalls::ask().
   virtual void peer_answered(OperationId, Result<std::string>) {}
-  /// The end of Control::verify().
+  /// The result of Control::verify().
   virtual void verified(OperationId, const cluster::VerifyReport&) {}
-  /// A split, as this node sees it, for operators; empty: it is over.
+  /// Describes a partition for operators, as this node sees it; empty: it has ended.
   virtual void partition_alarm(const std::string&) {}
-  /// Control::shared_settings() has changes; said once for a turn, until they are taken.
+  /// Control::shared_settings() has changes. Called once per iteration until they are taken.
   virtual void settings_changed() {}
-  /// The traces that there are, by name, running or not: lines of others may go.
+  /// The names of all traces, running or not. Stored lines of other traces may be deleted.
   virtual void traces_changed(const std::vector<std::string>&) {}
   // --- automatic discovery: cluster::DiscoveryPorts
   /// Answered by Control::discovered().
   virtual void ask_provider() {}
   virtual void discovery_settled() {}
   virtual void discovery_withdraw() {}
-  /// Whether the password fits one of the hashes, which takes a while. Answered by
-  /// Control::password_checked().
+  /// Checks the password against the hashes, which is slow. Answered by Control::password_checked().
   virtual void check_password(PasswordCheckId, std::string /*password*/,
                               std::vector<std::string> /*hashes*/) {}
-  /// All workers answered (or the wait is over: fewer replies).
+  /// All workers have answered, or the query has timed out with fewer replies.
   virtual void query_done(OperationId operation, std::vector<QueryReply> replies) = 0;
 };
 

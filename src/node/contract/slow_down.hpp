@@ -1,5 +1,5 @@
 #pragma once
-// A word to where a publisher is: somebody does not keep up with what it publishes.
+// Backpressure: a control message that tells a publisher's worker that a subscriber cannot keep up.
 
 #include <string_view>
 
@@ -8,8 +8,8 @@
 
 namespace meshmq::node {
 
-/// No client can publish to it [MQTT-1.5.4-2], and no wildcard matches it [MQTT-4.7.2-1]: where the word is
-/// not known it reaches nobody.
+/// No client can publish to it [MQTT-1.5.4-2], and no wildcard matches it [MQTT-4.7.2-1], so a node that does
+/// not know this message delivers it to no client.
 inline constexpr std::string_view slow_down_topic{"$\0slow_down", 11};
 
 inline bool is_slow_down(const Envelope& envelope) {

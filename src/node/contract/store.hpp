@@ -1,5 +1,5 @@
 #pragma once
-// What a node keeps on disk, as its pure part sees it: ordered writes that are confirmed later.
+// A node's disk as the pure core sees it: ordered writes that are confirmed later.
 
 #include <cstdint>
 #include <optional>
@@ -10,12 +10,12 @@
 
 namespace meshmq::node {
 
-/// Kinds of rows that the disk keeps apart. Numbered on disk.
+/// Separate key spaces. The numbers are stored on disk.
 enum class StoreArea : std::uint8_t {
   rows = 0,      ///< of the last-writer-wins tables: DurableTables
-  sessions = 1,  ///< of clients, as images: ShutdownSnapshots
+  sessions = 1,  ///< snapshots of sessions: ShutdownSnapshots
   journal = 3,   ///< of durable sessions, in a database of their own: JournalStore
-  replicas = 4,  ///< of other nodes' journals, beside the own one: ReplicaStore
+  replicas = 4,  ///< of other nodes' journals, in that database: ReplicaStore
 };
 
 /// One row written, or erased if there is no value.
@@ -27,26 +27,26 @@ struct StoreChange {
   friend bool operator==(const StoreChange&, const StoreChange&) = default;
 };
 
-/// Written whole, after all batches before it: a crash loses a number of the last ones, none that was
-/// confirmed. How much a loss of power may take is the setting node.store_sync.
+/// Written atomically and in order: a crash can lose the last batches, but no confirmed one. node.store_sync
+/// decides how much a power failure can lose.
 using StoreBatch = std::vector<StoreChange>;
 
-/// What became of a batch. One that failed comes back, and nothing of it need be on disk.
+/// The result of a write. A failed batch is returned, and may be missing from the disk.
 struct StoreOutcome {
   Result<void> result{};
   StoreBatch unwritten{};
-  std::string shortage{};  ///< the disk took it, but will soon take nothing more: why, for operators
+  std::string shortage{};  ///< for operators: the write succeeded, but why later ones will soon fail
 };
 
-/// The way to the disk. Never calls back from within a call.
+/// The interface to the disk. Never calls back from within a call.
 class StorePort {
  public:
   virtual ~StorePort() = default;
-  /// Hands a batch over. Answered by Control::stored(), in order.
+  /// Submits a batch. Answered by Control::stored(), in order.
   virtual void store(StoreBatch batch) = 0;
 };
 
-/// The rows with these keys or, without any, those in [from, to) until they have `bytes_max`.
+/// Selects the rows with `keys` or, without any, those in [from, to) up to `bytes_max`.
 struct StoreQuery {
   StoreArea area = StoreArea::journal;
   std::string from{};
@@ -56,7 +56,7 @@ struct StoreQuery {
 };
 
 struct StorePage {
-  StoreBatch rows{};  ///< a key that was asked for and is missing has no value
+  StoreBatch rows{};  ///< a requested key that is missing has no value
   bool more = false;
 
   std::string next_key() const { return rows.back().key + '\0'; }

@@ -13,7 +13,8 @@
 
 namespace meshmq::node {
 
-/// Hands them to broker::Publishing::submit() on one worker, which keeps their order. Thread rule: one owner.
+/// Passes the messages to broker::Publishing::submit() on one worker, which preserves their order. Thread
+/// rule: one owner.
 class Submissions final : public ControlPart {
  public:
   using Done = std::function<void(broker::PublishRefusal, Now)>;

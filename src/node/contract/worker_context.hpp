@@ -8,9 +8,9 @@
 
 namespace meshmq::node {
 
-/// A part of a worker is one half of a feature; the other half is in Control. It is a port of the broker and
-/// takes the messages that are for it: `handle(Message&, Now)`. Parts are made before the broker, and call it
-/// from handle() on.
+/// A part of a worker is one half of a feature; the other half is in Control. It implements a port of the
+/// broker and receives its messages in `handle(Message&, Now)`. Parts are constructed before the broker, so
+/// they may use it only from the first handle() on.
 struct WorkerContext {
   WorkerIndex self;
   const Config& config;

@@ -64,7 +64,7 @@ void ExclusiveClaims::row(Slot slot, std::string_view name, std::string_view val
   (own->second.claim.client_id == claim->client_id ? doubled_ : contested_).emplace(name);
 }
 
-// ---------------------------------------------------------------- asking
+// ---------------------------------------------------------------- requests
 
 void ExclusiveClaims::ask(SubscribeRequest& request, Now now) {
   for (std::size_t i = 0; i < request.filters.size(); ++i) {
@@ -138,7 +138,7 @@ void ExclusiveClaims::arrived(const ExclusiveArrived& granted, Now now) {
     const ExclusiveClaim other = own->second.claim;
     if (other.granted && other.stamp < mine.claim.stamp)
       return ports_.lose(granted.worker, {granted.name, granted.client_id, other.client_id});
-    // One that only asks finds out when it is checked.
+    // A claim that is only requested is decided in check().
     if (other.granted) ports_.lose(own->second.worker, {granted.name, other.client_id, granted.client_id});
   }
   mine_.insert_or_assign(granted.name, mine);
@@ -147,7 +147,7 @@ void ExclusiveClaims::arrived(const ExclusiveArrived& granted, Now now) {
   doubled_.insert(granted.name);
 }
 
-/// False: the client has it on no other node (any more), or not here.
+/// False: the client no longer holds the subscription both here and on another node.
 bool ExclusiveClaims::settle_doubled(const std::string& name) {
   const auto own = mine_.find(name);
   if (own == mine_.end()) return false;
@@ -158,7 +158,7 @@ bool ExclusiveClaims::settle_doubled(const std::string& name) {
     elsewhere = true;
     arrived = arrived || (live && other.granted);
   });
-  // Until then its row here keeps it for the session that is on its way.
+  // Until then, the row here reserves the subscription for the session in transit.
   if (!arrived || !ports_.is_leaving(own->second.claim.client_id)) return elsewhere;
   erase(own);
   return false;
@@ -172,7 +172,7 @@ void ExclusiveClaims::before_end_of_turn() {
 
 // ---------------------------------------------------------------- time
 
-/// False: there is none (any more), or it is lost.
+/// False: the conflict no longer exists, or our claim has lost it.
 bool ExclusiveClaims::settle_contest(const std::string& name, Now now) {
   const auto own = mine_.find(name);
   if (own == mine_.end()) return false;
@@ -185,7 +185,7 @@ bool ExclusiveClaims::settle_contest(const std::string& name, Now now) {
     mine.contested_since = {};
     return false;
   }
-  // Where it goes it is settled.
+  // The conflict of a leaving session is resolved by its new owner.
   if (!mine.claim.granted || ports_.is_leaving(mine.claim.client_id)) return true;
   if (mine.contested_since == TimePoint{}) mine.contested_since = now.mono;
   if (now.mono - mine.contested_since < contest_wait) return true;

@@ -19,31 +19,32 @@ class ExclusiveClaimsPorts {
  public:
   virtual ~ExclusiveClaimsPorts() = default;
   virtual cluster::RowStamp next_stamp(Now now) = 0;
-  /// A stamp of another node: later ones of ours must be greater.
+  /// A timestamp of another node: our later ones must be greater.
   virtual void observe(cluster::RowStamp stamp) = 0;
-  /// Replaces this node's row of the name; without a value it goes.
+  /// Replaces this node's row for the name; without a value, deletes it.
   virtual void write_row(std::string_view name, std::string value) = 0;
   virtual void lose(WorkerIndex worker, ExclusiveLost lost) = 0;
   /// The client's session is here.
   virtual bool is_here(const std::string& client_id) const = 0;
-  /// It has left for another node, where it may not have arrived.
+  /// The session has left for another node, but may not have arrived.
   virtual bool is_leaving(const std::string& client_id) const = 0;
 };
 
-/// Each node has one row at most for a name: the client that has it there, or asks for it. A client that asks
-/// is refused if a row of another one is known. Otherwise its row is written, and when every live peer has it
-/// (PeerGate), all who asked at the same moment have been heard of: the earliest has it, unless one has
-/// been granted it before. Rows of one client on two nodes are no contest, so a session takes what it has
-/// along. Two clients that both have it (after a split) are a contest: the earlier one keeps it, the other
-/// one's node gives it up. Rows of nodes out of reach hold nobody up.
+/// Each node has at most one row per name: the local client that holds or requests the subscription. A
+/// request is refused if another client's row is known. Otherwise its row is written, and once every live
+/// peer has it (PeerGate), all concurrent requests are known: the earliest wins, unless one was already
+/// granted. Rows of one client on two nodes do not conflict, so a session keeps its subscriptions when it
+/// moves. Two holders (after a partition) are a conflict: the earlier one keeps the subscription, and the
+/// other's node revokes it. Rows of unreachable nodes block no request.
 ///
 ///     ask() -> asked -- check() --> held -- released(), or lost to an earlier one
-///                 \-- refused         \--> its session leaves: until another node says that it has it
+///                 \-- refused         \--> its session leaves: until another node's row shows it
 ///
-/// Why it holds: docs/adr/0013-exclusive-subscriptions.md. Pure. Thread rule: one owner (the control thread).
+/// Why this is correct: docs/adr/0013-exclusive-subscriptions.md. Pure. Thread rule: one owner (the control
+/// thread).
 class ExclusiveClaims {
  public:
-  /// Of a contest: a session that has become void meanwhile is ended by then.
+  /// A conflict is resolved after this time, by which a session that has become void has been ended.
   static constexpr Duration contest_wait = std::chrono::seconds(5);
   static constexpr Duration contest_sweep = std::chrono::seconds(1);
   static constexpr Duration absence_sweep = std::chrono::seconds(5);
@@ -53,18 +54,18 @@ class ExclusiveClaims {
   // --- peers
   void peer_up(Slot slot);
   void peer_down(Slot slot) { peers_.erase(slot.value); }
-  /// Another node has said so.
+  /// A row from another node.
   void row(Slot slot, std::string_view name, std::string_view value);
 
   // --- from the workers
-  /// What is taken is among `request.refused`; the rest waits for check().
+  /// Adds the filters that another client holds to `request.refused`; the others wait for check().
   void ask(SubscribeRequest& request, Now now);
-  /// Every live peer has the rows of ask(), and who asked at the same moment has been heard of.
+  /// Called once every live peer has the rows of ask(), so that all concurrent requests are known.
   void check(SubscribeRequest& request);
   void arrived(const ExclusiveArrived& granted, Now now);
   void released(const ExclusiveReleased& released);
 
-  /// Before the turn's rows are told.
+  /// Called before the iteration's rows are replicated.
   void before_end_of_turn();
   void tick(Now now);
 
@@ -76,10 +77,10 @@ class ExclusiveClaims {
   };
   using Claims = std::map<std::string, Mine, std::less<>>;
 
-  /// The rows of other nodes, live or not, that are somebody's claim to this.
+  /// Visits the claims to this name in the rows of other nodes, live or not.
   template <class Visit>
   void for_each_other(std::string_view name, Visit&& visit) const;
-  /// The first live one of another client for which `wanted(claim)`.
+  /// The first claim of another client on a live node for which `wanted(claim)` holds.
   template <class Wanted>
   std::optional<ExclusiveClaim> find_rival(std::string_view name, std::string_view client_id,
                                            Wanted&& wanted) const;
@@ -92,10 +93,10 @@ class ExclusiveClaims {
 
   const ExclusiveRows& rows_;
   ExclusiveClaimsPorts& ports_;
-  std::set<std::uint32_t> peers_;  ///< the live ones
+  std::set<std::uint32_t> peers_;  ///< slots of the live peers
   Claims mine_;
-  std::set<std::string> contested_;  ///< names of ours that another client may have as well
-  std::set<std::string> doubled_;    ///< names of ours that the same client has on another node
+  std::set<std::string> contested_;  ///< our names that another client may hold too
+  std::set<std::string> doubled_;    ///< our names that the same client holds on another node
   TimePoint next_contest_sweep_{};
   TimePoint next_absence_sweep_{};
 };

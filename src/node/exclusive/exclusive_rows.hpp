@@ -1,5 +1,5 @@
 #pragma once
-// Who has, or asks for, which exclusive subscription, as the nodes tell each other.
+// The replicated rows that record which client holds or requests an exclusive subscription.
 
 #include <optional>
 #include <string>
@@ -13,14 +13,14 @@ namespace meshmq::node {
 /// One client's claim on one node.
 struct ExclusiveClaim {
   std::string client_id;
-  cluster::RowStamp stamp;  ///< when it asked; the earlier one goes first
-  bool granted = false;     ///< false: it is being asked for
+  cluster::RowStamp stamp;  ///< of the request; the earlier one wins
+  bool granted = false;     ///< false: only requested
 
   friend bool operator==(const ExclusiveClaim&, const ExclusiveClaim&) = default;
 };
 /// Value of a row: docs/wire/exclusive-v1.md.
 std::string encode_claim(const ExclusiveClaim& claim);
-/// Nothing if it is not what this version writes.
+/// Returns nothing for a value in an unknown format.
 std::optional<ExclusiveClaim> decode_claim(std::string_view value);
 
 /// Key: `$exclusive/<filter>`.

@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of ExclusiveClaims.
+// The worker's side of ExclusiveClaims.
 
 #include <string>
 #include <string_view>

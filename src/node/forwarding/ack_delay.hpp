@@ -1,5 +1,5 @@
 #pragma once
-// When the receiver of a busy link acknowledges.
+// Delayed acknowledgements on a busy forwarding link.
 
 #include <optional>
 #include <utility>
@@ -8,13 +8,15 @@
 
 namespace meshmq::node {
 
-/// An acknowledgement costs a quarter of a hop, so frames that follow each other closely share one. It waits
-/// only where all their senders have said that nobody is held up by that. Thread rule: one owner.
+/// An acknowledgement costs a quarter of a hop, so frames that follow each other closely share one. It is
+/// delayed only if the senders have marked all those frames as having no publisher that waits. Thread rule:
+/// one owner.
 class AckDelay {
  public:
-  /// The next frame after this time brings the acknowledgement.
+  /// The first frame after this time triggers the acknowledgement.
   static constexpr Duration usual{3};
-  /// A timer does where none comes. It is slow, because each of its wakes costs an acknowledgement's worth.
+  /// Without such a frame, a timer does. It is slow, because each wake-up costs as much as an
+  /// acknowledgement.
   static constexpr Duration longest{15};
 
   void note_frame(bool patient, TimePoint now) {

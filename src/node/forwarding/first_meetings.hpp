@@ -1,5 +1,5 @@
 #pragma once
-// The control thread's half of HintedHandoff: which members this process has yet to meet.
+// The control thread's side of HintedHandoff: the members that this process has not met yet.
 
 #include <string>
 #include <vector>
@@ -11,7 +11,7 @@
 
 namespace meshmq::node {
 
-/// A member is met when its routes are here. Thread rule: one owner.
+/// A member is met once its routes have arrived. Thread rule: one owner.
 class FirstMeetings final : public ControlPart {
  public:
   FirstMeetings(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)

@@ -13,14 +13,14 @@ namespace meshmq::node {
 
 namespace {
 
-/// No frame is held up for so long.
+/// No frame is delayed this long, so a larger difference means that a clock was changed.
 constexpr WallMillis clock_step = 5000;
 
-/// Leaves of a parcel what has not come from this sender before. False: that is nothing.
+/// Removes from the envelope what this sender has delivered before. False: nothing is left.
 bool take_once(ForwardOrigin& origin, Envelope& envelope) {
   const bool once = envelope.message->qos() != mqtt::QoS::at_most_once && envelope.ordinary();
   if (!once || origin.take_id(envelope.message->id())) return true;
-  // Members of groups were picked anew, and nobody knows whether the first ones have it.
+  // The group members were picked anew, and it is unknown whether the first ones got the message.
   if (envelope.picks)
     envelope.picks = std::make_shared<const broker::PickList>(false, envelope.picks->picks());
   return envelope.picks != nullptr;
@@ -42,7 +42,7 @@ ForwardLinks::Outbound* ForwardLinks::outbound(Slot slot) {
 void ForwardLinks::peer_up(const PeerUp& peer, Now now) {
   auto& out = outbound_[peer.slot];
   if (out == nullptr) {
-    // Numbers start anew with every sender: after a node was removed and joined again, too.
+    // Sequence numbers restart with every sender, also after a node was removed and has joined again.
     const cluster::ForwardHello hello{
         .incarnation = hash_mix(incarnation_, ++senders_made_), .node = config_.name, .worker = self_.value};
     out.reset(new Outbound{.slot = peer.slot,
@@ -76,7 +76,7 @@ void ForwardLinks::peer_down(Slot slot, std::vector<HandedBack>& back) {
   Outbound* out = outbound(slot);
   if (out == nullptr) return;
   out->peer_up = false;
-  // A link to a node that does not answer is of no use, even if TCP has not noticed yet.
+  // A link to an unresponsive node is useless, even if TCP has not noticed yet.
   if (out->connected) ports_.link_close(out->link);
   const auto another_may_get_it = [](const auto& kept, bool sent) {
     return !sent || kept.message->qos() != mqtt::QoS::exactly_once;
@@ -95,11 +95,11 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
   }
   std::vector<Token> tokens = out->sender.clear();
   counters_.dropped += tokens.size();
-  // Nor does anything come from it any more.
+  // Nothing more is received from that node either.
   for (const auto& [link, in] : inbound_) {
     if (in.from.first == out->node) ports_.link_close(link);
   }
-  // How far it had come stays known: until it hears of the parting it sends again what was not acknowledged.
+  // Its receive position is kept: until it learns of its removal, it resends what was not acknowledged.
   outbound_.erase(slot);
   std::erase(tokens, 0);
   return tokens;
@@ -128,7 +128,7 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
     count_sent(*out);
     return token == 0 ? Forwarded::sent : Forwarded::tracked;
   }
-  // Publishers are paused at the limit; what they had in their buffers by then still fits in as much again.
+  // Publishers are paused at the limit; the second half is room for what they had already buffered.
   if (waiting > 2 * config_.link_bytes_max) {
     ++counters_.dropped;
     return Forwarded::dropped;
@@ -189,7 +189,7 @@ std::vector<NodeTraffic> ForwardLinks::traffic() const {
 
 bool ForwardLinks::congested() {
   if (!congested_) return false;
-  // Nobody waits for a node that is away.
+  // An unreachable node causes no backpressure.
   congested_ = std::any_of(outbound_.begin(), outbound_.end(), [&](const auto& item) {
     return item.second->peer_up &&
            item.second->sender.queued_bytes() + item.second->transport_bytes > config_.link_bytes_max;
@@ -278,8 +278,8 @@ void ForwardLinks::link_accepted(LinkId link, const std::string& origin, std::ui
 void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
                                   std::vector<Envelope>& received, Now now) {
   if (frame.sent_at != 0) {
-    // Times of acceptance by our clock: expiry counts the same wherever a message is. Frames that were held
-    // up make the difference look too large, none too small; much too large: a clock was put right.
+    // Acceptance times are converted to our clock, so that expiry is the same on every node. Delayed frames
+    // make the difference look too large, never too small; a much larger one means a clock change.
     const WallMillis difference = now.wall - frame.sent_at;
     const bool stepped = in.clock_ahead && difference > *in.clock_ahead + clock_step;
     in.clock_ahead = stepped ? difference : std::min(in.clock_ahead.value_or(difference), difference);

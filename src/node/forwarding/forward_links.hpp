@@ -33,12 +33,12 @@ struct ForwardCounters {
   std::uint64_t dropped = 0;
 };
 
-/// A message for shared groups that its destination has not acknowledged: somebody else is to get it.
+/// A message for shared groups that its destination has not acknowledged, and that needs another member.
 struct HandedBack {
   Envelope envelope;  ///< the picks; its ordinary part stays with the link
-  Token token = 0;    ///< not 0: its wait is the owner's from now on
+  Token token = 0;    ///< if not 0, the caller takes over its wait
   Slot slot{};
-  std::uint64_t number = 0;  ///< on the link to that slot
+  std::uint64_t number = 0;  ///< its sequence number on the link to that slot
 };
 
 /// Messages that durable sessions may be owed do not expire, unless those sessions have failed over.
@@ -47,14 +47,14 @@ struct HintRetention {
   std::span<const std::string> promoted{};
 };
 
-/// What became of one copy.
+/// The outcome of forwarding one copy.
 enum class Forwarded : std::uint8_t {
-  sent,     ///< on its way, nobody waits for it
-  tracked,  ///< on its way; the token is confirmed when it has arrived
+  sent,     ///< in transit; nothing waits for it
+  tracked,  ///< in transit; the token is confirmed on arrival
   dropped,  ///< no room, or no such node
 };
 
-/// Pure. Thread rule: one owner. Messages gather in one frame per node and leave at end_of_turn().
+/// Pure. Thread rule: one owner. Messages are batched in one frame per node and sent at end_of_turn().
 class ForwardLinks {
  public:
   ForwardLinks(const Config& config, WorkerIndex self, std::uint64_t incarnation, WorkerPorts& ports,
@@ -62,29 +62,28 @@ class ForwardLinks {
 
   // --- peers, from Control
   void peer_up(const PeerUp& peer, Now now);
-  /// Appends what another member of a group shall get instead: all but the QoS 2 messages that were sent,
-  /// because they may have arrived ([MQTT-4.8.2-5]).
+  /// Appends the messages that another group member should get instead: all except QoS 2 messages that were
+  /// sent, because they may have arrived ([MQTT-4.8.2-5]).
   void peer_down(Slot slot, std::vector<HandedBack>& back);
-  /// Returns the tokens that nobody will confirm any more. Hands back all messages for groups.
+  /// Returns the tokens that will never be confirmed. Hands back all messages for groups.
   std::vector<Token> peer_gone(Slot slot, std::vector<HandedBack>& back);
-  /// Whether what is forwarded there now has a chance to arrive soon.
+  /// Whether a message forwarded there now is likely to arrive soon.
   bool usable(Slot slot) const;
 
   // --- outgoing
   /// `token` 0: nobody waits. `patient`: see AckDelay.
   Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now, bool patient = false);
-  /// Forwards without a Envelope, whose reference costs two locked instructions. `picks`: encoded.
+  /// Forwards without an Envelope, whose reference costs two locked instructions. `picks`: encoded.
   Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
                     bool patient);
-  /// Keeps a message of QoS 1 or 2 for a node that is away: it is sent when the node is back. False: dropped.
+  /// Queues a QoS 1 or 2 message for an unreachable node, to be sent when it returns. False: dropped.
   /// `guaranteed`: the caller enforces cluster.forward_keep_bytes by refusing publishers.
   bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);
   /// Calls take(slot, tokens) with the publishers that still wait for a node that is down.
   void take_tokens_of_down_nodes(const std::function<void(Slot, const std::vector<Token>&)>& take);
-  /// A control message for the node itself, behind everything that has been forwarded there. Lost with the
-  /// link.
+  /// Sends a control message to the node, after everything forwarded there so far. It is lost with the link.
   void tell(Slot slot, const Envelope& word);
-  /// Only of a node that has been up and is not gone.
+  /// Valid only for a node that has been up and is still a member.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
   /// True if a link has more waiting than `cluster.link_high_watermark` allows.
   bool congested();
@@ -94,9 +93,9 @@ class ForwardLinks {
 
   // --- incoming
   void link_accepted(LinkId link, const std::string& origin, std::uint16_t origin_worker);
-  /// Names the frame of messages that has come last.
+  /// Identifies the last message frame received.
   std::uint64_t last_frame() const { return last_frame_.number; }
-  /// One more message of that frame waits for the disk: it is not acknowledged before committed().
+  /// One more message of that frame awaits its commit: the frame is not acknowledged before committed().
   void await_disk() { last_frame_.origin->await_disk(last_frame_.number, last_frame_.seq_before); }
   void committed(std::uint64_t frame);
 
@@ -106,19 +105,19 @@ class ForwardLinks {
                   std::vector<Token>& confirmed, Now now);
   void link_down(LinkId link, Now now);
   void end_of_turn(Now now);
-  /// No node that can be reached owes an acknowledgement.
+  /// No reachable node owes an acknowledgement.
   bool settled() const;
-  /// Appends the tokens of messages that waited too long for their node to come back, and hands back those
-  /// for groups.
+  /// Appends the tokens of messages that have timed out waiting for their node, and hands back those for
+  /// groups.
   void tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
             HintRetention retention = {});
 
   const ForwardCounters& counters() const { return counters_; }
-  /// What each node was sent.
+  /// What has been sent to each node.
   std::vector<NodeTraffic> traffic() const;
-  /// How long messages wait for the other node's acknowledgement: the oldest of each.
+  /// The time until the other node's acknowledgement, for the oldest message that each one covers.
   const Histogram& acknowledgement_times() const { return times_; }
-  /// What becomes of a message for this node; nothing if there is no link to it.
+  /// Explains what would happen to a message for this node; nothing if there is no link to it.
   std::optional<broker::ExplainStep> explain(std::string_view node) const;
 
  private:
@@ -132,7 +131,7 @@ class ForwardLinks {
     bool dirty = false;
     bool has_tokens = false;     ///< a publisher may be waiting
     bool urgent = false;         ///< the next frame is to be acknowledged at once
-    bool keeps_no_more = false;  ///< said in the log
+    bool keeps_no_more = false;  ///< dropping has been logged
     LinkId link;
     std::size_t transport_bytes = 0;  ///< waiting in the socket's queue
     std::uint64_t sent = 0;           ///< messages
@@ -142,15 +141,15 @@ class ForwardLinks {
   struct Inbound {
     std::pair<std::string, std::uint16_t> from;
     Slot slot{};                      ///< of that node, once it is known here
-    ForwardOrigin* origin = nullptr;  ///< once it has greeted
+    ForwardOrigin* origin = nullptr;  ///< set by the sender's greeting
     std::uint64_t acknowledged = 0;
-    bool resent = false;                      ///< it wants to hear again how far it is
-    std::optional<WallMillis> clock_ahead{};  ///< ours of the sender's
+    bool resent = false;                      ///< the sender needs its position acknowledged again
+    std::optional<WallMillis> clock_ahead{};  ///< our clock minus the sender's
     AckDelay delay{};
   };
 
   Outbound* outbound(Slot slot);
-  /// `which(Kept, sent)` says which ones.
+  /// `which(ForwardSender::Kept, sent)` selects the messages.
   template <class Which>
   void hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back);
   void send_frame(LinkId link, std::string_view frame) { ports_.link_send(link, {&frame, 1}); }
@@ -173,9 +172,9 @@ class ForwardLinks {
   std::map<Slot, std::unique_ptr<Outbound>> outbound_;
   std::unordered_map<LinkId, Outbound*> outbound_by_link_;
   std::unordered_map<LinkId, Inbound> inbound_;
-  /// How far each sender has come; outlives its links, so that a resent message is recognised.
+  /// Each sender's position. It outlives the links, so that a resent message is recognized.
   std::map<std::pair<std::string, std::uint16_t>, ForwardOrigin> origins_;
-  /// The frame of messages that has come last.
+  /// The last message frame received.
   struct {
     std::uint64_t number = 0;
     ForwardOrigin* origin = nullptr;
@@ -184,7 +183,7 @@ class ForwardLinks {
   ForwardCounters counters_;
   Histogram times_;
   TimePoint turn_ordered_{};  ///< for delayed acknowledgements
-  bool congested_ = false;    ///< some link went over the limit; looked at again by congested()
+  bool congested_ = false;    ///< a link has exceeded the limit; congested() checks again
 };
 
 }  // namespace meshmq::node

@@ -1,5 +1,5 @@
 #pragma once
-// What a worker remembers of one sender (node, worker) across links.
+// A worker's state for one sender (node, worker), which outlives their links.
 
 #include <cstddef>
 #include <cstdint>
@@ -10,11 +10,10 @@
 
 namespace meshmq::node {
 
-/// Tells what was sent before from what is new, and how far the sender may be acknowledged. Thread rule: one
-/// owner.
+/// Deduplicates resent messages, and tracks how far the sender may be acknowledged. Thread rule: one owner.
 class ForwardOrigin {
  public:
-  /// Ids of so many messages of QoS 1 and 2 are remembered.
+  /// The size of the deduplication window, in messages of QoS 1 and 2.
   static constexpr std::size_t remembered_max = 65536;
 
   void greet(std::uint64_t incarnation) {
@@ -26,13 +25,13 @@ class ForwardOrigin {
     recent_.for_each([this](std::uint64_t id) { of_earlier_lives_.insert(id); });
   }
   std::uint64_t last_seq() const { return last_seq_; }
-  /// Numbers come again when their acknowledgement was lost with a link: false then.
+  /// False for a repeated number, as when its acknowledgement was lost with a link.
   [[nodiscard]] bool take_number(std::uint64_t seq) {
     if (seq <= last_seq_) return false;
     last_seq_ = seq;
     return true;
   }
-  /// Ids come again when the sender has crashed and sends from its disk: false then.
+  /// False for a repeated id, as when the sender has crashed and resends from its disk.
   [[nodiscard]] bool take_id(std::uint64_t id) {
     if (id == 0) return true;
     if (!of_earlier_lives_.empty() && of_earlier_lives_.contains(id)) return false;
@@ -41,11 +40,11 @@ class ForwardOrigin {
     return true;
   }
 
-  /// One more message of the frame waits for the disk. Later frames have greater numbers.
+  /// One more message of the frame awaits its commit. Later frames have greater numbers.
   void await_disk(std::uint64_t frame, std::uint64_t seq_before) {
     ++uncommitted_.try_emplace(frame, Uncommitted{seq_before, 0}).first->second.messages;
   }
-  /// Frames of another sender are left alone: false.
+  /// False: the frame belongs to another sender, and is ignored.
   bool committed(std::uint64_t frame) {
     const auto it = uncommitted_.find(frame);
     if (it == uncommitted_.end()) return false;

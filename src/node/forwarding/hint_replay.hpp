@@ -15,9 +15,9 @@
 
 namespace meshmq::node {
 
-/// A session may fail over or move while a message waits for its node. So the message is also offered to all
-/// nodes, once that node's sessions run somewhere; sessions take it by their FormerOwners. It stays on disk
-/// until all nodes have committed it while every session was reachable. Thread rule: one owner.
+/// A session may fail over or move while a hint waits for its node. The hint is therefore also offered to all
+/// nodes once that node's sessions run somewhere, and sessions accept it by their FormerOwners. It stays on
+/// disk until all nodes have committed it while every session was reachable. Thread rule: one owner.
 class HintReplay {
  public:
   /// `deliver_here` gives an envelope to this node's workers; true: committed_here() follows.
@@ -25,10 +25,10 @@ class HintReplay {
              std::function<bool(const Envelope&)> deliver_here)
       : worker_(worker), links_(links), deliver_here_(std::move(deliver_here)) {}
 
-  /// A hint without a row is written.
+  /// Writes the hint to the journal if it has no row yet.
   void add(broker::JournalHint hint);
   void set_placement(std::shared_ptr<const SessionPlacement> placement);
-  /// Until the first placement is known, hints from the disk must count as guaranteed.
+  /// Until the first placement is known, hints from the disk must be treated as guaranteed.
   void assume_durable();
   bool any_durable() const { return placement_->any_durable; }
   /// Durable sessions may exist that run on no reachable node.
@@ -41,36 +41,36 @@ class HintReplay {
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
   const std::vector<std::string>& partitioned() const { return placement_->partitioned; }
-  /// A message that is written has to be waited for: true.
+  /// True: the message was written, and its acknowledgement must wait for the commit.
   bool keep(const std::string& node, const mqtt::MessagePtr& message);
-  /// Sessions have left this node's disk while a link stood still. What is held up there now is late when it
-  /// comes: their forwarders relay from memory only.
+  /// Sessions have left this node's disk while a link was stalled. Messages that are delayed on it now need
+  /// hints when they arrive, because forwarding entries relay from memory only.
   void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
   bool keep_if_straggler(const mqtt::MessagePtr& message) {
     return message->created_at() < stragglers_before_ && !are_in(*message) &&
            keep(worker_.config.name, message);
   }
-  /// `has_all(node)`: nothing waits for that node itself any more.
+  /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
   void committed_here() { --uncommitted_here_; }
 
   static bool are_in(const mqtt::Message& message) {
     return message.topic() == hints_topic && message.publisher().empty();
   }
-  /// Hands them to this worker's sessions.
+  /// Delivers a batch of replayed hints to this worker's sessions.
   void take(const mqtt::Message& wrapped, Now now);
 
  private:
   /// No client can publish to it [MQTT-1.5.4-2].
   static constexpr std::string_view hints_topic{"$\0late", 6};
-  /// Half of SessionMoves::settle_wait; the other half is for the error of clocks.
+  /// Half of SessionMoves::settle_wait; the other half allows for clock error.
   static constexpr WallMillis held_up_min = 100;
 
   struct Box {
     std::deque<broker::JournalHint> hints;
     std::unordered_set<std::uint64_t> ids;
     std::size_t bytes = 0;
-    std::size_t offered = 0;  ///< the first of them, since the placement last changed
+    std::size_t offered = 0;  ///< how many were offered since the placement changed
   };
 
   void erase_first(Box& box);
@@ -83,7 +83,7 @@ class HintReplay {
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   std::map<std::string, Box> boxes_;
-  std::map<Slot, std::uint64_t> last_offers_;  ///< by their numbers on the links
+  std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;
   WallMillis stragglers_before_ = 0;
   bool placed_ = false;

@@ -84,7 +84,7 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
          std::ranges::any_of(boxes_, is_full_destination);
 }
 
-/// While this process lives, the link hands the picks back if their node fails. The rows are for a crash.
+/// While this process runs, the link hands the picks back if their node fails. The rows cover a crash.
 void HintedHandoff::save_picks(Box& box, std::uint64_t number, const Envelope& envelope) {
   if (!hint_replay_.any_durable()) return;
   for (const broker::SharedPick& pick : envelope.picks->picks()) {

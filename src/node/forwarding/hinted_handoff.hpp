@@ -1,5 +1,5 @@
 #pragma once
-// Messages for nodes that do not answer, on this node's disk.
+// Hinted handoff: messages for unresponsive nodes, stored on this node's disk.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,7 +17,7 @@
 
 namespace meshmq::node {
 
-/// A publisher may be acknowledged for a node that is away once its own node's journal has a hint: a row that
+/// A message for an unreachable node may be acknowledged once this node's journal has a hint: a row that
 /// mirrors what ForwardLinks still holds. A process does not know the routes of a member that it has not met,
 /// so every message is stored for that member. Functions that return true have written something that the
 /// acknowledgement must wait for. Thread rule: one owner.
@@ -35,7 +35,7 @@ class HintedHandoff {
   void peer_up(const PeerUp& peer, Now now);
   void peer_gone(Slot slot);
 
-  /// Queues a message for a node that is away. False: it is dropped.
+  /// Queues a message for an unreachable node. False: it is dropped.
   bool keep(Slot slot, const mqtt::MessagePtr& message, Now now);
   /// The largest backlog that must not be dropped.
   std::size_t guaranteed_bytes_max() const;
@@ -44,23 +44,24 @@ class HintedHandoff {
   /// The picks of this message were withdrawn from the link.
   void erase_group_rows(Slot slot, std::uint64_t number);
 
-  /// Writes what this node has not acknowledged.
+  /// Writes hints for the messages that the node in this slot has not acknowledged.
   bool save(Slot slot);
-  /// As save(), for each node that has let cluster.forward_ack_wait pass.
+  /// As save(), for each node that has exceeded cluster.forward_ack_wait.
   bool save_overdue(Now now);
-  /// Routes change before a worker hears why: what it has sent since may go to a node that is back empty.
+  /// Routes change before a worker learns why, so what it has sent since may go to a node that has returned
+  /// empty.
   void save_for_stale_routes(const std::vector<std::string>& stale_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
-  /// Erases what is acknowledged, or too old, and offers what is late.
+  /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.
   void tick(Now now);
   std::uint64_t dropped() const { return dropped_; }
 
  private:
   struct Box {
     std::optional<Slot> slot;                                           ///< once the node has been up
-    std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until then
+    std::deque<std::pair<broker::RowNumber, mqtt::MessagePtr>> unsent;  ///< until it has a slot
     std::size_t unsent_bytes = 0;
-    std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by their numbers on the link
+    std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by sequence number
     std::multimap<std::uint64_t, broker::RowNumber> group_rows;     ///< of picks, by the same numbers
     std::uint64_t saved_until = 0;
   };

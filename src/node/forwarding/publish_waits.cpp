@@ -47,7 +47,7 @@ void PublishWaits::time_out(Pending::iterator it, Now now) {
   const Token token = it->first;
   PendingPublish& pending = it->second;
   const bool journal_is_late = pending.commits != 0;
-  // If the journal is late as well, its rule applies: an MQTT 3 publisher is not answered.
+  // If the journal is late too, its rule applies: an MQTT 3 publisher gets no answer.
   if (pending.retaining && !journal_is_late) {
     pending_.erase(it);
     return worker_.broker.publish_refused(broker::PublishToken(token), broker::PublishRefusal::disk, now);

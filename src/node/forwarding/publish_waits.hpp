@@ -17,8 +17,8 @@ class PublishWaits {
  public:
   PublishWaits(const WorkerContext& worker, HintedHandoff& handoff) : worker_(worker), handoff_(handoff) {}
 
-  /// Waits for so many other nodes, and with `retained` for the table of retained messages. False: there is
-  /// nothing to wait for.
+  /// Waits for this many other nodes and, with `retained`, for the table of retained messages. False: there
+  /// is nothing to wait for.
   bool wait_for(Token token, std::uint32_t nodes, bool retained, Now now) {
     if (nodes == 0 && !retained) return false;
     PendingPublish& pending = pending_for(token, now);

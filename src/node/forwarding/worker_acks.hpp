@@ -1,5 +1,5 @@
 #pragma once
-// When a message is committed by all durable sessions of this node that have taken it.
+// Acknowledgements between workers: when all durable sessions of this node have committed a message.
 
 #include <cstdint>
 #include <functional>
@@ -15,12 +15,12 @@
 
 namespace meshmq::node {
 
-/// A message is handed out between begin() and end(): to this worker's sessions, whose journal is waited for,
-/// and to other workers, which acknowledge it. A node without durable sessions asks for none. Thread rule:
-/// one owner.
+/// A message is dispatched between begin() and end(): to this worker's sessions, whose commit is awaited, and
+/// to other workers, which acknowledge it. A node without durable sessions requests no acknowledgements.
+/// Thread rule: one owner.
 class WorkerAcks {
  public:
-  /// Who waits for a message.
+  /// The party that waits for a message's commit.
   struct Sender {
     enum class Kind : std::uint8_t { nobody, publisher, link, worker, late, group_hint };
     Kind kind = Kind::nobody;
@@ -39,8 +39,7 @@ class WorkerAcks {
     if (journal_ == nullptr) journal_ = &worker_.broker.journal();
     journal_->begin_message();
   }
-  /// For an envelope of the message that is handed out now. `always`: also on a node without durable
-  /// sessions.
+  /// For an envelope of the message being dispatched. `always`: also on a node without durable sessions.
   WorkerAck ask(bool always) {
     if (!(asking_ || always) || sender_.kind == Sender::Kind::nobody) return {};
     return {expect(), worker_.self.value};
@@ -50,7 +49,7 @@ class WorkerAcks {
     open_.try_emplace(++last_id_, Open{sender, 1});
     return {last_id_, worker_.self.value};
   }
-  /// Senders have to wait if this is true.
+  /// True: the sender must wait.
   bool end() {
     const bool nobody_waits =
         current_ == 0 && sender_.kind != Sender::Kind::worker && !journal_->owes_message();
@@ -87,10 +86,10 @@ class WorkerAcks {
 
   const WorkerContext worker_;
   std::function<void(Sender)> committed_;
-  broker::SessionJournal* journal_ = nullptr;  ///< of the broker, which is made after this
+  broker::SessionJournal* journal_ = nullptr;  ///< the broker's, which is constructed later
   bool asking_ = false;
   Sender sender_;
-  std::uint64_t current_ = 0;  ///< 0: nothing is missing for the message that is handed out
+  std::uint64_t current_ = 0;  ///< 0: the message being dispatched waits for nothing
   std::uint64_t last_id_ = 0;
   std::unordered_map<std::uint64_t, Open> open_;
   std::map<std::uint16_t, std::string> unsent_;

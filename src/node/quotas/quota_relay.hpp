@@ -1,5 +1,5 @@
 #pragma once
-// Quotas hold for a whole node: what one worker has used, the others hear.
+// Quotas apply to a whole node, so each worker's use is relayed to the others.
 
 #include <cstdint>
 
@@ -9,7 +9,7 @@
 
 namespace meshmq::node {
 
-/// The half on the control thread; the other one is WorkerQuotas. Thread rule: one owner.
+/// The control thread's side; the workers' side is WorkerQuotas. Thread rule: one owner.
 class QuotaRelay final : public ControlPart {
  public:
   QuotaRelay(const Config& config, ControlPorts& ports) : config_(config), ports_(ports) {}

@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of QuotaRelay.
+// The worker's side of QuotaRelay.
 
 #include <memory>
 #include <utility>
@@ -9,7 +9,8 @@
 
 namespace meshmq::node {
 
-/// What workers overdraw between two reports is a debt, so the rate holds over time. Thread rule: one owner.
+/// Excess use between two reports is carried over as a debt, so the rate holds over time. Thread rule: one
+/// owner.
 class WorkerQuotas {
  public:
   explicit WorkerQuotas(const WorkerContext& worker) : worker_(worker) {}

@@ -12,7 +12,7 @@ namespace meshmq::node {
 
 namespace {
 
-/// Others are served in between.
+/// Bounds one tick, so that other work is not starved.
 constexpr std::size_t per_tick_max = 5000;
 constexpr Duration retry_pause = std::chrono::seconds(1);
 
@@ -34,14 +34,14 @@ std::string id_of(std::string_view key) {
   return fmt::format("{:016x}", r.u64());
 }
 
-/// Published now: its lifetime begins.
+/// The message's expiry interval starts when it is published.
 mqtt::MessagePtr republished(const mqtt::Message& message, Now now) {
   mqtt::MessageParts parts = message.parts();
   parts.created_at = now.wall;
   return mqtt::Message::make(parts);
 }
 
-/// Nothing if it is not what this version writes.
+/// Returns nothing for a value in an unknown format.
 std::optional<DelayedMessage> decode(std::string_view key, std::string_view value) {
   ByteReader r(value);
   const std::string_view node = r.bytes16();

@@ -17,7 +17,7 @@
 
 namespace meshmq::node {
 
-/// A message that waits for its time.
+/// A message that is not due yet.
 struct DelayedMessage {
   std::string id;  ///< 16 hexadecimal digits
   std::string node;
@@ -25,23 +25,23 @@ struct DelayedMessage {
   mqtt::MessagePtr message;
 };
 
-/// Messages carry their time by the clock of the node that took them.
+/// A message's due time is by the clock of the node that accepted it.
 struct TakersClocks {
   /// How far this node's clock is ahead of that one's.
   std::function<WallMillis(const std::string& node)> ahead_of = [](const std::string&) { return 0; };
-  /// How far it is behind the fastest.
+  /// How far this node's clock is behind the fastest one.
   std::function<WallMillis()> behind = [] { return 0; };
 };
 
-/// Every node has all of them, so that they outlive the one that took them. That one publishes them; while it
-/// is away the first of those that run does. So in a split every side has its own: a message comes to each
-/// subscriber once. A node that goes down while it publishes may leave that to be done again. Thread rule:
-/// one owner.
+/// Every node has all delayed messages, so that they outlive the node that accepted them. That node publishes
+/// them; while it is unreachable, the first running node does. In a partition each side therefore publishes
+/// its own copy, and each subscriber gets the message once. If a node fails while publishing, the message may
+/// be published again. Thread rule: one owner.
 class Delayed {
  public:
-  /// How long after its time a message of another node is left to that node.
+  /// How long past its due time a message is left to the node that accepted it.
   static constexpr Duration grace = std::chrono::seconds(3);
-  /// How long a node that has started listens to the others first: they may have published already.
+  /// After a start, a node waits this long for the others' rows: they may have published already.
   static constexpr Duration meeting_time = std::chrono::seconds(5);
 
   /// Writes a row of rows() cluster-wide; an empty value deletes it.
@@ -52,21 +52,21 @@ class Delayed {
 
   LwwRows& rows() { return rows_; }
 
-  /// False: there are as many as may be.
+  /// False: the limit is reached.
   bool add(const mqtt::MessagePtr& message, WallMillis due, Now now);
-  /// Hands out what is due. `running_nodes` is sorted and holds this one; `alone`: there are no other
-  /// members. Call now and then, at least every second.
+  /// Publishes the messages that are due. `running_nodes` is sorted and includes this node; `alone`: there
+  /// are no other members. Call at least every second.
   using Publish = std::function<void(const mqtt::MessagePtr&, const std::string& key)>;
   void tick(const std::vector<std::string>& running_nodes, bool alone, const Publish& publish, Now now);
   /// Answer to Publish. The row is erased only if the message is `committed`; otherwise it is tried again.
   void published(const std::string& key, bool committed, Now now);
-  /// Whether tick() may have something to do: cheap.
+  /// A cheap test of whether tick() may have work.
   bool any_due(Now now) const;
 
-  /// The clock here was put forward by so much: messages that this node took wait as long as before.
+  /// This node's clock was stepped forward: messages that it accepted keep their remaining delay.
   void clock_stepped(WallMillis by, Now now);
 
-  /// In the order of their times.
+  /// Sorted by due time.
   std::vector<DelayedMessage> list() const;
   /// False: there is none with this id.
   bool erase(std::string_view id, Now now);
@@ -78,7 +78,7 @@ class Delayed {
   Logger log_;
   LwwRows rows_;
   std::set<std::string> waiting_;     ///< keys of live rows: time, then id
-  std::set<std::string> publishing_;  ///< of those: handed out, and not committed yet
+  std::set<std::string> publishing_;  ///< of those: submitted, not yet committed
   std::set<std::string> refused_;     ///< of those: not tried again before retry_at_
   TimePoint retry_at_{};
   const TimePoint started_;

@@ -145,7 +145,7 @@ void RetainedStore::collect(std::string& prefix, std::string_view filter,
       collect(prefix, filter.substr(slash + 1), found);
       prefix.pop_back();
     }
-    // The smallest byte behind '/' in this order leads past everything below this level.
+    // The byte that follows '/' in this order skips all topics below this level.
     prefix += '\x01';
     it = messages_.lower_bound(prefix);
     prefix.resize(base);

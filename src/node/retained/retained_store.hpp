@@ -1,6 +1,5 @@
 #pragma once
-// Retained messages by topic, ordered level by level so that a filter is looked up without scanning the
-// world.
+// Retained messages by topic, ordered level by level so that a filter lookup needs no full scan.
 
 #include <cstddef>
 #include <map>
@@ -25,27 +24,26 @@ struct TopicOrder {
   bool operator()(std::string_view a, std::string_view b) const;
 };
 
-/// [MQTT-3.3.1-5] One message per topic, the newest in the cluster. Deleted topics leave marks, as LwwRows.
-/// Thread rule: one owner.
-/// Worked example, filter `a/+/c`: seek `a/`, read the next level `x`, look up `a/x/c`, seek behind
-/// everything that begins with `a/x`, and so on: the cost is the number of distinct second levels, not of
-/// topics.
+/// [MQTT-3.3.1-5] One message per topic, the newest in the cluster. Deleted topics leave tombstones, as in
+/// LwwRows. Thread rule: one owner. Example for the filter `a/+/c`: seek `a/`, read the next level `x`, look
+/// up `a/x/c`, seek past everything that begins with `a/x`, and so on. The cost is the number of distinct
+/// second levels, not of topics.
 class RetainedStore final : public cluster::SharedRows {
  public:
-  /// `lifetime` of messages whose publisher has not given one; 0: no end.
+  /// `lifetime` applies to messages without an expiry interval; 0: they never expire.
   explicit RetainedStore(Duration lifetime = {}) : lifetime_(lifetime) {}
 
-  /// Stores, or deletes if the payload is empty [MQTT-3.3.1-6], unless what is there is newer. Returns true
-  /// if it did.
+  /// Stores the message, or deletes the topic if the payload is empty [MQTT-3.3.1-6]. False: the stored row
+  /// is newer and stays.
   bool store(const mqtt::MessagePtr& message, cluster::RowStamp stamp);
   /// The message of exactly this topic, or nullptr.
   mqtt::MessagePtr find(std::string_view topic) const;
   /// Live messages whose topic matches, in order of topics.
   std::vector<mqtt::MessagePtr> match(std::string_view filter, WallMillis now) const;
-  /// Messages, without marks.
+  /// Messages, without tombstones.
   std::size_t size() const { return messages_.size() - marks_.size(); }
 
-  // --- cluster::SharedRows; the value is Message::encode(), empty for a mark
+  // --- cluster::SharedRows; the value is Message::encode(), empty for a tombstone
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
   const cluster::BucketDigests& digests() const override { return digests_; }
   void add_marks(cluster::BucketDigests& sums, std::uint64_t since) const override {
@@ -57,19 +55,19 @@ class RetainedStore final : public cluster::SharedRows {
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;
   void clock_stepped(WallMillis by, const Visit& changed) override;
-  /// Looks only at marks and at what is over.
+  /// Visits only tombstones and expired messages.
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;
 
  private:
   struct Row {
     cluster::RowStamp stamp;
-    mqtt::MessagePtr message;  ///< nullptr: a mark
+    mqtt::MessagePtr message;  ///< nullptr: a tombstone
   };
   using Messages = std::map<std::string, Row, TopicOrder>;
 
-  /// Nothing for messages that stay.
+  /// Returns nothing for a message that never expires.
   std::optional<WallMillis> end_of(const mqtt::Message& message) const;
-  /// Counts the row in, or out again.
+  /// Adds the row to the totals, or removes it.
   void count(const Messages::value_type& item);
   bool put(std::string_view topic, cluster::RowStamp stamp, mqtt::MessagePtr message);
 
@@ -81,7 +79,7 @@ class RetainedStore final : public cluster::SharedRows {
   Duration lifetime_;
   Messages messages_;
   DeletionMarks marks_;
-  /// Of messages that have an end; the topic is the key in messages_.
+  /// Messages that expire; the topic is the key in messages_.
   std::set<std::pair<WallMillis, std::string_view>> ends_;
   cluster::BucketDigests digests_{};
   std::uint64_t sum_ = 0;

@@ -14,22 +14,22 @@
 
 namespace meshmq::node {
 
-/// Every node has all of them. What a limit of this node refuses is not stored anywhere, with a line in the
-/// log. Thread rule: one owner.
+/// Every node has all retained messages. One that exceeds a limit of this node is logged, and stored nowhere.
+/// Thread rule: one owner.
 class RetainedWriter {
  public:
   RetainedWriter(const Config& config, RetainedStore& store, SharedWriter& writer, Logger log)
       : config_(config), store_(store), writer_(writer), log_(log) {}
 
-  /// From a client of this node. Returns the number of its change for the disk; 0: nothing to wait for.
+  /// For a client of this node. Returns the change number to wait for on disk; 0: there is none.
   std::uint64_t retain(const mqtt::MessagePtr& message, Now now);
-  /// By how many bytes what is retained would grow.
+  /// How many bytes this message would add to the retained messages.
   std::size_t growth(const mqtt::Message& message) const {
     const mqtt::MessagePtr old = store_.find(message.topic());
     const std::size_t before = old ? old->footprint() : 0;
     return message.payload().empty() || message.footprint() <= before ? 0 : message.footprint() - before;
   }
-  /// Deletes cluster-wide what matches; returns how many.
+  /// Deletes the matching messages cluster-wide; returns how many.
   std::size_t clean(std::string_view filter, Now now);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of retained and delayed messages.
+// The worker's side of retained and delayed messages.
 
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/retain_port.hpp"

@@ -11,7 +11,7 @@ namespace meshmq::node {
 
 namespace {
 
-/// Begins the name of an unmatched hint; the hashes of the groups that were served follow.
+/// The prefix of an unmatched hint's name; the hashes of the groups that were served follow.
 constexpr std::string_view unmatched_prefix = "$*";
 /// The name has a 16-bit length. Further groups may get the message twice after a crash.
 constexpr std::size_t served_max = 8000;

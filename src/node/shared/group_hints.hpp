@@ -1,5 +1,5 @@
 #pragma once
-// Messages for shared subscriptions that this worker answers for, because no member's session has them.
+// Messages for shared subscriptions that this worker is responsible for until a member's session has them.
 
 #include <cstdint>
 #include <deque>
@@ -16,10 +16,10 @@
 
 namespace meshmq::node {
 
-/// In a cluster with durable sessions each hint is a row of the journal, from the moment when the message's
-/// previous holder lets go of it until the next one has committed it. A hint names its group. If the routes
-/// of some node are unknown, it names the groups that were served instead, and is matched again later. Thread
-/// rule: one owner.
+/// In a cluster with durable sessions, each hint is a journal row from the moment when the message's previous
+/// holder releases it until the next one has committed it. A hint names its group. If the routes of some node
+/// are unknown, it names the groups that were served instead, and is matched again later. Thread rule: one
+/// owner.
 class GroupHints {
  public:
   struct Hint {
@@ -55,7 +55,7 @@ class GroupHints {
   void wait(std::string_view group, Hint hint);
   Waiting& waiting() { return waiting_; }
 
-  // --- hints that are on their way to a member
+  // --- hints in transit to a member
   broker::Token begin_sending(std::string_view group, Hint hint);
   void committed(broker::Token token);
   /// The destination has failed: the hint waits again.

@@ -47,7 +47,7 @@ std::uint32_t SharedChooser::number_for(const RouteMatch::Group& group, const mq
       return turn(hash_bytes(group.name, seed_));
     case SharedStrategy::sticky:
       return fold(hash_mix(hash_bytes(group.name, seed_), hash_bytes(message.publisher(), seed_)));
-    // Alike on all nodes: without a seed.
+    // Unseeded, so that all nodes choose alike.
     case SharedStrategy::hash_clientid:
       return fold(hash_bytes(message.publisher()));
     case SharedStrategy::hash_topic:

@@ -15,16 +15,16 @@
 
 namespace meshmq::node {
 
-/// A destination of a group and the pick that it is to carry out.
+/// A destination of a group, and the pick that it must carry out.
 struct SharedChoice {
   cluster::Slot slot;
   broker::SharedPick pick;
 };
 
-/// The strategies of broker.shared_subscription_strategy as arithmetic: members of a group are numbered
-/// through all destinations, in the order of ranks, and a strategy makes a number. So the choice is fair per
-/// member, whatever their spread over nodes and workers, and the same on every node for the same number.
-/// Members without connection are counted only if nobody is connected. Thread rule: one owner.
+/// Implements broker.shared_subscription_strategy as arithmetic: a group's members are numbered across all
+/// destinations in rank order, and a strategy yields a number. The choice is therefore fair per member,
+/// however they are spread over nodes and workers, and the same on every node for the same number. Offline
+/// members are included only if no member is connected. Thread rule: one owner.
 class SharedChooser {
  public:
   /// True if a message may go there now.
@@ -36,8 +36,8 @@ class SharedChooser {
   /// For a message that was published here.
   std::optional<SharedChoice> choose(const cluster::RouteMatch::Group& group, const mqtt::Message& message,
                                      const Usable& usable);
-  /// For a pick that somebody else has made: which of the usable destinations is meant. Its number is reduced
-  /// to the members of that destination.
+  /// Finds the usable destination for a pick that was made elsewhere. The pick's number is reduced to the
+  /// members of that destination.
   std::optional<SharedChoice> resolve(const cluster::RouteMatch::Group& group, broker::SharedPick pick,
                                       const Usable& usable);
   /// Any member of the usable destinations.
@@ -51,7 +51,7 @@ class SharedChooser {
   std::uint32_t own_slots_;
   Random random_;
   std::uint64_t seed_;
-  /// Counters of round_robin by the hash of publisher and group; those that meet share one.
+  /// Counters of round_robin, by the hash of publisher and group; colliding pairs share one.
   std::array<std::uint32_t, 4096> turns_;
   broker::StickyTable sticky_;  ///< -> slot
 };

@@ -40,7 +40,7 @@ void SharedRouting::resolve(const Envelope& envelope, Now now) {
       pass_on(envelope.message, pick, false, now);
       continue;
     }
-    // Only who has seen the whole cluster may say that nobody is there.
+    // Only a worker that has considered the whole cluster may conclude that no member is connected.
     choice->pick.last_resort = pick.last_resort;
     choice->pick.group = pick.group;
     choices_.push_back(*choice);

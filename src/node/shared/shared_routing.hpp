@@ -1,5 +1,5 @@
 #pragma once
-// Messages of one worker on their way to members of shared groups.
+// Routes one worker's messages to the members of shared groups.
 
 #include <cstdint>
 #include <span>
@@ -18,35 +18,35 @@
 
 namespace meshmq::node {
 
-/// How envelopes leave; implemented by the worker.
+/// Sends envelopes; implemented by the worker.
 class EnvelopePort {
  public:
   virtual ~EnvelopePort() = default;
-  /// To another worker, a node, or, later in this turn, to the worker's own clients. Returns whether somebody
-  /// will confirm the token.
+  /// Sends to another worker, to a node or, later in this iteration, to the worker's own clients. Returns
+  /// whether the token will be confirmed.
   virtual bool send(cluster::Slot slot, Envelope envelope, broker::Token token) = 0;
-  /// False: a node that cannot be reached, although the route table does not say so yet.
+  /// False: the node is unreachable, although the route table does not show that yet.
   virtual bool usable(cluster::Slot slot) const = 0;
 };
 
-/// Chooses destinations, and other ones if the first have no member any more: memberships change while a
-/// message is under way. Such a message is passed on from what the worker without members knows, at once a
-/// few times, then after a pause; so it reaches a member as long as there is one that can be reached, and is
-/// dropped and counted if the group is gone. Meanwhile it is one of the GroupHints. Thread rule: one owner.
-/// Limits: cluster.forward_keep_bytes and cluster.forward_keep, unless durable sessions may be owed it.
+/// Chooses destinations, and chooses again if one has lost its members while the message was in transit. The
+/// worker without members then passes the message on by its own view, a few times at once and then after a
+/// pause. The message thus reaches a member as long as one is reachable, and is dropped and counted if the
+/// group is gone. Meanwhile it is one of the GroupHints. Thread rule: one owner. Limits:
+/// cluster.forward_keep_bytes and cluster.forward_keep, unless durable sessions may be owed the message.
 class SharedRouting {
  public:
   static constexpr std::uint8_t attempts_at_once = 3;
-  /// A group that nobody knows may be one that nobody knows yet. (It may also be one of a node that is away:
-  /// then cluster.forward_keep counts.)
+  /// An unknown group may be one whose routes have not arrived yet. If it may belong to an unreachable node,
+  /// cluster.forward_keep applies instead.
   static constexpr Duration unknown_wait = std::chrono::seconds(1);
 
   SharedRouting(const Config& config, cluster::Slot self, const cluster::RouteReader& routes,
                 EnvelopePort& port, std::uint64_t seed);
 
-  /// Chooses for every group of the match; forgets what was chosen before.
+  /// Chooses for every group of the match, replacing the previous choices.
   void pick(const cluster::RouteMatch& match, const mqtt::MessagePtr& message, Now now);
-  /// Chooses among this node's workers what another node has picked this node for.
+  /// Resolves another node's picks of this node to its workers.
   void resolve(const Envelope& envelope, Now now);
   /// Adds the destinations that were chosen.
   void add_slots(cluster::SlotSet& slots) const;
@@ -55,14 +55,14 @@ class SharedRouting {
 
   /// See broker::Router.
   bool pass_on(const mqtt::MessagePtr& message, const broker::SharedPick& pick, bool has_members, Now now);
-  /// A message that its member, or the node of its member, did not acknowledge. Returns whether somebody will
-  /// confirm the token.
+  /// For a message that its member, or the member's node, did not acknowledge. Returns whether the token will
+  /// be confirmed.
   bool redispatch(const mqtt::MessagePtr& message, std::string_view group, broker::Token token, Now now);
   /// The message waits until a member of the group can be reached.
   void park(const mqtt::MessagePtr& message, std::string_view group, Now now);
   /// The workers and nodes that the signal is for, this one included.
   std::vector<cluster::Slot> concerned_by(StrandedSignal signal, std::string_view group);
-  /// Tries again what has waited. `complete`: no member of the cluster is unreachable.
+  /// Retries the waiting messages. `complete`: no member of the cluster is unreachable.
   void tick(bool complete, Now now);
 
   GroupHints& hints() { return hints_; }

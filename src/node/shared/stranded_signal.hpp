@@ -1,5 +1,5 @@
 #pragma once
-// What workers say to each other about broker::StrandedMessages.
+// Control messages between workers about broker::StrandedMessages.
 
 #include <string>
 #include <string_view>
@@ -10,8 +10,8 @@
 namespace meshmq::node {
 
 enum class StrandedSignal : char {
-  offer = 'o',  ///< to those with connected members
-  want = 'w',   ///< to those with members that are away
+  offer = 'o',  ///< to workers with connected members
+  want = 'w',   ///< to workers with offline members
 };
 
 /// No client can publish to it [MQTT-1.5.4-2], and no wildcard matches it [MQTT-4.7.2-1].
@@ -21,7 +21,7 @@ inline bool is_stranded_signal(const Envelope& envelope) {
   return envelope.message->topic() == stranded_topic && !envelope.message->payload().empty();
 }
 
-/// The payload is the word, then the group.
+/// The payload is the signal, then the group.
 inline Envelope make_stranded_signal(StrandedSignal word, std::string_view group) {
   const std::string payload = static_cast<char>(word) + std::string(group);
   return {mqtt::Message::make({.topic = stranded_topic, .payload = payload})};

@@ -37,7 +37,7 @@ DeadWills::DeadWills(std::string self, std::uint64_t incarnation, Duration silen
       ports_(ports),
       log_(log) {
   rows_.on_erase = [this](Slot owner, const std::string& client_id, std::string value) {
-    // A node that is away erases nothing: it is forgotten.
+    // An unreachable node erases no rows itself: this is its removal from the cluster.
     for (auto& [life, dead_node] : dead_nodes_) {
       if (dead_node.slot != owner || dead_node.replaced) continue;
       dead_node.rows.emplace(client_id, std::move(value));
@@ -46,7 +46,7 @@ DeadWills::DeadWills(std::string self, std::uint64_t incarnation, Duration silen
   };
 }
 
-// ---------------------------------------------------------------- what happens to other nodes
+// ---------------------------------------------------------------- peer events
 
 void DeadWills::peer_lost(Slot slot, const std::string& node, Now now) {
   const Life life{node, lives_[node]};
@@ -81,19 +81,19 @@ void DeadWills::peer_up(Slot slot, const std::string& node, std::uint64_t incarn
   last_came_ = now.mono;
   std::erase_if(taken_early_, [&](const auto& item) { return item.first.first == node; });
   lives_[node] = incarnation;
-  // Back as it was: its clients are there.
+  // The same process is back, with its clients.
   dead_nodes_.erase({node, incarnation});
   over_[node].erase(incarnation);
   for (auto& [life, dead_node] : dead_nodes_) {
-    // Who was started again knows nothing of what it was to inherit.
+    // A restarted node has lost the wills that it had inherited.
     const auto heir = dead_node.heirs.find(node);
     if (heir != dead_node.heirs.end() && heir->second.incarnation != incarnation) dead_node.heirs.erase(heir);
     if (life.first != node || dead_node.replaced) continue;
     dead_node.replaced = true;
     dead_node.rows.merge(rows_.take(slot));
   }
-  // What a life without a DeadNode has left behind (it had said goodbye) goes with what comes now.
-  // Perhaps this one knows more than those who have heard of it.
+  // Rows of an incarnation without a DeadNode (it stopped gracefully) are replaced by the coming sync. The
+  // new peer may know more than the current heirs, so it is told of them.
   for (const auto& [life, dead_node] : dead_nodes_) {
     const auto own = dead_node.heirs.find(self_);
     if (own != dead_node.heirs.end()) say_heir(life, own->second);
@@ -119,7 +119,7 @@ void DeadWills::link_down(const std::string& node, cluster::LinkError error) {
 void DeadWills::peer_gone(const std::string& node, Now now) {
   DeadNode* dead_node = mourned(node);
   if (dead_node == nullptr) return;
-  // Others had it until now: it goes on without us, and its clients with it.
+  // Other nodes reached it until now, so it keeps running outside this cluster, with its clients.
   const bool lives_on =
       dead_node->seen > dead_node->lost + noticed_by_all && dead_node->seen + noticed_by_all > now.mono;
   if (lives_on) dead_node->pending.clear();
@@ -182,7 +182,7 @@ bool DeadWills::may_open(const std::string& node, DeadNode& dead_node, Now now) 
   if (dead_node.replaced) return ports_.in_sync_with(node) || !ports_.running(node);
   if (ports_.seen_by_others(node)) {
     dead_node.seen = now.mono;
-    // Cut off from this node only.
+    // Unreachable from this node only.
     if (dead_node.lost + noticed_by_all < now.mono) dead_node.closed = dead_node.dead = false;
     return false;
   }
@@ -190,7 +190,7 @@ bool DeadWills::may_open(const std::string& node, DeadNode& dead_node, Now now) 
 }
 
 std::string DeadWills::heir(const DeadNode& dead_node) const {
-  // The farthest, the oldest.
+  // The highest log position wins, then the earliest start.
   using Rank = std::tuple<std::uint64_t, std::uint64_t, std::string>;
   Rank first{UINT64_MAX, UINT64_MAX, {}};
   for (const auto& [node, heir] : dead_node.heirs) {
@@ -214,7 +214,7 @@ void DeadWills::list(DeadNode& dead_node) const {
     if (!dead_node.pending.contains(ports_.key_of(client_id))) return;
     const auto will = decode_will(value);
     const Duration delay = std::chrono::seconds(will ? will->delay_s : 0);
-    // Clocks differ: no client was away for less than nothing.
+    // Clock skew must not make the offline time negative.
     const bool was_away = will && will->detached_at != 0;
     const Duration away(was_away ? std::max<WallMillis>(dead_node.lost_at - will->detached_at, 0) : 0);
     dead_node.due.emplace_back(dead_node.lost + std::max(delay - away, Duration(0)), client_id);
@@ -244,7 +244,7 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
     ++published_;
     ++count;
   }
-  // Not before they have arrived: rather twice than never.
+  // Announced only after they have arrived: a duplicate is better than a loss.
   if (!taken.empty()) dead_node.unsaid.push_back({now.mono, published_, std::move(taken)});
   if (count > 0)
     log_.info("Published {} will messages for the clients of the failed node {}", count, life.first);
@@ -290,7 +290,7 @@ void DeadWills::tick(Now now) {
     auto& [life, dead_node] = *it;
     say_arrived(life, dead_node, now);
     const bool done = dead_node.pending.empty() && dead_node.unsaid.empty();
-    // Or this node has left.
+    // The DeadNode also ends if this node has left the cluster.
     if (done || dead_node.cluster != ports_.cluster_id()) {
       const bool was_heir = dead_node.opened != TimePoint{} && heir(dead_node) == self_;
       if (done && was_heir) ports_.broadcast(begin_message(PeerFrame::settled, life));

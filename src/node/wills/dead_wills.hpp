@@ -1,5 +1,5 @@
 #pragma once
-// Nodes that died, and who publishes the wills of their clients.
+// Publishes the wills of clients whose node has failed.
 
 #include <cstddef>
 #include <cstdint>
@@ -31,33 +31,33 @@ class DeadWillsPorts {
   virtual bool running(const std::string& node) const = 0;
   /// Another running node has a link to it.
   virtual bool seen_by_others(const std::string& node) const = 0;
-  /// It runs, and all that it has to say is known.
+  /// The node is running, and its rows are synchronized.
   virtual bool in_sync_with(const std::string& node) const = 0;
-  /// How far this node has come with the log of that life of the node.
+  /// This node's position in the log of that incarnation.
   virtual std::uint64_t position_in(const std::string& node, std::uint64_t incarnation) const = 0;
-  /// Of the cluster to which this node belongs.
+  /// The id of this node's cluster.
   virtual cluster::ClusterId cluster_id() const = 0;
   virtual ClientKey key_of(std::string_view client_id) const = 0;
   /// A running node has the session of this client.
   virtual bool lives(std::string_view client_id) const = 0;
   virtual void publish(const mqtt::MessagePtr& will) = 0;
-  /// So many of the first wills that were published are committed, at least.
+  /// At least this many wills, in the order of publication, are committed.
   virtual std::uint64_t committed() const { return UINT64_MAX; }
   /// To all running nodes.
   virtual void broadcast(const std::string& bytes) = 0;
   virtual void send(const std::string& node, const std::string& bytes) = 0;
 };
 
-/// A node that is lost without a goodbye leaves a DeadNode: the wills of its clients. It is opened when the
-/// node is certainly dead (it closed its link and cannot be dialled, it was started again, it was removed)
-/// or has been silent for cluster.dead_node_wills and no running node sees it. Who opens a DeadNode says so
-/// (Heir). Of the heirs, those who have come farthest with the dead node's log know its clients best; of
-/// them, the one that was started first publishes each will when it is due and says so (Taken), and at the
-/// end that all is done (Settled). If it dies too, the next one goes on; what the other had published without
-/// having said so (it does so when the message has arrived everywhere) comes twice. Who was out of reach
-/// meanwhile and opens what others have settled is told so. A will is void as soon as its client has a
-/// session on a running node. A node that comes back as it was takes its wills back. Pure. Thread rule: one
-/// owner.
+/// A node that is lost without a graceful shutdown leaves a DeadNode: the wills of its clients. It is opened
+/// when the node is certainly dead (it closed its link and refuses connections, it has restarted, or it was
+/// removed), or has been silent for cluster.dead_node_wills and no running node reaches it. Each node that
+/// opens a DeadNode announces itself as an heir (Heir). The heirs with the highest position in the dead
+/// node's log know its clients best. Of these, the one that started first publishes each will when it is due,
+/// announces it (Taken) once it has arrived everywhere, and finally announces the end (Settled). If that heir
+/// fails too, the next one continues, and repeats the wills that were published but not announced. A node
+/// that was unreachable meanwhile and opens a settled DeadNode is told so. A will is void as soon as its
+/// client has a session on a running node. A node that returns without a restart takes its wills back. Pure.
+/// Thread rule: one owner.
 ///
 ///     lost --closed, cannot be dialled--> open --heirs known--> publishing
 ///          --started again----------->
@@ -65,34 +65,34 @@ class DeadWillsPorts {
 ///          --silent------------------>
 class DeadWills {
  public:
-  /// Other nodes notice a death, too, not later than this.
+  /// All nodes detect a failure within this time.
   static constexpr Duration noticed_by_all = std::chrono::seconds(10);
-  /// How long the heirs wait for each other's word, all of them or those who have just come.
+  /// How long heirs wait for each other's announcements, after opening and after a node has come up.
   static constexpr Duration heirs_wait = std::chrono::seconds(1);
   /// A will of QoS 0 has arrived by then. Only after that, and after its commit, is a will announced as
   /// Taken.
   static constexpr Duration arrival_wait = std::chrono::seconds(1);
-  /// Earlier lives of a node that are remembered.
+  /// How many earlier incarnations of a node are remembered.
   static constexpr std::size_t lives_max = 64;
-  /// Others are served in between.
+  /// Bounds one tick, so that other work is not starved.
   static constexpr std::size_t wills_per_tick = 500;
 
-  /// `incarnation`: of this node. `silence`: cluster.dead_node_wills, 0: only certainty counts.
+  /// `incarnation`: of this node. `silence`: cluster.dead_node_wills; 0: silence never means death.
   DeadWills(std::string self, std::uint64_t incarnation, Duration silence, WillRows& rows,
             DeadWillsPorts& ports, Logger log);
 
-  // --- what happens to other nodes
+  // --- peer events
   void peer_up(Slot slot, const std::string& node, std::uint64_t incarnation, Now now);
-  /// A member's link is lost, without its having said goodbye.
+  /// A member's link is lost without a graceful shutdown.
   void peer_lost(Slot slot, const std::string& node, Now now);
-  /// It said goodbye, or goes on without this cluster: there is nothing to do.
+  /// The node stopped gracefully or left the cluster, so its wills need no handling.
   void peer_left(const std::string& node);
   /// A link or a dial has failed.
   void link_down(const std::string& node, cluster::LinkError error);
-  /// It is no member any more.
+  /// The node is no longer a member.
   void peer_gone(const std::string& node, Now now);
   void message(const std::string& node, std::string_view bytes);
-  /// A node has said that it has the session of this client.
+  /// Some node has announced a session of this client.
   void came_back(ClientKey client);
   void tick(Now now);
 
@@ -101,11 +101,11 @@ class DeadWills {
   std::uint64_t published() const { return published_; }
 
  private:
-  /// One life of a node.
+  /// A node's name and incarnation.
   using Life = std::pair<std::string, std::uint64_t>;
   struct Heir {
     std::uint64_t position = 0;     ///< in the dead node's log
-    std::uint64_t incarnation = 0;  ///< 0: it does not inherit
+    std::uint64_t incarnation = 0;  ///< 0: the node is no heir
   };
   /// Wills that were published together, and that the other nodes still hold.
   struct Unannounced {
@@ -118,16 +118,16 @@ class DeadWills {
     cluster::ClusterId cluster;
     /// Wills that are not published and not void.
     std::unordered_set<ClientKey> pending;
-    /// Rows that are no rows any more; the others are still in the table.
+    /// Rows that have been erased from the table; the others are still there.
     WillRows::Rows rows;
     std::uint64_t position = 0;  ///< in its log, when it was lost
     TimePoint lost{};
     WallMillis lost_at = 0;
-    TimePoint seen{};       ///< by somebody, for the last time
+    TimePoint seen{};       ///< last reached by any node
     bool closed = false;    ///< it closed its link
-    bool dead = false;      ///< certainly
-    bool replaced = false;  ///< it was started again
-    TimePoint opened{};     ///< TimePoint{}: it is not
+    bool dead = false;      ///< known for certain
+    bool replaced = false;  ///< it has restarted
+    TimePoint opened{};     ///< TimePoint{}: not open
     std::map<std::string, Heir> heirs;
     bool listed = false;
     std::vector<std::pair<TimePoint, std::string>> due;  ///< the next one last
@@ -137,7 +137,7 @@ class DeadWills {
   void note_over(const Life& life, std::uint64_t position);
   void settle(const Life& life, DeadNode& dead_node);
   void hear_heir(const std::string& node, const Life& life, ByteReader& r);
-  /// nullptr if it left nothing, or is there.
+  /// Returns nullptr if the node is running, or left no wills.
   DeadNode* mourned(const std::string& node);
   bool may_open(const std::string& node, DeadNode& dead_node, Now now) const;
   void open(const Life& life, DeadNode& dead_node, Now now);
@@ -156,13 +156,13 @@ class DeadWills {
   WillRows& rows_;
   DeadWillsPorts& ports_;
   Logger log_;
-  std::map<std::string, std::uint64_t> lives_;  ///< of nodes that are up or were last
+  std::map<std::string, std::uint64_t> lives_;  ///< each node's latest incarnation
   std::map<Life, DeadNode> dead_nodes_;
-  /// How far this node had come with the logs of lives that are over: who knew no more learns that what is
-  /// no DeadNode here is settled.
+  /// This node's last positions in the logs of past incarnations. An heir that is no further is told that
+  /// such an incarnation is settled, if it has no DeadNode here.
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> over_;
-  TimePoint last_came_{};  ///< when a node came up
-  /// Said of nodes that this one has not lost (yet).
+  TimePoint last_came_{};  ///< when a node last came up
+  /// Taken announcements about nodes that this one has not lost yet.
   std::map<Life, std::unordered_set<ClientKey>> taken_early_;
   std::uint64_t published_ = 0;
 };

@@ -1,5 +1,5 @@
 #pragma once
-// The wills of all nodes' clients, as the nodes have told each other.
+// The replicated table of the wills of all nodes' clients.
 
 #include <cstdint>
 #include <optional>
@@ -12,15 +12,15 @@
 
 namespace meshmq::node {
 
-/// A will as its node gives it to the others.
+/// A will in its replicated form.
 struct LeftWill {
   mqtt::MessagePtr message;
   std::uint32_t delay_s = 0;   ///< to wait after the end of the connection
-  WallMillis detached_at = 0;  ///< which was then, by its node's clock; 0: it is there
+  WallMillis detached_at = 0;  ///< by its node's clock; 0: the client is connected
 };
 /// Value of a row: docs/wire/wills-v1.md.
 std::string encode_will(const LeftWill& will);
-/// Nothing if it is not what this version writes.
+/// Returns nothing for a value in an unknown format.
 std::optional<LeftWill> decode_will(std::string_view value);
 
 /// Key: the client id.

@@ -55,7 +55,7 @@ void Wills::peer(const PeerEvent& event, Now now) {
 void Wills::hear(const std::string& node, const PeerWent& peer, Now now) {
   if (!peer.lost) return dead_.peer_left(node);
   peers_[node].lost = cluster_.row_stamp(now);
-  // By the clock of that node, as the times of its clients are.
+  // Converted to that node's clock, which its clients' times use.
   dead_.peer_lost(peer.slot, node, {now.mono, now.wall - cluster_.clocks().ahead_of(node)});
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The wills of this node's clients go to the other nodes, and theirs come here.
+// Replicates the wills of this node's clients, and holds those of the other nodes.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,11 +20,11 @@
 
 namespace meshmq::node {
 
-/// Joins WillRows and DeadWills to the node. Clients without a will cost nothing. Thread rule: one owner.
-/// Limit: cluster.wills_bytes of this node's own; what is more stays with this node alone.
+/// Connects WillRows and DeadWills to the node. Clients without a will cost nothing. Thread rule: one owner.
+/// Limit: cluster.wills_bytes for this node's wills; further ones are not replicated.
 class Wills final : public ControlPart, private DeadWillsPorts {
  public:
-  /// Everything must outlive it. Before any peer is up.
+  /// The arguments must outlive it. Must be constructed before any peer is up.
   Wills(const Config& config, std::uint64_t incarnation, Submissions& submissions, cluster::Cluster& cluster,
         SessionMoves& moves, Logger log);
 
@@ -68,10 +68,10 @@ class Wills final : public ControlPart, private DeadWillsPorts {
     (void)cluster_.send_message(node, bytes);
   }
 
-  /// The row is that of a session which has come back from the disk of a crashed node, without its client.
+  /// The row belongs to a session that was restored from a crashed node's disk and has had no client since.
   bool is_restored(ClientKey key, RowStamp row) const;
   void hear_row(ClientKey key, std::string_view node, RowStamp row);
-  /// Of this client's row; 0: there is none.
+  /// The size of this client's row; 0: there is none.
   std::size_t bytes_of(const std::string& client_id) const;
   void write(const std::string& client_id, std::string value);
 
@@ -84,16 +84,16 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   DeadWills dead_;
   struct PeerLife {
     std::uint64_t incarnation = 0;
-    RowStamp lost{};     ///< when it was lost last
-    RowStamp crashed{};  ///< when the life before this one was
+    RowStamp lost{};     ///< when it was last lost
+    RowStamp crashed{};  ///< when its previous incarnation was lost
   };
   std::map<std::string, PeerLife, std::less<>> peers_;
-  /// Sessions that came back from a disk, and when their node crashed. A hand-over leaves them older.
+  /// Restored sessions, with the time of their node's crash. After a handover they are still older than that.
   std::unordered_map<ClientKey, RowStamp> restored_;
   std::set<std::uint64_t> uncommitted_;  ///< wills of dead nodes, numbered as DeadWills::published() counts
   Now now_;
   std::size_t own_bytes_ = 0;
-  bool full_ = false;  ///< said in the log
+  bool full_ = false;  ///< the limit has been logged
 };
 
 }  // namespace meshmq::node

@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of Wills.
+// The worker's side of Wills.
 
 #include <string>
 #include <string_view>
