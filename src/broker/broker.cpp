@@ -13,7 +13,7 @@ namespace meshmq::broker {
 
 using mqtt::ReasonCode;
 
-/// Each part knows those above it.
+/// Each part may refer to those declared before it.
 struct Broker::Parts {
   Parts(const Config& config, WorkerIndex self, Output& output, const NodePorts& node, Logger log,
         std::uint64_t seed)
@@ -50,7 +50,7 @@ void Broker::open(ConnId conn, Peer peer, Now now) {
   parts_->receiving.open(conn, std::move(peer), now);
 }
 
-/// Each loop waits for the memory of several clients at a time.
+/// Each loop prefetches for several clients at once, so that the cache misses overlap.
 void Broker::expect_bytes(std::span<const ConnId> conns) const {
   const ChannelTable& channels = parts_->world.channels;
   for (const ConnId conn : conns) {

@@ -1,6 +1,5 @@
 #pragma once
-// One worker's world of clients: channels, sessions, subscriptions. Pure: driven by its owner, knows no
-// peers.
+// One worker's clients: channels, sessions and subscriptions. Pure: driven by its owner, unaware of peers.
 
 #include <cstddef>
 #include <cstdint>
@@ -41,9 +40,9 @@ class SharedDispatch;
 class Subscribing;
 class Throttling;
 
-/// Drives every channel of one worker. Connections' events come in by its methods, the node's go to the part
-/// that they are for; effects leave through Output and NodePorts. Thread rule: one owner. Nothing here may be
-/// called from within a port.
+/// Drives every channel of one worker. Connection events arrive through its methods, and node events go
+/// directly to the responsible part; effects leave through Output and NodePorts. Thread rule: one owner.
+/// Nothing here may be called from within a port.
 class Broker {
  public:
   /// `output` and the ports must outlive the broker. `seed` makes assigned client ids unpredictable.
@@ -56,60 +55,62 @@ class Broker {
   void open(ConnId conn, std::string peername, Now now) {
     open(conn, Peer{.name = std::move(peername)}, now);
   }
-  /// Handles whole packets at the front of `bytes` and returns how many bytes they took; the shell keeps the
-  /// rest and hands it in again with what follows. After Output::close() or move() of `conn` nothing more is
-  /// taken.
+  /// Handles the complete packets at the front of `bytes` and returns how many bytes they occupied; the shell
+  /// retains the rest and passes it again with the next input. Nothing more is consumed after Output::close()
+  /// or move() of `conn`.
   [[nodiscard]] std::size_t handle_bytes(ConnId conn, std::string_view bytes, Now now);
-  /// A hint that handle_bytes() follows for these. It changes nothing, and they may be unknown.
+  /// A prefetch hint: handle_bytes() follows for these connections. It changes nothing; unknown ids are
+  /// allowed.
   void expect_bytes(std::span<const ConnId> conns) const;
-  /// The socket is gone, by either side's doing.
+  /// The socket was closed by either side.
   void closed(ConnId conn, Now now);
   /// The connection's queued output fell below half of Config::output_bytes_max.
   void drained(ConnId conn, Now now);
-  /// Ends one connection with a goodbye; its session lives on.
+  /// Disconnects one client gracefully; its session is kept.
   void end_connection(ConnId conn, Now now);
 
-  // --- the parts, for events from the node: each says what it takes
+  // --- the parts, which receive events from the node
   Dispatcher& dispatcher();     ///< messages for subscribers, from other workers and nodes
   SharedDispatch& shared();     ///< the same for members of shared groups
-  Publishing& publishing();     ///< what goes out, and when it is settled
-  Pacing& pacing();             ///< publishers that are too fast for others
+  Publishing& publishing();     ///< routing and acknowledgement of published messages
+  Pacing& pacing();             ///< backpressure on publishers
   Throttling& throttling();     ///< rate limits and quotas
-  Subscribing& subscribing();   ///< subscriptions of clients that are connected
-  Connecting& connecting();     ///< answers about clients and sessions that want to come in
-  SessionTransfer& transfer();  ///< sessions on their way to other nodes and to the disk
-  SessionJournal& journal();    ///< changes of durable sessions
-  SessionLife& life();          ///< what follows when the disk has them
-  Access& access();             ///< rules of who may do what
-  Authorizing& authorizing();   ///< answers of backends about clients that are connected
-  Clients& clients();           ///< lists, and what operators do with clients
-  Observation& observation();   ///< what operators look at
-  Explaining explaining();      ///< why a message would reach a client, or not
+  Subscribing& subscribing();   ///< subscriptions of connected clients
+  Connecting& connecting();     ///< CONNECT: authentication results, session claims
+  SessionTransfer& transfer();  ///< sessions moving to other nodes or to the disk
+  SessionJournal& journal();    ///< changes to durable sessions
+  SessionLife& life();          ///< session life cycle, and actions after a commit
+  Access& access();             ///< ACL checks
+  Authorizing& authorizing();   ///< backend responses about connected clients
+  Clients& clients();           ///< client lists and operator actions
+  Observation& observation();   ///< traces, topic metrics, latencies
+  Explaining explaining();      ///< whether and why a message would reach a client
   const Metrics& metrics() const;
-  /// Since the last call.
+  /// The evictions since the last call.
   Evictions take_evictions();
 
-  // --- answers that more than one part waits for
-  /// Answer to Router::subscribe(): every live peer has the routes (or the wait is over); one list of
-  /// retained messages for each filter, in order. `refused`: filters, by number, that somebody else has for
-  /// himself.
+  // --- responses that several parts wait for
+  /// Response to Router::subscribe(): every running peer has the routes, or the wait has timed out.
+  /// `retained` has one list for each filter, in order. `refused`: indexes of filters that another client
+  /// holds exclusively.
   void subscribe_done(SubscribeToken token, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now,
                       std::span<const std::size_t> refused = {});
-  /// Answer of RetainPort: nobody keeps the message. A 3.x client that waits for an acknowledgement is
-  /// disconnected, since none could say so: it keeps the message and sends it again.
+  /// Response from RetainPort: the message could not be stored. MQTT 3 has no negative acknowledgement, so a
+  /// client that waits for one is disconnected; it then sends the message again.
   void publish_refused(PublishToken token, PublishRefusal why, Now now);
 
   // --- time and settings
-  /// After each batch of events: what must not happen within one, and a slice of what takes long.
+  /// Call after each batch of events: runs deferred actions and one slice of long-running work.
   void work(Now now);
-  /// There is more of that: call work() again soon.
+  /// Work remains: call work() again soon.
   bool has_work() const;
   /// Keep-alive, session expiry, will delay, retries. Call at least every Config::tick_interval.
   void tick(Now now);
-  /// Other settings, with as many zones. Connections keep the limits of their zone that they began with, and
-  /// sessions those of their last connection; what Config marks "node" holds at once.
+  /// Applies new settings, which must have the same number of zones. Connections keep the zone limits that
+  /// they started with, and sessions those of their last connection; what Config marks "node" applies at
+  /// once.
   void reconfigure(const Config& config);
-  /// How short the node's memory is, from now on.
+  /// Sets the node's current memory pressure.
   void set_memory_use(MemoryUse use);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// The clients of a worker, as operators see them, and what operators do with them.
+// A worker's clients as operators see them, and operator actions on them.
 
 #include <cstddef>
 #include <functional>
@@ -15,36 +15,36 @@ namespace meshmq::broker {
 
 struct World;
 
-/// Thread rule: the world's owner.
+/// Thread rule: the owner of the World.
 class Clients {
  public:
-  /// Why a client may not stay, or success.
+  /// Why a client must be disconnected, or success.
   using Review = std::function<mqtt::ReasonCode(const ConnectedClient&)>;
 
   Clients(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
       : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {}
 
-  /// In the order of client ids; with a client id, that one alone or nothing.
+  /// Ordered by client id; with a client id, only that client or nothing.
   std::vector<ClientInfo> list(std::string_view client_id = {}) const;
   std::vector<SubscriptionInfo> subscriptions() const;
   Stats stats() const;
   bool has_session(std::string_view client_id) const;
 
-  /// Ends connection and session. False: there is none.
+  /// Ends the connection and the session. False: there is no such client.
   bool kick(std::string_view client_id, Now now);
-  /// As if a client that is connected here had asked; no SUBACK is sent. False: it is not connected here.
+  /// Subscribes as if the client had requested it, without SUBACK. False: it is not connected here.
   bool subscribe(std::string_view client_id, std::string_view filter, mqtt::QoS qos,
                  Subscribing::Outcome outcome);
   /// Nothing: it is not connected here.
   std::optional<mqtt::ReasonCode> unsubscribe(std::string_view client_id, std::string_view filter);
-  /// Ends the connections of clients that may not stay. With a client id, that one alone. Their sessions live
-  /// on.
+  /// Disconnects the clients that `judge` rejects; with a client id, only that one is checked. Their sessions
+  /// are kept.
   void review(std::string_view client_id, const Review& judge, Now now);
-  /// From now on CONNECTs are refused with 0x9C Use another server, or not any more.
+  /// Starts or stops refusing CONNECT with 0x9C (Use another server).
   void turn_away(bool on);
-  /// Ends up to `count` connections, v5 clients are told 0x9C. Returns how many; sessions live on.
+  /// Closes up to `count` connections, with 0x9C for MQTT 5 clients. Returns how many; sessions are kept.
   std::size_t send_away(std::size_t count, Now now);
-  /// Says goodbye to everybody ([MQTT5 3.14.2.1] 0x8B to v5 clients) and closes.
+  /// Closes all connections; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]).
   void shut_down(Now now);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// The answer to "why does this client (not) get this message", as a list of what was looked at.
+// Why a client would or would not receive a message, as a list of checks.
 
 #include <string>
 #include <string_view>
@@ -8,20 +8,20 @@
 
 namespace meshmq::broker {
 
-/// One thing that was looked at.
+/// One check.
 struct ExplainStep {
   std::string step;  ///< topic, access, subscription, queue...
   bool ok = true;    ///< false: the message stops here
-  std::string text;  ///< for people; names the configuration key that matters
+  std::string text;  ///< readable; names the relevant configuration key
 
   friend bool operator==(const ExplainStep&, const ExplainStep&) = default;
 };
 
 struct ExplainQuestion {
-  std::string client_id{};  ///< who is to get it
+  std::string client_id{};  ///< the intended recipient
   std::string topic{};
   mqtt::QoS qos = mqtt::QoS::at_most_once;
-  std::string publisher{};  ///< client id; empty: nobody in particular
+  std::string publisher{};  ///< client id; empty: unspecified
 };
 
 }  // namespace meshmq::broker

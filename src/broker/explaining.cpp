@@ -34,10 +34,10 @@ void Explaining::add(std::string_view step, bool ok, std::string text) {
   steps_.push_back({std::string(step), ok, std::move(text)});
 }
 
-// ---------------------------------------------------------------- where it is published
+// ---------------------------------------------------------------- on the publisher's side
 
 std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, Now now) {
-  // The decoder takes no other.
+  // The decoder accepts only valid topic names.
   if (!topic::is_valid_name(question.topic)) {
     add("topic", false, fmt::format("'{}' is not a valid topic name", question.topic));
     return std::move(steps_);
@@ -54,7 +54,7 @@ std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, No
   return std::move(steps_);
 }
 
-// ---------------------------------------------------------------- where the client is
+// ---------------------------------------------------------------- on the subscriber's side
 
 std::vector<ExplainStep> Explaining::delivery(const ExplainQuestion& question, Now now) {
   Session* session = world_.sessions.find(question.client_id);
@@ -119,7 +119,7 @@ Explaining::Matched Explaining::match(Session& session, const ExplainQuestion& q
   return matched;
 }
 
-/// False: it ends here.
+/// False: the message goes no further.
 bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& question,
                                    const Matched& matched) {
   if (matched.filters.empty()) {
@@ -158,7 +158,7 @@ void Explaining::say_access(Session& session, const Matched& matched, Now now) {
     const auto [allowed, why] = world_.access.explain(*channel, AclAction::subscribe, own, now);
     if (allowed && !why.empty()) add("access", true, fmt::format("it may subscribe to '{}' ({})", own, why));
     if (allowed) continue;
-    // [MQTT5 3.8.4] Rules are asked when a client subscribes, not for every message.
+    // [MQTT5 3.8.4] The ACL is checked when a client subscribes, not for every message.
     add("access", true,
         fmt::format(
             "the ACL now denies subscribing to '{}' ({}), but the existing subscription stays in effect",

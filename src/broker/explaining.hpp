@@ -1,5 +1,5 @@
 #pragma once
-// Walks the way of a message that nobody has published, and says what would become of it.
+// A dry run of a message's path, which reports what would happen to it.
 
 #include <string>
 #include <string_view>
@@ -10,12 +10,12 @@
 
 namespace meshmq::broker {
 
-/// Changes and counts nothing. Thread rule: the world's owner.
+/// Changes no state and no metrics. Thread rule: the owner of the World.
 class Explaining {
  public:
   explicit Explaining(World& world) : world_(world) {}
 
-  /// Topic, rules and rewriting. The last step `topic` of a good way holds the topic that is routed.
+  /// Topic, ACL and rewriting. On success, the last step `topic` holds the topic that is routed.
   std::vector<ExplainStep> publish(const ExplainQuestion& question, Now now);
   /// Session, subscriptions, window, queue and limits; `topic` is the one that is routed. Empty if there is
   /// no session.
@@ -26,7 +26,7 @@ class Explaining {
   struct Matched {
     std::vector<std::string> filters;
     bool ordinary = false;  ///< one of them is not shared
-    bool own = false;       ///< it wants nothing of its own, and is the publisher
+    bool own = false;       ///< No Local is set, and the client is the publisher
     mqtt::QoS qos = mqtt::QoS::at_most_once;
     std::vector<const SharedGroup*> groups;
   };

@@ -1,5 +1,5 @@
 #pragma once
-// What the node says to its workers about access.
+// The access control settings that the control thread sends to its workers.
 
 #include <cstdint>
 
@@ -7,14 +7,14 @@
 
 namespace meshmq::broker {
 
-/// Of whom rules of the database speak that are not for everybody.
+/// What a client-specific rule of the built-in database is keyed by.
 enum class AclSubject : std::uint8_t { client_id, username };
 
-/// What holds for all clients of a node. A worker gets a new one whenever something has changed.
+/// Applies to all clients of a node. Workers receive a new policy after every change.
 struct AccessPolicy {
-  bool ask = false;               ///< the node decides who comes in: there are users or bans
-  AclRulesPtr everybody{};        ///< of the database, for `$all`
-  AclRulesPtr file{};             ///< acl_file: asked last
+  bool ask = false;               ///< the control thread must authenticate clients: there are users or bans
+  AclRulesPtr everybody{};        ///< the built-in database's rules for `$all`
+  AclRulesPtr file{};             ///< acl_file: evaluated last
   bool file_is_built_in = false;  ///< acl_file is not set: `file` yields to acl_nomatch = deny
 };
 

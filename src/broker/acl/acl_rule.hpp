@@ -1,5 +1,5 @@
 #pragma once
-// One rule of who may publish and subscribe where (EMQ X 4.3's acl.conf).
+// One ACL rule, as in EMQ X 4.3's acl.conf.
 
 #include <cstdint>
 #include <memory>
@@ -13,28 +13,28 @@ namespace meshmq::broker {
 
 enum class AclAction : std::uint8_t { publish = 1, subscribe = 2, pubsub = 3 };
 
-/// What rules may ask about a client.
+/// The attributes of a client that rules can match.
 struct AclClient {
   std::string_view client_id;
   std::string_view username;  ///< empty: none
   std::string_view address;   ///< 4 or 16 bytes; empty: none
 };
 
-/// A regular expression, made where one may be (src/access). Thread rule: any.
+/// A regular expression; implemented in src/access, which may use a regex library. Thread rule: any.
 class TextPattern {
  public:
   virtual ~TextPattern() = default;
   virtual bool matches(std::string_view text) const = 0;
 };
 
-/// Of whom a rule speaks.
+/// The clients that a rule applies to.
 struct AclWho {
   enum class Kind : std::uint8_t {
     everybody,
     client_id,          ///< `text`
     username,           ///< `text`
     client_id_pattern,  ///< `pattern`
-    username_pattern,   ///< `pattern`; never a client without username
+    username_pattern,   ///< `pattern`; never matches a client without a username
     address,            ///< `range`
     all_of,             ///< `parts`
     one_of,             ///< `parts`
@@ -51,37 +51,37 @@ struct AclWho {
 /// The topics that a rule applies to. Placeholders (topic/placeholders.hpp) stand for the client's names.
 struct AclTopic {
   std::string filter;
-  bool exact = false;  ///< {eq, Filter}: these very characters, without wildcards or placeholders
+  bool exact = false;  ///< {eq, Filter}: a literal match, without wildcards or placeholders
 
   /// A filter, or `eq FILTER`.
   static AclTopic from_text(std::string_view text);
-  /// Empty if there is none. A rule with one allows nothing, and denies all that it might have meant.
+  /// Empty if there is none. A rule with an unknown placeholder allows nothing, and denies everything that it
+  /// might have meant.
   std::string_view unknown_placeholder() const;
 };
 
-/// For operators: why such a topic is rejected.
+/// The error message for a topic with an unknown placeholder.
 std::string unknown_placeholder_error(const AclTopic& topic);
 
 struct AclRule {
   bool allow = false;
   AclWho who{};
   AclAction action = AclAction::pubsub;
-  bool everywhere = false;  ///< `{allow, all}.`: whatever the topic
+  bool everywhere = false;  ///< `{allow, all}.`: matches every topic
   std::vector<AclTopic> topics{};
-  std::uint32_t row = 0;  ///< of a backend's answer, from 1, for `trace explain`; 0: not told
+  std::uint32_t row = 0;  ///< 1-based row of a backend's response, for `trace explain`; 0: unknown
 
-  /// The end of a whitelist.
+  /// The final rule of an allowlist.
   static AclRule deny_the_rest() { return {.everywhere = true}; }
   bool speaks_of(AclAction what) const {
     return (static_cast<unsigned>(action) & static_cast<unsigned>(what)) != 0;
   }
 };
 
-/// For people: `allow publish 'a/#'`.
+/// A readable form: `allow publish 'a/#'`.
 std::string to_string(const AclRule& rule);
 
-/// In order: the first rule that speaks of client, action and topic decides. Immutable, shared by all
-/// workers.
+/// Ordered: the first rule that matches client, action and topic decides. Immutable, shared by all workers.
 using AclRules = std::vector<AclRule>;
 using AclRulesPtr = std::shared_ptr<const AclRules>;
 

@@ -10,7 +10,7 @@ namespace meshmq::broker {
 
 namespace {
 
-/// Takes the first level from the front; `more` is whether there are others.
+/// Removes and returns the first level; `more` tells whether others follow.
 std::string_view take_level(std::string_view& rest, bool& more) {
   const std::size_t slash = rest.find('/');
   more = slash != std::string_view::npos;
@@ -35,7 +35,7 @@ std::optional<std::string> with_names(std::string_view filter, const AclClient& 
   return result;
 }
 
-/// Whether some topic is taken by both filters.
+/// Whether some topic matches both filters.
 bool filters_meet(std::string_view a, std::string_view b) {
   bool more_a = true;
   bool more_b = true;
@@ -45,7 +45,7 @@ bool filters_meet(std::string_view a, std::string_view b) {
     if (one == "#" || other == "#") return true;
     if (one != other && one != "+" && other != "+") return false;
   }
-  // `a/#` takes `a` too.
+  // `a/#` also matches `a`.
   return more_a == more_b || (more_a ? a : b) == "#";
 }
 
@@ -56,8 +56,8 @@ bool messages_take(std::string_view filter, std::string_view topic, bool allow) 
   return allow ? acl_filter_takes(filter, topic, true) : filters_meet(filter, topic);
 }
 
-/// The filter with the client's names in it; nothing if it matches no topic. No name can widen an allow rule
-/// or escape a deny rule.
+/// The filter with the client's names substituted; nothing if it matches no topic. No name can widen an allow
+/// rule or escape a deny rule.
 std::optional<std::string> filter_for(const AclTopic& where, const AclClient& client, bool allow) {
   if (!has_placeholder(where)) return where.filter;
   const std::string mark = where.filter.substr(0, is_of_messages(where.filter) ? 1 : 0);
@@ -118,7 +118,7 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
     if (!rules) continue;
     for (const AclRule& rule : *rules) {
       if (!rule.speaks_of(action) || !rule.who.means(client)) continue;
-      // As the rule is written: with a client's own name in place of %u it names anything.
+      // Judged by the rule as written: after substituting %u, a client's name could spell any topic.
       const bool must_name_it = topics == Topics::system && rule.allow;
       bool everywhere = rule.everywhere && !must_name_it;
       for (const AclTopic& topic : rule.topics) {
@@ -129,7 +129,7 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
         if (!everywhere) side.entries.push_back({*std::move(filter), topic.exact, rule.allow});
       }
       if (!everywhere) continue;
-      // Whatever follows is never reached.
+      // Later rules are unreachable.
       side.otherwise = rule.allow;
       drop_idle_entries(side);
       return side;

@@ -1,5 +1,5 @@
 #pragma once
-// What one client may do where, made from the rules that speak of it.
+// One client's permissions, compiled from the rules that apply to it.
 
 #include <cstdint>
 #include <optional>
@@ -14,25 +14,24 @@
 
 namespace meshmq::broker {
 
-/// `filter` is what a rule names, `topic` what a client wants: a topic name, or the filter of a SUBSCRIBE.
-/// Unlike in a subscription, `+` and `#` at the front of a rule's filter take topics with `$` too. What an
-/// allowed filter may hold is no more than the rule's (`a/+` does not allow `a/#`); what a forbidden one
-/// holds may be (`a/+` forbids `a/#`).
+/// `filter` is the rule's; `topic` is the client's topic name or SUBSCRIBE filter. Unlike in a subscription,
+/// a leading `+` or `#` in a rule also matches topics that begin with `$`. An allow rule must cover the whole
+/// requested filter (`a/+` does not allow `a/#`); a deny rule also matches a wider one (`a/+` denies `a/#`).
 bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allow);
 /// Whether the topics that it matches may depend on the client.
 bool has_placeholder(const AclTopic& topic);
 
-/// Who a client is does not change while it is connected: only what depends on the topic is left for
-/// PUBLISH. Most clients share a few of these. Immutable. Thread rule: one owner (its worker).
+/// A client's identity is fixed while it is connected, so only the topic is left to check for each PUBLISH.
+/// Most clients share a few instances. Immutable. Thread rule: one owner (its worker).
 class ClientAcl {
  public:
-  /// `layers` are asked in order; `otherwise` is what holds where no rule speaks (acl_nomatch).
+  /// `layers` are evaluated in order; `otherwise` applies if no rule matches (acl_nomatch).
   static IntrusivePtr<ClientAcl> make(std::span<const AclRulesPtr> layers, const AclClient& client,
                                       bool otherwise);
-  /// May do everything (superuser; zones without rules).
+  /// Allows everything: for superusers, and zones without ACL.
   static IntrusivePtr<ClientAcl> all();
 
-  /// `$SYS/...` is the nodes' own: a rule that allows it must name it.
+  /// `$SYS/...` is reserved for the nodes: a rule must name it explicitly to allow it.
   bool may_publish(std::string_view topic) const {
     return topic::is_system(topic) ? search(publish_system_, topic) : may(publish_, topic);
   }
@@ -49,18 +48,18 @@ class ClientAcl {
     bool exact = false;
     bool allow = false;
   };
-  /// Of one action: entries until one takes all topics.
+  /// The entries for one action, up to the first that matches every topic.
   struct Side {
     std::vector<Entry> entries;
     bool otherwise = true;
   };
 
   ClientAcl() = default;
-  /// What a side is asked about.
+  /// The topics that a Side is used for.
   enum class Topics : std::uint8_t { all, system };
   static Side make_side(std::span<const AclRulesPtr> layers, const AclClient& client, AclAction action,
                         bool otherwise, Topics topics = Topics::all);
-  /// Those at the end that only say what holds anyway.
+  /// Removes trailing entries that only repeat the default.
   static void drop_idle_entries(Side& side);
   static bool may(const Side& side, std::string_view topic) {
     return side.entries.empty() ? side.otherwise : search(side, topic);

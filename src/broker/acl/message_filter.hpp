@@ -1,15 +1,15 @@
 #pragma once
-// Filters of mosquitto's rules, in an AclTopic.
+// How an AclTopic represents the filters of mosquitto's rules.
 
 #include <string_view>
 
 namespace meshmq::broker {
 
-/// A mark at the front of AclTopic::filter, which no filter can hold, tells them from EMQ X's. They mean
-/// messages: a wildcard at the front takes no `$`, and what is forbidden forbids each subscription that would
-/// bring some of it. `topic`
+/// A prefix of AclTopic::filter, invalid in any real filter, distinguishes them from EMQ X's. They apply to
+/// messages: a leading wildcard does not match `$`, and a deny rule denies every subscription that could
+/// receive a denied message. This prefix marks a `topic` line.
 inline constexpr char message_filter = '\1';
-/// `pattern`: `%c` and `%u` may be anywhere.
+/// Marks a `pattern` line, in which `%c` and `%u` may appear anywhere.
 inline constexpr char message_pattern = '\2';
 
 inline bool is_of_messages(std::string_view filter) {

@@ -1,5 +1,5 @@
 #pragma once
-// What backends say of one client besides "come in".
+// The authorization data that backends return for a client.
 
 #include <cstdint>
 #include <memory>
@@ -12,21 +12,21 @@
 
 namespace meshmq::broker {
 
-/// Where an answer is from, for `trace explain`. Shared by all clients that got it.
+/// The source of a backend response, for `trace explain`. Shared by all clients that received it.
 struct AnswerOrigin {
   std::string backend;
-  std::string question;  ///< with the client's values, without secrets
+  std::string question;  ///< the query with the client's values, without secrets
   TimePoint at{};
 };
 using AnswerOriginPtr = std::shared_ptr<const AnswerOrigin>;
 
-/// One place of acl_order.
+/// One entry of acl_order.
 struct AclLayer {
   enum class Kind : std::uint8_t {
     tables,   ///< the rules of `meshmq_ctl acl`
-    given,    ///< `rules` came with the answer to CONNECT
-    fetched,  ///< `rules` are the answer to a question of their own, which is repeated
-    asked,    ///< each topic is a question
+    given,    ///< `rules` came with the authentication response
+    fetched,  ///< `rules` come from a separate query, which is repeated
+    asked,    ///< the backend is queried for each topic
   };
   Kind kind = Kind::tables;
   std::uint8_t member = 0;  ///< the backend's number in the chain
@@ -34,7 +34,7 @@ struct AclLayer {
   AnswerOriginPtr origin{};
 };
 
-/// A backend's word on one topic.
+/// A backend's decision on one topic.
 struct TopicVerdict {
   std::optional<bool> allow{};  ///< not set: the other layers decide
   TimePoint fresh_until{};
@@ -48,14 +48,15 @@ struct JudgedTopic {
 
 struct Rights {
   AnswerOriginPtr accepted_by{};  ///< nullptr: no backend has accepted the client
-  bool reviewable = false;        ///< a backend was asked who the client is, and may think otherwise later
+  /// a backend was queried to authenticate it, and may decide differently later
+  bool reviewable = false;
   bool superuser = false;
-  bool stays_after = false;  ///< of `until`: the client stays connected, without rights
+  bool stays_after = false;  ///< after `until` the client stays connected, without permissions
   std::optional<WallMillis> until{};
   std::optional<std::string> mountpoint{};
-  std::vector<AclLayer> layers{};            ///< acl_file comes behind them
+  std::vector<AclLayer> layers{};            ///< acl_file is evaluated after them
   TimePoint fresh_until = TimePoint::max();  ///< of the fetched layers
-  std::vector<JudgedTopic> topics{};         ///< those of AdmissionRequest::topics
+  std::vector<JudgedTopic> topics{};         ///< for AdmissionRequest::topics
 };
 
 }  // namespace meshmq::broker

@@ -1,5 +1,5 @@
 #pragma once
-// Who may do what: the one place where the broker asks.
+// Authorization: the broker's single point for ACL checks.
 
 #include <cstdint>
 #include <functional>
@@ -19,20 +19,20 @@
 
 namespace meshmq::broker {
 
-/// Decides at once, without waiting for anybody. Asked for every PUBLISH, every filter and every will; costs
-/// a compare where the rules leave nothing open. Thread rule: belongs to its worker.
+/// Decides synchronously. Called for every PUBLISH, filter and will; costs one comparison if the outcome does
+/// not depend on the topic. Thread rule: belongs to its worker.
 class Access {
  public:
   explicit Access(Metrics& metrics) : metrics_(metrics) {}
 
-  /// Also for those who are connected.
+  /// Also applies to connected clients.
   void set(AccessPolicy policy);
-  /// nullptr: there are none.
+  /// nullptr: no rules.
   void set_acl(AclSubject whom, std::string_view name, AclRulesPtr rules);
   /// See AccessPolicy::ask.
   bool asks() const { return policy_.ask; }
 
-  // --- of connected clients
+  // --- checks for connected clients
   bool may_publish(Channel& channel, std::string_view topic) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     ++metrics_.client_check_acl;
@@ -43,7 +43,7 @@ class Access {
     ++metrics_.client_check_acl;
     return count(would_subscribe(channel, filter));
   }
-  // --- the same for operators: not counted
+  // --- the same for operators, without updating metrics
   bool would_publish(Channel& channel, std::string_view topic) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     if (channel.auth) [[unlikely]] {
@@ -55,21 +55,21 @@ class Access {
     if (!channel.zone->enable_acl) return true;
     return overruled(channel, AclAction::subscribe, filter).value_or(acl_of(channel).may_subscribe(filter));
   }
-  /// For what a session holds from an earlier client: a topic that a backend was not asked about is denied.
+  /// For what a session holds from an earlier client: a topic that a backend was not queried about is denied.
   bool may_inherit(Channel& channel, std::string_view filter);
   /// The rules that decide what the client may receive; null if its token has expired.
   ClientAclPtr read_acl(Channel& channel);
   struct Explanation {
     bool allowed = false;
-    std::string why;  ///< the backend, question and row that decide; empty: no backend has a say
+    std::string why;  ///< the deciding backend, query and row; empty: no backend is involved
   };
   Explanation explain(Channel& channel, AclAction action, std::string_view topic, Now now);
-  /// Also of a client that is not connected yet.
+  /// Also works for a client that is not connected yet.
   bool may_leave_will(const Channel& channel, std::string_view client_id, std::string_view username,
                       std::string_view topic);
 
-  // --- topics that a backend is asked about
-  /// Whether a rule decides that comes before that backend.
+  // --- backends that are queried per topic
+  /// Whether a rule ahead of that backend already decides.
   bool decides_unasked(const CachedAuthorization& cached_auth, const AclClient& client, AclAction action,
                        std::string_view topic) const;
   void learn(CachedAuthorization& cached_auth, const AclClient& client,
@@ -79,10 +79,10 @@ class Access {
   }
 
  private:
-  /// Rules of which all clients that they speak of can share the outcome.
+  /// Rules whose compiled form can be shared by all clients that they match.
   struct Layer {
     AclRulesPtr rules;
-    std::vector<bool> personal;  ///< of each rule: has a placeholder
+    std::vector<bool> personal;  ///< for each rule: whether it has a placeholder
   };
   static constexpr std::size_t shared_max = 1024;
 
@@ -103,11 +103,11 @@ class Access {
   ClientAclPtr make(const Config& zone, const AclClient& client);
   ClientAclPtr make(const Config& zone, const AclClient& client, const Rights& rights, bool superuser);
   void add_rules(const AclLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
-  /// What holds whatever the client's ClientAcl says.
+  /// A decision that takes precedence over the client's ClientAcl.
   static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic);
   static std::optional<bool> verdict_on(CachedAuthorization& cached_auth, AclAction action,
                                         std::string_view topic);
-  /// Which rules speak of the client, as a key; empty if one of them is personal.
+  /// A key for the set of rules that match the client; empty if one of them has a placeholder.
   std::string share_key(const Config& zone, const AclClient& client) const;
 
   Metrics& metrics_;
@@ -119,7 +119,8 @@ class Access {
   std::unordered_map<std::string, ClientAclPtr> shared_;
 };
 
-/// The 4 or 16 bytes of an address such as `10.0.0.1:1234`. Clients of a Unix socket count as 127.0.0.1.
+/// The 4 or 16 bytes of an address such as `10.0.0.1:1234`. Clients of a Unix socket are treated as
+/// 127.0.0.1.
 std::string address_of(std::string_view peername);
 
 }  // namespace meshmq::broker

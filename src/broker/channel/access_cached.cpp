@@ -1,4 +1,4 @@
-// Access for clients of whom backends have spoken, and the reasons of its decisions.
+// Access checks for clients with backend data, and explanations of the decisions.
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@ namespace meshmq::broker {
 
 namespace {
 
-/// Whether one of these rules decides, which shows in that acl_nomatch makes no difference.
+/// Whether one of these rules decides, which is the case if acl_nomatch makes no difference.
 bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, AclAction action,
                  std::string_view topic) {
   const auto allows = [&](bool otherwise) {
@@ -84,7 +84,7 @@ std::optional<bool> Access::verdict_on(CachedAuthorization& cached_auth, AclActi
                                        std::string_view topic) {
   if (!cached_auth.asks_about_topics()) return std::nullopt;
   if (const auto* known = cached_auth.find(action, topic)) return known->verdict.allow;
-  // Nobody was asked about a subscription that an operator makes, or about where a rewritten topic ends.
+  // The backend was not queried about an operator's subscription, or about the result of a topic rewrite.
   if (action == AclAction::subscribe || topic::is_system(topic)) return std::nullopt;
   return false;
 }

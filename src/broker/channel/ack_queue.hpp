@@ -1,5 +1,5 @@
 #pragma once
-// Acknowledgements that must wait, for the cluster or for each other.
+// Acknowledgements that must wait for the cluster or for earlier ones.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,9 +23,9 @@ struct PendingAck {
   PublishRefusal refusal = PublishRefusal::none;
 };
 
-/// [MQTT-4.6.0-2], [MQTT-4.6.0-3] Acknowledgements of one channel in the order of the PUBLISH packets. Empty,
-/// and without memory, as long as every publish settles at once. Bounded: a client whose queue is as long as
-/// its Receive Maximum is not read.
+/// [MQTT-4.6.0-2], [MQTT-4.6.0-3] One channel's acknowledgements, in the order of the PUBLISH packets. Empty,
+/// and without allocated memory, as long as every publish settles at once. Bounded: reading pauses when the
+/// queue is as long as the client's Receive Maximum.
 class AckQueue {
  public:
   std::size_t size() const { return ring_.size(); }
@@ -35,7 +35,7 @@ class AckQueue {
     ring_.push_back(ack);
     return first_ + static_cast<std::uint32_t>(ring_.size()) - 1;
   }
-  /// Nothing if there is none of this number any more. Borrowed until the next call.
+  /// nullptr if that entry is gone. Valid until the next call.
   PendingAck* find(std::uint32_t number) {
     const std::uint32_t index = number - first_;
     return index < ring_.size() ? &ring_[index] : nullptr;
@@ -45,7 +45,7 @@ class AckQueue {
     if (ack != nullptr) ack->settled = true;
     return ack;
   }
-  /// Gives all memory back if nothing waits.
+  /// Releases all memory if the queue is empty.
   void trim() {
     if (ring_.empty()) ring_.reset();
   }
@@ -58,12 +58,12 @@ class AckQueue {
 
  private:
   [[no_unique_address]] Ring<PendingAck> ring_;
-  std::uint32_t first_ = 0;  ///< number of the front; in the padding of the ring
+  std::uint32_t first_ = 0;  ///< number of the front entry; fits in the ring's padding
 };
 
-/// Which acknowledgement a publish token means. A token outlives its channel: whoever looks one up must
-/// compare the channel's generation. Tokens are given in sequence, so the table is a window over them and a
-/// look-up costs nothing. Its length is what is unsettled, bounded by `cluster.forward_ack_wait`.
+/// Maps a publish token to its acknowledgement. A token outlives its channel, so callers must compare the
+/// channel's generation. Tokens are issued in sequence, so the table is a sliding window with constant-time
+/// lookup. Its length is the number of unsettled publishes, bounded by `cluster.forward_ack_wait`.
 class AckTokens {
  public:
   struct Target {
@@ -73,22 +73,22 @@ class AckTokens {
     bool open = false;
   };
 
-  /// The token that add() will give next. It is not used up if route() settles at once, because then no
-  /// answer follows.
+  /// The token that add() will issue next. It is not consumed if route() settles at once, because no response
+  /// follows then.
   PublishToken next() const { return PublishToken(first_ + window_.size()); }
   void add(Target target) {
     target.open = true;
     window_.push_back(target);
   }
-  /// Nothing if it was never given or has been taken. Borrowed until the next call.
+  /// nullptr if the token was never issued or has been taken. Valid until the next call.
   Target* find(PublishToken token) {
-    // Below the first one this is a very large number.
+    // Wraps around to a very large number for tokens before the window.
     const Token index = token.value - first_;
     if (index < window_.size() && window_[index].open) return &window_[index];
     const auto late = overdue_.find(token.value);
     return late == overdue_.end() ? nullptr : &late->second;
   }
-  /// The token stays open for any time, and the window moves on without it.
+  /// Keeps the token open indefinitely, and lets the window advance without it.
   void set_aside(PublishToken token) {
     if (const auto target = take(token)) overdue_[token.value] = *target;
   }
@@ -109,7 +109,7 @@ class AckTokens {
  private:
   Ring<Target> window_;
   std::unordered_map<Token, Target> overdue_;
-  Token first_ = 1;  ///< of the window
+  Token first_ = 1;  ///< first token of the window
 };
 
 }  // namespace meshmq::broker

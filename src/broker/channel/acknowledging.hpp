@@ -1,13 +1,14 @@
 #pragma once
-// What clients answer to our PUBLISH packets.
+// Clients' acknowledgements of the PUBLISH packets that the broker sends.
 
 #include "broker/channel/world.hpp"
 #include "mqtt/packet.hpp"
 
 namespace meshmq::broker {
 
-/// PUBACK, PUBREC and PUBCOMP: each frees or advances a place in the window, and what waits moves up. An
-/// unknown packet id is no error: it answers a packet of an earlier life. Thread rule: one owner.
+/// PUBACK, PUBREC and PUBCOMP: each frees or advances a slot of the inflight window, so that queued messages
+/// can follow. An unknown packet id is not an error: it acknowledges a packet from before. Thread rule: one
+/// owner.
 class Acknowledging {
  public:
   explicit Acknowledging(World& world) : world_(world) {}

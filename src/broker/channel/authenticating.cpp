@@ -17,7 +17,7 @@ const Admission anonymous{.anonymous = true};
 const Admission stranger{.reason = ReasonCode::not_authorized,
                          .why = "unknown user, and allow_anonymous is false"};
 
-/// One exchange of a connection is over before the next one begins.
+/// A connection has only one exchange at a time.
 AdmissionToken token_of(const Channel& channel) {
   return AdmissionToken(Token{channel.generation} << 32 | channel.conn.value);
 }
@@ -26,7 +26,7 @@ std::string text(const std::optional<std::string_view>& value) {
   return std::string(value.value_or(std::string_view()));
 }
 
-/// A backend's failure refuses the client, so that its session stays as it is.
+/// A backend failure refuses the client, so that its session stays unchanged.
 void add_verdicts(Admission& admission, Admission answer) {
   if (!answer.rights) {
     admission = std::move(answer);

@@ -1,5 +1,5 @@
 #pragma once
-// Who a client is: asked of the node, with as many AUTH packets as it takes.
+// Authentication of clients by the control thread, with as many AUTH packets as needed.
 
 #include <span>
 #include <string>
@@ -12,27 +12,28 @@
 
 namespace meshmq::broker {
 
-/// Where nothing is to be asked (no users, no bans, no method) CONNECT does not wait. Thread rule: one owner.
+/// CONNECT does not wait if there is nothing to check (no users, bans or authentication method). Thread rule:
+/// one owner.
 class Authenticating {
  public:
   Authenticating(World& world, Closing& closing) : world_(world), closing_(closing) {}
 
-  /// What is known about the client of this CONNECT. nullptr: the channel waits, or has been closed; `bytes`
-  /// are the packet as it came.
+  /// The authentication result for this CONNECT. nullptr: the channel is waiting or has been closed. `bytes`
+  /// is the packet as received.
   const Admission* admission(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                              std::string_view bytes);
-  /// Asks the backends whether an admitted client may have these subscriptions. The channel waits, and the
-  /// verdicts are added to its admission.
+  /// Asks the backends whether an authenticated client may have these subscriptions. The channel waits, and
+  /// the verdicts are added to its admission.
   void ask_about_session(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
                          std::string_view mountpoint, std::span<const std::string> filters);
-  /// The client is connected.
+  /// Called once the client is connected.
   static void admitted(Channel& channel);
   /// [MQTT5 3.15]
   Verdict handle(Channel& channel, const mqtt::Auth& packet);
-  /// Answer of AdmissionPort. Returns the channel if its CONNECT is to be handled again,
-  /// otherwise nullptr.
+  /// Response from AdmissionPort. Returns the channel if its CONNECT must be handled again, otherwise
+  /// nullptr.
   Channel* answered(AdmissionToken token, Admission admission, Now now);
-  /// A refusal, for counters and the log.
+  /// Counts and logs a refusal.
   void refused(const Channel& channel, std::string_view client_id, std::string_view username,
                const Admission& admission);
 
@@ -40,7 +41,7 @@ class Authenticating {
   AdmissionRequest request_of(const Channel& channel, const mqtt::Connect& packet,
                               std::string_view client_id) const;
   std::string will_topic(const mqtt::Will& will) const;
-  /// What the channel's Standing needs of CONNECT.
+  /// Copies what the channel's CachedAuthorization needs from CONNECT.
   void complete_authorization(Channel& channel, const mqtt::Connect& packet,
                               std::string_view client_id) const;
   void ask(Channel& channel, AdmissionRequest request);

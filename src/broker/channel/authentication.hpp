@@ -1,5 +1,5 @@
 #pragma once
-// How far a client has come in proving who it is.
+// The authentication state of a connection.
 
 #include <memory>
 #include <string>
@@ -11,20 +11,21 @@
 
 namespace meshmq::broker {
 
-/// Of a channel that has asked the node; while it is connected, of one that may prove itself again or
-/// has a Standing.
+/// Exists once a channel has sent an admission request. After CONNACK it remains only for clients that can
+/// re-authenticate or have a CachedAuthorization.
 struct Authentication {
-  AdmissionToken exchange;           ///< of AdmissionPort::ask(), until it is over; 0: none
-  bool clients_turn = false;         ///< in the exchange, AUTH is due
+  AdmissionToken exchange;           ///< of AdmissionPort::ask() until it completes; 0: none
+  bool clients_turn = false;         ///< the exchange is waiting for the client's AUTH
   bool asked_about_session = false;  ///< see Authenticating::ask_about_session()
-  /// The answer; from then until the client is connected.
+  /// The result; held until the client is connected.
   std::unique_ptr<Admission> admission;
-  std::string method;    ///< empty: a password, or nothing
-  std::string username;  ///< proven by the method
-  /// CONNECT as it came, until the client is connected. Only with a method: AUTH comes behind it.
+  std::string method;    ///< empty: password authentication, or none
+  std::string username;  ///< as verified by the method
+  /// CONNECT as received, until the client is connected. Saved only with a method, since AUTH packets follow
+  /// it.
   std::string connect;
-  Traffic traffic{};        ///< AUTH, until the client is connected
-  std::string assigned_id;  ///< of a client that brought none, until it is connected
+  Traffic traffic{};        ///< AUTH packets, until the client is connected
+  std::string assigned_id;  ///< for a client without an id, until it is connected
   std::unique_ptr<CachedAuthorization> cached_auth;
 };
 

@@ -12,7 +12,7 @@ using mqtt::ReasonCode;
 
 namespace {
 
-/// The least time between two questions for the same rules, and for a topic while its backend fails.
+/// The minimum time between two queries for the same rules, and for a topic while its backend is failing.
 constexpr Duration ask_again_after = std::chrono::seconds(1);
 
 // A denial would make MQTT 3 acknowledge a message and drop it. DISCONNECT has no 0x88.
@@ -33,7 +33,7 @@ Channel* Authorizing::channel_of(AdmissionToken token) const {
                               static_cast<std::uint32_t>(token.value >> 32));
 }
 
-// ---------------------------------------------------------------- packets that wait
+// ---------------------------------------------------------------- held-back packets
 
 bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now) {
   const CachedAuthorization* cached_auth = authorization_of(channel);
@@ -73,7 +73,7 @@ bool Authorizing::is_too_old(TimePoint fresh_until, Now now) const {
 bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
   const CachedAuthorization& cached_auth = *authorization_of(channel);
   if (now.mono < cached_auth.rights.fresh_until || now.mono < cached_auth.retry_at) return false;
-  // A packet that has waited for its topics does not begin anew: with a slow backend it would never end.
+  // A packet that has waited for its topics does not start over: with a slow backend it would never finish.
   if (cached_auth.heard != CachedAuthorization::VersionVector::nothing && !cached_auth.forgotten)
     return false;
   // A subscription outlasts the rules that allowed it, so it is worth the wait.
@@ -97,7 +97,7 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
   std::vector<TopicUse> open;
   for (const std::string_view topic : topics) {
     CachedAuthorization::KnownTopic* known = cached_auth.find(action, topic);
-    // An answer that may not be kept still counts for the packet that has waited for it.
+    // An uncacheable response is still valid for the packet that has waited for it.
     if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::VersionVector::answer))
       continue;
     if (known != nullptr && heard == CachedAuthorization::VersionVector::failure &&
@@ -126,7 +126,7 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
   return true;
 }
 
-/// The node's cache still has what is dropped here.
+/// Entries evicted here remain in the node's cache.
 void Authorizing::make_room(CachedAuthorization::Topics& known,
                             std::span<const std::string_view> needed) const {
   for (auto next = known.begin(); next != known.end() && known.size() >= world_.config.acl_cache_max;) {
@@ -135,7 +135,7 @@ void Authorizing::make_room(CachedAuthorization::Topics& known,
   }
 }
 
-// ---------------------------------------------------------------- questions
+// ---------------------------------------------------------------- queries
 
 void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<TopicUse> topics) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
@@ -195,7 +195,7 @@ void Authorizing::forget(const Forgetting& what, Now now) {
   world_.channels.for_each([&](Channel& channel) {
     CachedAuthorization* cached_auth = authorization_of(channel);
     if (cached_auth == nullptr) return;
-    // A client that is accepted but not yet connected has no names to go by, and counts as meant.
+    // A client that is accepted but not yet connected has no names to compare, so it is treated as a match.
     const Session* session = channel.session;
     if (session != nullptr && !what.means(session->client_id, session->username)) return;
     if (session != nullptr) cached_auth->forget_topics();
@@ -209,7 +209,7 @@ void Authorizing::forget(const Forgetting& what, Now now) {
   tick(now);
 }
 
-// ---------------------------------------------------------------- answers
+// ---------------------------------------------------------------- responses
 
 void Authorizing::answered(AdmissionToken token, const Admission& admission, Now now) {
   background_.erase(token);
@@ -240,7 +240,7 @@ void Authorizing::learn(Channel& channel, std::vector<JudgedTopic> topics) const
 
 void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const Rights& rights, Now now) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
-  // The review that an operator has asked for meanwhile is still to come.
+  // An operator has requested a review in the meantime, and it is still pending.
   if (cached_auth.forgotten == AdmissionPurpose::review && purpose != AdmissionPurpose::review) return;
   if (purpose == AdmissionPurpose::review) {
     if (rights.mountpoint != cached_auth.rights.mountpoint)

@@ -1,5 +1,5 @@
 #pragma once
-// What backends have said of connected clients, kept fresh.
+// Refreshes the backend data of connected clients.
 
 #include <cstddef>
 #include <map>
@@ -16,33 +16,33 @@
 
 namespace meshmq::broker {
 
-/// Rules are asked for again when they are used and old, so a silent client costs its backend nothing. A
-/// packet that needs an answer stays unread until it has come. Thread rule: one owner.
+/// Rules are fetched again only when they are used after expiring, so an idle client causes no backend load.
+/// A packet that needs a response stays unread until that arrives. Thread rule: one owner.
 class Authorizing {
  public:
   Authorizing(World& world, Closing& closing, SessionLife& life, Timekeeping& timekeeping)
       : world_(world), closing_(closing), life_(life), timekeeping_(timekeeping) {}
 
-  /// Whether the packet in `decoder` cannot be handled now. The channel is paused or closed then.
+  /// Whether the packet in `decoder` cannot be handled now. If so, the channel has been paused or closed.
   bool holds_back(Channel& channel, mqtt::PacketType type, mqtt::Decoder& decoder, Now now);
-  /// Whether an answer of AdmissionPort is for answered().
+  /// Whether a response from AdmissionPort belongs to answered().
   static bool owns(AdmissionToken token) { return (token.value & own_token) != 0; }
   void answered(AdmissionToken token, const Admission& admission, Now now);
-  /// The clients that are meant are asked about again, and closed if they may not stay.
+  /// Queries the backends again for the matching clients, and disconnects those that are no longer allowed.
   void forget(const Forgetting& what, Now now);
   void tick(Now now);
 
  private:
   /// A bit that no ConnId has.
   static constexpr Token own_token = Token{1} << 31;
-  /// Questions for which no packet waits, at a time: they leave room for clients that connect.
+  /// Concurrent queries that no packet waits for. The limit leaves capacity for connecting clients.
   static constexpr std::size_t background_max = 32;
 
   static AdmissionToken token_for(const Channel& channel);
   Channel* channel_of(AdmissionToken token) const;
   bool awaits_acl(Channel& channel, AclAction action, Now now);
   bool awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics, Now now);
-  /// The topic as PublishChecks will ask about it; empty if it does not get that far.
+  /// The topic that PublishChecks will authorize; empty if an earlier check rejects the packet.
   std::string_view topic_of(const Channel& channel, const mqtt::Publish& packet, Now now) const;
   void make_room(CachedAuthorization::Topics& known, std::span<const std::string_view> needed) const;
   bool is_too_old(TimePoint fresh_until, Now now) const;

@@ -1,5 +1,5 @@
 #pragma once
-// What a connection keeps of the answers of backends.
+// The backend responses that a connection caches.
 
 #include <algorithm>
 #include <cstdint>
@@ -14,28 +14,28 @@
 
 namespace meshmq::broker {
 
-/// Only clients of whom a backend has spoken have one. Access reads it, Authorizing keeps it fresh.
+/// Exists only for clients with backend data. Access reads it, and Authorizing refreshes it.
 struct CachedAuthorization {
   struct KnownTopic {
     TopicVerdict verdict;
-    TimePoint ask_at;  ///< later than TopicVerdict::fresh_until while the backend fails
+    TimePoint ask_at;  ///< later than TopicVerdict::fresh_until while the backend is failing
   };
   using Topics = std::map<std::string, KnownTopic, std::less<>>;
   enum class VersionVector : std::uint8_t { nothing, answer, failure };
 
   Rights rights;
   std::optional<std::string> password{};  ///< for AdmissionPurpose::review
-  std::string will_topic{};               ///< as rules see it; empty: no will
+  std::string will_topic{};               ///< as the ACL sees it; empty: no will
   Topics published{};
   Topics subscribed{};
-  TimePoint retry_at{};                 ///< no rules are asked for before
-  std::uint32_t topics_generation = 0;  ///< of Access, whose tables may come before the backend
+  TimePoint retry_at{};                 ///< rules are not fetched before then
+  std::uint32_t topics_generation = 0;  ///< of Access, whose tables may precede the backend
   std::uint16_t zone = 0;
-  std::optional<AdmissionPurpose> asking{};      ///< one question at a time
-  std::optional<AdmissionPurpose> forgotten{};   ///< what an operator wants to be asked again
-  VersionVector heard = VersionVector::nothing;  ///< about the topics of the packet that waits
-  bool queued = false;                           ///< for a question in the background
-  bool failing = false;                          ///< the last question for rules has failed
+  std::optional<AdmissionPurpose> asking{};      ///< one query at a time
+  std::optional<AdmissionPurpose> forgotten{};   ///< what an operator has asked to refresh
+  VersionVector heard = VersionVector::nothing;  ///< result for the waiting packet's topics
+  bool queued = false;                           ///< for a background query
+  bool failing = false;                          ///< the last query for rules failed
   bool expired = false;
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }

@@ -8,7 +8,7 @@ using mqtt::PacketType;
 using mqtt::ReasonCode;
 
 Verdict Acknowledging::handle_puback(Channel& channel, const mqtt::Ack& packet, Now now) {
-  // Acknowledgements come in runs, and their messages have left the processor's cache.
+  // Acknowledgements arrive in runs, and their messages are no longer in the CPU cache.
   if (const auto* next = channel.session->inflight.find(static_cast<mqtt::PacketId>(packet.packet_id + 1)))
     __builtin_prefetch(next->outgoing.message.get());
   InflightEntry* entry = channel.session->inflight.find(packet.packet_id);
@@ -29,7 +29,7 @@ Verdict Acknowledging::handle_pubrec(Channel& channel, const mqtt::Ack& packet, 
   InflightEntry* entry = channel.session->inflight.find(packet.packet_id);
   if (entry == nullptr) {
     ++world_.metrics.packets_pubrec_missed;
-    // [MQTT5 3.6.2.1] A refusal is the end of the exchange; there is nothing to release.
+    // [MQTT5 3.6.2.1] An error code ends the exchange; there is nothing to release.
     if (mqtt::is_error(packet.reason)) return std::nullopt;
     world_.sender.ack(channel, PacketType::pubrel, packet.packet_id, ReasonCode::packet_identifier_not_found);
     return std::nullopt;
@@ -47,11 +47,11 @@ Verdict Acknowledging::handle_pubrec(Channel& channel, const mqtt::Ack& packet, 
     note_acknowledged(*channel.session, *entry, now);
     world_.journal.acknowledge(*channel.session, entry->outgoing);
     channel.session->inflight.received(*entry, now.mono);
-    // PUBREL lets the client forget the id: the message must not come again after a crash.
+    // PUBREL lets the client forget the id, so the message must not be sent again after a crash.
     world_.journal.change_window(*channel.session, Urgency::awaited);
   }
   world_.sender.ack(channel, PacketType::pubrel, packet.packet_id, ReasonCode::success);
-  // A parked place has become a used one; nothing else moves.
+  // A parked slot has become a used one; nothing else changes.
   return std::nullopt;
 }
 
@@ -62,7 +62,7 @@ Verdict Acknowledging::handle_pubcomp(Channel& channel, const mqtt::Ack& packet,
     return std::nullopt;
   }
   if (entry->state != InflightState::awaiting_pubcomp) {
-    // The answer to a PUBREL that preceded the PUBLISH, here or at a former owner: see Qos2Ids.
+    // The response to a PUBREL that preceded the PUBLISH, here or at a former owner: see Qos2Ids.
     if (channel.session->journal && channel.session->journal->qos2_ids) return std::nullopt;
     ++world_.metrics.packets_pubcomp_inuse;
     return Fatal{.text = "PUBCOMP without PUBREC"};

@@ -1,4 +1,4 @@
-// DISCONNECT in both directions and the end without words.
+// DISCONNECT in both directions, and connections that end without it.
 
 #include "broker/channel/closing.hpp"
 
@@ -41,7 +41,7 @@ std::string_view to_string(CloseReason reason) {
 
 namespace {
 
-/// As EMQ X calls it.
+/// The reason by EMQ X's name.
 std::string_view why(CloseReason close, ReasonCode reason) {
   const bool in_detail = close == CloseReason::protocol_error || close == CloseReason::limit ||
                          (close == CloseReason::normal && reason != ReasonCode::normal_disconnection);
@@ -71,7 +71,7 @@ void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now 
 void Closing::fail(Channel& channel, const Fatal& fatal, Now now) {
   const Session* session = channel.session;
   const LogContext whom = session == nullptr ? LogContext{{}, channel.peer->name, {}} : about(*session);
-  // Silence is no offence.
+  // A timeout is not a protocol violation.
   const bool silent =
       fatal.close == CloseReason::keepalive_timeout || fatal.close == CloseReason::idle_timeout;
   world_.log.about(whom, silent ? LogLevel::info : LogLevel::warning,

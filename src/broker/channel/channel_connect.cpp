@@ -102,7 +102,7 @@ bool Connecting::awaits_session_acl(Channel& channel, const mqtt::Connect& packe
   const std::string mountpoint = mountpoint_of(channel, client_id, username);
   const std::vector<std::string> filters = acl_filters_of(*world_.sessions.find(client_id), mountpoint);
   if (filters.empty()) return false;
-  // The backend may be slow: the session is claimed again after its answer.
+  // The backend may be slow: the session is claimed again after its response.
   if (channel.claim.value != 0) world_.node.sessions.unclaim(std::exchange(channel.claim, {}));
   channel.claimed = false;
   authenticating_.ask_about_session(channel, packet, client_id, mountpoint, filters);
@@ -129,7 +129,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
                    session.client_id, session.peername, present ? "resumed" : "new");
   if (world_.observation.tracing.on()) trace_connected(session, packet, present);
   connack.session_present = present;
-  // [MQTT5 4.12] What the client checks the server with.
+  // [MQTT5 4.12] The data with which the client authenticates the server.
   std::string proof;
   if (channel.auth && !channel.auth->method.empty()) {
     proof = std::move(channel.auth->admission->data);
@@ -145,7 +145,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
 
 void Connecting::handle_again(Channel& channel, Now now) {
   channel.state = ChannelState::connecting;
-  // Without a method CONNECT is still unread.
+  // Without an authentication method, CONNECT is still unread.
   if (channel.auth && !channel.auth->connect.empty()) {
     const std::string bytes = channel.auth->connect;
     const mqtt::DecodeOptions options{mqtt::Role::server, channel.version, channel.zone->packet_bytes_max,
@@ -167,7 +167,7 @@ void Connecting::admission_done(AdmissionToken token, Admission admission, Now n
 void Connecting::handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now) {
   const bool is_connect = result.type == mqtt::PacketType::connect;
   handled_id_ = {};
-  // [MQTT-3.1.2-2] Others than 5 know one answer only: that their version is not spoken here
+  // [MQTT-3.1.2-2] Before MQTT 5, the only possible response is "unsupported protocol version"
   // ([MQTT-4.8.0-1]).
   const bool answer = is_connect && (result.answer_version == Version::v5 ||
                                      result.reason == ReasonCode::unsupported_protocol_version);
@@ -199,7 +199,7 @@ Connecting::Refusal Connecting::check(const Config& config, const mqtt::Connect&
     return {ReasonCode::client_identifier_not_valid, "client id longer than mqtt.max_clientid_len",
             CloseReason::limit};
   }
-  // [MQTT-3.1.3-8] of 3.1.1: without an id there is nothing to come back to. 3.1 wants one always.
+  // [MQTT-3.1.3-8] of 3.1.1: a session without an id cannot be resumed. MQTT 3.1 always requires an id.
   const bool needs_id =
       packet.version == Version::v3_1 || (packet.version == Version::v3_1_1 && !packet.clean_start);
   if (packet.client_id.empty() && needs_id) {
@@ -270,7 +270,7 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
   }
   if (!packet.will) return true;
   const std::string_view topic = end_of(packet.will->topic);
-  // keep_will() leaves it out: bridges of mosquitto would not get in otherwise.
+  // keep_will() omits it: mosquitto's bridges could not connect otherwise.
   if (topic::is_system(topic) || !channel.zone->acl_deny_will_disconnect) return true;
   if (world_.access.may_leave_will(channel, client_id, username, topic)) return true;
   refuse(channel,
@@ -293,7 +293,7 @@ std::string Connecting::assign_client_id() {
   std::string id;
   do {
     id = "meshmq-";
-    // The generator's own numbers would tell the next ones.
+    // The generator's raw output would let a client predict the next ids.
     const std::uint64_t halves[] = {hash_mix(world_.random.next(), id_key_),
                                     hash_mix(id_key_, world_.random.next())};
     for (const std::uint64_t half : halves) {
@@ -322,17 +322,17 @@ Channel* Connecting::take_waiting(SessionToken token) {
   return channel;
 }
 
-/// `erases`: an older session goes from the disk, and must not come back after a crash.
+/// `erases`: an older session is being erased from the disk, and must not reappear after a crash.
 void Connecting::announce_session(Channel& channel, bool clean_start, bool erases) {
   SessionToken token = std::exchange(channel.claim, {});
   if (token.value == 0) token = SessionToken(++last_token_.value);
   const bool known = world_.node.sessions.add(token, channel.session->client_id, clean_start);
   if (known && !erases) return;
   if (erases) world_.journal.wait([this, token](Now) { session_known(token); });
-  // CONNACK is a promise: who has it finds the session at every node.
+  // CONNACK guarantees that the client finds its session from any node.
   waiting_[token] = {channel.conn, channel.generation, !known && erases ? 2 : 1};
   world_.output.pause_writing(channel.conn);
-  // Also a DISCONNECT that is already here: the end of its connection must not come before.
+  // This includes a DISCONNECT that has already arrived: the connection must not end before CONNACK.
   world_.sender.pause(channel, PauseReason::known);
 }
 
@@ -340,7 +340,7 @@ void Connecting::session_known(SessionToken token) {
   if (const auto it = waiting_.find(token); it != waiting_.end() && --it->second.answers > 0) return;
   Channel* channel = take_waiting(token);
   if (channel == nullptr || !is_open(channel->state)) return;
-  // The session may have got a newer stamp meanwhile.
+  // The session may have received a newer stamp in the meantime.
   if (channel->session != nullptr) world_.journal.change_head(*channel->session);
   world_.output.resume_writing(channel->conn);
   world_.sender.resume(*channel, PauseReason::known);
@@ -363,7 +363,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
   Session* session = world_.sessions.find(client_id);
   const bool was_online = session != nullptr && session->online;
   if (was_online) {
-    // [MQTT-3.1.4-3] A session that lived as long as its connection is gone after this.
+    // [MQTT-3.1.4-3] This also ends a session that expires with its connection.
     closing_.close(*world_.channels.find(session->conn),
                    clean_start ? CloseReason::discarded : CloseReason::taken_over,
                    ReasonCode::session_taken_over, now);
@@ -379,7 +379,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
   if (session != nullptr) {
     ++metrics.session_resumed;
     if (was_online) ++metrics.session_takeovered;
-    // [MQTT-3.1.3-9] Back before the delay was over.
+    // [MQTT-3.1.3-9] The client has reconnected within the will delay.
     life_.drop_will(*session);
     return {*session, true};
   }
@@ -387,7 +387,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
   return {world_.sessions.create(client_id, now.wall), false};
 }
 
-/// The older session may have got the same messages when the two become one.
+/// When the two sessions are merged, the older one may hold the same messages.
 void Connecting::remember_messages(Session& session) {
   if (!session.arrival) {
     session.arrival = std::make_unique<Arrival>();
@@ -462,7 +462,7 @@ mqtt::Connack Connecting::make_connack(const Config& config, const mqtt::Connect
   connack.receive_maximum = Publishing::receive_maximum(config);
   connack.qos_max = config.qos_max;
   connack.retain_available = config.retain_available;
-  // Paho's clients take no number above the largest remaining length.
+  // Paho clients reject values above the maximum remaining length.
   connack.packet_bytes_max =
       std::min(config.packet_bytes_max, static_cast<std::uint32_t>(mqtt::remaining_length_max));
   connack.assigned_client_id = assigned_client_id;

@@ -1,5 +1,5 @@
-// PUBLISH at QoS 2 from a durable session. Packet id and message are on disk before the message is routed.
-// After a crash it is routed again under the same id, by which those who have it already know it.
+// QoS 2 PUBLISH from a durable session. The packet id and message are on disk before the message is routed.
+// After a crash it is routed again with the same id, by which receivers detect the duplicate.
 
 #include <utility>
 
@@ -63,7 +63,7 @@ void Publishing::resume_inbound_qos2(InboundQos2Record qos2_record, Now now) {
 RouteResult Publishing::route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token,
                                            Now now) {
   unsettled_[token] = qos2_record;
-  // Sessions that have moved tell by its time where a message was routed to.
+  // Sessions that have moved use this timestamp to tell where the message was routed.
   mqtt::MessageParts parts = qos2_record.message->parts();
   parts.created_at = now.wall;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
@@ -74,7 +74,7 @@ void Publishing::end_inbound_qos2(PublishToken token, Session* publisher) {
   const auto ended = unsettled_.extract(token);
   if (!ended) return;
   world_.journal.erase(RowKind::qos2_record, ended.mapped().row);
-  // A retained message that has had its PUBREC must not be routed again, over a newer one.
+  // A retained message that has had its PUBREC must not be routed again and overwrite a newer one.
   if (publisher != nullptr && ended.mapped().message->retain())
     world_.journal.change_window(*publisher, Urgency::awaited);
 }

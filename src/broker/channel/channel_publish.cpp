@@ -19,13 +19,14 @@ PacketType ack_type(QoS qos) {
   return qos == QoS::at_least_once ? PacketType::puback : PacketType::pubrec;
 }
 
-/// The topic is left out: a repetition may name it where the first one had an alias.
+/// Excludes the topic: a retransmission may spell it out where the original used an alias.
 std::uint32_t fingerprint_of(const mqtt::Publish& packet) {
   return static_cast<std::uint32_t>(hash_bytes(packet.payload)) | 1U;
 }
 
-/// A session that was out of reach may hold an id that its client has released elsewhere since, and need not
-/// know that it was. DUP alone decides only where it does know: some clients repeat without it.
+/// A session that was unreachable may hold an id that its client has since released elsewhere, and may not
+/// know that it was unreachable. DUP alone decides only if it does know, because some clients retransmit
+/// without it.
 bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   const std::uint32_t known = session.awaiting_rel.fingerprint(packet.packet_id);
   if (known == 0) return false;
@@ -35,8 +36,8 @@ bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   return known != fingerprint_of(packet) || (!packet.dup && had_duplicate);
 }
 
-/// A client that sends as fast as it is answered is never silent for so long, unless its network is slower
-/// than any delay of ours. A second publish ends the patience.
+/// A client that publishes as fast as it is acknowledged is never idle for this long, unless its network
+/// latency exceeds any delay added here. A second publish ends the delay.
 bool is_patient(const Channel& channel, Now now) {
   constexpr Duration silence{30};
   return channel.last_received + silence <= now.mono && channel.acks.empty();
@@ -128,7 +129,7 @@ RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, P
 void Publishing::handle_pubrel(Channel& channel, const mqtt::Ack& packet) {
   const bool known = channel.session->awaiting_rel.erase(packet.packet_id);
   if (!known) ++world_.metrics.packets_pubrel_missed;
-  // PUBCOMP frees the id: after a crash a new message under it must not count as a repetition.
+  // PUBCOMP frees the id: after a crash, a new message with that id must not be taken for a retransmission.
   if (known) world_.journal.change_window(*channel.session, Urgency::awaited);
   world_.sender.ack(channel, PacketType::pubcomp, packet.packet_id,
                     known ? ReasonCode::success : ReasonCode::packet_identifier_not_found);
@@ -139,7 +140,7 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
   ++metrics.messages_publish;
   bool stored = false;
   if (message->retain()) {
-    // What is not routed cannot wait for the disk.
+    // A message that is not routed cannot wait for the disk.
     const bool silent = message->payload().empty() && world_.config.stop_publish_clear;
     stored = world_.node.retained.retain(message, silent ? PublishToken() : token);
     if (silent) return {.matched = true};
@@ -178,8 +179,8 @@ RouteResult Publishing::distribute(const mqtt::MessagePtr& message, PublishToken
                                    Now now) {
   RouteResult result = world_.node.router.route(message, token, stored);
   if (CopyTally& copies = world_.dispatcher.tally(); copies.on) copies.add(*message, result.nodes_and_groups);
-  // A client that publishes behind its SUBSCRIBE, without waiting for SUBACK, gets what it publishes: the
-  // worker has the subscription before the routes do. What is retained comes with SUBACK.
+  // A client that publishes right after SUBSCRIBE, without waiting for SUBACK, receives its own message: the
+  // worker has the subscription before the route table does. Retained messages follow SUBACK.
   const bool early = !result.local && world_.subscribes_pending > 0 && !message->retain();
   if (result.local || early) {
     const bool taken = world_.dispatcher.deliver(message, now) > 0;
@@ -208,7 +209,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   const auto [channel, ack] = take(token);
   complete(token, why);
   if (channel == nullptr || ack == nullptr) return nullptr;
-  // MQTT 3 has no word for it. The message is in memory, and is tried until there is room.
+  // MQTT 3 cannot report this. The message is in memory, and the write is retried until there is space.
   if (why == PublishRefusal::disk && channel->version != mqtt::Version::v5) {
     flush(*channel);
     return nullptr;
@@ -219,7 +220,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   if (why == PublishRefusal::session_store) ++world_.metrics.session_store_refused;
   ack->reason = ReasonCode::quota_exceeded;
   ack->refusal = why;
-  // [MQTT5 4.13.2] A refused exchange is over.
+  // [MQTT5 4.13.2] A refusal ends the exchange.
   if (ack->type == PacketType::pubrec) {
     channel->session->awaiting_rel.erase(ack->packet_id);
     world_.journal.change_window(*channel->session, Urgency::urgent);
@@ -237,7 +238,8 @@ void Publishing::overdue(PublishToken token) {
   const bool can_hear = submitted != submitted_.end() ? has_caller(submitted->second.origin)
                                                       : channel != nullptr && channel->session != nullptr &&
                                                             channel->version == mqtt::Version::v5;
-  // An intake that is routed cannot be refused: a client that misses the refusal would have it routed again.
+  // An inbound QoS 2 record that has been routed cannot be refused: a client that misses the refusal would
+  // cause it to be routed again.
   if (!can_hear || unsettled_.contains(token)) return tokens_.set_aside(token);
   (void)refused(token, PublishRefusal::session_store);
 }
@@ -273,8 +275,8 @@ Verdict Publishing::resolve_alias(Channel& channel, const mqtt::Publish& packet,
 }
 
 Verdict Publishing::check_quota(const Channel& channel) {
-  // A 3.x client was not told a Receive Maximum; its packet ids bound it. QoS 1 messages that we have not yet
-  // acknowledged are no reason: the client is paused instead, see acknowledge().
+  // An MQTT 3 client is not told a Receive Maximum; its packet ids bound it. Unacknowledged QoS 1 messages
+  // are not a violation: the client is paused instead, see acknowledge().
   const bool exceeded = channel.version == mqtt::Version::v5 &&
                         channel.session->awaiting_rel.size() >= receive_maximum(*channel.zone);
   if (!exceeded) return std::nullopt;
@@ -284,8 +286,8 @@ Verdict Publishing::check_quota(const Channel& channel) {
 
 bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
   if (!channel.session->awaiting_rel.contains(packet.packet_id)) return false;
-  // [MQTT-4.3.3-2] A repetition is acknowledged like the first one. Without DUP it is another message under
-  // an id that is still taken; only MQTT 5 can say so.
+  // [MQTT-4.3.3-2] A retransmission is acknowledged like the original. Without DUP it is a different message
+  // with an id that is still in use, which only MQTT 5 can report.
   const bool misused = channel.version == mqtt::Version::v5 && !packet.dup;
   if ((!misused || channel.session->arrival) && is_other_message(*channel.session, packet))
     return !channel.session->awaiting_rel.erase(packet.packet_id);

@@ -1,4 +1,4 @@
-// Messages that do not come in a PUBLISH: from the API, Erlang calls, wills and delays.
+// Messages that do not arrive in a PUBLISH: from the API and Erlang calls, wills, and delayed messages.
 
 #include <utility>
 

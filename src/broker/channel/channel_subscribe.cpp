@@ -15,7 +15,7 @@ using mqtt::ReasonCode;
 
 namespace {
 
-/// [MQTT-3.1.2-24] Nothing has been done yet: the client would never hear of it.
+/// [MQTT-3.1.2-24] Checked before anything is changed, since the client could not be told the result.
 constexpr Fatal too_large_to_answer{ReasonCode::packet_too_large,
                                     "the response exceeds the client's Maximum Packet Size",
                                     CloseReason::limit};
@@ -67,7 +67,7 @@ void Subscribing::subscribe_automatically(Channel& channel) {
   Pending pending{channel.conn, channel.generation, {}, {}, {}};
   std::vector<SubscribeFilter> filters;
   for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
-    // Others than QoS are what clients of MQTT 3 cannot say, nor do they expect it.
+    // MQTT 3 clients cannot request options other than QoS, and do not expect them.
     const bool is_v5 = session.version == mqtt::Version::v5;
     const bool nameless = session.username.empty() && topic::uses_placeholder(wanted.filter, 'u');
     const auto filter = topic::put_names(wanted.filter, {session.client_id, session.username});
@@ -95,7 +95,7 @@ void Subscribing::subscribe_for(Channel& channel, const mqtt::Subscription& want
   std::vector<SubscribeFilter> filters;
   const ReasonCode code = subscribe(*channel.session, wanted, 0, token, pending, filters);
   if (pending.claims) {
-    // Only then it is known what comes of it.
+    // The outcome is known only when the claim is settled.
     pending.outcome = std::move(outcome);
     pending.codes.push_back(code);
   } else {
@@ -230,7 +230,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
 
   const SubscriptionOptions chosen = options(session, wanted, subscription_id);
   if (session.journal) {
-    // Devices repeat their subscriptions with every connection: that costs no write.
+    // Devices resubscribe on every connection; that causes no write.
     const SubscriptionOptions* known = options_of(session, std::string(filter));
     if (known == nullptr || known->packed() != chosen.packed())
       world_.journal.subscribe(session, filter, chosen.packed());
@@ -278,8 +278,8 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
 SubscriptionOptions Subscribing::options(const Session& session, const mqtt::Subscription& wanted,
                                          std::uint32_t subscription_id) {
   const bool is_v3 = session.version != mqtt::Version::v5;
-  // A bridge's own messages would come back to it. In a group they cannot be kept from it, or they would not
-  // reach the others.
+  // A bridge's own messages would loop back to it. In a shared group they cannot be withheld, or the other
+  // members would not receive them.
   const bool ignores_own = is_v3 && (session.bridge || session.zone->ignore_loop_deliver);
   const auto shared = topic::parse_shared(wanted.filter);
   const bool in_group = shared && shared->group != topic::exclusive_group;
@@ -393,7 +393,7 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {
     world_.sender.unsuback(channel, packet.packet_id, codes);
     return std::nullopt;
   }
-  // As SUBACK: what is published anywhere after it finds no subscriber here.
+  // As with SUBACK: a message published anywhere afterwards finds no subscriber here.
   Pending pending{channel.conn, channel.generation, packet.packet_id, std::move(codes), {}};
   pending.unsubscribes = true;
   ask_router(channel, world_.next_subscribe_token(), std::move(pending), {});

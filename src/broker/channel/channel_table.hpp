@@ -11,7 +11,7 @@
 
 namespace meshmq::broker {
 
-/// By ConnId, which the shell keeps dense. Thread rule: one owner.
+/// Indexed by ConnId, which the shell keeps dense. Thread rule: one owner.
 class ChannelTable {
  public:
   Channel& open(ConnId conn) {
@@ -31,13 +31,13 @@ class ChannelTable {
   Channel* find(ConnId conn) const {
     return conn.value < channels_.size() ? channels_[conn.value].get() : nullptr;
   }
-  /// nullptr as well if the ConnId belongs to another connection by now.
+  /// Also nullptr if the ConnId has been reused by another connection.
   Channel* find(ConnId conn, std::uint32_t generation) const {
     Channel* channel = find(conn);
     return channel != nullptr && channel->generation == generation ? channel : nullptr;
   }
   std::size_t size() const { return size_; }
-  /// In the order of ConnIds. `visit` may close channels, not erase them.
+  /// In ConnId order. `visit` may close channels, but not erase them.
   template <class Visit>
   void for_each(Visit&& visit) {
     for (std::size_t i = 0; i < channels_.size(); ++i) {

@@ -1,5 +1,5 @@
 #pragma once
-// Ends of connections.
+// Closing connections.
 
 #include <string_view>
 
@@ -14,23 +14,23 @@ class Closing {
  public:
   Closing(World& world, SessionLife& life) : world_(world), life_(life) {}
 
-  /// We end it. A connected MQTT 5 client is told why ([MQTT-4.13.1-1]), also in words; its will is
-  /// published.
+  /// Closes from the broker's side and publishes the will. A connected MQTT 5 client receives the reason code
+  /// ([MQTT-4.13.1-1]) and `text`.
   void close(Channel& channel, CloseReason close, mqtt::ReasonCode reason, Now now,
              std::string_view text = {});
-  /// The client does not keep to the protocol or to a limit: close() with a line in the log.
+  /// For a violation of the protocol or of a limit: close(), with a log entry.
   void fail(Channel& channel, const Fatal& fatal, Now now);
-  /// The client said goodbye.
+  /// DISCONNECT from the client.
   Verdict handle(Channel& channel, const mqtt::Disconnect& packet, Now now);
-  /// The socket is gone.
+  /// The socket was closed.
   void lost(Channel& channel, Now now);
 
  private:
-  /// For those who watch; `text` says more than channel.end.
+  /// For traces; `text` adds detail to channel.end.
   void trace_end(const Channel& channel, std::string_view text) const;
-  /// Of the client's own doing.
+  /// For disconnections that the client caused.
   void count_end(const Channel& channel, Now now);
-  /// It needs no answers of the node any more.
+  /// Cancels the channel's pending requests to the control thread.
   void withdraw(Channel& channel);
 
   World& world_;

@@ -1,5 +1,5 @@
 #pragma once
-// CONNECT: whether, as whom, and with which session a client comes in.
+// CONNECT: authentication, the client's identity, and its session.
 
 #include <cstdint>
 #include <memory>
@@ -19,8 +19,8 @@
 
 namespace meshmq::broker {
 
-/// [MQTT5 3.1] The newest connection of a client id wins, nobody is refused for an older one. Thread rule:
-/// one owner.
+/// [MQTT5 3.1] The newest connection of a client id wins; a client is never refused because of an older one.
+/// Thread rule: one owner.
 class Connecting {
  public:
   Connecting(World& world, Subscribing& subscribing, SessionLife& life, Closing& closing,
@@ -34,15 +34,15 @@ class Connecting {
         timekeeping_(timekeeping),
         id_key_(world.random.next()) {}
 
-  /// `bytes` are the packet as it came. Leaves the channel connected, closed, or moved, or it waits.
+  /// `bytes` is the packet as received. Leaves the channel connected, closed, moved or waiting.
   void handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now);
-  /// Answer of AdmissionPort.
+  /// Response from AdmissionPort.
   void admission_done(AdmissionToken token, Admission admission, Now now);
-  /// Answer to SessionPort::claim(): go on, or give way to a newer connection elsewhere (`superseded`).
+  /// Response to SessionPort::claim(): continue, or yield to a newer connection elsewhere (`superseded`).
   void claim_done(SessionToken token, bool superseded, bool left_behind, Now now);
-  /// Answer to SessionPort::add(): wherever the client connects from now on, its session is found.
+  /// Response to SessionPort::add(): from now on the session is found wherever the client connects.
   void session_known(SessionToken token);
-  /// The first packet could not be read.
+  /// The first packet could not be decoded.
   void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
 
  private:
@@ -50,31 +50,31 @@ class Connecting {
     mqtt::ReasonCode reason = mqtt::ReasonCode::success;
     std::string_view text;
     CloseReason close = CloseReason::protocol_error;
-    bool told = false;  ///< the log has the reason already
+    bool told = false;  ///< the reason has been logged already
   };
   static const Refusal turned_away;
   static const Refusal no_memory;
 
-  /// The node has answered: as if CONNECT came now.
+  /// Handles CONNECT again after the control thread has responded.
   void handle_again(Channel& channel, Now now);
   void connect(Channel& channel, mqtt::Connect packet, std::string_view bytes, Now now);
   /// True if the channel waits for a backend to authorize the subscriptions of the session that it resumes.
   bool awaits_session_acl(Channel& channel, const mqtt::Connect& packet, std::string_view client_id);
-  /// Nothing speaks against the client any more.
+  /// All checks have passed.
   void enter(Channel& channel, const mqtt::Connect& packet, std::string_view client_id, mqtt::Connack connack,
              Now now);
-  /// As whom the client comes in, whatever it calls itself.
+  /// Sets the client's effective identity, which may override the names in the packet.
   static void identify(const Channel& channel, mqtt::Connect& packet);
-  /// Reason success: nothing speaks against it.
+  /// The reason is success if the packet is acceptable.
   static Refusal check(const Config& config, const mqtt::Connect& packet);
   static Refusal check_will(const Config& config, const mqtt::Will& will);
-  /// False: the channel waits, or has been closed.
+  /// False: the channel is waiting or has been closed.
   bool admit(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
              std::string_view bytes, Now now);
   void refuse(Channel& channel, const Refusal& refusal, mqtt::Version version, Now now);
   void trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const;
   WorkerIndex primary_of(std::string_view client_id) const;
-  /// [MQTT-3.1.3-6] One whose home is this worker, so that it can be resumed here.
+  /// [MQTT-3.1.3-6] An id whose home worker is this one, so that the session can be resumed here.
   std::string assign_client_id();
   static void remember_messages(Session& session);
 
@@ -82,19 +82,19 @@ class Connecting {
     Session& session;
     bool present;  ///< [MQTT-3.2.2-2], [MQTT-3.2.2-3]
   };
-  /// Until other nodes know that the session is here, the client hears nothing.
+  /// Holds back all output until the other nodes know that the session is here.
   void announce_session(Channel& channel, bool clean_start, bool erases);
-  /// False: the channel waits for an answer.
+  /// False: the channel is waiting for a response.
   bool claim(Channel& channel, const mqtt::Connect& packet);
   Found find_session(std::string_view client_id, bool clean_start, Now now);
   void configure(Session& session, Channel& channel, const mqtt::Connect& packet, Now now);
   void keep_will(Session& session, const Channel& channel, const mqtt::Will& will, Now now);
-  /// Where what is published to `topic` arrives, later perhaps.
+  /// The final topic of a message published to `topic`, possibly after a delay.
   std::string_view end_of(std::string_view topic) const;
-  /// Nothing if topics are for this client what they are.
+  /// nullptr if this client's topics need no translation.
   std::unique_ptr<TopicView> make_view(const Channel& channel, const Session& session,
                                        std::uint16_t topic_alias_max);
-  /// All but whether the session was there. `assigned_client_id`: empty if the client brought one.
+  /// Everything except Session Present. `assigned_client_id`: empty if the client supplied an id.
   static mqtt::Connack make_connack(const Config& config, const mqtt::Connect& packet,
                                     std::string_view assigned_client_id);
 
@@ -106,15 +106,15 @@ class Connecting {
   Presence& presence_;
   Timekeeping& timekeeping_;
   std::uint64_t id_key_;
-  std::string_view handled_id_;  ///< client id of the CONNECT that is handled now
-  /// The channel that a token names; nullptr: it is gone.
+  std::string_view handled_id_;  ///< client id of the CONNECT being handled
+  /// The channel of a token; nullptr if it is gone.
   Channel* take_waiting(SessionToken token);
   struct Waiting {
     ConnId conn;
     std::uint32_t generation = 0;
-    int answers = 1;  ///< that are still to come
+    int answers = 1;  ///< responses still outstanding
   };
-  std::unordered_map<SessionToken, Waiting> waiting_;  ///< for answers of the node
+  std::unordered_map<SessionToken, Waiting> waiting_;  ///< for the control thread
   SessionToken last_token_;
 };
 

@@ -1,4 +1,4 @@
-// SUBSCRIBE to `$exclusive/...`: asked for, granted, lost (docs/adr/0013-exclusive-subscriptions.md).
+// SUBSCRIBE to `$exclusive/...`: claiming, granting and losing it (docs/adr/0013-exclusive-subscriptions.md).
 
 #include <algorithm>
 #include <utility>
@@ -21,12 +21,13 @@ ReasonCode Subscribing::join_exclusively(Session& session, std::string name, con
                                          std::uint32_t subscription_id, Pending& pending,
                                          std::vector<SubscribeFilter>& filters) {
   const SharedGroup* group = world_.groups.find(name);
-  // If its member has left for another node, only the node knows.
+  // If the holder has moved to another node, only the control thread knows.
   if (group != nullptr && !group->members.empty() && !world_.groups.contains(session, name)) {
     pending.text = somebody_has_it;
     return ReasonCode::quota_exceeded;
   }
-  // The session has nothing of it before it is granted: nobody sends it anything, and it takes nothing along.
+  // The session does not have the subscription until it is granted: it receives nothing for it, and does not
+  // take it along when it moves.
   pending.claims = true;
   pending.client_id = session.client_id;
   pending.accepted.push_back({name, false, pending.codes.size(),
@@ -104,7 +105,8 @@ void Subscribing::settle_claim(Pending& pending, Accepted& accepted, Session* se
   }
   if (!may_have) return deny(pending, accepted, ReasonCode::quota_exceeded, somebody_has_it);
   if (session == nullptr) {
-    // Who asked is gone and has heard nothing. The same client may have it by other ways, or ask anew.
+    // The requester has disconnected without a response. The same client may hold it otherwise, or claim it
+    // again.
     if (!accepted.wish->had) release_if_unused(pending.client_id, accepted.filter);
     return deny(pending, accepted, ReasonCode::unspecified_error, "the client has disconnected");
   }
@@ -134,7 +136,7 @@ void Subscribing::join_granted(Session& session, Accepted& accepted) {
 }
 
 void Subscribing::deny(Pending& pending, Accepted& accepted, ReasonCode code, std::string_view text) {
-  // Nobody is answered if nobody asked.
+  // Without a request from the client, there is no reason code to set.
   if (accepted.code < pending.codes.size()) pending.codes[accepted.code] = code;
   pending.text = text;
   pending.refused_late = true;

@@ -37,7 +37,7 @@ void Pacing::work(Now now) {
                                  [&](const Paused& paused) { return paused.until > now.mono; });
   std::vector<Paused> released(paused_.begin(), over);
   paused_.erase(paused_.begin(), over);
-  // Clients that wait for the same quota take turns: whoever is read first may use all of it.
+  // Clients that wait for the same quota take turns, because the first to be read may use all of it.
   if (!released.empty()) std::rotate(released.begin(), released.begin() + 1, released.end());
   for (const Paused& paused : released) {
     Channel* channel = world_.channels.find(paused.conn, paused.generation);

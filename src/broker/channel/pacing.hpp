@@ -1,5 +1,5 @@
 #pragma once
-// Publishers that have to wait a moment.
+// Backpressure on publishers.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,19 +11,19 @@
 
 namespace meshmq::broker {
 
-/// Publishers are not read for `pause_time`, then for as long as it takes until the next of their messages
-/// finds the same client behind: so they go at its pace. Waits end by themselves, whatever becomes of the
-/// client that caused them. That client is never paused: its acknowledgements stand behind what it publishes.
-/// Thread rule: one owner.
+/// Reading from a publisher pauses for `pause_time`, and again whenever one of its messages finds the
+/// subscriber still behind, so it slows to the subscriber's pace. Pauses end by themselves, whatever happens
+/// to the subscriber. The subscriber itself is never paused: its acknowledgements are queued behind its own
+/// publishes. Thread rule: one owner.
 class Pacing {
  public:
   explicit Pacing(World& world) : world_(world) {}
 
-  /// The client feeds one that does not keep up, here or elsewhere.
+  /// The client publishes to a slow subscriber, here or elsewhere.
   void slow_down(std::string_view client_id, Now now);
-  /// While memory is short: this client has published so much.
+  /// Under memory pressure: records the bytes that this client has published.
   void count(Channel& channel, std::size_t bytes, Now now);
-  /// The client is not read for `pause_time`.
+  /// Pauses reading from the client for `pause_time`.
   void pause(Channel& channel, Now now);
   void work(Now now);
   void tick(Now now);
@@ -38,7 +38,7 @@ class Pacing {
   };
 
   World& world_;
-  std::vector<Paused> paused_;                                ///< the first one's wait is over first
+  std::vector<Paused> paused_;                                ///< ordered by the end of the pause
   std::unordered_map<std::uint32_t, std::size_t> published_;  ///< bytes since the last tick, by ConnId
 };
 

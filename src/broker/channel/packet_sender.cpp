@@ -90,7 +90,7 @@ std::string_view PacketSender::reference(const Channel& channel, mqtt::ReasonCod
 }
 
 bool PacketSender::fits(const Channel& channel, const mqtt::Connack& packet, Version version) {
-  // Far more than a CONNACK with all its properties: most clients need not be measured.
+  // Far larger than a CONNACK with all its properties, so it need not be measured for most clients.
   constexpr std::uint32_t always_enough = 0x10000 * 3;
   if (channel.packet_bytes_max >= always_enough) return true;
   std::string bytes;
@@ -129,7 +129,7 @@ void PacketSender::resume(Channel& channel, PauseReason reason) {
   if (channel.paused == 0 && is_open(channel.state)) output_.resume_reading(channel.conn);
 }
 
-/// CONNACK and DISCONNECT frame a connection: neither waits for what its session writes.
+/// CONNACK and DISCONNECT delimit a connection: neither waits for its session's writes.
 bool PacketSender::defer(Channel& channel, std::string_view packet) {
   const auto type = static_cast<PacketType>(static_cast<std::uint8_t>(packet.front()) >> 4);
   if (type == PacketType::connack || type == PacketType::disconnect) return false;

@@ -10,7 +10,7 @@ namespace meshmq::broker {
 
 namespace {
 
-/// `10.0.0.1:1234` and `[::1]:1234` without the port; whoever has none is on this machine.
+/// `10.0.0.1:1234` or `[::1]:1234` without the port; a peer without a port is local.
 std::string_view host_part(std::string_view peername) {
   const std::size_t colon = peername.rfind(':');
   if (colon == std::string_view::npos) return "127.0.0.1";
@@ -55,7 +55,7 @@ void Presence::disconnected(const Session& session, const Channel& channel, Now 
 
 std::string Presence::topic_for(const Session& session, std::string_view what) {
   const std::string& topic = scratch_.assign(prefix_).append(session.client_id).append("/").append(what);
-  // This worker has a subscription before the routes do.
+  // This worker has a subscription before the route table does.
   bool subscribed = false;
   world_.subscriptions.match(topic, [&](const SubscriberList&) { subscribed = true; });
   if (!subscribed && !world_.node.router.may_route(topic)) return {};

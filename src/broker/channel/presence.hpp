@@ -1,5 +1,5 @@
 #pragma once
-// What others may know of clients that come and go.
+// Presence events: clients connecting and disconnecting.
 
 #include <string_view>
 
@@ -11,18 +11,19 @@
 namespace meshmq::broker {
 
 /// Publishes `$SYS/brokers/<node>/clients/<client id>/connected` and `.../disconnected` with the JSON of EMQ
-/// X 4.3. Of a client whose id cannot stand in a topic (wildcards) nothing is said. Thread rule: one owner.
+/// X 4.3. Nothing is published for a client id that is invalid in a topic (wildcards). Thread rule: one
+/// owner.
 class Presence {
  public:
   Presence(World& world, Publishing& publishing) : world_(world), publishing_(publishing) {}
 
   /// CONNACK has been sent.
   void connected(const Channel& channel, Now now);
-  /// The channel is not the session's any more.
+  /// The channel has been detached from the session.
   void disconnected(const Session& session, const Channel& channel, Now now);
 
  private:
-  /// Empty if nobody listens: the JSON costs as much as all the rest of a CONNECT.
+  /// Empty if there is no subscriber: the JSON costs as much as all the rest of a CONNECT.
   std::string topic_for(const Session& session, std::string_view what);
   void say(std::string_view topic, const Json& fields, Now now);
 

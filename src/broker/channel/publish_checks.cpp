@@ -24,7 +24,7 @@ constexpr Fatal too_many_levels{ReasonCode::topic_name_invalid,
 constexpr Fatal too_long{ReasonCode::topic_name_invalid, "topic is too long with zone.*.mountpoint",
                          CloseReason::limit};
 
-/// Words are made out of line, so that the steps are small enough to become one function.
+/// Formats out of line, so that the steps are small enough to be inlined into one function.
 template <class... Values>
 [[gnu::cold, gnu::noinline]] void tell_step(const PublishChecks::Listener& listener, std::string_view step,
                                             bool ok, fmt::format_string<Values&...> text, Values... values) {
@@ -61,7 +61,7 @@ inline bool PublishChecks::keeps_limits(Way& way) {
 
 bool PublishChecks::take_delay(PublishTarget& target, Now now) const {
   if (!topic::is_delayed(target.topic) || !world_.config.delayed) return true;
-  // A rule may delay what its client has delayed already: then one time follows the other.
+  // A rewrite rule may delay a message that its client has already delayed; the delays then add up.
   const WallMillis from = target.due.value_or(now.wall);
   const auto delayed = topic::parse_delayed(target.topic, from);
   if (!delayed) return false;
@@ -122,10 +122,10 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
     tell_step(*way.listener, "rewrite", true, "'{}' becomes '{}' (module.rewrite.pub.rule)", said,
               way.target.topic);
   }
-  // A rule may be what delays it.
+  // A rewrite rule may have added the delay.
   if (!is_delayed_well(way)) return false;
   const std::string_view topic = way.target.topic;
-  // Where it ends may be what the client has written.
+  // The final topic may be one that the client supplied.
   if (!topic::is_system(topic) || way.publisher.channel == nullptr || may_publish(way, topic)) return true;
   way.target.refusal = ReasonCode::not_authorized;
   if (way.listener != nullptr)

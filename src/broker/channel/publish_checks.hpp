@@ -1,5 +1,5 @@
 #pragma once
-// Where a PUBLISH goes: from the topic that its client names to the one that is routed.
+// The checks and transformations from the topic in a PUBLISH to the topic that is routed.
 
 #include <functional>
 #include <optional>
@@ -11,46 +11,45 @@
 
 namespace meshmq::broker {
 
-/// Who publishes.
+/// The client that publishes.
 struct Publisher {
-  const Config& zone;  ///< whose limits count
+  const Config& zone;  ///< the limits that apply
   topic::ClientNames names;
-  Channel*
-      channel;  ///< nullptr: not connected here. Its rules are not asked then, its mountpoint is not known
+  Channel* channel;  ///< nullptr: not connected here, so its ACL is not checked and its mountpoint is unknown
 };
 
-/// What a PUBLISH says, as far as rules ask.
+/// The fields of a PUBLISH that the checks need.
 struct PublishHeader {
   std::string_view topic;
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool retain = false;
 };
 
-/// Where a message goes, or why it goes nowhere.
+/// Where a message goes, or why it is refused.
 struct PublishTarget {
   std::string_view topic;
-  std::optional<WallMillis> due{};                       ///< when, if not now
-  mqtt::ReasonCode refusal = mqtt::ReasonCode::success;  ///< an error: the message ends here
-  const Fatal* fatal = nullptr;                          ///< and its connection, for this reason
+  std::optional<WallMillis> due{};                       ///< set for a delayed message
+  mqtt::ReasonCode refusal = mqtt::ReasonCode::success;  ///< an error code: the message is refused
+  const Fatal* fatal = nullptr;                          ///< set if the connection must be closed too
 };
 
-/// The rules that PUBLISH keeps to and `trace explain` tells: limits, delay, access, rewriting, mountpoint,
-/// in this order. Nobody else knows them. Thread rule: one owner.
+/// The checks that PUBLISH applies and `trace explain` reports: limits, delay, ACL, rewriting and mountpoint,
+/// in this order. They are implemented only here. Thread rule: one owner.
 class PublishChecks {
  public:
-  /// Hears of every step; the last one is `ok` if the message goes on.
+  /// Called for every step; the last one is `ok` if the message is accepted.
   using Listener = std::function<void(std::string_view step, bool ok, std::string text)>;
 
   explicit PublishChecks(World& world) : world_(world) {}
 
-  /// The topic of the result lives until the next call. Whoever listens only asks: nothing is counted.
+  /// The result's topic is valid until the next call. With a listener this is a dry run: nothing is counted.
   PublishTarget locate(const Publisher& publisher, const PublishHeader& header, Now now,
                        const Listener* listener = nullptr);
-  /// Takes `$delayed/<when>/` off the topic. False: it does not say when or where.
+  /// Strips `$delayed/<when>/` from the topic. False: the time or the target topic is missing or invalid.
   bool take_delay(PublishTarget& target, Now now) const;
 
  private:
-  /// One message on its way through the rules.
+  /// One message passing through the checks.
   struct Way {
     const Publisher& publisher;
     const PublishHeader& header;

@@ -1,5 +1,5 @@
 #pragma once
-// PUBLISH from clients: checks, routing, and acknowledgements in the right order at the right time.
+// PUBLISH from clients: checks, routing, and the order and timing of acknowledgements.
 
 #include <cstdint>
 #include <functional>
@@ -29,72 +29,75 @@ class Publishing {
   Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), rules_(world) {}
 
   Verdict handle(Channel& channel, const mqtt::Publish& packet, Now now);
-  /// In the place of handle(), for a PUBLISH beyond a quota. Its topic alias counts all the same.
+  /// Replaces handle() for a PUBLISH that exceeds a quota. Its topic alias still takes effect.
   Verdict handle_over_quota(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
-  /// [MQTT-4.3.3-2] The sender knows that we have it; the id may be used again.
+  /// [MQTT-4.3.3-2] The sender knows that the message was received; the id may be reused.
   void handle_pubrel(Channel& channel, const mqtt::Ack& packet);
 
-  /// What the broker says of itself: no client's publish, not counted as one, and not retained here. It gets
-  /// an id.
+  /// Publishes one of the broker's own system messages and gives it an id. It is not counted as a client's
+  /// publish, and not retained here.
   void publish_system(const mqtt::MessagePtr& message, Now now);
   using Completion = std::function<void(PublishRefusal)>;
   /// Publishes a message that no PUBLISH packet carries. `done` may be called before this returns.
   void submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now);
-  /// Answer to an unsettled Router::route(): every node that needs the message has it (or the wait is over).
+  /// Response to an unsettled Router::route(): every node that needs the message has it, or the wait has
+  /// timed out.
   void settled(PublishToken token);
-  /// [MQTT-4.8.0-2] Nobody could keep the message now. The channel that has no other way to hear of it than
-  /// its end, or null: MQTT 5 is told why.
+  /// [MQTT-4.8.0-2] The message could not be stored. MQTT 5 clients are told why. Returns the channel if
+  /// closing it is the only way to report the failure, otherwise null.
   Channel* refused(PublishToken token, PublishRefusal why);
-  /// The disk has not taken the message in time. MQTT 5 is told so; MQTT 3 has no word for it, and waits on.
+  /// The message was not written in time. MQTT 5 clients are told so; MQTT 3 cannot report it and keeps
+  /// waiting.
   void overdue(PublishToken token);
-  /// A message that the node was routing when it crashed is routed anew, under its id.
+  /// Routes a message again, with its original id, that the node was routing when it crashed.
   void resume_inbound_qos2(InboundQos2Record qos2_record, Now now);
-  /// Writes that of a copy together with its packet id, which a crash must not leave on disk alone.
+  /// Writes a replica's record together with its packet id, which a crash must not leave on disk alone.
   void inherit_inbound_qos2(const InboundQos2Record& qos2_record);
-  /// The connection ends: its client has no PUBREC for what is not routed yet, and sends that again.
+  /// The connection is ending: the client has no PUBREC for unrouted messages, and will send them again.
   void cancel_inbound_qos2(Session& session);
-  /// [node.session_store_max] The queues of durable sessions that have at least so many bytes.
+  /// [node.session_store_max] The queues of durable sessions that hold at least `bytes_min` bytes.
   LongQueues long_queues(std::size_t bytes_min) const;
-  /// Messages of QoS 1 and 2 that match these are refused. `here`: this node is among the full ones.
+  /// QoS 1 and 2 messages that match these filters are refused. `here`: this node is among the full ones.
   void set_full_queues(const std::vector<std::string>& filters, bool here);
-  /// While this is set, Router::lacks_room_for_hints() is asked about each message of QoS 1 and 2.
+  /// While this is set, Router::lacks_room_for_hints() is checked for each QoS 1 and 2 message.
   void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
-  /// Reads the client again, unless too many of its acknowledgements wait.
+  /// Resumes reading, unless too many of the client's acknowledgements are pending.
   void resume_reading(Channel& channel);
-  /// What congested route() has room again.
+  /// The congestion that route() reported has cleared.
   void resume_publishers();
-  /// [MQTT-3.3.4-7] Publishes that a client may leave without PUBACK or PUBCOMP.
+  /// [MQTT-3.3.4-7] How many publishes a client may have outstanding without PUBACK or PUBCOMP.
   static std::uint16_t receive_maximum(const Config& config);
 
  private:
-  /// The one way in. `due`: the message is delayed until then. Without a token nobody waits for the outcome.
+  /// The single entry point for messages. `due`: the message is delayed until then. Without a token, nothing
+  /// waits for the outcome.
   RouteResult enter(const mqtt::MessagePtr& message, const std::optional<WallMillis>& due, PublishToken token,
                     Now now) {
     return due ? delay(message, *due, token) : publish(message, token, now);
   }
-  /// Retained first, then the rest of the node, then this worker's own subscribers.
+  /// In order: the retained store, the rest of the node, this worker's own subscribers.
   RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token);
-  /// What the topic is, with or without an alias.
+  /// Determines the topic, with or without an alias.
   static Verdict resolve_alias(Channel& channel, const mqtt::Publish& packet, std::string_view& topic);
   static Verdict check_quota(const Channel& channel);
-  /// True if it is a repetition, which has then been answered.
+  /// True if the packet is a retransmission, which has then been acknowledged.
   bool answer_known(Channel& channel, const mqtt::Publish& packet);
-  /// What its rules have said.
+  /// Refuses a message that PublishChecks has rejected.
   Verdict refuse(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
                  const PublishTarget& target);
-  /// No rule allows it.
+  /// The ACL denies the message.
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
-  /// For those who watch.
+  /// For traces and topic metrics.
   void note_received(const Session& session, const mqtt::Message& message, const mqtt::Publish& packet);
   void note_dropped(const mqtt::Message& message);
-  /// By its acknowledgement, if it has one.
+  /// Refuses through the acknowledgement, if the QoS has one.
   void refuse(Channel& channel, const mqtt::Publish& packet, mqtt::ReasonCode reason);
   struct Owed {
     Channel* channel;
     PendingAck* ack;
   };
-  /// Whose message it was and what is to be said of it; null if nobody waits any more.
+  /// The publisher's channel and pending acknowledgement; null if nothing is waiting any more.
   Owed take(PublishToken token);
   void acknowledge(Channel& channel, PendingAck ack);
   void flush(Channel& channel);
@@ -116,7 +119,7 @@ class Publishing {
   void end_inbound_qos2(PublishToken token, Session* publisher);
 
   // --- channel_full_queues.cpp
-  /// Why a message of QoS 1 or 2 could not be stored for all who are owed it.
+  /// Why a QoS 1 or 2 message could not be stored for all its recipients.
   PublishRefusal storage_refusal(const PublishTarget& target) const;
   Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
 
@@ -142,7 +145,7 @@ class Publishing {
   std::unordered_map<PublishToken, Submitted> submitted_;
   std::vector<PausedPublisher> paused_;
   std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
-  std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< intakes by their ids, until they are resumed
+  std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< inbound QoS 2 records by id, until resumed
   std::unordered_map<PublishToken, InboundQos2Record> unsettled_;
 };
 

@@ -26,7 +26,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
   Channel* channel = world_.channels.find(conn);
   if (channel == nullptr) return 0;
   std::size_t taken = 0;
-  // Whom we stop reading gets no further in what was read already: resume_reading() hands it in again.
+  // A paused client's buffered input is not processed either; resume_reading() passes it in again.
   while (is_open(channel->state) && channel->paused == 0 && taken < bytes.size()) {
     const mqtt::DecodeOptions options{mqtt::Role::server, channel->version, channel->zone->packet_bytes_max,
                                       channel->zone->strict};
@@ -40,7 +40,8 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
       if (channel->session == nullptr) limit_strangers(*channel, bytes.size() - taken, now);
       break;
     }
-    // A subscription to a topic finds what is published behind it; one to a group is not there before SUBACK.
+    // An ordinary subscription receives messages published right after it; a shared one is not effective
+    // before SUBACK.
     if (result.type == PacketType::publish && to_.subscribing.awaits_group(*channel)) {
       world_.sender.pause(*channel, PauseReason::group);
       break;
@@ -72,7 +73,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
   return taken;
 }
 
-/// Packets of ordinary size are not counted: whoever sends those comes in, whatever strangers do.
+/// Packets of ordinary size are exempt, so such clients can connect whatever other unauthenticated ones do.
 void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now) {
   constexpr std::size_t ordinary_bytes = 16 * 1024;
   constexpr std::uint32_t together_bytes = 16 * 1024 * 1024;
@@ -91,8 +92,8 @@ void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, 
   to_.closing.fail(channel, {ReasonCode::server_busy, text, CloseReason::limit}, now);
 }
 
-/// Messages of QoS 2 are routed when the disk has them. Nothing that their client says later overtakes them,
-/// but for acknowledgements.
+/// QoS 2 messages are routed once they are on disk. No later packet of the client overtakes them, except
+/// acknowledgements.
 bool Receiving::awaits_disk(const Channel& channel, PacketType type) {
   const JournalState& state = *channel.session->journal;
   if (state.deferred_bytes > world_.config.output_bytes_max) return true;

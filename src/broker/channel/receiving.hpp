@@ -1,5 +1,5 @@
 #pragma once
-// What comes from clients: which packet is it, who handles it.
+// Decodes packets from clients and dispatches them.
 
 #include <cstddef>
 #include <string_view>
@@ -17,8 +17,8 @@
 
 namespace meshmq::broker {
 
-/// Takes bytes apart and hands packets to those who know what they mean. Nothing behind a fatal packet is
-/// acted on. Thread rule: one owner.
+/// Splits input into packets and passes them to their handlers. Input after a fatal packet is ignored. Thread
+/// rule: one owner.
 class Receiving {
  public:
   struct Handlers {
@@ -35,13 +35,13 @@ class Receiving {
   Receiving(World& world, const Handlers& handlers) : world_(world), to_(handlers) {}
 
   void open(ConnId conn, Peer&& peer, Now now);
-  /// Returns how many bytes whole packets took.
+  /// Returns how many bytes the complete packets occupied.
   std::size_t handle(ConnId conn, std::string_view bytes, Now now);
-  /// The client has taken its output: it is read again, and gets what waits.
+  /// The client has read its output: resumes reading, and sends what is queued.
   void drained(ConnId conn, Now now);
 
  private:
-  /// A large packet that somebody without a session has begun.
+  /// A large, incomplete packet from a connection without a session.
   struct Unfinished {
     ConnId conn;
     std::uint32_t generation = 0;
@@ -50,7 +50,7 @@ class Receiving {
 
   void limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now);
   bool awaits_disk(const Channel& channel, mqtt::PacketType type);
-  /// A PUBLISH that is refused has been answered.
+  /// A refused PUBLISH has been acknowledged already.
   Throttling::Decision throttle(Channel& channel, const mqtt::DecodeResult& result, Now now);
   void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
   Verdict handle_packet(Channel& channel, mqtt::PacketType type, Now now);

@@ -97,7 +97,7 @@ void revoke_message(World& world, Session& session, const Outgoing& outgoing, No
   world.node.router.redispatch(outgoing.message, outgoing.group->text());
 }
 
-/// All but those of the queue.
+/// All messages except those in the queue.
 void revoke_messages(World& world, Session& session, Now now) {
   const auto denied = [&](const Outgoing& outgoing) {
     return !may_inherit_message(world, session, outgoing);

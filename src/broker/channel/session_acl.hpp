@@ -1,6 +1,6 @@
 #pragma once
 // Access control for what a session holds. A session is found by its client id alone, so the client that
-// resumes it may have other rights than the one that subscribed.
+// resumes it may have different permissions than the one that subscribed.
 
 #include <cstdint>
 #include <string>

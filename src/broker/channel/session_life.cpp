@@ -16,7 +16,7 @@ bool is_shared(const Outgoing& outgoing) {
   return outgoing.group && outgoing.qos != mqtt::QoS::at_most_once;
 }
 
-/// [MQTT-4.8.2-5] Not a QoS 2 message that was sent: it may be there. [MQTT-4.8.2-6]
+/// [MQTT-4.8.2-5] Excludes QoS 2 messages that were sent, since they may have arrived. [MQTT-4.8.2-6]
 std::vector<Outgoing> take_unacknowledged(Session& session) {
   std::vector<Outgoing> left;
   if (!session.inflight.empty()) {
@@ -31,7 +31,7 @@ std::vector<Outgoing> take_unacknowledged(Session& session) {
   return left;
 }
 
-/// Calls visit(filter, options), for groups too.
+/// Calls visit(filter, options), also for shared subscriptions.
 template <class Visit>
 void for_each_subscription(const Session& session, Visit&& visit) {
   for (const SubscriptionRef& ref : session.subscriptions)
@@ -149,7 +149,7 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   world_.journal.abandon_paged(session, 0);
   close_journal(session);
   const bool done = unsubscribe_some(session);
-  // From now on it gets nothing, whatever is left.
+  // From now on the session receives nothing, whatever subscriptions remain.
   if (!done) session.moving = Moving::ending;
   leave_groups(session);
   give_back(take_unacknowledged(session));
@@ -248,7 +248,7 @@ void SessionLife::publish_will(Session& session, Now now) {
   drop_delegated_will(session);
   if (!session.will) return;
   const mqtt::MessagePtr made = std::exchange(session.will, nullptr)->message;
-  // Its lifetime begins when it is published ([MQTT5 3.1.3.2.4]), not when it was left with us.
+  // The will's lifetime begins when it is published ([MQTT5 3.1.3.2.4]), not at CONNECT.
   mqtt::MessageParts parts = made->parts();
   parts.created_at = now.wall;
   // The other nodes keep their replica of the will until it is committed, unless a new will has replaced it.

@@ -67,7 +67,7 @@ void Throttling::report(const Channel& channel, Client& client, const RateLimit&
                    session.peername, fate, exceeded.setting);
 }
 
-// ---------------------------------------------------------------- whose limits
+// ---------------------------------------------------------------- which limits apply
 
 void Throttling::reconfigured() {
   const Config& config = world_.config;
@@ -123,8 +123,8 @@ Throttling::Client* Throttling::client_of(const Channel& channel) {
   return &client;
 }
 
-/// The zone's present settings count, not those that the client began with: a new limit is meant for a flood
-/// that is under way.
+/// Uses the zone's current settings, not those that the client started with: a new limit is meant to stop a
+/// flood that is under way.
 const RateLimit& Throttling::limit(const Client& client, RateLimit RateLimits::*which) const {
   if (client.own && *client.own.*which) return *client.own.*which;
   return world_.config.zone(client.zone).limits.*which;

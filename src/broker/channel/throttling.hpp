@@ -18,15 +18,15 @@
 
 namespace meshmq::broker {
 
-/// A packet beyond a limit stays unread, and is judged again after Pacing's pause. Beyond a quota a PUBLISH
-/// is refused instead if its client can be told: MQTT 5 at QoS 1 and 2. Only connections with limits have
-/// buckets.
+/// A packet that exceeds a limit stays unread, and is checked again after Pacing's pause. A PUBLISH that
+/// exceeds a quota is refused instead if its client can be told: MQTT 5 at QoS 1 and 2. Only connections with
+/// limits have buckets.
 ///
-/// Workers share no bucket. Each has its own of a zone's overall quota, and also takes from it what the
+/// Workers share no bucket. Each has its own for a zone's overall quota, and also charges it with what the
 /// others report (QuotaUse). Thread rule: one owner.
 class Throttling {
  public:
-  /// What becomes of a packet; false: it is within all limits.
+  /// What happens to a packet; converts to false if it is within all limits.
   struct Decision {
     bool waits = false;
     std::optional<PublishRefusal> refusal{};
@@ -36,19 +36,19 @@ class Throttling {
 
   Throttling(World& world, Pacing& pacing) : world_(world), pacing_(pacing) { reconfigured(); }
 
-  /// False while no client has a limit: judge() need not be asked.
+  /// False while no client has a limit: judge() need not be called.
   bool on() const { return on_; }
   /// Charges the packet, or pauses its client. `publish`: nullptr for any other packet.
   Decision judge(Channel& channel, const mqtt::Publish* publish, std::size_t bytes, Now now);
   void closed(ConnId conn) { clients_.erase(conn.value); }
   void reconfigured();
 
-  /// An operator's limits for one connection; where they have none its zone's hold. Every worker is told.
-  /// A client that is not connected here gives false.
+  /// Sets an operator's limits for one connection; its zone's apply where these have none. Called on every
+  /// worker. Returns false if the client is not connected here.
   bool set_rates(std::string_view client_id, const RateLimits& limits);
   bool set_quota(std::string_view client_id, const RateLimits& limits);
 
-  /// What the other workers are to charge().
+  /// The usage that the other workers must charge().
   QuotaUse take_use(Now now);
   void charge(const QuotaUse& use, Now now);
 
@@ -60,9 +60,9 @@ class Throttling {
     TokenBucket bytes_in;
     TokenBucket routing;
     std::size_t zone = 0;
-    std::unique_ptr<RateLimits> own;  ///< an operator's
+    std::unique_ptr<RateLimits> own;  ///< set by an operator
     TimePoint next_log{};
-    bool waiting = false;  ///< the next packet has been counted as one that waits
+    bool waiting = false;  ///< the next packet has been counted as delayed
   };
   struct Overall {
     RateLimit limit;
@@ -80,7 +80,7 @@ class Throttling {
   const RateLimit* exceeded_rate(const Client& client, bool publishes, Now now) const;
   const RateLimit* exceeded_quota(const Channel& channel, Client& client, Now now);
   void charge_routing(Client& client, std::uint64_t copies, Now now);
-  /// A publisher that is not connected to this worker gives false.
+  /// Returns false if the publisher is not connected to this worker.
   bool charge_publisher(std::string_view client_id, std::uint64_t copies, Now now);
   Decision hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now);
   void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view fate,
@@ -89,8 +89,9 @@ class Throttling {
   World& world_;
   Pacing& pacing_;
   bool on_ = false;
-  bool has_own_limits_ = false;                        ///< an operator has limited a client of this worker
-  bool has_own_quotas_ = false;                        ///< ... has given a quota to a client of any worker
+  bool has_own_limits_ = false;  ///< an operator has limited a client of this worker
+  /// an operator has set a quota for a client of any worker
+  bool has_own_quotas_ = false;
   std::unordered_map<std::uint32_t, Client> clients_;  ///< by ConnId
   std::map<std::string, Overall> overall_;             ///< by RateLimit::setting, which has the zone's name
 };

@@ -30,12 +30,12 @@ void Timekeeping::end_slow_clients(Now now) {
 }
 
 void Timekeeping::watch(Channel& channel, Now now) {
-  // Beyond the wheel's horizon: looked at now and then anyway.
+  // Beyond the wheel's horizon, so the connection is still checked periodically.
   TimePoint next = now.mono + std::chrono::hours(1);
   if (channel.keepalive_ms != 0) next = channel.last_received + Duration(channel.keepalive_ms);
   if (retries(channel)) {
     const TimePoint retry = channel.session->inflight.oldest_sent_at(now.mono) + channel.zone->retry_interval;
-    // What could not be repeated now, because the connection is full, is not tried in every bucket.
+    // A retry that was impossible because the output is full is not attempted in every bucket.
     next = std::min(next, std::max(retry, now.mono + std::chrono::seconds(1)));
   }
   const CachedAuthorization* cached_auth = authorization_of(channel);
@@ -67,7 +67,7 @@ void Timekeeping::visit(Channel& channel, Now now) {
 void Timekeeping::visit_connected(Channel& channel, Now now) {
   if (ends_expired(channel, now)) return;
   Session& session = *channel.session;
-  // Whom we do not read cannot be heard.
+  // A paused client cannot be observed to be alive.
   if (channel.paused != 0) channel.last_received = now.mono;
   const Duration silence = now.mono - channel.last_received;
   // [MQTT-3.1.2-22]

@@ -1,5 +1,5 @@
 #pragma once
-// What happens to connections because nothing happened.
+// Timeouts of connections.
 
 #include <vector>
 
@@ -8,25 +8,25 @@
 
 namespace meshmq::broker {
 
-/// Looks at a connection when the timer wheel says so: no CONNECT in time, keep-alive, retries of 3.x, QoS 2
-/// ids that were never released, memory of past bursts. Thread rule: one owner.
+/// Checks a connection when its timer is due: CONNECT timeout, keep-alive, MQTT 3 retries, QoS 2 ids that
+/// were never released, and memory left over from bursts. Thread rule: one owner.
 class Timekeeping {
  public:
   Timekeeping(World& world, Closing& closing) : world_(world), closing_(closing) {}
 
   void tick(Now now);
-  /// Ends the connections of clients for which others have waited long enough. Their sessions stay, with all
-  /// that waits.
+  /// Disconnects slow subscribers that have held up publishers for too long. Their sessions and queued
+  /// messages are kept.
   void end_slow_clients(Now now);
-  /// After CONNECT: from now on keep-alive counts.
+  /// After CONNECT: starts the keep-alive timer.
   void watch(Channel& channel, Now now);
-  /// Notices that a client's token has expired. Returns whether its connection has ended for that.
+  /// Checks whether the client's token has expired. Returns whether it was disconnected for that.
   bool ends_expired(Channel& channel, Now now);
 
  private:
   void visit(Channel& channel, Now now);
   void visit_connected(Channel& channel, Now now);
-  /// [MQTT-4.4.0-1] MQTT 5 forbids repeating except after a reconnect.
+  /// [MQTT-4.4.0-1] MQTT 5 forbids retransmission except after a reconnect.
   bool retries(const Channel& channel) const;
 
   World& world_;

@@ -19,7 +19,7 @@ void TimerWheel::disarm(ConnId conn) {
 void TimerWheel::expire(TimePoint now, std::vector<ConnId>& due) {
   const std::int64_t until = now.time_since_epoch() / bucket_width;
   if (!started_) return;
-  // After a long silence every bucket is due once.
+  // After a long gap, every bucket is due once.
   current_ = std::max(current_, until - static_cast<std::int64_t>(bucket_count));
   while (current_ < until) {
     ++current_;

@@ -1,5 +1,5 @@
 #pragma once
-// When to look at which connection again: keep-alive, CONNECT's deadline, retries.
+// Timers of connections: keep-alive, the CONNECT deadline, retries.
 
 #include <array>
 #include <cstddef>
@@ -11,11 +11,11 @@
 
 namespace meshmq::broker {
 
-/// Buckets of half a second, one link of 12 bytes per connection instead of a timer object. A connection is
-/// armed for one moment; who is found due computes his next one from what happened meanwhile, so that traffic
+/// Buckets of half a second, with one 12-byte link per connection instead of a timer object. A connection is
+/// armed for one deadline; when it is due, the next one is computed from what has happened since, so traffic
 /// itself touches no timer. Never early; late by at most one bucket plus the time between two calls of
-/// expire(). Moments beyond the horizon of 128 s are found due at the horizon and armed again. Thread rule:
-/// one owner.
+/// expire(). Deadlines beyond the horizon of 128 s fire at the horizon and are armed again. Thread rule: one
+/// owner.
 class TimerWheel {
  public:
   /// Arms or re-arms.
@@ -46,7 +46,7 @@ class TimerWheel {
 
   std::vector<Link> links_;  ///< by ConnId
   std::array<Bucket, bucket_count> buckets_;
-  std::int64_t current_ = 0;  ///< the newest bucket that has been emptied, counted from the start of time
+  std::int64_t current_ = 0;  ///< the newest bucket that has been emptied, counted from the clock's epoch
   bool started_ = false;
 };
 

@@ -9,8 +9,8 @@
 
 namespace meshmq::broker {
 
-/// What is taken may be more than the bucket holds: a packet above the limit passes, and the next one waits
-/// for longer. The limit is an argument, so that it can change at any time. Thread rule: one owner.
+/// More tokens may be taken than the bucket holds: a packet above the limit passes, and the next one waits
+/// longer. The limit is an argument, so that it can change at any time. Thread rule: one owner.
 class TokenBucket {
  public:
   void take(const RateLimit& limit, std::uint64_t tokens, TimePoint now) {

@@ -1,5 +1,5 @@
 #pragma once
-// Short names that a client gave to topics it publishes to ([MQTT5 3.3.2.3.4]).
+// The topic aliases that a client has defined for publishing ([MQTT5 3.3.2.3.4]).
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace meshmq::broker {
 /// by the caller, and `bytes_max` bytes of topics.
 class TopicAliases {
  public:
-  /// Makes or replaces. False if the topics would take more than `bytes_max`.
+  /// Adds or replaces an alias. False if the topics would take more than `bytes_max`.
   [[nodiscard]] bool set(std::uint16_t alias, std::string_view topic, std::size_t bytes_max) {
     std::string& known = topics_[alias];
     const std::size_t bytes = bytes_ - known.size() + topic.size();
@@ -22,7 +22,7 @@ class TopicAliases {
     known.assign(topic);
     return true;
   }
-  /// Empty if nobody set it.
+  /// Empty if the alias is not set.
   std::string_view find(std::uint16_t alias) const {
     const auto it = topics_.find(alias);
     return it == topics_.end() ? std::string_view() : std::string_view(it->second);

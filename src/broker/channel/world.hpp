@@ -1,5 +1,5 @@
 #pragma once
-// What the handlers of one broker share.
+// The state shared by the handlers of one broker.
 
 #include <cstddef>
 #include <cstdint>
@@ -30,7 +30,8 @@
 
 namespace meshmq::broker {
 
-/// State and ways out; the handlers (connecting, publishing, ...) hold the rules. Thread rule: one owner.
+/// State and output ports; the handlers (Connecting, Publishing, ...) contain the logic. Thread rule: one
+/// owner.
 struct World {
   World(const Config& config_of_node, WorkerIndex index, Output& out, const NodePorts& ports, Logger logger,
         std::uint64_t seed)
@@ -54,7 +55,7 @@ struct World {
   World(const World&) = delete;
   World& operator=(const World&) = delete;
 
-  /// What is marked "node" there is read here, the rest through channels and sessions.
+  /// Settings marked "node" are read from here, the others through channels and sessions.
   Config config;
   ZoneHistory zones;
   const WorkerIndex self;
@@ -64,8 +65,8 @@ struct World {
   Random random;
   Metrics metrics;
   Observation observation;
-  bool turns_away = false;  ///< nobody new may connect
-  Allowance allowance;      ///< of memory, for each client
+  bool turns_away = false;  ///< new connections are refused
+  Allowance allowance;      ///< memory allowance of each client
   ChannelTable channels;
   TimerWheel timers;
   SessionRegistry sessions;
@@ -79,27 +80,27 @@ struct World {
   SharedDispatch shared;
   Flapping flapping{config.flapping};
   std::size_t connected_count = 0;
-  std::size_t subscribes_pending = 0;  ///< whose routes may not be known yet
+  std::size_t subscribes_pending = 0;  ///< subscriptions whose routes may not be known yet
 
-  /// Unique in the cluster: two brokers' random beginnings lie far apart.
+  /// Unique in the cluster: the random starting points of two brokers lie far apart.
   std::uint64_t next_message_id() {
     if (++last_message_id == 0) ++last_message_id;
     return last_message_id;
   }
   std::uint64_t last_message_id = 0;
 
-  /// Whoever asks the router to make filters known takes one.
+  /// Each call of Router::subscribe() needs one.
   SubscribeToken next_subscribe_token() { return SubscribeToken(++last_subscribe.value); }
   SubscribeToken last_subscribe;
 };
 
-/// Why a connection cannot go on. The text is for the log; a literal.
+/// Why a connection must be closed. The text is for the log, and is a literal.
 struct Fatal {
   mqtt::ReasonCode reason = mqtt::ReasonCode::protocol_error;
   std::string_view text;
   CloseReason close = CloseReason::protocol_error;
 };
-/// What a packet's handler says: nothing, or why the connection ends here.
+/// The result of a packet handler: nothing, or why the connection must be closed.
 using Verdict = std::optional<Fatal>;
 
 }  // namespace meshmq::broker

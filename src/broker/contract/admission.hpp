@@ -1,5 +1,5 @@
 #pragma once
-// Whether a client may come in, where the node decides it: what it is asked and what it says.
+// Authentication requests to the control thread, and their results.
 
 #include <cstdint>
 #include <memory>
@@ -16,8 +16,8 @@ struct Rights;
 
 enum class AdmissionPurpose : std::uint8_t {
   connect,
-  review,  ///< everything again, for a client that is connected
-  rules,   ///< only its rules, and AdmissionRequest::topics
+  review,  ///< everything again, for a connected client
+  rules,   ///< only its ACL rules, and AdmissionRequest::topics
   topics,  ///< only AdmissionRequest::topics
 };
 
@@ -26,7 +26,7 @@ struct TopicUse {
   std::string topic;
 };
 
-/// Who wants to come in, with what. Owns its texts: it goes to another thread.
+/// A client's identity and credentials. Owns its strings, because it is sent to another thread.
 struct AdmissionRequest {
   std::string client_id{};  ///< its own, or the one that it will be assigned
   std::string username{};   ///< empty: none
@@ -36,7 +36,7 @@ struct AdmissionRequest {
   // --- enhanced authentication ([MQTT5 4.12])
   std::string method{};  ///< empty: none
   std::string data{};
-  bool again = false;  ///< it is connected, as `username`, and proves it anew
+  bool again = false;  ///< re-authentication of a client connected as `username`
   // --- for backends
   AdmissionPurpose purpose = AdmissionPurpose::connect;
   std::uint16_t port = 0;  ///< of the listener
@@ -47,18 +47,18 @@ struct AdmissionRequest {
 };
 
 struct Admission {
-  /// success; continue_authentication: `data` goes to the client, and what it answers to
-  /// AdmissionPort::ask_more(); anything else is a refusal.
+  /// success; or continue_authentication: `data` goes to the client, and its reply to
+  /// AdmissionPort::ask_more(). Anything else is a refusal.
   mqtt::ReasonCode reason = mqtt::ReasonCode::success;
-  bool anonymous = false;  ///< nobody knows it, and it need not be known
-  std::string data{};      ///< of enhanced authentication
-  std::string username{};  ///< who the client has proven to be; empty: as it said
-  std::string why{};       ///< of a refusal, for the log: the client is not told
-  /// nullptr: a refusal, or a CONNECT of which no backend speaks.
+  bool anonymous = false;  ///< the client is unknown, and anonymous access is allowed
+  std::string data{};      ///< for enhanced authentication
+  std::string username{};  ///< the verified user name; empty: the one in CONNECT
+  std::string why{};       ///< reason for a refusal; logged, not sent to the client
+  /// nullptr: a refusal, or a CONNECT without backend data.
   std::shared_ptr<const Rights> rights{};
 };
 
-/// Clients about whom backends are to be asked again.
+/// Selects the clients for which backends must be queried again.
 struct Forgetting {
   std::string client_id{};  ///< empty: any
   std::string username{};   ///< empty: any
@@ -69,7 +69,7 @@ struct Forgetting {
   }
 };
 
-/// Who is here. Borrowed texts.
+/// A connected client. The strings are borrowed.
 struct ConnectedClient {
   std::string_view client_id;
   std::string_view username;

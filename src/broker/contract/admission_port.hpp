@@ -1,5 +1,5 @@
 #pragma once
-// Who may come in, asked of the node.
+// Authentication requests to the control thread.
 
 #include <string>
 
@@ -9,16 +9,16 @@
 
 namespace meshmq::broker {
 
-/// Each question is answered by Connecting::admission_done(token). Never calls back from within a call.
+/// Each request is answered by Connecting::admission_done(token). Never calls back from within a call.
 class AdmissionPort {
  public:
   virtual ~AdmissionPort() = default;
   virtual void ask(AdmissionToken token, AdmissionRequest request) = 0;
   /// The client's next message in the same exchange.
   virtual void ask_more(AdmissionToken token, std::string data) = 0;
-  /// Who asked is gone: no answer is needed.
+  /// The client has disconnected: no response is needed.
   virtual void withdraw(AdmissionToken token) = 0;
-  /// A client comes and goes more often than flapping_detect_policy bears.
+  /// A client reconnects more often than flapping_detect_policy allows.
   virtual void flapping(FlappingClient client) = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Subscriptions that clients have without asking (EMQ X's module.subscription.*).
+// Automatic subscriptions (EMQ X's module.subscription.*).
 
 #include <string>
 

@@ -40,12 +40,12 @@ struct ClientInfo {
   std::size_t queued = 0;
   std::size_t queue_max = 0;
   // --- since the connection began
-  Traffic traffic{};                      ///< of the last one on this node, if it is over
+  Traffic traffic{};                      ///< of the last connection to this node, if it has ended
   std::optional<SocketTraffic> socket{};  ///< while it is connected
   bool durable = false;                   ///< the session outlives a crash
-  std::string copies_at{};                ///< the nodes that have a copy of it, with commas
+  std::string copies_at{};                ///< the nodes that hold its replicas, comma separated
 
-  /// The promise that the session has: docs/operate/replication.md.
+  /// The session's durability level: docs/operate/replication.md.
   const char* kept() const {
     if (!durable) return "memory";
     return copies_at.empty() ? "disk" : "copy";
@@ -58,7 +58,7 @@ struct SubscriptionInfo {
   mqtt::QoS qos = mqtt::QoS::at_most_once;
 };
 
-/// Sizes of now, for `broker stats`.
+/// Current sizes, for `broker stats`.
 struct Stats {
   std::size_t connections = 0;
   std::size_t sessions = 0;

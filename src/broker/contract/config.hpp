@@ -1,6 +1,5 @@
 #pragma once
-// Limits and habits of a broker. Every limit has the configuration key that sets it beside it (EMQ X 4.3's
-// names).
+// Limits and behavior of a broker. Each member is annotated with its configuration key (EMQ X 4.3's names).
 
 #include <algorithm>
 #include <cstddef>
@@ -21,10 +20,10 @@
 
 namespace meshmq::broker {
 
-/// A listener names the zone of its clients, and they keep to that zone's limits. The settings themselves are
-/// those of zone 0; what is marked "node" counts there only.
+/// A listener names the zone of its clients, whose limits then apply. This object holds the settings of zone
+/// 0; members marked "node" are read from zone 0 only.
 struct Config {
-  std::uint16_t worker_count = 1;  ///< node: node.workers; a client id's home is hash(id) % worker_count
+  std::uint16_t worker_count = 1;  ///< node: node.workers; home worker = hash(client id) % worker_count
 
   std::uint32_t packet_bytes_max = 1024 * 1024;             ///< mqtt.max_packet_size
   std::uint16_t client_id_bytes_max = 65535;                ///< mqtt.max_clientid_len
@@ -62,7 +61,7 @@ struct Config {
   bool queue_store_qos0 = true;                              ///< zone.*.mqueue_store_qos0
   bool durable_sessions = true;                              ///< zone.*.session_store is disk
   bool allow_anonymous = true;                               ///< zone.*.allow_anonymous
-  bool quick_deny = false;                                   ///< the same is false_quick_deny
+  bool quick_deny = false;                                   ///< that key is false_quick_deny
   bool enable_ban = true;                                    ///< zone.*.enable_ban
   bool enable_flapping_detect = false;                       ///< zone.*.enable_flapping_detect
   bool bypass_auth = false;                                  ///< zone.*.bypass_auth_plugins
@@ -93,7 +92,7 @@ struct Config {
   SlowSettings slow_subscribers = {};                       ///< node: slow_subs.*
   Duration tick_interval = std::chrono::milliseconds(200);  ///< node
   Duration late_messages_max =
-      std::chrono::seconds(60);  ///< node: cluster.forward_keep, how late one may come
+      std::chrono::seconds(60);  ///< node: cluster.forward_keep, the maximum lateness of a message
   std::string zone_name = {};    ///< identifies the zone across nodes and starts; empty: its number does
   Paging paging = {};            ///< node
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
@@ -102,7 +101,7 @@ struct Config {
   const Config& zone(std::size_t index) const {
     return index == 0 || index > more_zones.size() ? *this : more_zones[index - 1];
   }
-  /// Whether `has(zone)` for one of them.
+  /// Whether `has(zone)` is true for any zone.
   template <class Predicate>
   bool in_any_zone(Predicate&& has) const {
     return has(*this) || std::any_of(more_zones.begin(), more_zones.end(), has);

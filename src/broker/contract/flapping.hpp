@@ -1,5 +1,5 @@
 #pragma once
-// Clients that come and go all the time.
+// Detection of clients that reconnect too often.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,14 +12,14 @@
 
 namespace meshmq::broker {
 
-/// flapping_detect_policy: so many ends of connections within `window` are too many.
+/// flapping_detect_policy: `count_max` disconnections within `window` are too many.
 struct FlappingPolicy {
   std::uint32_t count_max = 30;
   Duration window = std::chrono::minutes(1);
   Duration ban = std::chrono::minutes(5);
 };
 
-/// A client that was too often here.
+/// A client that has exceeded the policy.
 struct FlappingClient {
   std::string client_id{};
   std::string peername{};
@@ -27,15 +27,15 @@ struct FlappingClient {
   Duration within{0};
 };
 
-/// Counts by client id, whose connections all come to one worker. Holds those of the last window only.
-/// Thread rule: one owner.
+/// Counts by client id, whose connections all reach the same worker. Holds only the last window. Thread rule:
+/// one owner.
 class Flapping {
  public:
   explicit Flapping(const FlappingPolicy& policy) : policy_(policy) {}
 
-  /// A connection has ended. True: that was one too many, and counting begins anew; `client` is filled.
+  /// A connection has ended. True: the limit is reached, the count restarts, and `client` is filled in.
   bool ended(FlappingClient& client, TimePoint now);
-  /// Forgets old ones.
+  /// Removes expired counts.
   void tick(TimePoint now);
   std::size_t size() const { return counts_.size(); }
 

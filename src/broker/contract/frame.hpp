@@ -1,5 +1,5 @@
 #pragma once
-// One encoded packet, made once and shared by every connection of a worker that gets it.
+// One encoded packet, built once and shared by all connections of a worker that receive it.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,9 +15,9 @@ namespace meshmq::broker {
 class Frame;
 using FramePtr = IntrusivePtr<Frame>;
 
-/// One allocation: header, then the packet's bytes. The packet id differs per receiver and is patched while
-/// gathering. A large payload stays in its message, as the tail.
-/// Thread rule: belongs to one worker; the count is not atomic.
+/// One allocation: the header, then the packet's bytes. The packet id differs per receiver and is patched in
+/// when the output is gathered. A large payload stays in its message, as the tail. Thread rule: belongs to
+/// one worker; the reference count is not atomic.
 class Frame {
  public:
   /// Room for `size` bytes, to be filled through data() before sharing.
@@ -33,9 +33,9 @@ class Frame {
   char* data() { return reinterpret_cast<char*>(this + 1); }
   std::string_view bytes() const { return {reinterpret_cast<const char*>(this + 1), own_size_}; }
   std::string_view tail() const { return tail_ ? tail_->payload() : std::string_view(); }
-  /// Of bytes and tail together.
+  /// Bytes and tail together.
   std::size_t size() const { return size_; }
-  /// Where the two bytes of the packet id stand, or 0 if the packet has none.
+  /// The offset of the two-byte packet id, or 0 if the packet has none.
   std::size_t packet_id_offset() const { return packet_id_offset_; }
   void set_packet_id_offset(std::size_t offset) { packet_id_offset_ = static_cast<std::uint32_t>(offset); }
 

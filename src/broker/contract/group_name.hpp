@@ -1,5 +1,5 @@
 #pragma once
-// The name of a shared group as messages on their way to a member remember it.
+// The name of a shared group, as referenced by messages on their way to a member.
 
 #include <cstdint>
 #include <string>
@@ -9,8 +9,9 @@
 
 namespace meshmq::broker {
 
-/// `$share/<group>/<filter>`, once per group of a worker however many messages point to it. Outlives the
-/// group: a message may come back after its last member has gone. Thread rule: one owner, the count is plain.
+/// `$share/<group>/<filter>`, stored once per group and worker however many messages refer to it. Outlives
+/// the group: a message may be returned after its last member has left. Thread rule: one owner; the reference
+/// count is not atomic.
 class GroupName {
  public:
   static IntrusivePtr<GroupName> make(std::string_view text) {

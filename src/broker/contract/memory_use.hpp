@@ -1,5 +1,5 @@
 #pragma once
-// How short the node's memory is, and what one client may still take of it.
+// The node's memory pressure, and how much memory one client may still use.
 
 #include <cstddef>
 #include <cstdint>
@@ -8,14 +8,14 @@ namespace meshmq::broker {
 
 enum class MemoryUse : std::uint8_t {
   normal,
-  high,  ///< at node.memory_mark: those who use most are refused and slowed
-  full,  ///< an eighth above it: so is nearly everybody, and nobody new comes in
+  high,  ///< at node.memory_mark: the heaviest users are refused and slowed
+  full,  ///< an eighth above it: so are nearly all clients, and no new ones are accepted
 };
 
-/// Small users do not notice `high`: only who goes beyond this is held up. Of each worker alike.
+/// Light users do not notice `high`: only clients above these limits are held up. The same on every worker.
 struct Allowance {
   std::size_t published_bytes = SIZE_MAX;  ///< by one client, between two ticks
-  std::size_t queued_bytes = SIZE_MAX;     ///< waiting for one client
+  std::size_t queued_bytes = SIZE_MAX;     ///< queued for one client
   std::size_t subscriptions = SIZE_MAX;    ///< of one client
   bool new_sessions = true;
 };

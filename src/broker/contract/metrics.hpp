@@ -1,5 +1,5 @@
 #pragma once
-// Counters of one worker; names as EMQ X 4.3 prints them, with underscores for dots.
+// Counters of one worker, named as in EMQ X 4.3 with underscores for dots.
 
 #include <cstdint>
 
@@ -20,11 +20,11 @@ struct Metrics {
   std::uint64_t packets_publish_error = 0;
   std::uint64_t packets_publish_auth_error = 0;
   std::uint64_t packets_publish_dropped = 0;
-  std::uint64_t packets_publish_inuse = 0;  ///< another message under an id that is taken
+  std::uint64_t packets_publish_inuse = 0;  ///< a different message with a packet id that is in use
   std::uint64_t packets_puback_received = 0;
   std::uint64_t packets_puback_sent = 0;
-  std::uint64_t packets_puback_inuse = 0;   ///< an answer that does not fit the state of its id
-  std::uint64_t packets_puback_missed = 0;  ///< an answer to what is not in flight
+  std::uint64_t packets_puback_inuse = 0;   ///< an acknowledgement that does not fit the state of its id
+  std::uint64_t packets_puback_missed = 0;  ///< an acknowledgement of a message that is not in flight
   std::uint64_t packets_pubrec_received = 0;
   std::uint64_t packets_pubrec_sent = 0;
   std::uint64_t packets_pubrec_inuse = 0;
@@ -49,7 +49,7 @@ struct Metrics {
   std::uint64_t packets_disconnect_sent = 0;
   std::uint64_t packets_auth_received = 0;
   std::uint64_t packets_auth_sent = 0;
-  std::uint64_t memory_refused = 0;  ///< of any kind, by node.memory_mark
+  std::uint64_t memory_refused = 0;  ///< refusals of any kind due to node.memory_mark
   std::uint64_t session_store_refused = 0;
   std::uint64_t messages_received = 0;
   std::uint64_t messages_sent = 0;
@@ -59,8 +59,9 @@ struct Metrics {
   std::uint64_t messages_dropped_expired = 0;
   std::uint64_t messages_evicted_acknowledged = 0;  ///< QoS 1 and 2 messages evicted from full queues
   std::uint64_t messages_forward = 0;               ///< copies sent to other nodes
-  std::uint64_t messages_forward_received = 0;      ///< copies that came from other nodes
-  std::uint64_t messages_forward_dropped = 0;       ///< copies that could not be kept for a node that is away
+  std::uint64_t messages_forward_received = 0;      ///< copies received from other nodes
+  /// copies that could not be buffered for an unreachable node
+  std::uint64_t messages_forward_dropped = 0;
   std::uint64_t messages_delayed = 0;
   std::uint64_t messages_delivered = 0;
   std::uint64_t messages_acked = 0;
@@ -77,8 +78,8 @@ struct Metrics {
   std::uint64_t delivery_dropped_qos0_msg = 0;
   std::uint64_t delivery_dropped_queue_full = 0;
   std::uint64_t delivery_dropped_expired = 0;
-  std::uint64_t client_authenticate = 0;    ///< CONNECTs whose credentials were looked at
-  std::uint64_t client_auth_anonymous = 0;  ///< ... that came in without
+  std::uint64_t client_authenticate = 0;    ///< CONNECTs whose credentials were checked
+  std::uint64_t client_auth_anonymous = 0;  ///< of those, accepted anonymously
   std::uint64_t client_auth_success = 0;
   std::uint64_t client_auth_failure = 0;
   std::uint64_t client_auth_banned = 0;
@@ -86,15 +87,15 @@ struct Metrics {
   std::uint64_t client_acl_allow = 0;
   std::uint64_t client_acl_deny = 0;
   std::uint64_t client_connected = 0;
-  std::uint64_t client_too_slow = 0;  ///< disconnected: publishers have waited long enough for them
+  std::uint64_t client_too_slow = 0;  ///< slow subscribers that were disconnected
   std::uint64_t client_disconnected = 0;
   std::uint64_t session_created = 0;
   std::uint64_t session_resumed = 0;
   std::uint64_t session_takeovered = 0;
-  std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client has had them for longer
+  std::uint64_t subscriptions_exclusive_lost = 0;  ///< another client had held them for longer
   std::uint64_t session_discarded = 0;
   std::uint64_t session_terminated = 0;
-  // Packets that had to wait or were refused, by the key of their zone.
+  // Packets that were delayed or refused, by the zone key that limited them.
   std::uint64_t quota_conn_messages_routing = 0;
   std::uint64_t quota_overall_messages_routing = 0;
   std::uint64_t rate_limit_conn_bytes_in = 0;

@@ -1,5 +1,5 @@
 #pragma once
-// The rest of the node, seen from one worker's broker: what routes, and a port for each feature.
+// The rest of the node as one worker's broker sees it: the router, and a port for each feature.
 
 #include "broker/contract/admission_port.hpp"
 #include "broker/contract/exclusive_port.hpp"

@@ -1,5 +1,5 @@
 #pragma once
-// A list that has a single element as a rule.
+// A list that usually has a single element.
 
 #include <algorithm>
 #include <cstddef>
@@ -8,7 +8,8 @@
 
 namespace meshmq::broker {
 
-/// A vector of plain values whose first one needs no allocation. It shrinks when three quarters are unused.
+/// A vector of plain values that stores a single element without allocating. It shrinks when three quarters
+/// are unused.
 template <class T>
 class OneOrMany {
  public:

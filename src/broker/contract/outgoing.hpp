@@ -1,5 +1,5 @@
 #pragma once
-// A message as one session is to get it.
+// A message as it is to be delivered to one session.
 
 #include <cstdint>
 
@@ -10,16 +10,16 @@
 
 namespace meshmq::broker {
 
-/// Names a session or a message in the journal of a node; later ones are greater. 0 names none.
+/// Identifies a session or a message in a node's journal; later ones are greater. 0: none.
 using RowNumber = std::uint64_t;
 
-/// What queue, inflight window and retained backlog keep for each message.
+/// What the queue, the inflight window and the retained backlog store for each message.
 struct Outgoing {
   mqtt::MessagePtr message;
   [[no_unique_address]] SubscriptionIds subscription_ids;
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool retain = false;
-  GroupNamePtr group{};  ///< it came by way of this shared group, whose other members may take it over
+  GroupNamePtr group{};  ///< the shared group that it came through, whose other members may take it over
   RowNumber row = 0;     ///< of the message, if the session is durable
 };
 

@@ -6,12 +6,12 @@
 
 namespace meshmq::broker {
 
-/// What the shell has found out about a client before CONNECT: from the socket, a proxy in front, the
-/// client's certificate. Empty: not known.
+/// What the shell knows about a client before CONNECT, from the socket, a proxy or the client's certificate.
+/// Empty: unknown.
 struct Peer {
-  std::string name = {};            ///< ip:port; behind a proxy that tells it, the real one
-  std::string username = {};        ///< takes the place of CONNECT's (peer_cert_as_username)
-  std::string clientid = {};        ///< takes the place of CONNECT's (peer_cert_as_clientid)
+  std::string name = {};            ///< ip:port; behind a proxy, the original address if it is passed on
+  std::string username = {};        ///< overrides CONNECT's (peer_cert_as_username)
+  std::string clientid = {};        ///< overrides CONNECT's (peer_cert_as_clientid)
   std::string cn = {};              ///< common name of the client's certificate
   std::string dn = {};              ///< its whole subject
   std::uint16_t zone = 0;           ///< of the listener; see Config::zone()

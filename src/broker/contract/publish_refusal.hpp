@@ -19,7 +19,7 @@ enum class PublishRefusal : std::uint8_t {
   overall_quota
 };
 
-/// For people; names the key.
+/// A readable reason that names the configuration key.
 constexpr std::string_view to_string(PublishRefusal why) {
   switch (why) {
     case PublishRefusal::none:

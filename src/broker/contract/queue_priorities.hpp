@@ -12,10 +12,10 @@
 
 namespace meshmq::broker {
 
-/// Topics, not filters, with priorities from 0 to 255; the higher one first. Nearly always empty.
+/// Topic names, not filters, with priorities from 0 to 255; higher ones go first. Nearly always empty.
 class QueuePriorities {
  public:
-  /// zone.*.mqueue_default_priority of topics that are not named.
+  /// Values of zone.*.mqueue_default_priority, for topics that are not listed.
   static constexpr std::uint16_t lowest = 0;
   static constexpr std::uint16_t highest = 256;
 
@@ -25,7 +25,7 @@ class QueuePriorities {
   bool names(std::string_view topic) const {
     return !topics_.empty() && topics_.find(topic) != topics_.end();
   }
-  /// Adds the topics of `other` that this one does not name.
+  /// Adds the topics of `other` that are not listed here.
   void add(const QueuePriorities& other) { topics_.insert(other.topics_.begin(), other.topics_.end()); }
   std::uint16_t of(std::string_view topic) const {
     if (topics_.empty()) return lowest;

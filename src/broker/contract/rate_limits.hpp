@@ -10,7 +10,7 @@
 
 namespace meshmq::broker {
 
-/// `100,10s`: 100 at once, and 100 more in every 10 seconds.
+/// `100,10s`: a burst of 100, and 100 more every 10 seconds.
 struct RateLimit {
   std::int64_t amount = 0;  ///< 0: no limit
   Duration period{};
@@ -19,7 +19,7 @@ struct RateLimit {
   explicit operator bool() const { return amount != 0; }
 };
 
-/// The limits of a zone, or those that an operator has given to one connection.
+/// The limits of a zone, or those that an operator has set for one connection.
 struct RateLimits {
   RateLimit messages_in{};      ///< zone.*.rate_limit.conn_messages_in
   RateLimit bytes_in{};         ///< zone.*.rate_limit.conn_bytes_in
@@ -30,7 +30,7 @@ struct RateLimits {
   bool any() const { return messages_in || bytes_in || has_quota(); }
 };
 
-/// What one worker has routed since it last told the other workers of its node.
+/// What one worker has routed since its last report to the other workers of its node.
 struct QuotaUse {
   using Counts = std::map<std::string, std::uint64_t, std::less<>>;
   Counts of_publishers;  ///< by client id: copies made for publishers on other workers

@@ -1,5 +1,5 @@
 #pragma once
-// Messages that the node keeps: the last one of a topic, and those whose time has not come.
+// Messages that the node stores: retained and delayed ones.
 
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
@@ -12,10 +12,10 @@ namespace meshmq::broker {
 class RetainPort {
  public:
   virtual ~RetainPort() = default;
-  /// Stores a retained message; an empty payload deletes it. Called before Router::route() of the same
-  /// message, which must be told the result: whether the message is not settled before it is stored.
+  /// Stores a retained message; an empty payload deletes it. Call it before Router::route() of the same
+  /// message and pass on the result: whether the message is unsettled until it is stored.
   virtual bool retain(const mqtt::MessagePtr& message, PublishToken token) = 0;
-  /// Keeps a message and publishes it when it is time.
+  /// Stores a message and publishes it when it is due.
   virtual void delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) = 0;
 };
 

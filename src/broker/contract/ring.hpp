@@ -10,8 +10,8 @@
 
 namespace meshmq::broker {
 
-/// Doubles when it is full; takes no memory before the first element and gives all back by reset(). An
-/// element that was popped is destroyed at once. Owned by one channel or session.
+/// Doubles when full; allocates nothing before the first element, and reset() releases everything. A popped
+/// element is destroyed at once. Owned by one channel or session.
 template <class T>
 class Ring {
  public:

@@ -1,5 +1,5 @@
 #pragma once
-// Sessions that live on one node of many.
+// Locating and moving sessions in the cluster.
 
 #include <string_view>
 
@@ -8,26 +8,27 @@
 
 namespace meshmq::broker {
 
-/// Tells the node which sessions are here, and asks for those that are not. Never calls back from within a
-/// call.
+/// Registers this worker's sessions with the control thread, and requests those that are elsewhere. Never
+/// calls back from within a call.
 class SessionPort {
  public:
   virtual ~SessionPort() = default;
-  /// Brings the session of this client id here if another node has it, or ends it there (`clean_start`).
-  /// Returns true if nobody else can have the session. Else Connecting::claim_done(token) follows, after
-  /// SessionTransfer::import() if it came.
+  /// Moves this client id's session here if another node has it, or ends it there (`clean_start`). Returns
+  /// true if no other node can have the session. Otherwise Connecting::claim_done(token) follows, after
+  /// SessionTransfer::import() if the session arrived.
   virtual bool claim(SessionToken token, std::string_view client_id, bool clean_start) = 0;
-  /// The client that asked is gone, before or after the answer.
+  /// The requesting client has disconnected, before or after the response.
   virtual void unclaim(SessionToken token) = 0;
-  /// A client connected: its session is here, newer than any other of this id. With `clean_start` what others
-  /// still have of it is void. `token`: that of its claim(), if it had one. True: nobody else has to know.
-  /// False: Connecting::session_known(token) follows, when every live peer does (or the wait is over).
+  /// A client has connected: its session is here, and newer than any other with this id. With `clean_start`,
+  /// sessions of this id on other nodes are void. `token`: that of its claim(), if any. True: no other node
+  /// needs to know. False: Connecting::session_known(token) follows when every running peer knows, or the
+  /// wait has timed out.
   virtual bool add(SessionToken token, std::string_view client_id, bool clean_start) = 0;
-  /// The session is over.
+  /// The session has ended.
   virtual void remove(std::string_view client_id) = 0;
-  /// A message for a session that has left: sent after it.
+  /// Relays a message to a session that has moved away.
   virtual void relay(std::string_view client_id, const Outgoing& outgoing) = 0;
-  /// The routes of a session that has arrived are known everywhere.
+  /// The routes of a session that has moved here are known on all nodes.
   virtual void adopted(std::string_view client_id) = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Which member of a shared group is to get a message, as one place of the cluster tells it to the next.
+// The choice of a shared group's member, as it travels with a message.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,31 +13,31 @@
 
 namespace meshmq::broker {
 
-/// broker.shared_subscription_strategy: how the member is chosen that gets a message.
+/// broker.shared_subscription_strategy: how the member that receives a message is chosen.
 enum class SharedStrategy : std::uint8_t {
   random,
-  round_robin,            ///< each publisher goes round
-  round_robin_per_group,  ///< all publishers of a worker go round together
-  sticky,                 ///< a publisher keeps its member as long as that one is there
+  round_robin,            ///< each publisher rotates on its own
+  round_robin_per_group,  ///< all publishers of a worker rotate together
+  sticky,                 ///< a publisher keeps its member for as long as that is available
   hash_clientid,          ///< of the publisher
   hash_topic,
-  local,  ///< a random one of this node, if there is any
+  local,  ///< a random member on this node, if there is any
 };
 
-/// The choice of one member of one group, made in two steps: who has the message first picks the
-/// destination, the destination picks the member. `number` says which one, so that all decide alike: its
-/// place among the members that are online, or, when sticky, a name for the pair of publisher and group.
+/// The choice of one member of one group, made in two steps: the first to have the message picks the
+/// destination, and the destination picks the member. `number` makes both decide consistently: it is the
+/// index among the online members or, when sticky, identifies the pair of publisher and group.
 struct SharedPick {
   std::string_view group{};  ///< `$share/<group>/<filter>`; borrowed
   std::uint32_t number = 0;
-  std::uint8_t attempts = 0;  ///< destinations that had nobody for it
+  std::uint8_t attempts = 0;  ///< destinations that had no member for it
   bool sticky = false;
-  bool last_resort = false;  ///< take it even if all members are away or full
+  bool last_resort = false;  ///< accept it even if all members are offline or full
 };
 
 using topic::GroupWeight;
 
-/// Picks that travel with a message to another worker or node. Immutable; owns its texts.
+/// Picks that travel with a message to another worker or node. Immutable; owns its strings.
 class PickList {
  public:
   /// `ordinary`: the message is for the ordinary subscribers there as well.

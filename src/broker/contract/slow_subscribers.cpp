@@ -24,7 +24,7 @@ void SlowSubscribers::add(std::string_view client_id, std::string_view topic, st
 
 void SlowSubscribers::reconfigure(const SlowSettings& settings) {
   if (settings == settings_) return;
-  // Times of another kind do not compare.
+  // Latencies of different kinds are not comparable.
   if (!settings.on || settings.kind != settings_.kind || settings.top_k < slowest_.size()) slowest_.clear();
   settings_ = settings;
 }

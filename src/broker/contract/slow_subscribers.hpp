@@ -1,5 +1,5 @@
 #pragma once
-// Who gets messages late: the slowest subscribers, as EMQ X 4.4's slow_subs.
+// The slowest subscribers, as in EMQ X 4.4's slow_subs.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,11 +11,11 @@
 
 namespace meshmq::broker {
 
-/// What counts as the time of a delivery; slow_subs.stats_type.
+/// Which part of a delivery is timed; slow_subs.stats_type.
 enum class SlowKind : std::uint8_t {
-  whole,     ///< from the publish to the acknowledgement; to the sending at QoS 0
-  internal,  ///< from the publish to the sending
-  response,  ///< from the sending to the acknowledgement
+  whole,     ///< from publish to acknowledgement; to sending at QoS 0
+  internal,  ///< from publish to sending
+  response,  ///< from sending to acknowledgement
 };
 
 struct SlowSettings {
@@ -35,8 +35,7 @@ struct SlowSubscriber {
   WallMillis at = 0;
 };
 
-/// The slowest of one worker. Limit: SlowSettings::top_k; what is older than its expiry goes. Thread rule:
-/// one owner.
+/// The slowest subscribers of one worker. Limit: SlowSettings::top_k; entries expire. Thread rule: one owner.
 class SlowSubscribers {
  public:
   explicit SlowSubscribers(const SlowSettings& settings) : settings_(settings) {}

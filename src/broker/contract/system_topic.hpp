@@ -1,5 +1,5 @@
 #pragma once
-// Where a node speaks of itself.
+// The topics below which a node publishes its own state.
 
 #include <string>
 #include <string_view>

@@ -1,22 +1,22 @@
 #pragma once
-// How much went over one connection, as the client's row in a list shows it.
+// The traffic of one connection, as client lists show it.
 
 #include <cstdint>
 #include <string_view>
 
 namespace meshmq::broker {
 
-/// MQTT packets, counted when they are handled and when they are queued. Repetitions count.
+/// MQTT packets, counted when they are handled or queued. Retransmissions are included.
 struct Traffic {
   std::uint64_t packets_received = 0;
-  std::uint64_t publishes_received = 0;  ///< among them
+  std::uint64_t publishes_received = 0;  ///< included in packets_received
   std::uint64_t publishes_sent = 0;
   std::uint64_t others_sent = 0;
 
   std::uint64_t packets_sent() const { return publishes_sent + others_sent; }
 };
 
-/// A connection as its socket sees it: bytes, and the calls that carried some.
+/// Traffic at the socket: bytes, and the system calls that transferred data.
 struct SocketTraffic {
   std::uint64_t bytes_received = 0;
   std::uint64_t reads = 0;
@@ -24,8 +24,8 @@ struct SocketTraffic {
   std::uint64_t writes = 0;
 };
 
-/// A counter as operators see it. Its row puts it into the JSON of meshmq_ctl, the API and its document;
-/// the dashboard shows it once it has a text `clients.counter.<name>`.
+/// A counter as operators see it. Its row adds it to the JSON of meshmq_ctl, the API and the OpenAPI
+/// document; the dashboard shows it once it has a text `clients.counter.<name>`.
 template <class Counts>
 struct TrafficCounter {
   std::string_view name;  ///< ends in `_oct` if it counts bytes

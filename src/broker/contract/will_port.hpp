@@ -1,5 +1,5 @@
 #pragma once
-// Wills, for the case that this node dies before it can publish them.
+// Replication of wills, in case this node fails before it can publish them.
 
 #include <cstdint>
 #include <string_view>
@@ -9,12 +9,12 @@
 
 namespace meshmq::broker {
 
-/// Other nodes know what it is told. Never calls back from within a call.
+/// Changes are replicated to the other nodes. Never calls back from within a call.
 class WillPort {
  public:
   virtual ~WillPort() = default;
-  /// The client's will from now on: to be published so long after its connection has ended, which was at
-  /// `detached_at` (0: it is there).
+  /// Sets the client's will, to be published `delay_s` after its connection ended at `detached_at` (0: still
+  /// connected).
   virtual void keep(std::string_view client_id, const mqtt::MessagePtr& will, std::uint32_t delay_s,
                     WallMillis detached_at) = 0;
   /// The will is published or void. Only after keep().

@@ -1,5 +1,5 @@
 #pragma once
-// The limits of zones as they are, and as they were for connections that began before they changed.
+// The current limits of zones, and earlier ones that older connections still use.
 
 #include <algorithm>
 #include <cstddef>
@@ -14,30 +14,30 @@
 
 namespace meshmq::broker {
 
-/// What a client was told in its CONNACK holds for as long as it is connected: connections and sessions point
-/// to the limits that they began with. Thread rule: one owner.
+/// The limits in a client's CONNACK apply for as long as it is connected, so connections and sessions point
+/// to those that they started with. Thread rule: one owner.
 class ZoneHistory {
  public:
   static constexpr std::uint16_t unlisted = 0xFFFF;
 
   explicit ZoneHistory(const Config& config) { add(config); }
 
-  /// For connections that begin now; zone 0 if there is no such zone.
+  /// For new connections; zone 0 if there is no such zone.
   const Config& zone(std::size_t index) const { return settings_.back()->zone(index); }
   /// The zone of a session that comes from a disk or another node. If there is none of its name, a substitute
   /// with the saved limits applies until the client connects. Without a name, `index` is a guess, and the
   /// widest limits of all zones apply.
   const Config& resolve(const SavedZone& saved, std::size_t index = 0);
-  /// The number of a zone, of now or of earlier; `unlisted` for a substitute.
+  /// The index of a current or earlier zone; `unlisted` for a substitute.
   std::size_t index_of(const Config& zone) const {
     for (const auto& settings : settings_) {
       if (has(*settings, &zone)) return &zone == settings.get() ? 0 : place(*settings, &zone) + 1;
     }
     return unlisted;
   }
-  /// What earlier ones pointed to stays where it is.
+  /// Pointers to earlier settings stay valid.
   void add(const Config& config);
-  /// Forgets what is not in use any more; what holds now stays.
+  /// Frees settings that are no longer used; the current ones are kept.
   void keep_only(const std::set<const Config*>& used) {
     const auto unused = [&](const auto& settings) {
       return settings != settings_.back() &&
@@ -59,7 +59,7 @@ class ZoneHistory {
            zone == &settings;
   }
 
-  std::vector<std::unique_ptr<const Config>> settings_;  ///< the last one holds
+  std::vector<std::unique_ptr<const Config>> settings_;  ///< the last one is current
   std::map<SavedZone, Config> substitutes_;
 };
 

@@ -39,7 +39,7 @@ void Observation::acknowledged(const Session& session, const mqtt::Message& mess
 
 void Observation::note_late(const Session& session, const mqtt::Message& message, std::int64_t latency_ms,
                             Now now) {
-  // What waited for a client that was away, or was retained, says nothing about how fast it is.
+  // A message that was queued while the client was offline, or was retained, does not show how fast it is.
   if (latency_ms < slow_after_ || message.created_at() < session.connected_at) return;
   slow.add(session.client_id, message.topic(), latency_ms, now);
 }

@@ -1,5 +1,5 @@
 #pragma once
-// What operators want to know of single deliveries: traces, counted topics, slow subscribers, latencies.
+// Observation of individual deliveries: traces, topic metrics, slow subscribers, latencies.
 
 #include <cstdint>
 #include <limits>
@@ -15,7 +15,7 @@
 
 namespace meshmq::broker {
 
-/// Hot path: a delivery costs one compare as long as nobody looks and nothing is late. Thread rule: one
+/// Hot path: a delivery costs one comparison while nothing is observed and nothing is late. Thread rule: one
 /// owner.
 class Observation {
  public:
@@ -25,7 +25,7 @@ class Observation {
   Tracing tracing;
   TopicMetrics topics;
   SlowSubscribers slow;
-  /// From the publish to the sending, for clients that were connected all the time.
+  /// From publish to sending, for clients that were connected throughout.
   Histogram delivery;
 
   void watch(TracesPtr traces, const std::vector<std::string>& watched_topics) {
@@ -44,14 +44,14 @@ class Observation {
     return watching_ || now.wall - message.created_at() >= slow_after_;
   }
   void sent(const Session& session, const mqtt::Message& message, mqtt::QoS qos, Now now);
-  /// Instead of sent(): it waits behind others.
+  /// Replaces sent() for a message that is queued behind others.
   void queued(const Session& session, const mqtt::Message& message);
-  /// `why` names the key that matters. The topic of a paged-out message is unknown, and empty.
+  /// `why` names the relevant key. The topic of a paged-out message is unknown, and empty.
   void lost(const Session& session, std::string_view topic, std::string_view why);
-  /// The client has it: PUBACK or PUBREC. Hot path as sent(), asks looks_at() itself.
+  /// On PUBACK or PUBREC. Hot path like sent(), but calls looks_at() itself.
   void acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at, Now now);
 
-  /// Of many clients at once; what was published before they came is none of their time.
+  /// For many clients at once; messages published before a client connected must not be included.
   void count(const mqtt::Message& message, std::uint64_t sent_count, Now now) {
     if (sent_count != 0) delivery.add_ms(now.wall - message.created_at(), sent_count);
   }

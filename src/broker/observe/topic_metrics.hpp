@@ -1,5 +1,5 @@
 #pragma once
-// What passes through topics that operators want counted one by one (EMQ X's module topic_metrics).
+// Per-topic metrics for the topics that operators have registered (EMQ X's module topic_metrics).
 
 #include <array>
 #include <cstddef>
@@ -20,32 +20,32 @@ inline constexpr std::size_t topic_counters = 9;
 inline constexpr std::size_t topic_in = 0;
 inline constexpr std::size_t topic_out = 1;
 inline constexpr std::size_t topic_dropped = 2;
-inline constexpr std::size_t topic_qos_in = 3;  ///< + 2 * QoS; out is the one behind it
+inline constexpr std::size_t topic_qos_in = 3;  ///< + 2 * QoS; `out` is the next index
 
 struct TopicCounts {
   std::string topic{};
   std::array<std::uint64_t, topic_counters> counts{};
-  std::array<double, topic_counters> rates{};  ///< per second, of the last second
+  std::array<double, topic_counters> rates{};  ///< per second, over the last second
 };
 
 using WatchedTopics = std::shared_ptr<const std::vector<std::string>>;
 
-/// Counters of one worker. Nobody pays who has not registered a topic: callers look at any() first. Thread
+/// Counters of one worker. They cost nothing unless a topic is registered: callers check any() first. Thread
 /// rule: one owner.
 class TopicMetrics {
  public:
   bool any() const { return !topics_.empty(); }
-  /// What was counted already goes on.
+  /// Topics that stay registered keep their counts.
   void set(const std::vector<std::string>& topics);
 
   void in(std::string_view topic, mqtt::QoS qos) { count(topic, topic_in, qos); }
   void out(std::string_view topic, mqtt::QoS qos) { count(topic, topic_out, qos); }
-  /// Nobody was subscribed, or its time was over.
+  /// The message had no subscriber, or has expired.
   void dropped(std::string_view topic);
 
-  /// Call now and then: rates are those between two calls that lie a second apart.
+  /// Call periodically: rates are computed between two calls that are a second apart.
   void tick(Now now);
-  /// By topic.
+  /// Ordered by topic.
   std::vector<TopicCounts> report() const;
 
  private:

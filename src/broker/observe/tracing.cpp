@@ -8,7 +8,7 @@ namespace meshmq::broker {
 
 namespace {
 
-/// Of `10.0.0.1:1234` or `[::1]:1234`.
+/// The host of `10.0.0.1:1234` or `[::1]:1234`.
 std::string_view host_of(std::string_view peer) {
   peer = peer.substr(0, peer.rfind(':'));
   if (peer.starts_with('[') && peer.ends_with(']')) peer = peer.substr(1, peer.size() - 2);
@@ -22,7 +22,7 @@ bool Trace::wants(const LogContext& about) const {
     case TraceKind::client_id:
       return value == about.client_id;
     case TraceKind::topic:
-      // SUBSCRIBE names filters: those count that lie within the traced one.
+      // SUBSCRIBE has filters: those within the traced filter match.
       return !about.topic.empty() && (value == about.topic || topic::matches(value, about.topic));
     case TraceKind::ip_address:
       return !about.peer.empty() && value == host_of(about.peer);

@@ -1,5 +1,5 @@
 #pragma once
-// Traces that operators have begun: what happens to some clients, topics or addresses, line by line.
+// Traces that operators have started: a log of events for certain clients, topics or addresses.
 
 #include <fmt/core.h>
 
@@ -15,7 +15,7 @@
 
 namespace meshmq::broker {
 
-/// Numbered on the wire and on disk.
+/// These values are used on the wire and on disk.
 enum class TraceKind : std::uint8_t { client_id = 1, topic = 2, ip_address = 3 };
 
 struct Trace {
@@ -29,17 +29,17 @@ struct Trace {
 };
 using TracesPtr = std::shared_ptr<const std::vector<Trace>>;
 
-/// Hot path: callers look at on() first. Lines hold sizes of payloads, never payloads. Thread rule: one
+/// Hot path: callers check on() first. Lines contain the sizes of payloads, never payloads. Thread rule: one
 /// owner.
 class Tracing {
  public:
   explicit Tracing(Logger log) : log_(log) {}
 
   bool on() const { return traces_ != nullptr; }
-  /// nullptr or empty: there are none.
+  /// nullptr or empty: no traces.
   void set(TracesPtr traces) { traces_ = traces == nullptr || traces->empty() ? nullptr : std::move(traces); }
 
-  /// One line in each trace that wants it.
+  /// Writes one line to each matching trace.
   template <class... Args>
   void write(LogLevel level, const LogContext& about, fmt::format_string<Args...> format,
              Args&&... args) const {
@@ -55,7 +55,7 @@ class Tracing {
   TracesPtr traces_;
 };
 
-/// A session as a line names it.
+/// The log context of a session.
 inline LogContext about(const Session& session, std::string_view topic = {}) {
   return {session.client_id, session.peername, topic};
 }
