@@ -56,7 +56,7 @@ void Cluster::link_frame(const std::string& node, std::string_view bytes, Now no
   if (!p.is_linked()) return;
   auto frame = wire::decode(bytes);
   if (!frame) {
-    // A later version may say more than we understand; only nonsense ends the link.
+    // Unknown frames of a later version are skipped; only a malformed frame closes the link.
     world_.log.warning("From {}: {}", node, frame.error().message);
     if (frame.error().code == Errc::malformed) links_.hang_up(node, p);
     return;
@@ -100,7 +100,7 @@ void Cluster::shut_down() {
   links_.hang_up_all();
 }
 
-// ---------------------------------------------------------------- meeting
+// ---------------------------------------------------------------- handshake
 
 void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now) {
   if (!frame.is_understood()) return refuse_version(node, frame, now);
@@ -134,10 +134,10 @@ void Cluster::refuse_version(const std::string& node, const wire::Hello& hello, 
 
 void Cluster::meet_other_cluster(const std::string& node, const wire::Hello& hello, Now now) {
   const auto ours = hello.records.find(world_.settings.self);
-  // It does not count on us. If we count on it, our Hello tells it so and it answers; a stranger may ask to
-  // join.
+  // The peer does not list this node as a member. If we list it, our Hello tells it so and it responds; a
+  // non-member may ask to join.
   if (ours == hello.records.end() || ours->second.standing == MemberStatus::removed) return;
-  // Perhaps a member of the cluster that this node is joining: the answer to the join decides.
+  // It may be a member of the cluster that this node is joining; the response to the join decides.
   if (joining_.undecided()) return;
   members_.claimed_by_other(node, hello, now);
 }

@@ -1,5 +1,5 @@
 #pragma once
-// The cluster as one node sees it: who belongs to it, who can be reached, and the replication between them.
+// One node's view of the cluster: membership, reachability, and replication between the nodes.
 
 #include <cstdint>
 #include <deque>
@@ -26,9 +26,8 @@
 
 namespace meshmq::cluster {
 
-/// Takes events and frames apart and hands them to those who know what they mean: Links (who can be reached),
-/// Members (who belongs to it), Joining (operators' commands), Healing (splits), Replicator and SharedSync
-/// (rows). Thread rule: one owner.
+/// Dispatches events and frames to Links (reachability), Members (membership), Joining (operator commands),
+/// Healing (partitions), and Replicator and SharedSync (rows). Thread rule: one owner.
 class Cluster {
  public:
   Cluster(const Settings& settings, std::string_view image, RouteWriter& routes, ClientRows& clients,
@@ -42,22 +41,22 @@ class Cluster {
   void link_frame(const std::string& node, std::string_view bytes, Now now);
   void link_down(const std::string& node, LinkError error, std::string_view detail, Now now);
   void tick(Now now);
-  /// True: call again soon, when what has come meanwhile is handled.
+  /// Returns true if it must be called again soon, after the pending events are handled.
   [[nodiscard]] bool end_of_turn(Now now);
 
-  // --- links for messages, which the workers of a node open to the others
-  /// One of this node's, or why there is none.
+  // --- forwarding links, which the workers of a node open to other nodes
+  /// This node opened a forwarding link, or failed to.
   void forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {
     contact_.forward_called(node, failure, now);
   }
   void forward_accepted(const std::string& node) { contact_.forward_accepted(node); }
-  /// Answer to ClusterPorts::call_back().
+  /// The result of ClusterPorts::call_back().
   void called_back(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {
     joining_.called_back(node, failure, now);
   }
 
-  // --- operators; the first three end in ClusterPorts::operation_done()
-  /// Links must work in both directions, or it fails.
+  // --- operator commands; the first three end in ClusterPorts::operation_done()
+  /// Fails unless links work in both directions.
   void join(OperationId operation, const std::string& node, Now now) {
     joining_.join(operation, node, Joining::Proof::demanded, now);
   }
@@ -65,14 +64,14 @@ class Cluster {
   void force_leave(OperationId operation, const std::string& node, Now now) {
     joining_.force_leave(operation, node, now);
   }
-  /// Brings together what cluster.autoheal = off keeps apart; returns the names of those nodes.
+  /// Merges the nodes that cluster.autoheal = off keeps separate, and returns their names.
   std::vector<std::string> heal(Now now);
   /// Ends in ClusterPorts::verified().
   void verify(OperationId operation, Now now) { verification_.verify(operation, now); }
-  /// This node will stop soon: others hand it no sessions any more.
+  /// Announces that this node will stop soon, so that peers hand no more sessions to it.
   void announce_end() { world_.broadcast(wire::Goodbye{.soon = true}); }
   void shut_down();
-  /// Takes over what may change while it runs: pauses and waits, autoclean, autoheal.
+  /// Applies the settings that can change at run time: intervals, timeouts, autoclean and autoheal.
   void reconfigure(const Settings& settings) {
     world_.settings.redial_min = settings.redial_min;
     world_.settings.redial_max = settings.redial_max;
@@ -82,81 +81,81 @@ class Cluster {
   }
 
   // --- automatic discovery
-  /// Asks a node that is no member what it is; ClusterPorts::met() tells.
+  /// Asks a non-member which cluster it belongs to. ClusterPorts::met() reports the result.
   void probe(const std::string& node, Now now);
-  /// Links that work in one direction only are an obstacle that is told, not a refusal: names may not be
-  /// known everywhere yet.
+  /// A link that works in only one direction is reported but does not fail the join, because names may not
+  /// resolve everywhere yet.
   void join_found(OperationId operation, const std::string& node, Now now) {
     joining_.join(operation, node, Joining::Proof::none, now);
   }
-  /// Sends this node away, as an operator would.
+  /// Removes this node from its cluster, as an operator would.
   void stay_out();
 
-  // --- between the owners of two machines
-  /// Reaches ClusterPorts::message() there, in order, or is lost with the link (ClusterPorts::peer_down()).
-  /// False: that node is not up.
+  // --- messages between the owners of two Cluster objects
+  /// The bytes reach ClusterPorts::message() on that node in order, or are lost with the link
+  /// (ClusterPorts::peer_down()). Returns false if the node is not up.
   bool send_message(const std::string& node, std::string bytes);
 
   // --- own rows
   Replicator& replicator() { return world_.replicator; }
   const Replicator& replicator() const { return world_.replicator; }
-  /// For a row about a client that is written here now.
+  /// The timestamp for a session directory row that is written now.
   RowStamp row_stamp(Now now);
-  /// For a row of a shared table that is written here now.
+  /// The timestamp for a shared table row that is written now.
   RowStamp shared_stamp(Now now) { return world_.shared_sync.stamp(world_.stamp(now).time); }
-  /// A row's stamp from elsewhere: later ones of ours will be greater.
+  /// Observes a remote row's timestamp, so that later local timestamps are greater.
   void observe(RowStamp stamp) { world_.clock.observe({stamp.time, {}}); }
 
   // --- shared tables
-  /// For a sweep through them.
+  /// Tells a sweep of the shared tables which tombstones are still needed.
   Deletions& deletions(Now now) {
     world_.shared_sync.set_members(world_.membership.records(), world_.settings.self, world_.stamp(now).time);
     return world_.shared_sync;
   }
-  /// What this node has heard of; it belongs to the rows that are there now, and goes to the disk with them.
+  /// The serialized version vector. It is valid only for the current rows, and is stored with them.
   std::string heard_image() const { return world_.shared_sync.image(); }
   void restore_heard(std::string_view image) { world_.shared_sync.restore(image); }
 
   // --- inspection
   const Clocks& clocks() const { return world_.clocks; }
-  /// This node's clock was put forward by so much.
+  /// This node's clock jumped forward by the given amount.
   void clock_stepped(WallMillis by, Now now);
   const Membership& membership() const { return world_.membership; }
   bool running(const std::string& node) const { return world_.running(node); }
-  /// At any time since the start.
+  /// Whether a member was reached at any time since the start.
   bool has_reached_member() const { return world_.reached_member; }
-  /// No member is out of reach.
+  /// Whether every member is reachable.
   bool everybody_runs() const;
-  /// A running node has an established link to it.
+  /// Whether some running node has an established link to `node`.
   bool seen_by_others(const std::string& node) const { return members_.seen_by_somebody(node); }
-  /// Every other running node has an established link to it.
+  /// Whether every other running node has an established link to `node`.
   bool seen_by_all(const std::string& node) const;
-  /// It told that it stops, before its link went.
+  /// Whether `node` announced its shutdown before its link closed.
   bool said_goodbye(const std::string& node) const {
     const Peer* peer = world_.find(node);
     return peer != nullptr && peer->said_goodbye;
   }
-  /// One of wire::features.
+  /// `feature` is one of the bits of wire::features.
   bool has_feature(const std::string& node, std::uint64_t feature) const {
     const Peer* peer = world_.find(node);
     return peer != nullptr && (peer->features & feature) != 0;
   }
-  /// node.rack of a node, as it last said; empty: none, or unknown.
+  /// The node.rack that a node last announced; empty if it has none or is unknown.
   std::string_view rack_of(const std::string& node) const;
-  /// Running members that will stay, as far as is known; not this node.
+  /// The other running members that have not announced a shutdown.
   std::vector<std::string> lasting() const;
   const Contact& contact() const { return contact_; }
-  /// Clients are served from now on.
+  /// Marks the end of startup: clients are served from now on.
   void start_is_over() { world_.serving = true; }
-  /// Of the members that run: who was started first. All that see each other agree.
+  /// The running member that started first. All connected nodes agree on it.
   std::string oldest_running() const;
   PartitionStatus partition() const { return healing_.status(); }
-  /// Not counting nodes that were cleaned away.
+  /// Ignores nodes that were autocleaned.
   bool members_are_partitioned() const { return healing_.affects_members(); }
   const std::deque<HealRecord>& heal_log() const { return healing_.log(); }
   /// Name of the node behind a slot; empty for workers and unknown slots.
   std::string_view node_of(Slot slot) const;
-  /// The other way round; nothing for nodes that were never heard of.
+  /// The inverse of node_of(); nullopt for a node that was never seen.
   std::optional<Slot> slot_of(const std::string& node) const {
     const Peer* peer = world_.find(node);
     return peer == nullptr ? std::nullopt : std::optional(peer->slot);

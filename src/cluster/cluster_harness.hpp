@@ -1,5 +1,5 @@
 #pragma once
-// Several Cluster machines on a table: links that obey, time that stands still. For tests only.
+// Test harness: several Cluster objects with scripted links and a manual clock.
 
 #include <deque>
 #include <map>
@@ -51,13 +51,13 @@ class TestRows final : public SharedRows {
   BucketDigests sums{};
 
  private:
-  /// In, or out again.
+  /// Toggles a row in the digests.
   void count(std::string_view key, const std::pair<RowStamp, std::string>& row) {
     if (!row.second.empty()) sums[bucket_of(key)] ^= row_digest(key, row.first);
   }
 };
 
-/// Client rows in a map.
+/// Session directory rows in a map.
 class TestClients final : public ClientRows {
  public:
   std::optional<ClientRow> set(ClientKey key, Slot slot, const ClientRow& row) override {
@@ -83,14 +83,14 @@ class TestClients final : public ClientRows {
   std::map<std::pair<Slot, ClientKey>, ClientRow> rows;
 };
 
-/// One node: its machine, its table, its durable image, and what it was told to do.
+/// One node: its Cluster, its table, its saved membership, and the port calls that it received.
 class TestNode final : public ClusterPorts {
  public:
   TestNode(TestCluster& test_world, std::string node_name) : world(test_world), name(std::move(node_name)) {}
 
   Now now() const;
   void start();
-  /// Power off: the image stays, peers notice at once.
+  /// Simulates a crash: the saved membership stays, and peers notice immediately.
   void crash();
 
   void dial(const std::string& node) override;
@@ -122,9 +122,9 @@ class TestNode final : public ClusterPorts {
     if (routes->add(filter, Slot(0))) machine->replicator().append_route(filter, true);
   }
   void write(const std::string& key, const std::string& value);
-  /// Forgets the marks of deletion that nobody needs. Returns how many are left.
+  /// Drops the tombstones that are no longer needed, and returns how many are left.
   std::size_t sweep();
-  /// What its disk has: rows, and what it has heard of.
+  /// The contents of its disk: rows and version vector.
   using Disk = std::pair<TestRows, std::string>;
   Disk disk() const { return {*rows, machine->heard_image()}; }
   /// After start().
@@ -170,7 +170,7 @@ class TestNode final : public ClusterPorts {
   bool finds_others = false;
   std::uint16_t wire_version_max = wire::version_max;
   WallMillis clock_ahead = 0;
-  bool writes_when_up = false;  ///< a shared row, the moment it meets a peer
+  bool writes_when_up = false;  ///< writes a shared row as soon as a peer comes up
 };
 
 class TestCluster {
@@ -182,13 +182,13 @@ class TestCluster {
   }
   TestNode& operator[](const std::string& name) { return *nodes_.at(name); }
 
-  /// Delivers everything that is under way, letting time pass in small steps.
+  /// Delivers everything in flight, advancing time in small steps.
   void settle(Duration time = std::chrono::seconds(12));
   void cut(const std::string& a, const std::string& b);
   void mend(const std::string& a, const std::string& b) { cuts_.erase(key(a, b)); }
-  /// `from` can open no links to `to` any more; those that are open stay.
+  /// Prevents `from` from opening links to `to`. Existing links stay open.
   void forbid(const std::string& from, const std::string& to) { forbidden_.emplace(from, to); }
-  /// Joins and settles; returns what the operator read.
+  /// Joins and settles; returns the command's output.
   std::string join(const std::string& node, const std::string& target);
   std::string leave(const std::string& node);
   std::string force_leave(const std::string& node, const std::string& target);
@@ -216,7 +216,7 @@ class TestCluster {
   std::set<Key> cuts_;
   std::set<Key> links_;
   std::deque<Key> dials_;
-  std::deque<Key> forwards_;    ///< links for messages
+  std::deque<Key> forwards_;    ///< forwarding links
   std::deque<Key> calls_back_;  ///< ClusterPorts::call_back()
   std::set<Key> forbidden_;
   std::deque<Delivery> deliveries_;

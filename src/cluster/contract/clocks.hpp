@@ -1,5 +1,5 @@
 #pragma once
-// How far the clocks of other nodes are from this one's.
+// The clock skew between this node and the others.
 
 #include <algorithm>
 #include <array>
@@ -12,17 +12,17 @@
 
 namespace meshmq::cluster {
 
-/// Nodes tell each other their time now and then. A frame's way makes the difference look larger, never
-/// smaller: the least of the last few counts. What a node said stays known. Thread rule: one owner.
+/// Nodes exchange their time periodically. Network delay can only inflate a measured offset, so the smallest
+/// recent sample is used. A node's last offset is remembered. Thread rule: one owner.
 class Clocks {
  public:
-  /// Less than this may be the way of a frame, and is taken for none.
+  /// A smaller offset may be network delay, and is treated as zero.
   static constexpr WallMillis noticed = 1000;
-  /// Operators hear of more than this.
+  /// A larger offset is reported to operators.
   static constexpr WallMillis apart = 5000;
   static constexpr std::size_t sample_count = 3;
 
-  /// The time here; of the event that is handled.
+  /// Sets the local time, which is that of the current event.
   void set(WallMillis wall) {
     wall_ = wall;
     has_shown(wall);
@@ -40,14 +40,14 @@ class Clocks {
     if (samples.count == 0) samples.last.fill(ahead);
     samples.last[samples.count++ % samples.last.size()] = ahead;
   }
-  /// How far this node's clock is ahead of that one's.
+  /// How far this node's clock is ahead of the given node's.
   WallMillis ahead_of(const std::string& node) const {
     const auto it = samples_.find(node);
     if (it == samples_.end()) return 0;
     const WallMillis least = *std::min_element(it->second.last.begin(), it->second.last.end());
     return least > -noticed && least < noticed ? 0 : least;
   }
-  /// How far it is behind the fastest of them.
+  /// How far this node's clock is behind the fastest other clock.
   WallMillis behind() const {
     WallMillis least = 0;
     for (const auto& [node, samples] : samples_) least = std::min(least, ahead_of(node));
@@ -57,7 +57,7 @@ class Clocks {
     const WallMillis ahead = ahead_of(node);
     return ahead > apart || ahead < -apart;
   }
-  /// This node's clock was put forward by so much.
+  /// This node's clock jumped forward by the given amount.
   void stepped(WallMillis by) {
     for (auto& [node, samples] : samples_) {
       for (WallMillis& ahead : samples.last) ahead += by;

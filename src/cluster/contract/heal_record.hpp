@@ -1,5 +1,5 @@
 #pragma once
-// What is remembered of a split that was healed.
+// The record of a healed network partition.
 
 #include <cstdint>
 #include <map>
@@ -10,9 +10,9 @@
 
 namespace meshmq::cluster {
 
-/// What one node got from the others.
+/// What one node received from the others.
 struct Merged {
-  std::uint64_t rows = 0;         ///< routes, groups, sessions of others that changed here
+  std::uint64_t rows = 0;         ///< other nodes' routes, groups and sessions that changed here
   std::uint64_t shared_rows = 0;  ///< retained messages and other last-writer-wins rows that were newer
   std::uint64_t sessions = 0;     ///< clients that had a session on both sides
 
@@ -24,9 +24,9 @@ struct HealRecord {
   std::string coordinator;
   WallMillis split_at = 0;
   WallMillis met_at = 0;
-  WallMillis healed_at = 0;  ///< 0: not over
-  /// The SplitView: the different lists of running nodes that there were, the longest first; of equally long
-  /// ones that with the oldest node.
+  WallMillis healed_at = 0;  ///< 0: not healed yet
+  /// The distinct views of the running nodes during the partition, largest first. Among views of equal size,
+  /// the one with the oldest node comes first.
   std::vector<std::vector<std::string>> views{};
   std::map<std::string, Merged> merged{};
 

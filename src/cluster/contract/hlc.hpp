@@ -10,8 +10,8 @@
 
 namespace meshmq::cluster {
 
-/// When and by whom a row was written. Unique: a node never makes the same stamp twice; ties go by the
-/// writer's name.
+/// When and by whom a row was written. Unique: a node never repeats a stamp, and the writer's name breaks
+/// ties.
 struct Stamp {
   /// Wall milliseconds << 16 | counter.
   std::uint64_t time = 0;
@@ -25,13 +25,13 @@ class HybridClock {
  public:
   explicit HybridClock(std::string self) : self_(std::move(self)) {}
 
-  /// A stamp later than every one made or seen so far.
+  /// Returns a stamp later than all that were made or observed so far.
   Stamp next(WallMillis wall) {
     const std::uint64_t physical = wall <= 0 ? 0 : static_cast<std::uint64_t>(wall) << 16;
     last_ = physical > last_ ? physical : last_ + 1;
     return {last_, self_};
   }
-  /// Call for every stamp that comes from outside.
+  /// Call for every stamp received from another node.
   void observe(const Stamp& stamp) {
     if (stamp.time > last_) last_ = stamp.time;
   }

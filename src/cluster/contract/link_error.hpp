@@ -1,5 +1,5 @@
 #pragma once
-// Why nodes cannot talk. Each cause reads differently to the operator: no catch-all `node_down`.
+// Why a link between nodes failed. Each cause has its own message; there is no catch-all `node_down`.
 
 #include <cstdint>
 #include <string>
@@ -8,17 +8,17 @@
 namespace meshmq::cluster {
 
 enum class LinkError : std::uint8_t {
-  unknown_host,      ///< the name behind @ does not resolve
+  unknown_host,      ///< the host after the @ does not resolve
   unreachable,       ///< no route, or the connection was refused: no such host or no EPMD there
-  not_registered,    ///< EPMD answers, but knows no node of that name
-  tls_failed,        ///< certificates, versions or ciphers do not fit, or one side speaks no TLS
+  not_registered,    ///< EPMD responds, but does not know the name
+  tls_failed,        ///< certificates, versions or ciphers do not match, or one side has no TLS
   cookie_refused,    ///< the challenge failed, on either side
-  duplicate_name,    ///< a live node of our name is connected there
+  duplicate_name,    ///< a live node with our name is connected to the peer
   not_allowed,       ///< missing protocol flags
   version_mismatch,  ///< no common protocol version
-  timed_out,         ///< silence, in the handshake or later
+  timed_out,         ///< no response, during the handshake or later
   closed,            ///< the peer closed an established link
-  malformed,         ///< bytes that no peer should send
+  malformed,         ///< the peer sent invalid bytes
 };
 
 std::string_view to_string(LinkError error);
@@ -28,14 +28,14 @@ constexpr bool is_rejection(LinkError error) {
          error == LinkError::not_allowed || error == LinkError::version_mismatch;
 }
 
-/// Why a call came to nothing; the detail names the address.
+/// Why a connection attempt failed. The detail names the address.
 struct LinkFailure {
   LinkError error = LinkError::unreachable;
   std::string detail{};
 
   friend bool operator==(const LinkFailure&, const LinkFailure&) = default;
 };
-/// In words.
+/// Describes the failure for operators.
 std::string explain(const LinkFailure& failure);
 
 }  // namespace meshmq::cluster

@@ -1,5 +1,5 @@
 #pragma once
-// Who belongs to the cluster, as one node knows it, and what survives its restarts.
+// One node's record of the cluster membership, and its persistent form.
 
 #include <cstdint>
 #include <map>
@@ -18,19 +18,19 @@ namespace meshmq::cluster {
 using ClusterId = StrongId<struct ClusterIdTag, std::uint64_t>;
 
 enum class MemberStatus : std::uint8_t {
-  removed = 0,  ///< by an operator, or it left: stays out until it is asked to join
+  removed = 0,  ///< by an operator, or it left; stays out until it is joined again
   member = 1,
-  cleaned = 2,  ///< away for cluster.autoclean: forgotten, but a member again as soon as it is met
+  cleaned = 2,  ///< unreachable for cluster.autoclean; a member again as soon as it reconnects
 };
 
-/// One node's standing. Who is gone stays as a tombstone, so that its return is recognised.
+/// One node's membership status. A former member stays as a tombstone, so that its return is recognized.
 struct MemberRecord {
   MemberStatus standing = MemberStatus::removed;
-  /// Grows with every join: what was said of an earlier term does not count any more.
+  /// Incremented by every join. Records of an earlier term are obsolete.
   std::uint32_t term = 1;
   Stamp stamp{};
 
-  /// Ends the stamp's writer if the node was shut down cleanly. Earlier versions store it and pass it on.
+  /// Suffix of the stamp's writer after a graceful shutdown. Earlier versions store and forward it.
   static constexpr std::string_view stopped_mark = " (stopped)";
 
   bool is_member() const { return standing == MemberStatus::member; }
@@ -38,11 +38,11 @@ struct MemberRecord {
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
 using MemberRecords = std::map<std::string, MemberRecord>;
-/// The order in which records of one node replace each other: the later term; within a term a removal, which
-/// nothing but a join undoes; else the later stamp.
+/// Decides between two records of one node: the later term wins; within a term a removal, which only a join
+/// undoes; otherwise the later stamp.
 bool supersedes(const MemberRecord& a, const MemberRecord& b);
 
-/// Records merge row by row: nodes that exchange them in any order end up equal. Thread rule: one owner.
+/// Records merge row by row, so nodes converge in whatever order they exchange them. Thread rule: one owner.
 /// Limit: remembers the last `left_max` clusters that it left.
 class Membership {
  public:
@@ -64,50 +64,49 @@ class Membership {
   std::vector<std::string> others() const;
   /// Sorted.
   std::vector<std::string> cleaned() const;
-  /// Cleaned away without a clean shutdown: crashed, or on the other side of a partition. Sorted.
+  /// Nodes autocleaned without a graceful shutdown: crashed, or on the other side of a partition. Sorted.
   std::vector<std::string> missing() const;
   bool was_stopped(const std::string& node) const;
 
-  // --- what happens to one node; the stamp must be later than the row's
-  /// A new term begins.
+  // --- changes to one node's record; the stamp must be later than the record's
+  /// Starts a new term.
   void join(const std::string& node, Stamp stamp);
   void remove(const std::string& node, Stamp stamp);
   void clean(const std::string& node, Stamp stamp);
-  /// It was cleaned away, and is there.
+  /// Restores an autocleaned node that has reconnected.
   void revive(const std::string& node, Stamp stamp);
-  /// This node shuts down cleanly, or runs again.
+  /// Records that this node is shutting down gracefully, or is running again.
   void set_stopped(bool stopped, Stamp stamp);
   /// Returns true if anything changed.
   bool merge(const MemberRecords& records);
 
   /// This node became part of another cluster.
   void adopt(ClusterId id, const MemberRecords& records);
-  /// This node left (or was removed at) `when`: it founds a new cluster of its own and remembers the old one.
-  /// `sent_away`: an operator wanted it so.
+  /// This node left or was removed at `when`. It founds a new cluster and remembers the old one. `sent_away`:
+  /// an operator requested it.
   void stand_alone(ClusterId fresh, Stamp when, bool sent_away);
   struct LeftCluster {
     Stamp when;
-    std::uint32_t term = 0;  ///< of this node there, then
+    std::uint32_t term = 0;  ///< this node's term in that cluster when it left
 
     friend bool operator==(const LeftCluster&, const LeftCluster&) = default;
   };
-  /// nullptr if this node does not remember having been there.
+  /// nullptr if this node does not remember leaving that cluster.
   const LeftCluster* left(ClusterId id) const;
 
-  /// An operator removed this node from `id`, and has not brought it back.
+  /// Whether an operator removed this node from `id` and has not rejoined it.
   bool removed_from(ClusterId id) const { return removed_from_.contains(id); }
-  /// An operator has sent this node away and has not asked anybody to join it since: automatic discovery
-  /// passes it by.
+  /// Whether an operator removed this node and no join has been requested since. Discovery skips such a node.
   bool stays_out() const { return stays_out_; }
   void set_stays_out(bool stays_out) {
     stays_out_ = stays_out;
     was_removed_ = false;
   }
-  /// It stays out because another node's operator has removed it, and nobody here has said a word to that.
+  /// Whether it stays out because it was removed from another node, and no local operator has acted since.
   bool was_removed() const { return was_removed_; }
   void set_was_removed() { stays_out_ = was_removed_ = true; }
 
-  /// Durable form. Restoring an image that belongs to another node name, or is damaged, fails.
+  /// The persistent form. Restoring fails if it is damaged or belongs to another node name.
   std::string image() const;
   static Result<Membership> restore(std::string_view image, const std::string& self);
 

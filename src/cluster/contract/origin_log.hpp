@@ -22,8 +22,8 @@ struct LogEntry {
   friend bool operator==(const LogEntry&, const LogEntry&) = default;
 };
 
-/// Entries are numbered from 1. Only the newest `entries_max`, and not more than `bytes_max` of them, are
-/// kept; who needs older ones gets a snapshot. Thread rule: one owner.
+/// Entries are numbered from 1. Only the newest `entries_max` are retained, up to `bytes_max`; a peer that
+/// needs older ones gets a snapshot. Thread rule: one owner.
 class OriginLog {
  public:
   static constexpr std::size_t bytes_max = 64 * 1024 * 1024;
@@ -41,7 +41,7 @@ class OriginLog {
     erase_dropped();
     return last();
   }
-  /// Forgets the entries up to `seq`, which is last() at most, and gives the memory of a peak back.
+  /// Drops the entries up to `seq`, which is at most last(), and releases the memory of a peak.
   void drop_through(std::uint64_t seq) {
     if (seq < first_) return;
     dropped_ += seq + 1 - first_;
@@ -68,7 +68,7 @@ class OriginLog {
 
  private:
   struct Head {
-    std::size_t at;  ///< of its key, which its value follows
+    std::size_t at;  ///< offset of its key, which its value follows
     std::uint32_t key_size;
     LogEntry::Table table;
     bool add;
@@ -89,10 +89,11 @@ class OriginLog {
 
   std::size_t entries_max_;
   std::uint64_t first_ = 1;
-  // Two blocks: small ones would lie among the rows of a peak, and keep its pages from being given back.
+  // Two large blocks, because small ones would lie among the rows of a peak and keep their pages from being
+  // released.
   std::vector<Head> heads_;
   std::string bytes_;
-  std::size_t dropped_ = 0;  ///< entries at the front of both that count no more
+  std::size_t dropped_ = 0;  ///< obsolete entries at the front of both blocks
 };
 
 }  // namespace meshmq::cluster

@@ -1,5 +1,5 @@
 #pragma once
-// Settings of the cluster machine; node::Config has the configuration keys.
+// Settings of Cluster. node::Config has the configuration keys.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace meshmq::cluster {
 struct Settings {
   std::string self;
   std::uint64_t incarnation = 0;
-  std::uint32_t own_slots = 1;  ///< this node's workers; other nodes' slots begin behind them
+  std::uint32_t own_slots = 1;  ///< this node's workers; other nodes' slots follow
   std::size_t log_entries_max = 100'000;
   Duration redial_min = std::chrono::milliseconds(200);
   Duration redial_max = std::chrono::seconds(5);
   Duration join_wait = std::chrono::seconds(15);
-  Duration autoclean{0};  ///< 0: nobody is cleaned away
+  Duration autoclean{0};  ///< 0: autoclean is off
   bool autoheal = true;
-  bool finds_others = false;  ///< there is automatic discovery
-  /// The newest protocol version to speak; for tests of mixed clusters.
+  bool finds_others = false;  ///< automatic discovery is on
+  /// The newest protocol version to use; for tests of mixed clusters.
   std::uint16_t wire_version_max = wire::version_max;
   std::string rack{};
 };

@@ -1,5 +1,5 @@
 #pragma once
-// A last-writer-wins table as replication sees it: opaque rows with stamps, summed up in buckets.
+// A last-writer-wins table as replication sees it: opaque rows with stamps, checksummed in buckets.
 
 #include <array>
 #include <bitset>
@@ -34,55 +34,57 @@ inline std::uint64_t row_digest(std::string_view key, RowStamp stamp) {
   return hash_mix(hash_bytes(key, stamp.writer), stamp.time);
 }
 
-/// Why a row may be missing though nobody deleted it.
+/// Why a row may be missing although it was not deleted.
 enum class RowLife : std::uint8_t {
   lasting,     ///< there is no other reason
-  ending,      ///< it has an end, and clocks differ
+  ending,      ///< it expires, and clocks differ
   unreadable,  ///< a later version wrote it
 };
 
-/// Says which marks of deletion are needed.
+/// Decides which tombstones are still needed.
 class Deletions {
  public:
   virtual ~Deletions() = default;
-  /// All members have heard of what was deleted then.
+  /// Whether all members have seen the deletion with this stamp.
   virtual bool known_to_all(RowStamp mark) const = 0;
-  /// There are too many marks: every row that was written up to `time` and is missing counts as deleted.
+  /// There are too many tombstones: from now on, every missing row written up to `time` counts as deleted.
   virtual void forget_until(std::uint64_t time) = 0;
 };
 
-/// Any node may write any row; every node ends up with the newest. A deleted row leaves a mark (no value)
-/// until all members have heard of it. Implemented by whoever owns the data. Thread rule: the control thread.
+/// Any node may write any row, and all nodes converge on the newest. A deleted row leaves a tombstone (no
+/// value) until all members have seen it. Implemented by the owner of the data. Thread rule: the control
+/// thread.
 class SharedRows {
  public:
   virtual ~SharedRows() = default;
-  /// Takes the row if it is newer than what is there. Returns true if it did.
+  /// Applies the row if it is newer than the stored one, and returns whether it did.
   virtual bool apply(std::string_view key, RowStamp stamp, std::string_view value) = 0;
-  /// Of rows, without marks.
+  /// The digests of the rows, excluding tombstones.
   virtual const BucketDigests& digests() const = 0;
-  /// XORs the marks since then into the sums.
+  /// XORs the tombstones from `since` on into `sums`.
   virtual void add_marks(BucketDigests& sums, std::uint64_t since) const = 0;
-  /// XOR of the digests of all rows and marks.
+  /// XOR of the digests of all rows and tombstones.
   virtual std::uint64_t sum() const = 0;
   using Visit = std::function<void(std::string_view key, RowStamp stamp, std::string_view value)>;
-  /// Calls visit for every row in these buckets, marks included.
+  /// Calls visit for every row in these buckets, including tombstones.
   virtual void for_each(const BucketSet& buckets, const Visit& visit) const = 0;
-  /// A row or a mark is there.
+  /// Whether a row or a tombstone exists.
   virtual bool holds(std::string_view key) const = 0;
   virtual RowLife life_of(std::string_view, std::string_view) const { return RowLife::lasting; }
-  /// The value of a node whose clock ours is ahead of by so much, with its moments in our time.
+  /// Converts the times in a peer's value to the local clock, which is ahead of the peer's by the given
+  /// amount.
   virtual std::string in_our_time(std::string_view, std::string_view value, WallMillis) const {
     return std::string(value);
   }
-  /// The clock here was put forward by so much: what has an end keeps the time that it had left. Calls
-  /// changed() for each such row.
+  /// The local clock jumped forward by the given amount; expiring rows keep their remaining time. Calls the
+  /// visitor for each such row.
   virtual void clock_stepped(WallMillis, const Visit&) {}
-  /// Forgets marks that nobody needs and rows whose time is over, and calls forgotten(key) for each.
+  /// Drops unneeded tombstones and expired rows, and calls forgotten(key) for each.
   using Forgotten = std::function<void(std::string_view key)>;
   virtual void expire(WallMillis now, Deletions& deletions, const Forgotten& forgotten) = 0;
 };
 
-/// A row of a node whose clock ours is ahead of by so much.
+/// Applies a row from a peer, given how far the local clock is ahead of the peer's.
 inline bool take_row(SharedRows& rows, std::string_view key, RowStamp stamp, std::string_view value,
                      WallMillis ahead) {
   if (ahead == 0 || value.empty()) return rows.apply(key, stamp, value);

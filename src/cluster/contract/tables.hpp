@@ -1,6 +1,6 @@
 #pragma once
-// All replicated tables. The numbers stand on the wire and on disk: none is ever given to another table.
-// docs/wire/README.md lists them for people; tools/check_wire_doc.py compares.
+// All replicated tables. Their numbers appear on the wire and on disk, and are never reused.
+// docs/wire/README.md lists them, and tools/check_wire_doc.py compares the two.
 
 #include <algorithm>
 #include <array>
@@ -10,10 +10,10 @@
 
 namespace meshmq::cluster {
 
-/// Rows that belong to one node: no other one writes them, and they end with it.
+/// Rows that belong to one node: only it writes them, and they are deleted when it is gone.
 enum class OwnedTable : std::uint8_t {
   routes = 1,
-  shared = 2,  ///< no table of its own: the rows of shared tables that this node has written
+  shared = 2,  ///< not a table: the shared table rows that this node has written
   clients = 3,
   groups = 4,
   wills = 5,
@@ -37,12 +37,12 @@ enum class SharedTable : std::uint8_t {
   viewers = 17,
 };
 
-/// What people are told of a table.
+/// How a table is described to operators.
 template <class Table>
 struct TableRow {
   Table table;
   std::string_view name;
-  bool guards = false;  ///< says who may come in: a node that has lost some of it lets nobody in
+  bool guards = false;  ///< controls access: a node that has lost part of it refuses all clients
 };
 
 inline constexpr auto owned_tables = std::to_array<TableRow<OwnedTable>>({
@@ -70,7 +70,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::viewers, "viewers", true},
 });
 
-/// nullptr: a later version has it.
+/// nullptr for a table of a later version.
 template <class Table, std::size_t Size>
 constexpr const TableRow<Table>* find_table(const std::array<TableRow<Table>, Size>& tables, Table table) {
   const auto it =

@@ -1,5 +1,5 @@
 #pragma once
-// What `cluster verify` finds.
+// The result of `cluster verify`.
 
 #include <cstdint>
 #include <string>
@@ -7,16 +7,18 @@
 
 namespace meshmq::cluster {
 
-/// A line each, for people. Differences of rows have been put right when it is printed, or will be soon.
+/// Each finding is one line for operators. Differing rows have been repaired when it is printed, or soon will
+/// be.
 struct VerifyReport {
   std::vector<std::string> nodes{};   ///< that were compared
-  std::vector<std::string> silent{};  ///< running, but without an answer
+  std::vector<std::string> silent{};  ///< running, but did not respond
   std::vector<std::string> differences{};
-  std::vector<std::string> busy{};    ///< what changed from look to look, so that it could not be compared
-  std::vector<std::string> clocks{};  ///< nodes whose clocks are some seconds or more from this one's
-  std::uint64_t rows = 0;             ///< of owners: routes, groups, sessions
-  std::uint64_t shared_rows = 0;      ///< on each node
-  std::uint64_t copies = 0;           ///< of durable sessions, that were compared with their homes
+  std::vector<std::string> busy{};  ///< tables that changed between rounds and could not be compared
+  /// Nodes whose clocks differ from this one's by several seconds or more.
+  std::vector<std::string> clocks{};
+  std::uint64_t rows = 0;         ///< of owned tables: routes, groups, sessions
+  std::uint64_t shared_rows = 0;  ///< on each node
+  std::uint64_t copies = 0;       ///< session replicas that were compared with their primaries
   std::uint64_t copied_rows = 0;
   std::vector<std::string> config_drift{};  ///< unlike rows, it is not repaired
 

@@ -1,5 +1,5 @@
 #pragma once
-// What a node has heard of: how it tells a row that is new from one that was deleted.
+// A version vector, by which a node distinguishes a new row from a deleted one.
 
 #include <algorithm>
 #include <cstddef>
@@ -10,9 +10,9 @@
 
 namespace meshmq::cluster {
 
-/// For each writer the time up to which all that it wrote has been here: the row itself, a later one of its
-/// key, or what deleted it. So a row from before that time which is not here was deleted, however long ago.
-/// A writer is one life of a node's process. Thread rule: one owner. Limit: `writers_max`.
+/// For each writer, the time up to which this node has seen all its writes: the row itself, a later row with
+/// its key, or its deletion. A row from before that time that is missing here was therefore deleted, however
+/// long ago. A writer is one run of a node's process. Thread rule: one owner. Limit: `writers_max`.
 class VersionVector {
  public:
   static constexpr std::size_t writers_max = 250;
@@ -28,7 +28,7 @@ class VersionVector {
   void merge(const VersionVector& other) {
     for (const auto& [writer, time] : other.times_) raise(writer, time);
   }
-  /// Only what the other one has heard of as well stays.
+  /// Keeps only what `other` covers too.
   void narrow(const VersionVector& other) {
     for (auto it = times_.begin(); it != times_.end();) {
       const auto theirs = other.times_.find(it->first);
@@ -40,7 +40,7 @@ class VersionVector {
       }
     }
   }
-  /// Above the limit: forgets who has been silent for longest. Returns the last time of those; 0: none.
+  /// Above the limit, drops the writers that have been inactive longest. Returns their latest time, or 0.
   std::uint64_t trim() {
     std::uint64_t latest = 0;
     while (times_.size() > writers_max) {

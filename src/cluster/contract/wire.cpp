@@ -9,7 +9,7 @@ namespace meshmq::cluster::wire {
 
 namespace {
 
-/// First byte of a frame: its place in the variant, which is therefore frozen.
+/// A frame's first byte is its index in the variant, whose order is therefore frozen.
 template <class T, std::size_t I = 0>
 constexpr std::uint8_t kind_of() {
   if constexpr (std::is_same_v<std::variant_alternative_t<I, Frame>, T>) {
@@ -313,7 +313,7 @@ void read(ByteReader& r, SharedPart& f) {
 void read(ByteReader& r, Hello& f) {
   f.version_min = r.u16();
   f.version_max = r.u16();
-  if (!f.is_understood()) return;  // what follows is for that version to say
+  if (!f.is_understood()) return;  // the rest is defined by that version
   f.incarnation = r.u64();
   f.cluster = ClusterId(r.u64());
   f.records = read_records(r);
@@ -321,7 +321,7 @@ void read(ByteReader& r, Hello& f) {
   f.features = r.u64();
   if (r.ok() && !r.at_end()) f.sent_at = r.time();
   if (!r.ok()) return;
-  // Trailing bytes that are no rack are skipped like any unknown field.
+  // Trailing bytes that are not a rack are skipped like any unknown field.
   ByteReader rest(r.rest());
   f.rack = rest.bytes16();
 }
@@ -375,8 +375,7 @@ void read(ByteReader& r, Digest& f) {
   read(r, f.sums);
 }
 
-/// Decodes the alternative with this number; the bytes behind what we know are a later version's and are
-/// skipped.
+/// Decodes the alternative with this number. Trailing bytes belong to a later version and are skipped.
 template <std::size_t I = 0>
 Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
   if constexpr (I == std::variant_size_v<Frame>) {
@@ -451,8 +450,8 @@ MemberRecords read_records(ByteReader& r) {
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
     const std::string name(r.bytes16());
     MemberRecord record;
-    // What a later version means by others is not removal, and shall not be lost: the mildest one that we
-    // know.
+    // An unknown status of a later version is not a removal and must not be lost, so it maps to the mildest
+    // one.
     const std::uint8_t standing = r.u8();
     record.standing = standing > 2 ? MemberStatus::cleaned : static_cast<MemberStatus>(standing);
     record.term = r.u32();

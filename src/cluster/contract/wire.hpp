@@ -1,5 +1,5 @@
 #pragma once
-// What the control cores of two nodes say to each other: docs/wire/control-v1.md. Frozen once released.
+// The frames between the control threads of two nodes: docs/wire/control-v1.md. Frozen once released.
 
 #include <cstdint>
 #include <map>
@@ -20,16 +20,16 @@
 
 namespace meshmq::cluster::wire {
 
-/// The versions of this protocol that we speak. Peers use the highest that both know.
+/// The supported protocol versions. Peers use the highest that both support.
 inline constexpr std::uint16_t version_min = 1;
 inline constexpr std::uint16_t version_max = 1;
 
-/// What this node can do beyond the version, a bit each; peers use what both have.
-/// It sums up rows without marks of deletion, and says with the sums what it has heard of.
+/// Feature bits; peers use those that both have. This one: digests exclude tombstones, and come with the
+/// version vector.
 inline constexpr std::uint64_t feature_heard = 1;
-/// A session's new home says when its disk has the session.
+/// A session's new owner confirms when it has committed the session.
 inline constexpr std::uint64_t feature_kept = 2;
-/// Copies of journals, images with a lineage, late messages.
+/// Journal replication, snapshots with former owners, and hint replay.
 inline constexpr std::uint64_t feature_copies = 4;
 /// Snapshots of sessions with their attributes, such as the zone.
 inline constexpr std::uint64_t feature_attributes = 8;
@@ -40,19 +40,19 @@ inline constexpr std::uint64_t feature_profile = 64;
 inline constexpr std::uint64_t features =
     feature_profile | feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies;
 
-/// First frame of both sides.
+/// The first frame from each side.
 struct Hello {
   std::uint16_t version_min = wire::version_min;
   std::uint16_t version_max = wire::version_max;
   std::uint64_t incarnation = 0;
   ClusterId cluster{};
   MemberRecords records{};
-  bool open = true;  ///< no operator has sent this node away
+  bool open = true;  ///< no operator has removed this node
   std::uint64_t features = wire::features;
-  WallMillis sent_at = 0;  ///< by the sender's clock; 0: it does not say
+  WallMillis sent_at = 0;  ///< by the sender's clock; 0: not sent
   std::string rack{};      ///< node.rack
 
-  /// Both sides know one version; otherwise only the two version numbers have a meaning.
+  /// Whether both sides share a version. If not, only the two version numbers are meaningful.
   [[nodiscard]] bool is_understood() const {
     return version_min <= wire::version_max && version_max >= wire::version_min;
   }
@@ -62,14 +62,14 @@ struct View {
   ClusterId cluster;
   MemberRecords records;
 };
-/// "I am no member of that cluster any more, since then; what you say of that term is over."
+/// The sender left that cluster at this stamp, so the receiver's record of that term is obsolete.
 struct Left {
   ClusterId cluster;
   Stamp since;
   std::uint32_t term = 0;
 };
 struct JoinRequest {
-  bool proof = false;  ///< only if the receiver can call the sender, too
+  bool proof = false;  ///< accept only if the receiver can connect back
 };
 struct JoinAccept {
   ClusterId cluster;
@@ -79,7 +79,7 @@ struct JoinAccept {
 struct JoinRefuse {
   std::string reason;
 };
-/// "I hold your log up to here." Answered by Append or SnapshotPart.
+/// The sender's position in the receiver's log. The response is Append or SnapshotPart.
 struct SyncRequest {
   std::uint64_t incarnation = 0;
   std::uint64_t seq = 0;
@@ -112,27 +112,28 @@ struct TableSum {
 
   friend bool operator==(const TableSum&, const TableSum&) = default;
 };
-/// A table that is not named is empty.
+/// A table that is not listed is empty.
 using TableSums = std::map<LogEntry::Table, TableSum>;
 inline TableSum sum_of(const TableSums& sums, LogEntry::Table table) {
   const auto it = sums.find(table);
   return it == sums.end() ? TableSum() : it->second;
 }
-/// The sender's own rows at `seq`; who disagrees about a table that he knows asks for a snapshot.
+/// Checksums of the sender's own rows at `seq`. A receiver that disagrees about a known table requests a
+/// snapshot.
 struct Digest {
   std::uint64_t incarnation = 0;
   std::uint64_t seq = 0;
   TableSums sums{};
 };
 
-/// Sums of the shared table.
+/// Checksums of the shared tables.
 struct SharedDigest {
   BucketDigests digests{};
-  /// Both only between nodes that have feature_heard.
+  /// These two are sent only between nodes that have feature_heard.
   std::optional<VersionVector> heard{};
   WallMillis sent_at = 0;
 };
-/// "Send me your rows of these buckets."
+/// Requests the receiver's rows in these buckets.
 struct SharedRequest {
   BucketSet buckets;
 };
@@ -146,22 +147,22 @@ struct SharedPart {
   std::vector<SharedRow> rows;
 };
 
-/// Between the owners of two cluster machines; opaque here.
+/// Opaque bytes between the owners of two Cluster objects.
 struct Message {
   std::string bytes;
 };
 
-/// Whom the sender has an established link to, itself included. Sent when that changes.
+/// The nodes to which the sender has an established link, including itself. Sent on every change.
 struct Sight {
   std::vector<std::string> running;
 };
-/// The sender stops, and means it.
+/// The sender is shutting down gracefully.
 struct Goodbye {
-  bool soon = false;  ///< not yet, but it takes no sessions any more
+  bool soon = false;  ///< not yet, but it accepts no more sessions
 };
 
-// --- a split that is over: see Healing
-/// The members that were running for the sender during the split, itself included.
+// --- healing a partition: see Healing
+/// The members that the sender saw running during the partition, including itself.
 struct HealReport {
   std::vector<std::string> view;
   WallMillis split_at = 0;
@@ -169,7 +170,7 @@ struct HealReport {
 struct HealBegin {
   HealRecord heal;
 };
-/// The sender has everything of everybody.
+/// The sender is in sync with all members.
 struct HealDone {
   std::uint64_t id = 0;
   Merged merged;
@@ -177,14 +178,14 @@ struct HealDone {
 struct HealOver {
   HealRecord heal;
 };
-/// With cluster.autoheal = off: an operator wants it.
+/// An operator requests healing, with cluster.autoheal = off.
 struct HealNow {};
 
-// --- do all hold the same: see Verification
+// --- consistency check: see Verification
 struct VerifyRequest {
   std::uint64_t id = 0;
 };
-/// How far somebody has come with an owner's log, and the sums of that owner's rows.
+/// The sender's position in an owner's log, and the checksums of that owner's rows.
 struct OwnerState {
   std::uint64_t incarnation = 0;
   std::uint64_t seq = 0;
@@ -194,10 +195,10 @@ struct VerifyReply {
   std::uint64_t id = 0;
   MemberRecords records{};
   std::map<std::string, OwnerState> owners{};
-  std::map<std::uint8_t, TableSum> shared{};  ///< by number of the shared table; with marks of the last hour
-  std::optional<std::map<std::uint8_t, TableSum>> rows{};  ///< the same without marks
+  std::map<std::uint8_t, TableSum> shared{};  ///< by table number; with the last hour's tombstones
+  std::optional<std::map<std::uint8_t, TableSum>> rows{};  ///< the same without tombstones
 };
-/// "Your rows of this owner are damaged: fetch them anew." No owner: shared tables differ, compare them.
+/// The receiver must fetch this owner's rows again. Without an owner, it must compare the shared tables.
 struct Resync {
   std::string owner;
 };
@@ -217,7 +218,7 @@ void write_heard(ByteWriter& w, const VersionVector& heard);
 VersionVector read_heard(ByteReader& r);
 Stamp read_stamp(ByteReader& r);
 RowStamp read_row_stamp(ByteReader& r);
-/// Empty if the bytes are short; the reader then says !ok().
+/// Empty if the input is truncated; the reader's ok() is then false.
 MemberRecords read_records(ByteReader& r);
 
 }  // namespace meshmq::cluster::wire

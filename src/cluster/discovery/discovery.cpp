@@ -8,19 +8,20 @@ namespace meshmq::cluster {
 
 namespace {
 
-/// A provider that says nothing for so long is asked again.
+/// A provider that has not responded after this time is queried again.
 constexpr Duration answer_wait = std::chrono::seconds(60);
-/// What a node said of itself is believed for so long: longer than a stranger stays linked, so that all can
-/// be met.
+/// How long a probe's result stays valid. It exceeds the time for which a non-member stays linked, so that
+/// results for all nodes can be valid at once.
 constexpr Duration meeting_fresh = std::chrono::seconds(6);
-/// A lone node that knows of others looks for them so often.
+/// How often a lone node retries the nodes that it knows of.
 constexpr Duration lonely_pause = std::chrono::seconds(1);
 /// A node may not be listed yet when it starts (Kubernetes lists what is ready).
 constexpr Duration self_wait = std::chrono::seconds(60);
-/// Who should come to a node that starts may not look for others.
+/// The node that should join a starting node may not be running discovery.
 constexpr Duration patience = std::chrono::seconds(3);
 
-/// A provider that fails for less is no alarm: DNS records of a new cluster take a moment to appear.
+/// A shorter provider failure raises no alarm, because the DNS records of a new cluster take a moment to
+/// appear.
 constexpr Duration provider_grace = std::chrono::seconds(15);
 
 /// The order of clusters that all nodes agree on, best first.
@@ -34,7 +35,7 @@ Discovery::Discovery(DiscoverySettings settings, const Membership& membership, D
                      Logger log, std::uint64_t seed)
     : settings_(std::move(settings)), membership_(membership), ports_(ports), log_(log), random_(seed) {}
 
-// ---------------------------------------------------------------- what is heard
+// ---------------------------------------------------------------- input
 
 void Discovery::answer(const Result<Discovered>& found, Now now) {
   asking_ = false;
@@ -86,13 +87,14 @@ void Discovery::look_for_self(const Discovered& found, Now now) {
 }
 
 void Discovery::met(const std::string& node, const Meeting& meeting, Now now) {
-  // A node may call before the provider's first answer names it, and says nothing again while it is linked.
+  // A node may connect before the provider's first response lists it, and sends no second Hello while it is
+  // linked.
   if (answered_ == 0 || candidates_.contains(node)) candidates_[node] = {meeting, now.mono};
 }
 
 void Discovery::joined(const Result<void>& result, Now now) {
   const std::string node = std::exchange(joining_, {});
-  // Two that ask each other at the same time are both refused: chance decides who is first the next time.
+  // Two nodes that ask to join each other at once are both refused. A random delay breaks the tie.
   next_round_ = now.mono + std::chrono::milliseconds(300 + random_.below(1200));
   if (result) {
     settle();
@@ -103,7 +105,7 @@ void Discovery::joined(const Result<void>& result, Now now) {
   log_.info("Discovery by {}: {}", settings_.provider, action_);
 }
 
-// ---------------------------------------------------------------- what is done
+// ---------------------------------------------------------------- decisions
 
 void Discovery::tick(Now now) {
   if (!settings_.enabled()) return;
@@ -160,7 +162,8 @@ bool Discovery::all_met(Now now) const {
 bool Discovery::may_join(const std::string& node, const Meeting& meeting) const {
   if (meeting.error || !meeting.open || meeting.cluster == membership_.id()) return false;
   if (membership_.removed_from(meeting.cluster)) return false;
-  // Removed here, and it has forgotten it: whoever is with it alone would bring it back.
+  // The node was removed from this cluster and has forgotten that. Joining it while it is alone would undo
+  // the removal.
   return meeting.members > 1 || !membership_.is_removed(node);
 }
 
@@ -207,7 +210,7 @@ void Discovery::acted(std::string what, Now now) {
   acted_ = now.wall;
 }
 
-// ---------------------------------------------------------------- what is seen
+// ---------------------------------------------------------------- inspection
 
 std::string Discovery::standing(const std::string& node, const Candidate& candidate) const {
   if (membership_.is_member(node)) return "member";

@@ -1,5 +1,5 @@
 #pragma once
-// Joining what a provider finds: who joins whom when nodes may find each other by themselves.
+// Automatic discovery: decides which of the nodes that a provider finds to join.
 
 #include <cstdint>
 #include <map>
@@ -18,24 +18,24 @@
 namespace meshmq::cluster {
 
 struct DiscoverySettings {
-  std::string provider = "manual";               ///< cluster.discovery; manual: nothing happens by itself
-  Duration interval = std::chrono::seconds(5);   ///< cluster.discovery_interval: between two questions
-  std::size_t candidates_max = 1024;             ///< more names in one answer are dropped, and logged
-  Duration meet_wait = std::chrono::seconds(3);  ///< for what the found nodes say of themselves
+  std::string provider = "manual";               ///< cluster.discovery; manual: disabled
+  Duration interval = std::chrono::seconds(5);   ///< cluster.discovery_interval
+  std::size_t candidates_max = 1024;             ///< further names in a response are dropped and logged
+  Duration meet_wait = std::chrono::seconds(3);  ///< timeout for probing the discovered nodes
 
   bool enabled() const { return provider != "manual"; }
 };
 
-/// What a provider answers.
+/// A provider's response.
 struct Discovered {
   std::vector<std::string> nodes;
-  /// When the answer is out of date (the TTL of a DNS record); 0: after DiscoverySettings::interval.
+  /// How long the response is valid (the TTL of a DNS record). 0: DiscoverySettings::interval.
   Duration valid{0};
-  /// The answer names every node that there is, this one included, if all is set up well.
+  /// In a correct setup, the response lists every node, including this one.
   bool complete = false;
 };
 
-/// What an operator sees of it.
+/// The state of discovery, for operators.
 struct DiscoveryStatus {
   struct Candidate {
     std::string node;
@@ -44,7 +44,7 @@ struct DiscoveryStatus {
   std::string provider;
   WallMillis asked = 0;  ///< 0: never, as below
   WallMillis answered = 0;
-  std::string error;  ///< of the last answer; empty: it was none
+  std::string error;  ///< of the last response; empty: it succeeded
   WallMillis acted = 0;
   std::string action;
   std::vector<Candidate> candidates;
@@ -53,28 +53,29 @@ struct DiscoveryStatus {
 class DiscoveryPorts {
  public:
   virtual ~DiscoveryPorts() = default;
-  /// Answered by Discovery::answer(), which may also come unasked.
+  /// Completes with Discovery::answer(), which may also be called without a request.
   virtual void ask_provider() = 0;
-  /// The first round is over: a lock that the provider may hold is of no use any more.
+  /// The first round is over, so the provider can release any lock that it holds.
   virtual void settled() = 0;
-  /// Nobody shall find this node any more; ask_provider() revokes that.
+  /// Unregisters this node, so that it is no longer discovered. ask_provider() registers it again.
   virtual void withdraw() = 0;
-  /// Answered by Discovery::met(), or not at all.
+  /// May complete with Discovery::met().
   virtual void probe(const std::string& node) = 0;
-  /// Answered by Discovery::joined().
+  /// Completes with Discovery::joined().
   virtual void join(const std::string& node) = 0;
-  /// The found cluster has removed this node, and this node has forgotten it.
+  /// The discovered cluster has removed this node, and this node has forgotten that.
   virtual void stay_out() = 0;
 };
 
-/// Every node goes by itself to the best cluster that it has found: the one with more members, and of equal
-/// ones that with the lower id. Nodes that start together may form several clusters for a moment; as all
-/// order them in the same way, they end in one. Before its first search is over a node has served nobody: it
-/// then comes to a cluster that remembers it as removed, and goes to a lone node that does not come to it.
-/// What an operator has sent away (Membership::stays_out()) neither joins nor is joined.
+/// Every node joins the best cluster that it has found: the one with the most members, then the lowest id.
+/// Nodes that start together may briefly form several clusters, but converge because all rank them alike.
+/// Until its first search is over, a node has served no clients. It may then join a cluster that lists it as
+/// removed, and joins a lone node that does not join it. A node that an operator has removed
+/// (Membership::stays_out()) neither joins nor is joined.
 ///
-/// Rounds: answer -> probe the strangers in it -> all met, or DiscoverySettings::meet_wait over -> decide:
-/// join the best, or nothing. Decides in tick() only, so that no port calls back. Thread rule: one owner.
+/// Each round: get the provider's response, probe the non-members in it, wait until all have responded or
+/// DiscoverySettings::meet_wait has passed, then join the best or do nothing. Decisions are made only in
+/// tick(), so that no port calls back. Thread rule: one owner.
 class Discovery {
  public:
   Discovery(DiscoverySettings settings, const Membership& membership, DiscoveryPorts& ports, Logger log,
@@ -86,14 +87,15 @@ class Discovery {
   void tick(Now now);
 
   DiscoveryStatus status() const;
-  /// The other nodes in the provider's last answer.
+  /// The other nodes in the provider's last response.
   std::vector<std::string> found() const;
-  /// How the provider has refused this node, unless it has answered since; empty: it has not.
+  /// Why the provider refused this node; empty if it did not, or has responded successfully since.
   const std::string& rejection() const { return rejection_; }
-  /// What an operator should fix: a provider that fails, found nodes that refuse this one. Empty: nothing.
+  /// What an operator should fix: a failing provider, or discovered nodes that refuse this one. Empty if
+  /// nothing.
   std::string alarm(Now now) const;
-  /// Whoever was found is in this node's cluster, or is none to be in one with: clients need not wait for
-  /// that.
+  /// Whether clients need no longer wait for discovery: every discovered node is a member or is not to be
+  /// joined.
   bool has_searched() const { return searched_ || !settings_.enabled() || membership_.stays_out(); }
 
  private:

@@ -1,5 +1,6 @@
 #pragma once
-// Where names of other nodes may come from, in the words of the keys below `cluster`: src/discovery asks.
+// The options of the discovery providers, named after their keys under `cluster`. src/discovery implements
+// them.
 
 #include <cstddef>
 #include <string>
@@ -7,8 +8,9 @@
 
 #include "base/time.hpp"
 
-/// Strategies of discovery. `X(dns)` stands for the word `dns` of cluster.discovery and for
-/// discovery::make_dns_provider(). A macro, because this room may not name what a higher one defines.
+/// The discovery strategies. `X(dns)` stands for the value `dns` of cluster.discovery and for
+/// discovery::make_dns_provider(). This is a macro because this module may not name symbols of a higher
+/// layer.
 #define MESHMQ_DISCOVERY_STRATEGIES(X) X(static) X(mcast) X(dns) X(etcd) X(k8s)
 
 namespace meshmq::cluster {
@@ -21,7 +23,7 @@ inline constexpr std::string_view discovery_words = "manual" MESHMQ_DISCOVERY_ST
 /// cluster.mcast.*
 struct MulticastOptions {
   std::string addr;
-  std::string ports;  ///< with commas; the first free one is bound, all are called
+  std::string ports;  ///< comma-separated; the first free one is bound, and all are pinged
   std::string iface;  ///< an address; for IPv6 the name of an interface
   int ttl = 0;
   bool loop = true;
@@ -32,14 +34,14 @@ struct MulticastOptions {
 /// cluster.dns.*
 struct DnsOptions {
   std::string name;
-  std::string app;     ///< what stands before the @; empty: as in this node's name
+  std::string app;     ///< the part before the @; empty: as in this node's name
   std::string type;    ///< a, aaaa, srv
-  std::string server;  ///< with commas; empty: the system's
+  std::string server;  ///< comma-separated; empty: the system's resolvers
 };
 
 /// cluster.etcd.*
 struct EtcdOptions {
-  std::string server;   ///< URLs with commas
+  std::string server;   ///< comma-separated URLs
   std::string version;  ///< auto, v2, v3
   bool lock = false;
   std::string prefix;
@@ -53,7 +55,7 @@ struct EtcdOptions {
 
 /// cluster.k8s.*
 struct KubernetesOptions {
-  std::string apiserver;  ///< URLs with commas
+  std::string apiserver;  ///< comma-separated URLs
   std::string service_name;
   std::string ns;            ///< .namespace
   std::string address_type;  ///< ip, dns, hostname
@@ -65,7 +67,7 @@ struct KubernetesOptions {
 
 struct DiscoverySources {
   std::string cluster;  ///< cluster.name
-  std::string seeds;    ///< cluster.static.seeds, with commas
+  std::string seeds;    ///< cluster.static.seeds, comma-separated
   MulticastOptions mcast;
   DnsOptions dns;
   EtcdOptions etcd;

@@ -56,7 +56,7 @@ std::vector<ForwardToken> ForwardSender::welcome(std::uint64_t last_received) {
   link_down();
   auto settled = acknowledge(last_received);
   ready_ = true;
-  // Messages that were under way are sent again, in order, before anything new.
+  // Messages that were in flight are resent in order, before anything new.
   batch_first_seq_ = first_unacknowledged();
   for (const Kept& kept : unacknowledged_) add_to_batch(true, kept.message, kept.picks);
   for (const Kept& kept : std::exchange(unnumbered_, {})) {
@@ -66,7 +66,7 @@ std::vector<ForwardToken> ForwardSender::welcome(std::uint64_t last_received) {
   return settled;
 }
 
-// ---------------------------------------------------------------- the end of numbered messages
+// ---------------------------------------------------------------- removing numbered messages
 
 void ForwardSender::pop_oldest() {
   queued_bytes_ -= unacknowledged_.front().size();

@@ -1,6 +1,5 @@
 #pragma once
-// The hop between nodes: messages from one worker to one node, numbered, acknowledged and resent after a
-// reconnect.
+// Forwarding from one worker to one node: messages are numbered, acknowledged, and resent after a reconnect.
 
 #include <algorithm>
 #include <cstdint>
@@ -16,19 +15,19 @@
 
 namespace meshmq::cluster {
 
-/// Names a publish that waits for an acknowledgement; 0 = nobody waits.
+/// Identifies a publish that waits for an acknowledgement; 0 if none waits.
 using ForwardToken = std::uint64_t;
 
-/// Sending side. Numbered messages stay until acknowledged; a fresh link resends those that the receiver does
-/// not have. Thread rule: one owner. Limit: the owner asks queued_bytes() and stops feeding above its high
-/// watermark; numbered messages older than `keep` are dropped while the link is down.
+/// The sending side. Numbered messages are retained until acknowledged, and a new link resends those that the
+/// receiver lacks. Thread rule: one owner. Limit: the owner checks queued_bytes() and stops producing above
+/// its high watermark; numbered messages older than `keep` are dropped while the link is down.
 class ForwardSender {
  public:
   ForwardSender(ForwardHello hello, Duration keep) : hello_(std::move(hello)), keep_(keep) {}
 
   /// A message that waits for its acknowledgement, or for a link.
   struct Kept {
-    mqtt::MessagePtr message;  ///< none: withdrawn, only its number is sent
+    mqtt::MessagePtr message;  ///< null if withdrawn: only its number is sent
     std::string picks;
     ForwardToken token = 0;
     TimePoint since{};
@@ -36,7 +35,7 @@ class ForwardSender {
     std::size_t size() const { return ForwardBatch::size_of(message.get(), picks); }
   };
 
-  /// Appends a message that may be lost with the link. `picks`: for shared groups, encoded.
+  /// Appends a message that may be lost with the link. `picks`: the encoded picks for shared groups.
   void push_unnumbered(const mqtt::MessagePtr& message, std::string_view picks = {});
   /// Appends a message that must arrive.
   void push_numbered(ForwardToken token, Now now, const mqtt::MessagePtr& message, std::string picks = {});
@@ -44,22 +43,22 @@ class ForwardSender {
   /// The link is open: returns the frame to send first. Nothing else may be sent before welcome().
   std::string link_up(WallMillis sent_at = 0);
   void link_down();
-  /// The receiver said how far it has come; returns the tokens of what turned out to have arrived.
-  /// Afterwards take_frame() returns what must be resent.
+  /// Handles the receiver's position, and returns the tokens of the messages that it already has. Afterwards
+  /// take_frame() returns what must be resent.
   std::vector<ForwardToken> welcome(std::uint64_t last_received);
-  /// The receiver has everything up to `seq`; returns the tokens that this settles.
+  /// The receiver has everything up to `seq`. Returns the tokens that this completes.
   std::vector<ForwardToken> acknowledge(std::uint64_t seq);
 
-  /// What waits to be sent, as one frame of about `frame_bytes` at most: call it until it is empty, which it
-  /// is if nothing waits or the link is not ready. `sent_at` tells the receiver how our clock differs from
-  /// its own. The frame is borrowed until the next call.
+  /// Returns pending output as one frame of at most about `frame_bytes`. Call it until the result is empty,
+  /// which means that nothing is pending or the link is not ready. `sent_at` lets the receiver compute the
+  /// clock offset. The frame is borrowed until the next call.
   Gathered take_frame(WallMillis sent_at = 0, bool patient = false);
   static constexpr std::size_t frame_bytes = 1024 * 1024;
 
-  /// Drops what has waited longer than `keep` for a link. Returns the tokens, 0 for messages without one: the
-  /// size is the number of messages dropped, those withdrawn not counted.
+  /// Drops messages that have waited longer than `keep` for a link. Returns one token per dropped message, 0
+  /// for those without one; withdrawn messages are not included.
   std::vector<ForwardToken> expire(Now now);
-  /// Drops everything (the node is no member any more).
+  /// Drops everything, because the node is no longer a member.
   std::vector<ForwardToken> clear();
 
   /// Calls visit(token), which may reset it, for each numbered message.
@@ -68,8 +67,8 @@ class ForwardSender {
     for (Kept& kept : unacknowledged_) visit(kept.token);
   }
 
-  /// Takes the link for down. `change(Kept&, number, bool sent)` may take picks, message and token out of
-  /// each numbered message for groups; `sent`: the receiver may have it.
+  /// Treats the link as down. `change(Kept&, number, bool sent)` may take the picks, message and token out of
+  /// each numbered message for groups. `sent`: the receiver may already have it.
   template <class Change>
   void withdraw_shared(Change&& change) {
     link_down();
@@ -84,7 +83,7 @@ class ForwardSender {
   }
 
   bool ready() const { return ready_; }
-  /// Since when the one that waits longest has waited.
+  /// When the oldest unacknowledged message was queued.
   std::optional<TimePoint> oldest_unacknowledged() const {
     return unacknowledged_.empty() ? std::nullopt : std::optional(unacknowledged_.front().since);
   }
@@ -94,7 +93,7 @@ class ForwardSender {
   std::uint64_t last_number() const { return next_seq_ - 1; }
   /// Messages before this one are acknowledged, or dropped.
   std::uint64_t first_unacknowledged() const { return next_seq_ - unacknowledged_.size(); }
-  /// Calls visit(number, Kept) for those behind `after`.
+  /// Calls visit(number, Kept) for the messages after `after`.
   template <class Visit>
   void for_each_unacknowledged(std::uint64_t after, Visit&& visit) const {
     const std::uint64_t first = first_unacknowledged();
@@ -111,8 +110,8 @@ class ForwardSender {
   Duration keep_;
   bool ready_ = false;
   std::deque<ForwardBatch> full_batches_;
-  ForwardBatch batch_;                 ///< the one that grows; batches are made for a ready link alone
-  ForwardBatch lent_;                  ///< by take_frame()
+  ForwardBatch batch_;                 ///< the batch being filled; batches are built only for a ready link
+  ForwardBatch lent_;                  ///< borrowed by the caller of take_frame()
   std::uint64_t next_seq_ = 1;         ///< number of the next numbered message
   std::uint64_t batch_first_seq_ = 1;  ///< number of the first numbered message in the batches
   std::uint64_t sent_until_ = 0;       ///< number of the last numbered message that was in a frame

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::uint8_t message_numbered = 0x01;
 constexpr std::uint8_t message_shared = 0x02;
-/// A frame has no flags of its own: its first message speaks for it.
+/// A frame has no flags of its own, so this flag of its first message applies to the whole frame.
 constexpr std::uint8_t frame_patient = 0x04;
 
 /// A message in a batch: u8 flags, u32 length, bytes.
@@ -123,7 +123,7 @@ Gathered ForwardBatch::finish(std::uint64_t first_seq, WallMillis sent_at, bool 
 }
 
 void ForwardBatch::clear() {
-  // The memory of a flood is given back.
+  // A buffer larger than this is released after a burst.
   constexpr std::size_t kept_bytes_max = 512 * 1024;
   if (encoded_.capacity() > kept_bytes_max) encoded_ = {};
   encoded_.clear();

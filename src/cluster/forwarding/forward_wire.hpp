@@ -1,5 +1,5 @@
 #pragma once
-// The frames of the hop between nodes: docs/wire/forward-v1.md.
+// The frames of the forwarding protocol: docs/wire/forward-v1.md.
 
 #include <cstdint>
 #include <string>
@@ -17,12 +17,12 @@ namespace meshmq::cluster {
 /// First frame of the sender on a fresh link.
 struct ForwardHello {
   std::uint16_t version = 1;
-  std::uint64_t incarnation = 0;  ///< of the sender: its numbers start anew with it
+  std::uint64_t incarnation = 0;  ///< of the sender; its numbering restarts with it
   std::string node;
   std::uint16_t worker = 0;
 };
 
-/// One frame of a forwarding link, taken apart. Views point into the frame.
+/// A decoded frame of a forwarding link. Views point into the frame.
 struct ForwardFrame {
   enum class Kind : std::uint8_t { hello = 1, welcome = 2, messages = 3, acknowledge = 4 };
   Kind kind;
@@ -33,24 +33,24 @@ struct ForwardFrame {
   struct Message {
     bool numbered;
     bool shared;             ///< begins with picks for shared groups
-    std::string_view bytes;  ///< empty: withdrawn, only its number counts
+    std::string_view bytes;  ///< empty if withdrawn: it only uses up a number
   };
   std::vector<Message> messages;
 };
 
 Result<ForwardFrame> decode_forward_frame(std::string_view bytes);
 std::string encode_forward_hello(const ForwardHello& hello, WallMillis sent_at);
-/// Receiver's answers.
+/// The receiver's responses.
 std::string encode_forward_welcome(std::uint64_t last_received);
 std::string encode_forward_acknowledge(std::uint64_t seq);
 
-/// A frame of messages while it is being made. Large payloads stay in their messages. Thread rule: one owner.
+/// A frame of messages under construction. Large payloads are referenced, not copied. Thread rule: one owner.
 class ForwardBatch {
  public:
   /// The bytes that add() adds.
   static std::size_t size_of(const mqtt::Message* message, std::string_view picks);
 
-  /// `picks`: for shared groups, encoded. Without a message the number alone is used up.
+  /// `picks`: the encoded picks for shared groups. Without a message, only the number is used up.
   void add(bool numbered, const mqtt::Message* message, std::string_view picks);
   std::size_t size() const { return size_; }
   std::uint64_t numbered() const { return numbered_; }

@@ -16,7 +16,7 @@ std::string explain(const Obstacle& obstacle) {
   return (obstacle.messages_only ? "message forwarding fails: " : "") + explain(obstacle.failure);
 }
 
-// ---------------------------------------------------------------- links for messages
+// ---------------------------------------------------------------- forwarding links
 
 void Contact::forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {
   Peer& p = world_.peer(node);
@@ -34,7 +34,7 @@ bool Contact::is_proven(const std::string& node) const {
   return p != nullptr && p->is_up() && p->called && p->calls_here;
 }
 
-// ---------------------------------------------------------------- a start
+// ---------------------------------------------------------------- startup
 
 std::vector<std::string> Contact::awaited(Now now) const {
   std::vector<std::string> result;
@@ -59,11 +59,11 @@ bool Contact::is_awaited(const std::string& node, bool member, Now now) const {
   if (early) return true;
   if (p->is_linked()) return !p->hanging_up;
   if (p->trouble || !member) return false;
-  // It is silent. Whoever is met already knows whether it runs.
+  // The member does not respond. Any peer that is already connected knows whether it is running.
   return world_.running_nodes().size() == 1 || members_.seen_by_somebody(node);
 }
 
-// ---------------------------------------------------------------- what stands in the way
+// ---------------------------------------------------------------- obstacles
 
 const Trouble* Contact::trouble_with(const std::string& node) const {
   const Peer* p = world_.find(node);
@@ -93,7 +93,7 @@ std::optional<Obstacle> Contact::look_at(const std::string& node, Now now) const
   const std::optional<Trouble>& trouble = p->is_up() ? p->forward_trouble : p->trouble;
   if (!trouble || now.mono - trouble->since < obstacle_settle) return std::nullopt;
   Obstacle obstacle{node, p->is_up(), trouble->failure, world_.membership.was_stopped(node)};
-  // It was here, and has stopped: everybody sees that.
+  // It was connected and has stopped, which every node can see.
   const bool has_stopped = p->said_goodbye || (p->incarnation != 0 && obstacle.may_be_stopped());
   if (!p->is_up() && has_stopped && !is_rejection(trouble->failure.error)) return std::nullopt;
   return obstacle;

@@ -1,5 +1,5 @@
 #pragma once
-// Who can be reached from here, and who reaches this node: by links of both kinds.
+// Tracks which nodes this one can reach, and which can reach it, over control and forwarding links.
 
 #include <optional>
 #include <set>
@@ -14,28 +14,27 @@
 
 namespace meshmq::cluster {
 
-/// A member that this node does not reach, or to which no messages pass.
+/// A member that this node cannot reach, or cannot forward messages to.
 struct Obstacle {
   std::string node;
-  bool messages_only = false;  ///< the nodes see each other
+  bool messages_only = false;  ///< the control link works
   LinkFailure failure{};
-  bool was_stopped = false;  ///< cleanly, as the membership records
+  bool was_stopped = false;  ///< gracefully, according to the membership
 
-  /// As a node that was stopped looks from outside, too.
+  /// Whether a node that was simply stopped would look the same.
   bool may_be_stopped() const;
   friend bool operator==(const Obstacle&, const Obstacle&) = default;
 };
-/// In words, without the node's name.
+/// Describes the obstacle, without the node's name.
 std::string explain(const Obstacle& obstacle);
 
-/// Members join control links, whoever calls; links for messages are opened by the node that sends them. So a
-/// firewall, a name or an address that only one side understands shows in one direction only. Thread rule:
-/// one owner.
+/// Either side can open a control link, but only the sender opens a forwarding link. A firewall, name or
+/// address that works for only one side therefore shows in only one direction. Thread rule: one owner.
 class Contact {
  public:
-  /// A member that does not answer a call at once may be starting as well.
+  /// A member that does not respond immediately may also be starting.
   static constexpr Duration start_settle = std::chrono::seconds(1);
-  /// What lasts for less is a restart or a moment's trouble.
+  /// A shorter failure is a restart or a transient problem.
   static constexpr Duration obstacle_settle = std::chrono::seconds(3);
   /// A starting node whose name has been taken for so long is a copy, not a quick restart. It stops dialing:
   /// otherwise it would take the original's place as soon as that restarts.
@@ -45,23 +44,23 @@ class Contact {
   Contact(World& world, const Members& members, Now now)
       : world_(world), members_(members), began_(now.mono) {}
 
-  // --- links for messages
-  /// A worker of this node has opened one to `node`, or could not.
+  // --- forwarding links
+  /// A worker of this node opened a forwarding link to `node`, or failed to.
   void forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now);
-  /// A worker of `node` has opened one to here.
+  /// A worker of `node` opened a forwarding link to this node.
   void forward_accepted(const std::string& node) { world_.peer(node).calls_here = true; }
-  /// Both directions of both kinds of links have been used since the nodes met.
+  /// Whether both kinds of link have worked in both directions since the nodes connected.
   bool is_proven(const std::string& node) const;
 
-  /// After a start: members that may still be met, or whose tables are not here. Sorted.
+  /// During startup: the members that may still connect, or whose tables have not arrived. Sorted.
   std::vector<std::string> awaited(Now now) const;
-  /// By name.
+  /// Sorted by name.
   const std::vector<Obstacle>& obstacles() const { return obstacles_; }
-  /// Why `node` is not reached; nullptr: it is, or nobody has called it.
+  /// Why `node` is unreachable; nullptr if it is reachable or has not been dialed.
   const Trouble* trouble_with(const std::string& node) const;
-  /// Another node has this one's name, and no member talks to this one.
+  /// Whether another node has this one's name, and no member accepts this one.
   bool is_impostor() const;
-  /// Why one of these nodes, or a member, has refused this one; empty: none has.
+  /// Why one of these nodes, or a member, refused this one; empty if none did.
   std::string rejection(std::vector<std::string> nodes) const;
   void tick(Now now);
 
@@ -75,7 +74,7 @@ class Contact {
   TimePoint next_look_{};
   std::optional<TimePoint> impostor_since_;
   std::vector<Obstacle> obstacles_;
-  std::set<std::tuple<std::string, bool, LinkError>> told_;  ///< in the log, of obstacles that last
+  std::set<std::tuple<std::string, bool, LinkError>> told_;  ///< persistent obstacles already logged
 };
 
 }  // namespace meshmq::cluster

@@ -22,7 +22,7 @@ std::string text_of(const std::vector<std::vector<std::string>>& views) {
 
 }  // namespace
 
-// ---------------------------------------------------------------- links come and go
+// ---------------------------------------------------------------- link changes
 
 bool Healing::may_establish(const std::string& node, const Peer& peer) {
   if (world_.settings.autoheal) return true;
@@ -49,7 +49,7 @@ void Healing::established(const std::string& node, const Peer& peer, Now now) {
   sight_due_ = true;
   next_look_ = {};
   const auto it = lost_.find(node);
-  // Who was restarted has nothing of its own to bring back: that is no split.
+  // A restarted node has no state of its own to merge, so this was not a partition.
   const bool split = it != lost_.end() && it->second.incarnation == peer.incarnation && !it->second.goodbye;
   const WallMillis at = it == lost_.end() ? now.wall : it->second.at;
   if (it != lost_.end()) lost_.erase(it);
@@ -63,7 +63,7 @@ void Healing::established(const std::string& node, const Peer& peer, Now now) {
   }
   const wire::HealReport report{a.views[world_.settings.self], a.split_at};
   if (!split) return world_.send(node, report);
-  // What was begun does not know of this one.
+  // The healing in progress does not include this node.
   a.begun.reset();
   world_.broadcast(report);
 }
@@ -90,7 +90,7 @@ std::set<std::string> Healing::members_running() const {
   return nodes;
 }
 
-// ---------------------------------------------------------------- who tells whom what
+// ---------------------------------------------------------------- the healing protocol
 
 void Healing::handle(const std::string& node, const wire::Sight& frame, Now) {
   Peer& p = world_.peer(node);
@@ -105,7 +105,7 @@ void Healing::handle(const std::string& node, const wire::HealReport& frame, Now
   a.views[node] = frame.view;
   a.begun.reset();
   if (!begins) return;
-  // This node has lost nobody: it saw both sides.
+  // This node lost no peer: it saw both sides.
   a.views[world_.settings.self] = list_of(members_running());
   world_.broadcast(wire::HealReport{a.views[world_.settings.self], a.split_at});
 }
@@ -212,7 +212,7 @@ void Healing::check_done(Now now) {
 
 void Healing::handle(const std::string& node, const wire::HealDone& frame, Now now) {
   if (!active_ || !active_->begun || active_->begun->id != frame.id) return;
-  // Each says it every second, so that none can be lost: no news then.
+  // HealDone is repeated every second in case it is lost. A repetition is not progress.
   if (active_->done.insert_or_assign(node, frame.merged).second) active_->changed = now.mono;
 }
 

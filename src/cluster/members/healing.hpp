@@ -1,5 +1,5 @@
 #pragma once
-// Splits of the cluster: noticing them, putting them right, and remembering how that went.
+// Network partitions: detection, healing and history.
 
 #include <cstdint>
 #include <deque>
@@ -15,37 +15,38 @@
 
 namespace meshmq::cluster {
 
-/// What operators see of a split.
+/// The state of a partition, for operators.
 struct PartitionStatus {
-  /// The different views of who is running, the longest first; one view or none: no split.
+  /// The distinct views of the running nodes, largest first. One view or none: no partition.
   std::vector<std::vector<std::string>> views{};
   bool healing = false;
-  /// Members that can be reached, but are kept apart because cluster.autoheal is off.
+  /// Reachable members that stay separate because cluster.autoheal is off.
   std::vector<std::string> apart{};
 };
 
-/// All parts of a split go on serving. When members that had lost each other, and have not been restarted
-/// since, meet again, they take up replication where it broke, at once; no node restarts, and no client is
-/// disconnected but those that have a session on both sides. That heals any number of parts, whatever the
-/// cuts were. On top of it goes the record of what happened:
+/// All sides of a partition keep serving. When members that lost each other reconnect without having
+/// restarted, they immediately resume replication where it stopped. No node restarts, and only clients with a
+/// session on both sides are disconnected. This heals any number of sides, whichever links failed. A protocol
+/// on top of that records what happened:
 ///
-///   1. Everybody tells everybody whom it saw during the split (HealReport).
-///   2. The oldest node that is running leads: it collects the different views (the SplitView), picks the
-///      oldest node of the longest one as coordinator, and tells (HealBegin).
-///   3. Who has everything of everybody tells the coordinator (HealDone), who ends it (HealOver).
+///   1. Every node broadcasts which nodes it saw during the partition (HealReport).
+///   2. The oldest running node leads. It collects the distinct views, picks the oldest node of the
+///      largest view as coordinator, and announces both (HealBegin).
+///   3. Each node reports to the coordinator once it is in sync with all others (HealDone). The
+///      coordinator then ends the healing (HealOver).
 ///
-/// A leader or coordinator that is lost is replaced, and a heal that stands still is begun anew. With
-/// cluster.autoheal = off, members that were silent for each other stay apart until an operator heals them.
-/// Thread rule: one owner. Limit: `log_max` heals are remembered.
+/// A lost leader or coordinator is replaced, and a stalled healing restarts. With cluster.autoheal = off,
+/// members that timed out on each other stay separate until an operator heals them. Thread rule: one owner.
+/// Limit: the last `log_max` healings are remembered.
 class Healing final : public LinkObserver {
  public:
   static constexpr std::size_t log_max = 50;
-  /// Members that meet again within this time are one heal.
+  /// Members that reconnect within this time belong to one healing.
   static constexpr Duration settle = std::chrono::seconds(1);
-  /// As long as some still look for each other.
+  /// How long to wait while some nodes are still reconnecting.
   static constexpr Duration patience = std::chrono::seconds(20);
   static constexpr Duration done_interval = std::chrono::seconds(1);
-  /// A heal that makes no progress for so long is begun anew.
+  /// A healing that makes no progress for this long restarts.
   static constexpr Duration stalled = std::chrono::seconds(10);
   static constexpr Duration look_interval = std::chrono::milliseconds(500);
   /// Views that differ for longer than this differ because links are missing.
@@ -65,36 +66,35 @@ class Healing final : public LinkObserver {
   void handle(const std::string& node, const wire::HealOver& frame, Now now);
   /// Returns the members that may be established now.
   std::vector<std::string> handle(const std::string& node, const wire::HealNow& frame);
-  /// An operator's word; returns the members that may be established now.
+  /// Handles the operator's command. Returns the members that may be established now.
   std::vector<std::string> heal_now();
-  /// Tells the peers whom this node sees, if that has changed.
+  /// Tells the peers which nodes this one sees, if that has changed.
   void end_of_turn();
   void tick(Now now);
 
   PartitionStatus status() const;
-  /// The alarm is about current members, not only about nodes that were cleaned away.
+  /// Whether the alarm concerns current members, not only autocleaned nodes.
   bool affects_members() const { return affects_members_; }
   const std::deque<HealRecord>& log() const { return log_; }
-  /// Of the members that run: who was started first.
+  /// The running member that started first.
   std::string oldest_running() const;
 
  private:
   struct Lost {
     std::uint64_t incarnation = 0;
     WallMillis at = 0;
-    bool silent = false;  ///< nothing came any more, as if the network were cut
+    bool silent = false;  ///< it timed out, as in a network partition
     bool goodbye = false;
-    bool cleaned = false;  ///< cluster.autoclean is over: the alarm stays, but it is not kept apart
+    bool cleaned = false;  ///< autocleaned: the alarm stays, but it is not kept separate
   };
   struct Active {
     WallMillis split_at = 0;
     WallMillis met_at = 0;
     TimePoint met{};
     TimePoint changed{};
-    std::map<std::string, std::vector<std::string>> views{};  ///< node -> its view during the split
+    std::map<std::string, std::vector<std::string>> views{};  ///< node -> its view during the partition
     std::optional<HealRecord> begun{};
-    TimePoint
-        next_done{};  ///< said again until it is over: the coordinator may hear of the heal later than we
+    TimePoint next_done{};  ///< repeated, because the coordinator may learn of the healing later
     Merged before{};
     std::map<std::string, Merged> done{};  ///< at the coordinator
   };
@@ -110,12 +110,12 @@ class Healing final : public LinkObserver {
   void finish(const HealRecord& heal);
   bool is_in_sync() const;
   std::vector<std::vector<std::string>> different_views() const;
-  /// Some running member sees others than this node.
+  /// Whether some running member sees different nodes than this one does.
   bool views_differ(Now now);
   void check_alarm(Now now);
 
   World& world_;
-  std::map<std::string, Lost> lost_;  ///< members that were running, until they are back or removed
+  std::map<std::string, Lost> lost_;  ///< lost members, until they return or are removed
   std::optional<Active> active_;
   std::deque<HealRecord> log_;
   bool sight_due_ = false;
@@ -123,8 +123,8 @@ class Healing final : public LinkObserver {
   TimePoint views_differ_since_ = TimePoint::max();
   bool views_differ_ = false;
   TimePoint next_look_{};
-  bool split_seen_ = false;  ///< they have differed long enough
-  std::string alarm_;        ///< what was told; empty: nothing
+  bool split_seen_ = false;  ///< the views have differed for long enough
+  std::string alarm_;        ///< the last alarm text; empty: none
 };
 
 }  // namespace meshmq::cluster

@@ -7,7 +7,7 @@ namespace meshmq::cluster {
 
 namespace {
 
-/// A name that every machine takes for its own.
+/// Whether the name refers to the local machine wherever it is resolved.
 bool is_local_name(std::string_view node) {
   const std::string_view host = node.substr(std::min(node.find('@'), node.size() - 1) + 1);
   return host.starts_with("127.") || host == "localhost" || host == "::1";
@@ -20,7 +20,7 @@ std::string local_name_hint(std::string_view node) {
 
 }  // namespace
 
-// ---------------------------------------------------------------- join: the node that joins
+// ---------------------------------------------------------------- join: the joining node
 
 void Joining::join(OperationId operation, const std::string& node, Proof proof, Now now) {
   World& w = world_;
@@ -56,11 +56,11 @@ void Joining::request(const std::string& node) {
 void Joining::met_same_cluster(const std::string& node) {
   if (!is_joining(node) || join_->accepted) return;
   if (world_.membership.is_member(node)) {
-    // Only this node had not heard of the other one yet.
+    // They are already in one cluster; only this node did not know of the other yet.
     join_->accepted = true;
     join_->running = {node};
   } else {
-    // One of the two was removed by the other, and comes back.
+    // One of the two was removed by the other, and is rejoining.
     request(node);
   }
 }
@@ -94,11 +94,11 @@ void Joining::handle(const std::string& node, const wire::JoinAccept& frame, Now
   join_->accepted = true;
   join_->running = frame.running;
   if (frame.cluster == w.membership.id()) {
-    // Another member called first, and its word was taken.
+    // Another member connected first, and its records were already adopted.
     return members_.handle(node, wire::View{frame.cluster, frame.records}, now);
   }
   if (!w.membership.alone()) {
-    // One node, one cluster: the old one is told, not left with a ghost.
+    // A node is in one cluster only. Tell the old one, so that it keeps no stale member.
     const Stamp when = w.stamp(now);
     w.membership.remove(w.settings.self, when);
     w.broadcast(w.view(), node);
@@ -136,7 +136,7 @@ void Joining::check_join(Now now) {
                  "{node_down,'" + join_->node + "'}: timed out (no response within cluster.join_wait)"});
     return;
   }
-  // Done when this node has everything that the running members have, and they have everything of ours.
+  // The join is complete when this node and all running members are in sync in both directions.
   const bool complete =
       std::all_of(join_->running.begin(), join_->running.end(), [&](const std::string& node) {
         return node == world_.settings.self || !world_.membership.is_member(node) || in_sync_with(node);
@@ -168,7 +168,7 @@ std::string Joining::unproven() const {
   return text;
 }
 
-// ---------------------------------------------------------------- join: the node that is asked
+// ---------------------------------------------------------------- join: the target node
 
 void Joining::handle(const std::string& node, const wire::JoinRequest& frame, Now now) {
   if (!frame.proof) return accept(node, now);
@@ -189,11 +189,11 @@ void Joining::accept(const std::string& node, Now now) {
   World& w = world_;
   if (w.shutting_down) return w.send(node, wire::JoinRefuse{"it is shutting down"});
   if (undecided()) return w.send(node, wire::JoinRefuse{"it is joining " + join_->node + " itself"});
-  // A member of another cluster has left this one, whether we have heard of it or not.
+  // A member of another cluster has left this one, even if we were not told.
   if (!w.membership.is_member(node) || w.peer(node).cluster != w.membership.id()) {
     w.log.info("Node {} is joining the cluster", node);
     w.membership.join(node, w.stamp(now));
-    w.membership.set_stays_out(false);  // somebody was asked to join it
+    w.membership.set_stays_out(false);  // a node was told to join this one
     members_.changed(node, now);
   }
   wire::JoinAccept accept{w.membership.id(), w.membership.records(), {w.settings.self}};
@@ -209,7 +209,7 @@ void Joining::leave(OperationId operation, Now now) {
   World& w = world_;
   const std::vector<std::string> others = w.membership.others();
   if (w.membership.was_removed()) {
-    // It has been alone since; now it is so by its own operator's will.
+    // It has been alone since its removal; now its own operator has confirmed that.
     w.membership.set_stays_out(true);
     w.save();
     return w.ports.operation_done(operation, {});
@@ -218,7 +218,7 @@ void Joining::leave(OperationId operation, Now now) {
   const Stamp when = w.stamp(now);
   w.membership.remove(w.settings.self, when);
   w.broadcast(w.view());
-  // Members that are down now are told when they come back and dial: this node remembers that it left.
+  // This node remembers that it left, and tells members that are down now when they reconnect.
   farewells_.push_back({operation, others, now.mono + Links::stranger_wait});
   members_.become_alone(when, Members::Parting::leaves, now);
   check_farewells(now);

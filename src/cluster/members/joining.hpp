@@ -1,5 +1,5 @@
 #pragma once
-// Operators' commands on the membership: join, leave, force-leave.
+// Operator commands that change the membership: join, leave, force-leave.
 
 #include <cstdint>
 #include <optional>
@@ -18,7 +18,7 @@ namespace meshmq::cluster {
 /// Every command ends in ClusterPorts::operation_done(). Thread rule: one owner.
 class Joining {
  public:
-  /// Whether links have to work in both directions before a join is one.
+  /// Whether a join requires links to work in both directions.
   enum class Proof : std::uint8_t { none, demanded };
 
   Joining(World& world, Links& links, Members& members, const Contact& contact)
@@ -28,17 +28,17 @@ class Joining {
   void leave(OperationId operation, Now now);
   void force_leave(OperationId operation, const std::string& node, Now now);
 
-  /// The node that is to be joined is of this node's cluster already.
+  /// The join target is already in this node's cluster.
   void met_same_cluster(const std::string& node);
-  /// True if the node is to be joined: it has been asked.
+  /// Returns true if the node is the join target; the request has then been sent.
   bool met_other_cluster(const std::string& node);
   void refused_version(const std::string& node, const std::string& reason);
   void link_down(const std::string& node, LinkError error, std::string_view detail, Now now);
   bool is_joining(const std::string& node) const { return join_ && join_->node == node; }
   bool undecided() const { return join_ && !join_->accepted; }
-  /// That node wants to join this one's cluster, and is being called back.
+  /// Whether that node has asked to join this cluster and is being called back.
   bool is_asked_by(const std::string& node) const { return asked_by_.contains(node); }
-  /// Answer to ClusterPorts::call_back().
+  /// The result of ClusterPorts::call_back().
   void called_back(const std::string& node, const std::optional<LinkFailure>& failure, Now now);
 
   void handle(const std::string& node, const wire::JoinRequest& frame, Now now);
@@ -48,7 +48,7 @@ class Joining {
   void check_join(Now now);
 
  private:
-  /// `cluster join` under way.
+  /// A `cluster join` in progress.
   struct Join {
     OperationId operation;
     std::string node;
@@ -68,7 +68,7 @@ class Joining {
   void request(const std::string& node);
   bool in_sync_with(const std::string& node) const;
   void accept(const std::string& node, Now now);
-  /// Links that have not been seen to work, by node; empty: all do.
+  /// The links that have not been seen to work, by node; empty if all work.
   std::string unproven() const;
   void fail_join(Error error);
   void check_farewells(Now now);

@@ -62,8 +62,8 @@ bool Links::down(const std::string& node, LinkError error, std::string_view deta
   }
   p.link = LinkState::none;
   p.hanging_up = false;
-  // Members that are away are dialled for ever; the pause grows, and half of it is random so that two nodes
-  // that dial each other do not collide for ever.
+  // Unreachable members are dialed indefinitely, with growing backoff. Half of the delay is random, so that
+  // two nodes that dial each other do not keep colliding.
   const Settings& settings = world_.settings;
   p.pause = std::clamp(p.pause * 2, settings.redial_min, settings.redial_max);
   const auto half = static_cast<std::uint64_t>(p.pause.count() / 2);
@@ -113,7 +113,7 @@ bool Links::establish(const std::string& node, Peer& p, Now now) {
   p.trouble.reset();
   p.sees.clear();
   world_.log.info("Node {} up", node);
-  // It may have met us before the two became members of one cluster, and wait for our word.
+  // The peer may have connected before the two were in one cluster, and be waiting for our view.
   world_.send(node, world_.view());
   world_.replicator.peer_up(node, p.slot, now);
   world_.shared_sync.peer_up(node, (p.features & wire::feature_heard) != 0, world_.membership.id());

@@ -1,5 +1,5 @@
 #pragma once
-// Links to peers: dialling, meeting, being established, being lost.
+// The life cycle of control links: dialing, handshake, establishment and loss.
 
 #include <string>
 #include <string_view>
@@ -9,29 +9,28 @@
 
 namespace meshmq::cluster {
 
-/// Who wants to know when members come and go, and may keep them apart.
+/// Observes members coming and going, and can keep them separate.
 class LinkObserver {
  public:
   virtual ~LinkObserver() = default;
-  /// False: the peer is linked, but it shall not be established now.
+  /// Returns false if the linked peer must not be established now.
   virtual bool may_establish(const std::string& node, const Peer& peer) = 0;
   virtual void established(const std::string& node, const Peer& peer, Now now) = 0;
   virtual void lost(const std::string& node, const Peer& peer, LinkError error, Now now) = 0;
 };
 
-/// All members dial each other for as long as they are members: that is how a restarted node finds its
-/// cluster again. Nodes that were cleaned away are dialled too, now and then, because they may come back.
-/// Thread rule: one owner.
+/// All members keep dialing each other, which is how a restarted node finds its cluster. Autocleaned nodes
+/// are dialed occasionally too, because they may return. Thread rule: one owner.
 class Links {
  public:
-  /// How long a linked node that is no member may take to say why it came.
+  /// How long a linked non-member has to send its request.
   static constexpr Duration stranger_wait = std::chrono::seconds(5);
   static constexpr Duration cleaned_pause = std::chrono::seconds(30);
   /// A peer that has rejected this node and is unreachable now may just be restarting.
   static constexpr Duration rejection_memory = std::chrono::seconds(30);
 
   explicit Links(World& world) : world_(world) {}
-  /// Before anything happens.
+  /// Call before any event.
   void observe(LinkObserver& observer) { observer_ = &observer; }
 
   void up(const std::string& node, Now now);
@@ -42,9 +41,9 @@ class Links {
   void dial(const std::string& node, Peer& peer, Now now);
   void dial_members(Now now);
   void say_hello(const std::string& node);
-  /// After this node has become a member of another cluster: members may have called before.
+  /// Call after this node has joined another cluster, whose members may have connected earlier.
   void say_hello_to_all();
-  /// Both are members of one cluster and know it. Returns whether the peer is established now.
+  /// Call when both nodes know that they are in one cluster. Returns whether the peer is now established.
   bool establish(const std::string& node, Peer& peer, Now now);
   void lose(const std::string& node, Peer& peer, LinkError error, Now now);
 

@@ -10,7 +10,7 @@ void Members::handle(const std::string& node, const wire::View& frame, Now now) 
   if (frame.cluster != w.membership.id()) return;
   for (const auto& [name, record] : frame.records) w.clock.observe(record.stamp);
   if (w.membership.merge(frame.records)) changed(node, now);
-  if (frame.cluster != w.membership.id()) return;  // the news was that we are no member any more
+  if (frame.cluster != w.membership.id()) return;  // the view removed this node
   Peer& p = w.peer(node);
   if (w.membership.is_cleaned(node) && p.is_linked()) {
     w.log.warning("Node {} has rejoined after being removed by autoclean", node);
@@ -18,7 +18,7 @@ void Members::handle(const std::string& node, const wire::View& frame, Now now) 
     changed({}, now);
   }
   if (!w.membership.is_member(node)) {
-    // It may not know yet that it was removed. It may also have come to join again: a stranger has a moment.
+    // It may not know of its removal yet, or may want to join again, so it gets a moment as a non-member.
     return w.send(node, w.view());
   }
   links_.establish(node, p, now);
@@ -43,7 +43,7 @@ void Members::claimed_by_other(const std::string& node, const wire::Hello& hello
   if (gone_since || !w.membership.alone()) {
     return w.send(node, wire::Left{hello.cluster, gone_since ? left->when : w.stamp(now), term});
   }
-  // It remembers us, we do not remember it: our memory was lost. Its word is the better one.
+  // It lists us as a member and we do not remember it, so our membership was lost. Its records prevail.
   w.log.warning("Node {} lists this node as a member of its cluster; accepting the membership", node);
   w.membership.adopt(hello.cluster, hello.records);
   links_.say_hello_to_all();
@@ -63,7 +63,7 @@ bool Members::stand_up_for_self(Now now) {
     w.membership.revive(w.settings.self, w.stamp(now));
     return true;
   }
-  // Who had been removed before had no right to remove anybody.
+  // A node that had already been removed could not validly remove others.
   const auto writer = w.membership.records().find(record.stamp.writer);
   const bool void_removal =
       record.stamp.writer != w.settings.self && writer != w.membership.records().end() &&
@@ -75,7 +75,7 @@ bool Members::stand_up_for_self(Now now) {
   return true;
 }
 
-/// Whoever cleaned these away does not see them; we do.
+/// The node that autocleaned these peers cannot reach them, but we can.
 void Members::stand_up_for_others(Now now) {
   for (const std::string& node : world_.membership.cleaned()) {
     const Peer* p = world_.find(node);
@@ -88,8 +88,7 @@ void Members::changed(const std::string& learned_from, Now now) {
   const MemberRecords heard = w.membership.records();
   if (!stand_up_for_self(now)) {
     const Stamp removed = w.membership.records().at(w.settings.self).stamp;
-    // What starts under the name of a node that was removed is meant to take its place, if it looks for a
-    // cluster by itself.
+    // With discovery, a node that starts under the name of a removed node is meant to replace it.
     const bool replaces = w.settings.finds_others && !w.serving;
     w.log.warning("This node was removed from its cluster by {}; it {}", removed.writer,
                   replaces ? "restarts discovery" : "continues standalone");
@@ -97,7 +96,7 @@ void Members::changed(const std::string& learned_from, Now now) {
   }
   stand_up_for_others(now);
   w.save();
-  // News of our own are news to the one whom we have heard from, too.
+  // If we changed records ourselves, the peer that we learned from needs them too.
   w.broadcast(w.view(), heard == w.membership.records() ? learned_from : std::string());
   for (auto& [node, p] : w.peers) {
     if (w.membership.is_member(node)) continue;
@@ -122,7 +121,7 @@ void Members::become_alone(Stamp when, Parting parting, Now now) {
   w.save();
   for (auto& [node, p] : w.peers) {
     if (p.is_up()) links_.lose(node, p, LinkError::closed, now);
-    // Whoever still has to hear of it hangs up himself, when nothing comes from him any more.
+    // A peer that has yet to learn of this closes the link itself once it has nothing more to send.
     p.stranger_until = now.mono + Links::stranger_wait;
     p.away_since.reset();
     w.replicator.forget(node);

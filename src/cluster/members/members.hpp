@@ -1,5 +1,5 @@
 #pragma once
-// Who belongs to the cluster: what peers tell of it, and what follows from a change.
+// Cluster membership: merging peers' records, and acting on changes.
 
 #include <cstdint>
 #include <string>
@@ -14,28 +14,28 @@ class Members {
  public:
   Members(World& world, Links& links) : world_(world), links_(links) {}
 
-  /// A peer's records, of this node's cluster.
+  /// Handles the records of a peer in this node's cluster.
   void handle(const std::string& node, const wire::View& frame, Now now);
   void handle(const std::string& node, const wire::Left& frame, Now now);
-  /// The peer is of another cluster, and its records count this node as a member or as one cleaned away.
+  /// The peer is in another cluster, and its records list this node as a member or as autocleaned.
   void claimed_by_other(const std::string& node, const wire::Hello& hello, Now now);
 
-  /// Saves and tells what has changed, and lets go of whoever is no member any more.
+  /// Saves and broadcasts the changes, and disconnects nodes that are no longer members.
   void changed(const std::string& learned_from, Now now);
-  /// Why this node is in its cluster no more.
+  /// Why this node is no longer in its cluster.
   enum class Parting : std::uint8_t {
     moves,    ///< it joins another one, or looks for one
-    leaves,   ///< by its operator's word
-    removed,  ///< by another node's
+    leaves,   ///< by its own operator's command
+    removed,  ///< by a command on another node
   };
   void become_alone(Stamp when, Parting parting, Now now);
-  /// Members that have been away for cluster.autoclean, and that nobody sees.
+  /// Autocleans the members that no node has reached for cluster.autoclean.
   void clean(Now now);
-  /// By a running peer.
+  /// Whether a running peer has a link to `node`.
   bool seen_by_somebody(const std::string& node) const;
 
  private:
-  /// True if this node is a member still, or again.
+  /// Returns true if this node is still, or again, a member.
   bool stand_up_for_self(Now now);
   void stand_up_for_others(Now now);
 

@@ -21,12 +21,12 @@ std::string_view name_of(MemberStatus standing) {
   return "unknown";
 }
 
-/// What nodes say, side by side. What changes while it is looked at may be under way, and is no difference.
+/// Compares the nodes' replies. Rows that change during the check may be in flight, and are not a difference.
 class Comparison {
  public:
   using Replies = std::map<std::string, wire::VerifyReply>;
 
-  /// `before`: what they said at the look before this one; empty: there was none.
+  /// `before`: the replies of the previous round; empty in the first.
   Comparison(const Replies& replies, const Replies& before, VerifyReport& report)
       : replies_(replies),
         before_(before),
@@ -34,7 +34,7 @@ class Comparison {
         without_marks_(std::all_of(replies.begin(), replies.end(),
                                    [](const auto& item) { return item.second.rows.has_value(); })) {}
 
-  /// True: something differs, and may still be under way.
+  /// Returns true if something differs but may still be in flight.
   bool run() {
     for (const auto& [node, reply] : replies_) {
       compare_members(node, reply);
@@ -43,7 +43,7 @@ class Comparison {
     }
     return !report_.differences.empty() || !report_.busy.empty();
   }
-  /// (replica, owner) to be fetched anew.
+  /// The (replica, owner) pairs that must be fetched again.
   const std::vector<std::pair<std::string, std::string>>& damaged() const { return damaged_; }
   bool shared_tables_differ() const { return shared_differ_; }
 
@@ -53,7 +53,7 @@ class Comparison {
     report_.differences.push_back(fmt::format(text, std::forward<Values>(values)...));
   }
   using Sums = std::map<std::uint8_t, wire::TableSum>;
-  /// Marks of deletion may go here sooner than there; nodes of earlier versions count them.
+  /// Nodes drop tombstones at different times, but earlier versions include them in their sums.
   const Sums& sums_of(const wire::VerifyReply& reply) const {
     return without_marks_ && reply.rows ? *reply.rows : reply.shared;
   }
@@ -67,7 +67,7 @@ class Comparison {
   bool stood_still(const std::string& node, std::uint8_t table) const {
     return before_.contains(node) && sum_at(before_, node, table) == sum_at(replies_, node, table);
   }
-  /// Whether a replica that lags has got on since the look before.
+  /// Whether a lagging replica has advanced since the previous round.
   bool gets_on(const std::string& node, const std::string& owner, const wire::OwnerState& state) const {
     const auto reply = before_.find(node);
     if (reply == before_.end()) return true;
@@ -237,7 +237,7 @@ void Verification::handle(const std::string& node, const wire::Resync& frame) {
 }
 
 void Verification::tick(Now now) {
-  // compare() may end one: ids stay valid, places do not.
+  // compare() may end a verification, which invalidates positions but not ids.
   std::vector<std::uint64_t> ids;
   for (const Running& running : running_) ids.push_back(running.id);
   for (const std::uint64_t id : ids) {

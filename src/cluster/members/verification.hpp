@@ -1,5 +1,5 @@
 #pragma once
-// `cluster verify`: do all running nodes hold the same?
+// `cluster verify`: checks that all running nodes hold the same rows.
 
 #include <cstdint>
 #include <map>
@@ -14,11 +14,10 @@
 
 namespace meshmq::cluster {
 
-/// Every node counts its tables anew and tells the sums; the node that was asked compares them with what the
-/// owners have. Rows that are under way are no difference: what differs is looked at again, `tries` times,
-/// and what changes all the time is only said to. A replica that really differs is named and told to fetch
-/// everything from its owner. Thread rule: one owner;
-/// counting takes a look at every row.
+/// Every node recomputes its checksums, and the requesting node compares them with the owners'. Rows may be
+/// in flight, so a difference is checked again up to `tries` times, and a table that keeps changing is only
+/// reported as busy. A replica that really differs is reported and told to fetch everything from its owner.
+/// Thread rule: one owner. Computing the checksums visits every row.
 class Verification {
  public:
   static constexpr int tries = 5;
@@ -41,7 +40,7 @@ class Verification {
     int tries_left = tries;
     std::set<std::string> asked{};
     std::map<std::string, wire::VerifyReply> replies{};
-    std::map<std::string, wire::VerifyReply> before{};  ///< of the look before
+    std::map<std::string, wire::VerifyReply> before{};  ///< of the previous round
     TimePoint deadline{};
     std::optional<TimePoint> again{};
   };

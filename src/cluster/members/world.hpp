@@ -1,5 +1,5 @@
 #pragma once
-// What the parts of the cluster machine share. For this folder's own files.
+// State shared by the parts of Cluster. Internal to this directory.
 
 #include <cstdint>
 #include <map>
@@ -36,7 +36,7 @@ namespace meshmq::cluster {
 ///                                    the next dial() comes after a growing pause
 enum class LinkState : std::uint8_t { none, dialing, linked, established };
 
-/// What has stood in the way of links since then.
+/// A link failure, and since when it has lasted.
 struct Trouble {
   LinkFailure failure;
   TimePoint since{};
@@ -46,26 +46,26 @@ struct Peer {
   Slot slot;
   LinkState link = LinkState::none;
   std::uint64_t incarnation = 0;
-  ClusterId cluster{};         ///< as its last Hello says
-  std::uint64_t features = 0;  ///< those that both sides know
+  ClusterId cluster{};         ///< from its last Hello
+  std::uint64_t features = 0;  ///< those that both sides support
   std::string rack{};
   TimePoint next_dial{};
   Duration pause{0};
-  /// A linked node that is no member is hung up then, unless it asks to join.
+  /// When a linked non-member is disconnected, unless it asks to join.
   TimePoint stranger_until{};
   bool hanging_up = false;
-  bool said_goodbye = false;  ///< it stops, and means it
-  bool ends_soon = false;     ///< it is about to stop: it takes no sessions
+  bool said_goodbye = false;  ///< it announced a graceful shutdown
+  bool ends_soon = false;     ///< it is about to stop, and accepts no sessions
   // --- see Contact
-  std::optional<Trouble> trouble{};          ///< of calls to it, until it is established
-  std::optional<Trouble> forward_trouble{};  ///< the same of links for messages, until one is open
+  std::optional<Trouble> trouble{};          ///< of dialing it, until it is established
+  std::optional<Trouble> forward_trouble{};  ///< the same for forwarding links, until one is open
   std::optional<Trouble> rejection{};        ///< the last time that it refused this node
-  bool called = false;                       ///< since it is linked, this node has opened one to it
-  bool calls_here = false;                   ///< and it has opened one to this node
+  bool called = false;      ///< this node has opened a forwarding link to it on this connection
+  bool calls_here = false;  ///< it has opened a forwarding link to this node
   /// When the link to this member was lost; not set while it is established.
   std::optional<TimePoint> away_since{};
   std::set<std::string> sees{};  ///< the running members, as it sees them
-  /// Came before the peer was established here: it knew sooner than we that it is a member.
+  /// A request that arrived before the peer was established here, because it learned of its membership first.
   std::optional<wire::SyncRequest> early_sync{};
   std::vector<std::string> early_messages{};
 
@@ -73,7 +73,7 @@ struct Peer {
   bool is_linked() const { return link == LinkState::linked || is_up(); }
 };
 
-/// State and ways out; the parts (Links, Members, ...) hold the rules. Thread rule: one owner.
+/// State and output helpers. The parts (Links, Members, ...) hold the logic. Thread rule: one owner.
 struct World {
   World(const Settings& settings_of_node, Membership restored, RouteWriter& route_table, ClientRows& clients,
         SharedRows& shared, ClusterPorts& cluster_ports, Logger logger, std::uint64_t seed)
@@ -118,13 +118,13 @@ struct World {
     return result;
   }
   void send(const std::string& node, const wire::Frame& frame) { ports.send(node, wire::encode(frame)); }
-  /// To all running peers.
+  /// Sends a frame to all running peers.
   void broadcast(const wire::Frame& frame, std::string_view except = {}) {
     for (const auto& [node, p] : peers) {
       if (p.is_up() && node != except) send(node, frame);
     }
   }
-  /// `node` has asked for our log.
+  /// `node` has requested our log.
   void begin_log(const std::string& node, const wire::SyncRequest& frame) {
     replicator.handle(node, frame);
     shared_sync.log_begins(node);
@@ -148,7 +148,7 @@ struct World {
   bool reached_member = false;   ///< since the start
   bool stopped_dialing = false;  ///< see Contact::impostor_patience
   bool shutting_down = false;
-  bool serving = false;  ///< clients: the start is over
+  bool serving = false;  ///< startup is over, and clients are served
 };
 
 }  // namespace meshmq::cluster

@@ -1,5 +1,5 @@
 #pragma once
-// Which node has the session of a client id: rows that each node writes for its own sessions.
+// The session directory: rows in which each node records the client ids whose sessions it owns.
 
 #include <cstdint>
 #include <functional>
@@ -11,24 +11,24 @@
 
 namespace meshmq::cluster {
 
-/// A client id as it is replicated: 64 bits of it. Two ids of one key cost a question too many, no session.
+/// A 64-bit hash of a client id. A collision costs one needless request, never a session.
 using ClientKey = std::uint64_t;
 
-/// What a node says of a session that it has.
+/// A node's directory entry for one of its sessions.
 struct ClientRow {
-  RowStamp stamp;  ///< of its last CONNECT; the newest session of an id is the one that counts
-  /// A clean start: sessions of this id with an earlier time are over, wherever they are.
+  RowStamp stamp;  ///< of its last CONNECT; the newest session of an id wins
+  /// The time of the last clean start. Sessions of this id from before it are void, on any node.
   std::uint64_t void_before = 0;
 
   friend bool operator==(const ClientRow&, const ClientRow&) = default;
 };
 
-/// The part of the sum over all rows that one row makes.
+/// One row's contribution to the checksum of all rows.
 inline std::uint64_t client_row_digest(ClientKey key, const ClientRow& row) {
   return hash_mix(key, hash_mix(row.stamp.time, hash_mix(row.stamp.writer, row.void_before)));
 }
 
-/// Rows of this node stand under slot 0. Thread rule: the control thread.
+/// This node's rows are under slot 0. Thread rule: the control thread.
 class ClientRows {
  public:
   virtual ~ClientRows() = default;

@@ -13,28 +13,27 @@ namespace meshmq::cluster {
 /// A node's own rows.
 inline constexpr Slot own_slot(0);
 
-/// What a change did to the sums by which an origin and its replicas compare themselves.
+/// How a change affects the checksums with which an origin and its replicas are compared.
 struct RowChange {
   int rows = 0;
   std::uint64_t digest = 0;  ///< to be mixed in by XOR
-  bool routes = false;       ///< the route table wants to be committed
+  bool routes = false;       ///< the route table needs a commit
 
   bool nothing() const { return rows == 0 && digest == 0; }
 };
 
-/// Whose row it is. The node itself stands under slot 0, whatever workers it has.
+/// The owner of a row. This node is slot 0, regardless of its workers.
 struct RowOwner {
   Slot slot;
   std::string_view node;
 };
 
-/// Only the owner writes a row; everybody else has a copy, which goes when the owner is no member any more.
-/// Keys and values are bytes whose meaning the table alone knows. Thread rule: the control thread.
+/// Only the owner writes a row. Other nodes hold replicas, which they drop when the owner is no longer a
+/// member. Keys and values are bytes that only the table interprets. Thread rule: the control thread.
 class OwnedRows {
  public:
   virtual ~OwnedRows() = default;
-  /// Sets a row, or erases it (`add` false, `value` empty). What makes no sense, or is so already, changes
-  /// nothing.
+  /// Sets a row, or erases it (`add` false, `value` empty). Invalid and redundant changes have no effect.
   virtual RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) = 0;
   using Visit = std::function<void(std::string_view key, std::string_view value, std::uint64_t digest)>;
   /// Visits every row with its owner.

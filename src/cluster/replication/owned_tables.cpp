@@ -12,7 +12,7 @@ namespace meshmq::cluster {
 
 namespace {
 
-/// A group without members is no row.
+/// A group without members has no row.
 std::uint64_t group_digest(std::string_view group, topic::GroupWeight weight) {
   if (weight.total == 0) return 0;
   return hash_mix(hash_bytes(group), std::uint64_t{weight.online} << 32 | weight.total);

@@ -1,5 +1,5 @@
 #pragma once
-// The tables of owned rows that the cluster itself has: routes, shared groups, sessions.
+// The owned tables that the cluster module implements: routes, shared groups and sessions.
 
 #include <cstdint>
 #include <functional>
@@ -12,7 +12,7 @@
 
 namespace meshmq::cluster {
 
-/// A filter that a node has subscribers of. Key: the filter; no value.
+/// A filter for which a node has subscribers. Key: the filter; no value.
 class RouteRows final : public OwnedRows {
  public:
   /// Slots below `own_slots` are this node's workers.
@@ -33,7 +33,7 @@ class GroupRows final : public OwnedRows {
  public:
   GroupRows(RouteWriter& routes, std::uint32_t own_slots) : routes_(routes), own_slots_(own_slots) {}
 
-  /// Varint members online, varint members in all; empty without members.
+  /// Varint online members, varint all members; empty if there are none.
   static std::string value_of(topic::GroupWeight weight);
   static RowChange change(std::string_view group, topic::GroupWeight before, topic::GroupWeight now);
   RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) override;
@@ -45,7 +45,7 @@ class GroupRows final : public OwnedRows {
   std::uint32_t own_slots_;
 };
 
-/// A session that a node has. Key: u64 client key; value: its stamp, u64 void_before.
+/// A session that a node owns. Key: u64 client key; value: its stamp, u64 void_before.
 class SessionRows final : public OwnedRows {
  public:
   explicit SessionRows(ClientRows& clients) : clients_(clients) {}

@@ -13,7 +13,7 @@ namespace {
 constexpr std::size_t entries_per_append_max = 4000;
 constexpr std::size_t append_bytes_max = 1024 * 1024;
 
-/// Rows of all tables side by side: what a snapshot has named.
+/// Identifies a row across all tables, to record which rows a snapshot contained.
 std::uint64_t snapshot_key(LogEntry::Table table, std::string_view key, std::uint64_t seq) {
   return hash_bytes(key, hash_mix(seq, static_cast<std::uint64_t>(table)));
 }
@@ -191,7 +191,7 @@ void Replicator::request_sync(const std::string& node, Peer& peer, std::uint64_t
   send(node, wire::SyncRequest{incarnation, peer.in.applied});
 }
 
-// ---------------------------------------------------------------- a peer's log comes in
+// ---------------------------------------------------------------- receiving a peer's log
 
 void Replicator::apply(Peer& peer, const std::string& node, const LogEntry& entry) {
   if (entry.table == LogEntry::Table::shared) {
@@ -201,7 +201,7 @@ void Replicator::apply(Peer& peer, const std::string& node, const LogEntry& entr
       ++shared_rows_changed_;
     return;
   }
-  // Tables of later versions are none of our business; their entries only move the position.
+  // Entries of a later version's tables only advance the position.
   const auto table = tables_.find(entry.table);
   if (table == tables_.end()) return;
   const RowChange change = table->second->apply({peer.slot, node}, entry.add, entry.key, entry.value);
@@ -214,7 +214,7 @@ void Replicator::handle(const std::string& node, const wire::Append& frame) {
   if (peer == nullptr) return;
   Incoming& in = peer->in;
   if (frame.incarnation != in.incarnation || frame.first_seq > in.applied + 1) {
-    // A gap: the link lost nothing (it is ordered), so one of us restarted or was damaged. Ask anew.
+    // A gap. The link is ordered and lossless, so one of us restarted or was damaged. Request a new sync.
     if (!in.snapshot) request_sync(node, *peer, in.incarnation);
     return;
   }
@@ -254,7 +254,7 @@ void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame
 
 void Replicator::finish_snapshot(const std::string& node, Peer& peer) {
   Incoming& in = peer.in;
-  // Counted from the tables themselves, so that a damaged sum heals too.
+  // Recomputed from the tables themselves, so that a damaged checksum is repaired too.
   in.sums = keep_rows({peer.slot, node}, [&in](LogEntry::Table table, std::string_view key) {
     return in.snapshot->contains(snapshot_key(table, key, in.applied));
   });
@@ -280,7 +280,7 @@ void Replicator::handle(const std::string& node, const wire::Digest& frame) {
   }
 }
 
-// ---------------------------------------------------------------- our log goes out
+// ---------------------------------------------------------------- sending our log
 
 void Replicator::handle(const std::string& node, const wire::SyncRequest& frame) {
   Peer* peer = find_up(node);
@@ -293,7 +293,7 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame)
     out.streaming = true;
     out.sent = frame.seq;
     out.acknowledged = frame.seq;
-    // Even with nothing to send the peer needs a word that it is up to date.
+    // Even with nothing to send, the peer needs confirmation that it is up to date.
     if (out.sent == log_.last()) send(node, wire::Append{incarnation_, out.sent + 1, {}});
     return;
   }
@@ -374,7 +374,7 @@ void Replicator::send_entries() {
   }
 }
 
-// ---------------------------------------------------------------- do all hold the same
+// ---------------------------------------------------------------- verification
 
 wire::OwnerState Replicator::position_of(const std::string& node) const {
   const auto it = peers_.find(node);
@@ -423,7 +423,8 @@ bool Replicator::end_of_turn() {
 }
 
 void Replicator::tick(Now now) {
-  // History is for peers that lack it. One that is down has acknowledged nothing; a new one gets a snapshot.
+  // History is kept for peers that lack it. A peer that is down has acknowledged nothing; a new one gets a
+  // snapshot.
   std::uint64_t everywhere = log_.last();
   for (const auto& [node, peer] : peers_) everywhere = std::min(everywhere, peer.out.acknowledged);
   log_.drop_through(everywhere);

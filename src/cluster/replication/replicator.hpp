@@ -1,5 +1,5 @@
 #pragma once
-// Replication of owned rows: this node's origin log out to every peer, every peer's log in.
+// Replication of owned rows: sends this node's origin log to every peer, and applies every peer's log.
 
 #include <cstdint>
 #include <deque>
@@ -22,9 +22,9 @@
 
 namespace meshmq::cluster {
 
-/// Rows live in their tables only; this class knows how far each side has come. A peer that returns asks
-/// for what it misses: entries while the log holds them, a streamed snapshot otherwise; digests catch what
-/// nobody expected. Thread rule: one owner. Limits: `log_entries_max` entries of history,
+/// Rows are stored only in their tables; this class tracks each side's position. A returning peer receives
+/// the entries that it missed if the log still has them, and otherwise a streamed snapshot. Digests detect
+/// unexpected differences. Thread rule: one owner. Limits: `log_entries_max` entries of history,
 /// `parts_in_flight_max` parts per snapshot.
 class Replicator {
  public:
@@ -38,38 +38,37 @@ class Replicator {
              RouteWriter& routes, ClientRows& clients, SharedRows& shared, const Clocks& clocks,
              ClusterPorts& ports, Logger log);
 
-  /// Another table of owned rows; before any peer is up.
+  /// Registers another owned table. Call before any peer is up.
   void add_table(LogEntry::Table id, OwnedRows& table) { tables_[id] = &table; }
 
   // --- own rows: each returns the number of its entry
-  /// A row that its table has already, with what that changed.
+  /// Logs a change that has already been applied to its table.
   std::uint64_t append(const LogEntry& entry, RowChange change);
-  /// The same, and its table is told.
+  /// Applies a change to its table and logs it.
   std::uint64_t write(const LogEntry& entry);
-  /// The node's first local subscriber of `filter` came, or its last one went.
+  /// The node's first local subscriber of `filter` was added, or its last one removed.
   std::uint64_t append_route(std::string_view filter, bool add);
-  /// A session began here, or its client came again.
+  /// A session started here, or its client reconnected.
   std::uint64_t set_client(ClientKey key, const ClientRow& row);
   void erase_client(ClientKey key);
   /// The members of a shared group on this node changed from `before` to `now`.
   std::uint64_t append_group(std::string_view group, topic::GroupWeight before, topic::GroupWeight now);
   /// A row of a shared table was written here.
   std::uint64_t append_shared(std::string_view key, RowStamp stamp, std::string_view value);
-  /// A route changed that the peers need not know of (another worker of this node has it too): commit at
+  /// A route changed in a way that peers need not know (another local worker has it too). Commits at
   /// end_of_turn().
   void note_local_change() { routes_changed_ = true; }
   /// Number of the newest own entry.
   std::uint64_t last() const { return log_.last(); }
-  /// The newest own entry that every peer that is up has applied; last() if nobody is up. Peers that are late
-  /// are not asked.
+  /// The newest own entry that every live peer has applied; last() if no peer is up. Late peers are ignored.
   std::uint64_t acknowledged_by_all() const;
-  /// Somebody has waited for this entry in vain: peers that do not have it are late until they do.
+  /// A wait for this entry timed out. Peers that lack it count as late until they have it.
   void give_up(std::uint64_t entry);
   std::vector<std::string> late_peers() const;
 
   // --- peers
   void peer_up(const std::string& node, Slot slot, Now now);
-  /// Rows stay: a return costs a delta.
+  /// Keeps the rows, so that the peer's return needs only a delta.
   void peer_down(const std::string& node);
   /// Deletes the rows.
   void forget(const std::string& node);
@@ -83,49 +82,49 @@ class Replicator {
   void handle(const std::string& node, const wire::Ack& frame);
   void handle(const std::string& node, const wire::Digest& frame);
 
-  /// Commits the routes if any changed, then sends what is new. An acknowledgement leaves one turn after its
-  /// commit: rows that were written by those who had not seen the routes yet then go before it. True: there
-  /// is one, call again when what has come meanwhile is handled.
+  /// Commits the routes if any changed, then sends new entries. An acknowledgement is sent one turn after its
+  /// commit, so that rows written without knowledge of the routes precede it. Returns true if one is pending:
+  /// call again after the pending events are handled.
   [[nodiscard]] bool end_of_turn();
   void tick(Now now);
 
-  // --- do all hold the same
-  /// How far this node has come with a peer's log; without sums.
+  // --- verification
+  /// This node's position in a peer's log, without checksums.
   wire::OwnerState position_of(const std::string& node) const;
   /// Counts all rows, by owner.
   std::map<Slot, wire::TableSums> count_rows() const;
-  /// What is here of this peer's rows is not to be trusted.
+  /// Distrusts the local replica of this peer's rows, and fetches them again.
   void fetch_anew(const std::string& node);
 
-  /// Breaks one row of what we hold of `node`, as a bug or bad memory would. For tests of the repair.
+  /// Corrupts one replicated row of `node`, as a bug or bad memory would. For tests of the repair.
   void damage_for_test(const std::string& node, std::string_view filter);
 
   std::uint64_t bytes_sent() const { return bytes_sent_; }
-  /// Rows of peers that have changed here.
+  /// The number of peers' rows that have changed here.
   std::uint64_t rows_changed() const { return rows_changed_; }
-  /// The same of shared tables.
+  /// The same for shared tables.
   std::uint64_t shared_rows_changed() const { return shared_rows_changed_; }
 
  private:
-  /// What we have of a peer's log.
+  /// Our position in a peer's log.
   struct Incoming {
     std::uint64_t incarnation = 0;
     std::uint64_t applied = 0;
     wire::TableSums sums{};
     bool sync_requested = false;
-    TimePoint ask_again{};  ///< a request without an answer is repeated then
+    TimePoint ask_again{};  ///< when an unanswered request is repeated
     bool ack_due = false;
-    std::optional<wire::Ack> ack{};  ///< leaves at the end of the next turn
+    std::optional<wire::Ack> ack{};  ///< sent at the end of the next turn
     /// Hashes of the rows seen so far while a snapshot streams in.
     std::optional<std::unordered_set<std::uint64_t>> snapshot;
   };
-  /// What a peer has of ours.
+  /// A peer's position in our log.
   struct Outgoing {
-    bool streaming = false;  ///< it asked; from here on every new entry is sent
+    bool streaming = false;  ///< it requested the log; every new entry is sent
     std::uint64_t sent = 0;
     std::uint64_t acknowledged = 0;
-    std::uint64_t given_up = 0;  ///< what somebody has waited for in vain
-    std::uint64_t goal = 0;      ///< last() when it asked
+    std::uint64_t given_up = 0;  ///< the entry for which a wait timed out
+    std::uint64_t goal = 0;      ///< last() at the time of its request
     std::uint64_t snapshot_seq = 0;
     std::deque<wire::SnapshotPart> parts;
     unsigned parts_in_flight = 0;

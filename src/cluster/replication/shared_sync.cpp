@@ -9,8 +9,8 @@ namespace meshmq::cluster {
 
 namespace {
 
-/// The writer of marks that are no deletion of their own, but say of one row that it had been deleted:
-/// later than that row, earlier than whatever came next.
+/// The writer of tombstones that are not new deletions, but report that one row had been deleted. They sort
+/// after that row and before any later write.
 constexpr std::uint64_t nobody = UINT64_MAX;
 
 BucketSet differences(const BucketDigests& a, const BucketDigests& b) {
@@ -82,7 +82,7 @@ void SharedSync::log_begins(const std::string& node) {
   announce(node, it->second);
 }
 
-// ---------------------------------------------------------------- what has been heard of
+// ---------------------------------------------------------------- the version vector
 
 void SharedSync::logged(const std::string& node, const std::vector<LogEntry>& entries) {
   const auto it = peers_.find(node);
@@ -142,14 +142,14 @@ bool SharedSync::was_deleted(const std::string& node, const wire::SharedRow& row
   return !clocks_.is_apart_from(node) && !clocks_.went_back();
 }
 
-// ---------------------------------------------------------------- marks of deletion
+// ---------------------------------------------------------------- tombstones
 
 void SharedSync::set_members(const MemberRecords& records, const std::string& self, std::uint64_t time) {
   settle_early_rows(records, self, time);
   if (const std::uint64_t silent = heard_.trim(); silent != 0) forget_until(silent);
   common_.reset();
   for (const auto& [node, record] : records) {
-    // Who was cleaned away comes back unasked, and has to hear of it too.
+    // An autocleaned node rejoins by itself, so it must see the deletion too.
     if (node == self || record.standing == MemberStatus::removed) continue;
     if (!common_) common_ = heard_;
     const auto known = known_.find(node);
@@ -179,7 +179,7 @@ void SharedSync::settle_early_rows(const MemberRecords& records, const std::stri
       peer.goal.reset();
     }
   } else if (all_agree) {
-    // They wrote under the hash of their names.
+    // Their writer id was the hash of their name.
     for (const auto& [node, record] : records) heard_.raise(hash_bytes(node), time);
     early_settled_ = true;
   }

@@ -1,5 +1,5 @@
 #pragma once
-// Anti-entropy of the shared table: nodes compare sums and pull the buckets in which they differ.
+// Anti-entropy for the shared tables: nodes compare checksums and pull the buckets that differ.
 
 #include <cstdint>
 #include <map>
@@ -20,48 +20,46 @@
 
 namespace meshmq::cluster {
 
-/// New writes travel in the origin logs; this finds what they could not bring: rows of nodes that are down
-/// now, or that a peer wrote while the link was. When peers meet they compare at once: each says what it had
-/// when it began to send its log, so that no row falls between the two. Later they compare now and then, and
-/// only a difference that has stood still on both sides counts: rows under way are no difference.
+/// New writes travel in the origin logs. This class finds what those cannot bring: rows of nodes that are now
+/// down, or that a peer wrote while the link was down. Peers compare as soon as they connect, each with the
+/// checksums from when it started sending its log, so that no row falls in between. Later they compare
+/// periodically, and act only on a difference that is stable on both sides, because rows may be in flight.
 ///
-/// With its sums a node says what it has heard of (VersionVector). A row that a peer brings, that this node
-/// has heard of and does not have, was deleted: it is not taken, and the peer is told. So a node that was
-/// away, or was restored from an old copy of its disk, takes over what was deleted; what is really new it
-/// brings along. docs/adr/0014-deleted-rows.md. Thread rule: one owner. Limit: one pull at a time,
-/// `part_bytes_max`.
+/// A node sends its VersionVector with its checksums. If a peer offers a row that the local vector covers and
+/// that is missing here, the row was deleted: it is rejected, and the peer is told. A node that was down, or
+/// was restored from an old disk, thus applies the deletions and still contributes its new rows. See
+/// docs/adr/0014-deleted-rows.md. Thread rule: one owner. Limit: one pull at a time, `part_bytes_max`.
 class SharedSync final : public Deletions {
  public:
   static constexpr Duration interval = std::chrono::seconds(10);
   static constexpr Duration pull_wait = std::chrono::seconds(30);
   static constexpr std::size_t part_bytes_max = 256 * 1024;
-  /// Nodes of earlier versions keep marks of deletion for so long, and count them.
+  /// Nodes of earlier versions keep tombstones for this long, and include them in their checksums.
   static constexpr Duration early_mark_keep = std::chrono::hours(1);
 
-  /// `writer`: this life of the node, other than any before.
+  /// `writer` identifies this run of the node, and differs from all earlier ones.
   SharedSync(SharedRows& rows, ClusterPorts& ports, Clocks& clocks, Logger log, std::uint64_t writer,
              ClusterId cluster)
       : rows_(rows), ports_(ports), clocks_(clocks), log_(log), writer_(writer), cluster_(cluster) {}
 
-  /// For a row that is written here now.
+  /// The stamp for a row that is written here now.
   RowStamp stamp(std::uint64_t time) {
     heard_.raise(writer_, time);
     return {time, writer_};
   }
 
-  /// What was deleted in another cluster says nothing in this one: who joins brings rows, and deletes none.
+  /// Deletions in another cluster do not apply in this one: a joining node contributes rows and deletes none.
   void belong_to(ClusterId cluster);
-  /// `cluster`: of which both are members. `hears`: it says what it has heard of.
+  /// `cluster`: the one that both belong to. `hears`: the peer sends its version vector.
   void peer_up(const std::string& node, bool hears, ClusterId cluster);
-  /// The log that `node` gets of ours begins here and now.
+  /// Marks the point from which `node` receives our log.
   void log_begins(const std::string& node);
   void peer_down(const std::string& node);
   /// Entries of that node's log have been applied, up to the last one.
   void logged(const std::string& node, const std::vector<LogEntry>& entries);
-  /// Its log goes on behind a gap.
+  /// That node's log continues after a gap.
   void log_broke(const std::string& node);
-  /// Nodes were found to differ: all compare at once, and what differs is pulled whether it stands still or
-  /// not.
+  /// Nodes were found to differ: all compare immediately, and pull differences even if they are not stable.
   void compare_anew();
   /// True if nothing is known to be missing here that `node` has.
   bool in_sync_with(const std::string& node) const;
@@ -70,44 +68,45 @@ class SharedSync final : public Deletions {
   void handle(const std::string& node, const wire::SharedRequest& frame);
   void handle(const std::string& node, const wire::SharedPart& frame, Now now);
   void tick(Now now);
-  /// Sends the sums, and with them this node's time.
+  /// Sends the checksums, together with this node's time.
   void announce_to_all();
-  /// Counts rows, by the first byte of their keys: what the answer to VerifyRequest says of them.
+  /// Fills in the row counts and checksums of a VerifyReply, by the first byte of the keys.
   void count(wire::VerifyReply& reply) const;
-  /// Rows that came from peers and were newer.
+  /// The number of newer rows received from peers.
   std::uint64_t rows_changed() const { return rows_changed_; }
 
   // --- Deletions
-  /// Before a sweep: who has to hear of what is deleted. `time`: of a stamp that is made now.
+  /// Call before a sweep with the members that must see deletions. `time` is that of a stamp made now.
   void set_members(const MemberRecords& records, const std::string& self, std::uint64_t time);
   bool known_to_all(RowStamp mark) const override;
   void forget_until(std::uint64_t time) override;
 
-  // --- what this node has heard of, for its disk
+  // --- the version vector, for the disk
   std::string image() const;
-  /// Only if the rows are those that were there with the image.
+  /// Call only if the rows are those that were stored with the image.
   void restore(std::string_view image);
 
  private:
   struct Peer {
     bool hears = false;
-    std::optional<BucketDigests> theirs;  ///< what they said last
-    BucketDigests ours{};                 ///< what we had then
+    std::optional<BucketDigests> theirs;  ///< the peer's last checksums
+    BucketDigests ours{};                 ///< our checksums at that time
     bool met = false;                     ///< the first comparison is done
-    bool log_begun = false;               ///< they have our sums of that moment, and none earlier
-    bool suspect = false;                 ///< compare_anew(): the next one counts at once
-    /// What it had heard of when the comparison of all buckets began, and those in which we have what it has.
+    bool log_begun = false;  ///< the peer has our checksums from the start of the log, and none earlier
+    bool suspect = false;    ///< compare_anew(): act on the next difference immediately
+    /// The peer's version vector at the start of the full comparison, and the buckets in which we have its
+    /// rows.
     std::optional<VersionVector> goal;
     BucketSet agreed;
-    bool caught_up = false;     ///< with its log we have everything that it writes
-    bool agrees = false;        ///< since settle_early_rows() looked for it
-    bool late_parts = false;    ///< a pull was given up: parts of it may still come
-    VersionVector log_heard;    ///< what its log has brought
-    std::uint64_t refused = 0;  ///< rows of the pull under way that had been deleted
+    bool caught_up = false;     ///< its log gives us everything that it writes
+    bool agrees = false;        ///< since settle_early_rows() last checked
+    bool late_parts = false;    ///< a pull was abandoned, and its parts may still arrive
+    VersionVector log_heard;    ///< what its log has delivered
+    std::uint64_t refused = 0;  ///< rows of the current pull that had been deleted
   };
 
   void announce(const std::string& node, const Peer& peer);
-  /// As this peer sums up.
+  /// Our checksums, computed the way this peer computes them.
   BucketDigests sums_for(const Peer& peer) const;
   void request(const std::string& node, const BucketSet& wanted, Now now);
   void pull_next(Now now);
@@ -115,7 +114,7 @@ class SharedSync final : public Deletions {
               const BucketDigests& ours);
   void agree(Peer& peer, const BucketSet& buckets);
   bool was_deleted(const std::string& node, const wire::SharedRow& row) const;
-  /// What nodes of earlier versions wrote is known to all as soon as all members run and hold the same.
+  /// Rows written by earlier versions count as seen by all once all members are running and in sync.
   void settle_early_rows(const MemberRecords& records, const std::string& self, std::uint64_t time);
   std::uint64_t early_marks_since() const;
 
@@ -126,11 +125,11 @@ class SharedSync final : public Deletions {
   std::uint64_t writer_;
   ClusterId cluster_;  ///< to which heard_ belongs
   VersionVector heard_;
-  std::uint64_t forgotten_until_ = 0;  ///< as forget_until() said
+  std::uint64_t forgotten_until_ = 0;  ///< set by forget_until()
   std::map<std::string, Peer> peers_;
-  std::map<std::string, VersionVector> known_;  ///< what others have heard of, also those that are away
+  std::map<std::string, VersionVector> known_;  ///< other nodes' vectors, also of those that are down
   std::set<std::string> early_;                 ///< members of an earlier version
-  std::optional<VersionVector> common_;  ///< what all members have heard of; nothing: there are no others
+  std::optional<VersionVector> common_;         ///< what all members have seen; nullopt: there are no others
   bool settling_early_ = false;
   bool early_settled_ = false;
   std::string pulling_from_;

@@ -14,19 +14,18 @@ namespace meshmq::cluster {
 /// The groups of one filter; 0: none.
 using GroupListId = std::uint32_t;
 
-/// Groups are few next to ordinary routes, so that a route carries a number only. A list exists as long as it
-/// has a group, a group as long as it has a destination. Thread rule: as the route table that owns it.
+/// Groups are rare compared with ordinary routes, so a route carries only a list id. A list exists while it
+/// has a group, and a group while it has a destination. Thread rule: as the route table that owns it.
 class GroupTable {
  public:
-  /// The group's share of `slot.slot` becomes `slot`; total 0 takes it out. Returns the list's id from now
-  /// on.
+  /// Sets the group's member counts for `slot.slot`; a total of 0 removes them. Returns the list's new id.
   GroupListId set(GroupListId list, std::string_view name, const GroupSlot& slot);
   /// nullptr if there is none.
   const GroupSlot* find(GroupListId list, std::string_view name, Slot slot) const;
 
   /// Appends all groups of the list, with their live destinations.
   void match(GroupListId list, const SlotSet& live, RouteMatch& out) const;
-  /// The same for this one; returns whether there is such a group.
+  /// The same for one named group. Returns whether it exists.
   bool match(GroupListId list, std::string_view name, const SlotSet& live, RouteMatch& out) const;
 
   /// visit(name, GroupSlot) for every destination of every group.

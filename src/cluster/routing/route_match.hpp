@@ -1,5 +1,5 @@
 #pragma once
-// What a topic leads to: destinations, and shared groups with theirs.
+// The result of a route lookup: destinations, and shared groups with their destinations.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,8 +13,8 @@
 
 namespace meshmq::cluster {
 
-/// One destination's share of a shared group. `rank` orders the members' nodes alike on all nodes, so that
-/// everybody counts the members in the same order.
+/// One destination's members of a shared group. `rank` orders the nodes identically everywhere, so that all
+/// nodes count the members in the same order.
 struct GroupSlot {
   Slot slot;
   topic::GroupWeight weight{};
@@ -23,12 +23,12 @@ struct GroupSlot {
   friend bool operator==(const GroupSlot&, const GroupSlot&) = default;
 };
 
-/// The answer of a route table, meant to be reused: clear() keeps the memory, so that a match allocates
-/// nothing once it has grown. Holds copies: it outlives the table's batch.
+/// The result of a route lookup, meant to be reused: clear() keeps the memory, so a match allocates nothing
+/// once it has grown. It holds copies, so it outlives the table's batch.
 class RouteMatch {
  public:
   SlotSet slots;                         ///< of ordinary subscribers
-  SlotSet away;                          ///< would be in `slots`, but cannot be reached now
+  SlotSet away;                          ///< would be in `slots`, but are unreachable
   std::vector<std::string> away_groups;  ///< groups whose members are all on unreachable nodes
 
   struct Group {

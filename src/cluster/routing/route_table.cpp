@@ -6,7 +6,7 @@ namespace meshmq::cluster {
 
 namespace {
 
-/// The filter within `$share/<group>/<filter>`; empty if it is none.
+/// The filter within `$share/<group>/<filter>`; empty if the name has another form.
 std::string_view filter_of(std::string_view group) {
   const auto shared = topic::parse_shared(group);
   return shared ? shared->filter : std::string_view();

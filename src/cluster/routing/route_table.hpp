@@ -1,6 +1,5 @@
 #pragma once
-// The route table itself: topics and filters -> slots, single-threaded. The shell keeps two of them for its
-// readers.
+// The single-threaded route table: topics and filters -> slots. The shell keeps two of them for its readers.
 
 #include <cstdint>
 
@@ -17,9 +16,9 @@ namespace meshmq::cluster {
 /// seen at once. Hot path: match() takes no lock and allocates only while `out` grows.
 class RouteTable final : public RouteReader, public RouteWriter {
  public:
-  /// `seed` keys the hashes: clients choose the filters. A secret of the process, outside of tests.
+  /// `seed` keys the hashes, because clients choose the filters. Outside tests it is a secret of the process.
   explicit RouteTable(std::uint64_t seed = 0) : topics_(seed), common_filters_(seed), filters_(seed) {}
-  /// Packed rows take memory once in two tables that get the same changes: see PackedMap.
+  /// Two tables that receive the same changes share the memory of their packed rows: see PackedMap.
   void share_with(const RouteTable& twin) {
     topics_.share_with(twin.topics_);
     common_filters_.share_with(twin.common_filters_);
@@ -51,7 +50,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   };
 
   static Row unpack(std::string_view value);
-  /// An empty row stands for none, in both.
+  /// An empty row means that there is none, in both functions.
   Row row_of(std::string_view filter) const;
   void store(std::string_view filter, Row row);
 
@@ -61,7 +60,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   SlotSetPool sets_;
   GroupTable groups_;
   SlotSet live_;
-  SlotSet away_;  ///< were live
+  SlotSet away_;  ///< slots that were live and are unreachable
   bool some_away_ = false;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Who needs a message: the two faces of a node's route table.
+// The read and write interfaces of a node's route table.
 
 #include <cstddef>
 #include <functional>
@@ -14,10 +14,11 @@ namespace meshmq::cluster {
 class RouteReader {
  public:
   virtual ~RouteReader() = default;
-  /// Adds to `out` every live destination whose filters match `topic`, every group with such, and the
-  /// destinations that were live once and are away.
+  /// Adds to `out` every live destination with a filter that matches `topic`, every matching group, and the
+  /// matching destinations that were live and are now unreachable.
   virtual void match(std::string_view topic, RouteMatch& out) const = 0;
-  /// Matches for a caller that routes nothing by the answer, so no commit waits for the end of its turn.
+  /// Like match(), for a caller that routes nothing by the result, so no commit waits for the end of its
+  /// turn.
   virtual void peek(std::string_view topic, RouteMatch& out) const { match(topic, out); }
   /// Adds the group with this name, `$share/<group>/<filter>`, if it has a live destination. Returns whether
   /// it has any, live or not.
@@ -28,7 +29,7 @@ class RouteReader {
 class RouteWriter {
  public:
   virtual ~RouteWriter() = default;
-  /// Both return whether that changed anything; adding twice or removing what is not there is no error.
+  /// Both return whether anything changed. Adding a route twice, or removing a missing one, is not an error.
   virtual bool add(std::string_view filter, Slot slot) = 0;
   virtual bool remove(std::string_view filter, Slot slot) = 0;
   /// Every filter with all its slots, live or not, uncommitted changes included. No order is promised.
@@ -39,15 +40,15 @@ class RouteWriter {
       const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;
   /// The slots of one filter; empty if nobody has it.
   virtual SlotSet slots_of(std::string_view filter) const = 0;
-  /// The members of a shared group behind a destination; total 0: none any more. Returns whether that changed
-  /// anything; a name that is no `$share/<group>/<filter>` does not.
+  /// Sets a destination's member counts for a shared group; a total of 0 removes them. Returns whether
+  /// anything changed. A name that is not `$share/<group>/<filter>` changes nothing.
   virtual bool set_group(std::string_view group, const GroupSlot& slot) = 0;
   virtual topic::GroupWeight group_weight(std::string_view group, Slot slot) const = 0;
   /// Every group with each of its destinations, live or not, uncommitted changes included.
   virtual void for_each_group(
       const std::function<void(std::string_view group, const GroupSlot& slot)>& visit) const = 0;
-  /// A destination that is not live keeps its rows, but is only told as one that is away, or not at all if it
-  /// never was live.
+  /// A destination that is not live keeps its rows. Matches report it as `away`, or not at all if it was
+  /// never live.
   virtual void set_live(Slot slot, bool live) = 0;
   /// When it returns, every match that starts from now on sees the changes, and no match still uses the old
   /// state.

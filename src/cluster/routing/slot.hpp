@@ -11,8 +11,8 @@
 
 namespace meshmq::cluster {
 
-/// A destination: slots [0, workers) are this node's workers, higher ones other nodes, in the order they were
-/// first met. A slot is never given to another node while the process lives.
+/// A destination: slots [0, workers) are this node's workers, and higher ones are other nodes in the order of
+/// first contact. A slot is never reassigned during the life of the process.
 using Slot = StrongId<struct SlotTag, std::uint32_t>;
 
 /// A set of slots; grows as needed and is meant to be reused (clear() keeps the memory). The first 64 need no
@@ -59,7 +59,7 @@ class SlotSet {
       if (index >= more_.size()) return;
     }
   }
-  /// Equal sets are equal whatever their spare words.
+  /// Compares the members only, ignoring spare words.
   friend bool operator==(const SlotSet& a, const SlotSet& b) {
     for (std::size_t index = 0; index <= std::max(a.more_.size(), b.more_.size()); ++index) {
       if (a.word(index) != b.word(index)) return false;

@@ -1,5 +1,5 @@
 #pragma once
-// What operators decide about access: the rules of acl_file, backends, and the tables that all nodes have.
+// The access settings that operators control: the ACL file, the backends, and the shared tables.
 
 #include <cstdint>
 #include <memory>
@@ -19,7 +19,7 @@
 
 namespace meshmq::node {
 
-/// Workers hear of what has changed at the end of the turn. Thread rule: one owner.
+/// Workers are notified of changes at the end of the turn. Thread rule: one owner.
 class AccessAdmin final : public ControlPart {
  public:
   /// `seed` is a secret.
@@ -37,21 +37,21 @@ class AccessAdmin final : public ControlPart {
                }),
         seed_(seed) {}
 
-  /// Rules of acl_file, of this node only. See AccessPolicy::file_is_built_in.
+  /// Sets the rules of this node's acl_file. See AccessPolicy::file_is_built_in.
   void set_file_acl(broker::AclRulesPtr rules, bool built_in = false);
   /// See AuthChain::add().
   void add_backend(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
-  /// This node drops what backends have said of these clients, and asks again about those that are connected.
+  /// Drops this node's cached backend results for these clients, and re-authenticates the connected ones.
   void forget(const broker::Forgetting& what, Now now);
   AuthChain& chain() { return chain_; }
   AccessTables& tables() { return tables_; }
   const AccessTables& tables() const { return tables_; }
-  /// Who may use the management API.
+  /// The accounts of the management API.
   ApiAccounts& accounts() { return accounts_; }
   const Config& config() const { return config_; }
-  /// For one password: never the same, and nobody can guess the next.
+  /// Returns a unique, unpredictable salt for one password.
   std::string salt();
-  /// Bans a client that comes and goes all the time.
+  /// Bans a flapping client.
   void handle(const ClientFlapping& m, Now now);
   void tick(Now now) override;
   void write_rows(Now now) override;

@@ -33,7 +33,7 @@ std::optional<AclRow> read_acl_rule(ByteReader& r) {
   return row;
 }
 
-/// False: nothing is left, and the row is as it was.
+/// Returns false if no action would remain; the row is then unchanged.
 bool leave_out(AclRow& row, broker::AclAction action) {
   const unsigned left = static_cast<unsigned>(row.action) & ~static_cast<unsigned>(action);
   if (left != 0) row.action = static_cast<broker::AclAction>(left);
@@ -59,7 +59,7 @@ std::string_view to_string(SubjectKind kind) {
 std::optional<Subject> Subject::of_peerhost(std::string_view host) {
   const auto raw = front::parse_address(host);
   if (!raw) return std::nullopt;
-  // One text for each address.
+  // Normalizes the text, so that each address has one spelling.
   std::string text = front::format_peer(*raw, 0);
   text.resize(text.rfind(':'));
   if (text.front() == '[') text = text.substr(1, text.size() - 2);
@@ -105,7 +105,7 @@ std::string AclRows::encode() const {
   std::string bytes;
   ByteWriter w(bytes);
   std::vector<AclRow> rows = rows_;
-  // Nodes that read the first verdict alone shall at least forbid what is forbidden.
+  // Nodes that read only the first verdict must still deny everything that is denied.
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return !a.allow && b.allow; });
   if (rows.size() == 2 && rows[0].allow == rows[1].allow) rows[0].action = broker::AclAction::pubsub;
@@ -117,7 +117,7 @@ std::optional<AclRows> AclRows::decode(std::string_view bytes) {
   ByteReader r(bytes);
   auto first = read_acl_rule(r);
   if (!first) return std::nullopt;
-  // The second one speaks for its action, the first one for what is left.
+  // The second verdict applies to its action, and the first to the remaining one.
   const auto second = read_acl_rule(r);
   AclRows result;
   if (second && second->action != broker::AclAction::pubsub && leave_out(*first, second->action)) {

@@ -1,5 +1,5 @@
 #pragma once
-// Rows of the tables of access, as values and as bytes (docs/wire/access-v1.md).
+// Rows of the access control tables, and their encoding (docs/wire/access-v1.md).
 
 #include <cstdint>
 #include <optional>
@@ -13,9 +13,9 @@
 
 namespace meshmq::node {
 
-/// What a user, a rule or a ban is about. Numbered on the wire and on disk.
+/// What a user, an ACL rule or a ban refers to. The numbers appear on the wire and on disk.
 enum class SubjectKind : std::uint8_t {
-  everybody = 0,  ///< rules only
+  everybody = 0,  ///< ACL rules only
   client_id = 1,
   username = 2,
   peerhost = 3,  ///< bans only; an address as text
@@ -27,17 +27,17 @@ struct Subject {
   SubjectKind kind = SubjectKind::client_id;
   std::string name;  ///< empty: everybody
 
-  /// Nothing if `host` is no address.
+  /// nullopt if `host` is not an IP address.
   static std::optional<Subject> of_peerhost(std::string_view host);
   std::string key() const;
   static std::optional<Subject> from_key(std::string_view key);
   friend auto operator<=>(const Subject&, const Subject&) = default;
 };
 
-/// A password that lets in. Key: Subject::key().
+/// A user's password hash. Key: Subject::key().
 struct UserRow {
   WallMillis created_at = 0;
-  std::string hash{};  ///< as src/sasl makes and reads it
+  std::string hash{};  ///< in the format of src/sasl
 
   std::string encode() const;
   static std::optional<UserRow> decode(std::string_view bytes);
@@ -56,7 +56,7 @@ class AclRows {
  public:
   AclRows() = default;
   explicit AclRows(const AclRow& first) : rows_{first} {}
-  /// Takes the place of what was said about its action, and of nothing else.
+  /// Replaces the verdict for this row's action, and keeps the other.
   void put(const AclRow& row);
   /// The newest first.
   const std::vector<AclRow>& all() const { return rows_; }
@@ -74,19 +74,19 @@ struct AclKey {
 };
 std::optional<AclKey> acl_from_key(std::string_view key);
 
-/// Somebody who may not connect. Key: Subject::key().
+/// A ban. Key: Subject::key().
 struct BanRow {
   std::string by{};
   std::string reason{};
   std::int64_t at_s = 0;     ///< seconds since 1970
-  std::int64_t until_s = 0;  ///< 0: for ever
+  std::int64_t until_s = 0;  ///< 0: permanent
 
   bool over(WallMillis now) const { return until_s != 0 && until_s * 1000 <= now; }
   std::string encode() const;
   static std::optional<BanRow> decode(std::string_view bytes);
 };
 
-/// What SCRAM knows of a user. Key: the mechanism's number (u8) and the username.
+/// A user's SCRAM credentials. Key: the mechanism's number (u8) and the username.
 struct ScramRow {
   WallMillis created_at = 0;
   sasl::ScramVerifier verifier{};

@@ -36,7 +36,7 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
     if (value.empty() && !key.empty())
       lost_users_.insert({SubjectKind::username, std::string(key.substr(1))});
   };
-  // Everybody forgets them by himself: nothing is written.
+  // Each node drops expired bans by itself, without a tombstone.
   bans_.is_over = [](std::string_view value, WallMillis now) {
     const auto row = BanRow::decode(value);
     return row && row->over(now);
@@ -130,7 +130,7 @@ std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
   return result;
 }
 
-// ---------------------------------------------------------------- rules
+// ---------------------------------------------------------------- ACL rules
 
 void AccessTables::put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now) {
   const std::string key = acl_key(subject, topic);

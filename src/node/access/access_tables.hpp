@@ -1,5 +1,5 @@
 #pragma once
-// Users, rules and bans of the whole cluster.
+// The cluster's users, ACL rules and bans.
 
 #include <cstddef>
 #include <map>
@@ -20,9 +20,9 @@
 
 namespace meshmq::node {
 
-/// Last-writer-wins tables that every node has, and what is looked up in them for every CONNECT. A row that a
-/// newer version wrote and this one cannot read shuts: no password fits the user, the rule forbids, the ban
-/// holds for ever. Thread rule: one owner.
+/// Last-writer-wins tables on every node, and their lookups for each CONNECT. A row that a newer version
+/// wrote and this one cannot read fails closed: no password matches, the rule denies, and the ban is
+/// permanent. Thread rule: one owner.
 class AccessTables {
  public:
   AccessTables(SharedTables& shared, SharedWriter& writer);
@@ -33,25 +33,25 @@ class AccessTables {
   std::optional<UserRow> user(const Subject& subject) const;
   void put_user(const Subject& subject, const UserRow& row, Now now);
   bool remove_user(const Subject& subject, Now now);
-  /// In the order of names.
+  /// Sorted by name.
   std::vector<std::pair<std::string, UserRow>> users(SubjectKind kind) const;
 
-  // --- users of SCRAM
+  // --- SCRAM users
   std::optional<ScramRow> scram_user(sasl::Digest digest, std::string_view username) const;
   void put_scram_user(sasl::Digest digest, std::string_view username, const ScramRow& row, Now now);
   bool remove_scram_user(sasl::Digest digest, std::string_view username, Now now);
   std::vector<std::pair<std::string, ScramRow>> scram_users(sasl::Digest digest) const;
-  /// By any mechanism.
+  /// Whether the user exists for any mechanism.
   bool is_scram_user(std::string_view username) const;
 
-  // --- rules
-  /// What is said about the other action of this topic stays.
+  // --- ACL rules
+  /// Keeps the verdict for the other action on this topic.
   void put_acl_rule(const Subject& subject, std::string_view topic, const AclRow& row, Now now);
-  /// All that is said about it.
+  /// Removes the verdicts for both actions.
   bool remove_acl_rule(const Subject& subject, std::string_view topic, Now now);
   /// The newest first.
   std::vector<std::pair<AclKey, AclRow>> rules(SubjectKind kind) const;
-  /// As they are asked; nullptr: there are none.
+  /// The rules in evaluation order; nullptr if there are none.
   broker::AclRulesPtr acl_of(const Subject& subject);
 
   // --- bans
@@ -60,16 +60,16 @@ class AccessTables {
   bool remove_ban(const Subject& subject, Now now);
   std::vector<std::pair<Subject, BanRow>> bans(Now now) const;
 
-  /// Whether CONNECT must be asked about at all.
+  /// Whether CONNECT needs a lookup at all.
   bool anybody() const { return users_.size() + scram_users_.size() + bans_.size() != 0; }
-  /// Whose rules have changed since the last call.
+  /// The subjects whose rules have changed since the last call.
   std::set<Subject> take_changed_acl() { return std::exchange(changed_acl_, {}); }
-  /// Who has lost the right to be connected since the last call: bans that were made, users that are gone.
+  /// The subjects that lost access since the last call: new bans and deleted users.
   std::vector<AccessRevoked> take_revoked(Now now);
 
  private:
   void acl_changed(std::string_view key, std::string_view value);
-  /// Of either kind.
+  /// Whether the subject is a password or SCRAM user.
   bool knows_user(const Subject& subject) const;
 
   SharedWriter& writer_;
@@ -77,7 +77,7 @@ class AccessTables {
   LwwRows scram_users_;
   LwwRows rules_;
   LwwRows bans_;
-  /// Of each subject: its rules by topic, and how they are asked once somebody did.
+  /// One subject's rules by topic, and their evaluation order once it has been requested.
   struct SubjectAcl {
     std::map<std::string, AclRows> by_topic;
     broker::AclRulesPtr asked;

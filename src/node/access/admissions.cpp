@@ -77,7 +77,7 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
   if (const auto begun = exchange.scram.begin(first); !begun)
     return refusal(ReasonCode::not_authorized, begun.error().message);
   std::string challenge = exchange.scram.challenge(verifier_for(exchange));
-  // Those who dawdle keep out neither who comes with a password nor who goes on.
+  // Stalled exchanges block neither password logins nor exchanges that make progress.
   exchange_slots_.set_places(config_.auth_pending_max);
   exchange_slots_.leave(asker);
   const auto slot = exchange_slots_.take(asker, share_of_address(host_of(exchange.request.peername)));
@@ -92,7 +92,7 @@ Admission Admissions::begin_exchange(const Asker& asker, AdmissionRequest& reque
 sasl::ScramVerifier Admissions::verifier_for(const Exchange& exchange) const {
   const std::string& username = exchange.scram.username();
   if (auto user = tables_.scram_user(exchange.digest, username)) return std::move(user->verifier);
-  // All nodes answer for it alike.
+  // All nodes give the same response for this unknown user.
   return sasl::make_mock_verifier(exchange.digest, username, std::to_string(config_.client_key_seed),
                                   config_.scram_iterations);
 }
@@ -101,7 +101,7 @@ void Admissions::handle(AdmitMore& m, Now now) {
   const Asker asker{m.worker, m.token};
   const auto exchange = exchanges_.extract(asker);
   exchange_slots_.leave(asker);
-  // Its time was over: the answer is on its way.
+  // The exchange has timed out, and the refusal is already on its way.
   if (!exchange) return;
   Admission admission = finish_exchange(exchange.mapped(), m.data, now);
   AdmissionRequest& request = exchange.mapped().request;
@@ -118,12 +118,12 @@ Admission Admissions::finish_exchange(const Exchange& exchange, std::string_view
   }
   const std::string& username = exchange.scram.username();
   const AdmissionRequest& request = exchange.request;
-  // Rules and client ids go by the user name of CONNECT.
+  // ACL rules and client ids depend on the user name in CONNECT.
   if (!request.username.empty() && request.username != username) {
     return refusal(ReasonCode::not_authorized, fmt::format("authenticated as '{}', but the username is '{}'",
                                                            username, request.username));
   }
-  // Of whom CONNECT did not speak the bans have not been asked.
+  // Bans have not been checked for a user name that CONNECT did not contain.
   const bool bans_hold = config_.broker.zone(request.zone).enable_ban && !request.again;
   if (bans_hold && request.username.empty()) {
     if (auto ban = banned({.username = username}, now)) return *std::move(ban);
@@ -138,7 +138,7 @@ std::string Admissions::nonce() {
       sasl::hmac(sasl::Digest::sha256, key, std::to_string(++last_nonce_)).substr(0, nonce_bytes));
 }
 
-// ---------------------------------------------------------------- ends
+// ---------------------------------------------------------------- completion
 
 void Admissions::handle(const AdmitNoMore& m, Now) {
   const Asker asker{m.worker, m.token};

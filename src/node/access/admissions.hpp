@@ -1,5 +1,5 @@
 #pragma once
-// Who may come in: bans, passwords, enhanced authentication.
+// Client authentication: bans, passwords and enhanced authentication.
 
 #include <cstdint>
 #include <map>
@@ -21,19 +21,19 @@
 
 namespace meshmq::node {
 
-/// Every AdmitRequest and every AdmitMore is answered by one Admitted. First come bans. Then a method of
-/// enhanced authentication decides if the client names one: SCRAM. If not, AuthChain does. Limits of SCRAM:
-/// Config::auth_pending_max clients, shared by address, and Config::auth_timeout for each. Thread rule: one
-/// owner.
+/// Every AdmitRequest and AdmitMore gets exactly one Admitted. Bans are checked first. Then SCRAM decides if
+/// the client names an authentication method, and otherwise AuthChain. Limits of SCRAM:
+/// Config::auth_pending_max clients, shared fairly between addresses, and Config::auth_timeout for each.
+/// Thread rule: one owner.
 class Admissions final : public ControlPart {
  public:
-  /// `seed` is a secret of this process; Config::client_key_seed one of the cluster.
+  /// `seed` is a secret of this process, and Config::client_key_seed one of the cluster.
   Admissions(const Config& config, AccessAdmin& access, ControlPorts& ports, std::uint64_t seed);
 
   void handle(AdmitRequest& m, Now now);
   void handle(AdmitMore& m, Now now);
   void handle(const AdmitNoMore& m, Now now);
-  /// Answer to ControlPorts::check_password().
+  /// The result of ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits) { stored_users_.password_checked(id, fits); }
   void tick(Now now) override;
 

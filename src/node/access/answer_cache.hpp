@@ -1,5 +1,5 @@
 #pragma once
-// Answers of one backend, for as long as they may be kept.
+// The cache of one backend's results.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,14 +15,14 @@
 
 namespace meshmq::node {
 
-/// Whom an answer is about. Names are hashed because clients choose their length.
+/// The clients to which a result applies. Names are hashed because clients choose their length.
 struct AnswerScope {
-  std::optional<std::size_t> client_id{};  ///< not set: the answer is the same for all
+  std::optional<std::size_t> client_id{};  ///< not set: the result is the same for all
   std::optional<std::size_t> username{};
   bool of_rules = false;
 
   static std::size_t hash(std::string_view name) { return std::hash<std::string_view>()(name); }
-  /// Whether a client that is meant might get this answer.
+  /// Whether a client selected by `what` might receive this result.
   bool is_meant_by(const broker::Forgetting& what) const {
     const auto fits = [](const std::optional<std::size_t>& own, const std::string& name) {
       return name.empty() || !own || *own == hash(name);
@@ -31,7 +31,7 @@ struct AnswerScope {
   }
 };
 
-/// Where room is short, the answer goes that would expire first. Thread rule: one owner.
+/// When the cache is full, the entry that expires first is evicted. Thread rule: one owner.
 class AnswerCache {
  public:
   const AuthAnswer* find(const std::string& key, TimePoint now) const {

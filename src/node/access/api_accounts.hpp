@@ -1,5 +1,5 @@
 #pragma once
-// Who may use the management API: applications and administrators, the same on all nodes.
+// The accounts of the management API: API keys and administrators, replicated to all nodes.
 
 #include <cstdint>
 #include <optional>
@@ -16,13 +16,12 @@
 namespace meshmq::node {
 
 enum class Role : std::uint8_t {
-  viewer,         ///< looks at what is no secret, and changes nothing
-  administrator,  ///< does everything
+  viewer,         ///< reads everything except secrets
+  administrator,  ///< has all rights
 };
 std::string_view to_string(Role role);
 
-/// A program that asks with its id and its secret. The secret is kept as it is: operators read it again, as
-/// in EMQ X.
+/// An API key. The secret is stored in plain text, because operators can read it back, as in EMQ X.
 struct Application {
   std::string secret{};
   std::string name{};
@@ -36,17 +35,17 @@ struct Application {
   static std::optional<Application> decode(std::string_view bytes);
 };
 
-/// Somebody who logs in with a password.
+/// A user who logs in with a password.
 struct Administrator {
-  std::string hash{};  ///< as src/sasl makes and reads it
-  std::string tags{};  ///< a remark
+  std::string hash{};  ///< in the format of src/sasl
+  std::string tags{};  ///< a comment
   Role role = Role::administrator;
 
   std::string encode() const;
   static std::optional<Administrator> decode(std::string_view bytes);
 };
 
-/// Last-writer-wins tables that every node has; whose row cannot be read does not get in. Thread rule: one
+/// Last-writer-wins tables on every node. An account with an unreadable row cannot log in. Thread rule: one
 /// owner.
 class ApiAccounts {
  public:
@@ -57,19 +56,19 @@ class ApiAccounts {
   std::optional<Application> application(std::string_view id) const;
   void put_application(std::string_view id, const Application& application, Now now);
   bool remove_application(std::string_view id, Now now);
-  /// By id.
+  /// Sorted by id.
   std::vector<std::pair<std::string, Application>> applications() const;
 
   std::optional<Administrator> administrator(std::string_view username) const;
   void put_administrator(std::string_view username, const Administrator& administrator, Now now);
   bool remove_administrator(std::string_view username, Now now);
-  /// By name.
+  /// Sorted by name.
   std::vector<std::pair<std::string, Administrator>> administrators() const;
 
  private:
-  /// The role is not in a row's bytes: each role has a table. A version without roles carries the viewers'
-  /// table unread, so it can neither let a viewer in nor rewrite one with all rights. A name in both is a
-  /// viewer.
+  /// Each role has its own table, instead of a field in the row. A version without roles replicates the
+  /// viewers' table without reading it, so it can neither accept a viewer nor rewrite one with all rights. A
+  /// name in both tables is a viewer.
   struct RoleTables {
     SharedTable full_table;
     SharedTable viewer_table;

@@ -43,7 +43,7 @@ void AuthChain::try_out(broker::AdmissionRequest request, std::string only, Now 
 
 void AuthChain::go_on(Client client) {
   while (AuthSource* source = client.walk->source()) {
-    // Ids differ from step to step, so that a source that answers twice does not speak for the next.
+    // Each step has its own id, so that a source that responds twice cannot answer for the next one.
     const AuthQuestionId id(++context_.last_id);
     auto answer = source->ask(id, client.walk->question());
     if (!answer) {
@@ -70,7 +70,7 @@ void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, No
 }
 
 void AuthChain::take_answers() {
-  // A built-in source may answer one client while it is asked about another.
+  // A built-in source may respond for one client while it is being queried for another.
   if (std::exchange(takes_answers_, true)) return;
   while (!context_.answers.empty()) {
     auto [id, answer] = std::move(context_.answers.front());
@@ -117,7 +117,7 @@ void AuthChain::tick(Now now) {
   for_each_gate([](BackendGate& gate) { gate.tick(); });
   take_answers();
   const Duration limit = context_.config.auth_timeout;
-  // A look at all clients of a storm takes a millisecond.
+  // Scanning all clients of a storm takes a millisecond.
   if (oldest_since_ > now.mono - limit) return;
   oldest_since_ = TimePoint::max();
   const auto is_late = [&](const Client& one) {
@@ -136,7 +136,8 @@ std::vector<AuthChain::Client> AuthChain::cancel_if(const std::function<bool(con
   for (const auto& [id, client] : waiting_) {
     if (is_over(client)) ids.push_back(id);
   }
-  // Questions leave the table before sources hear of it, because a source may answer from within cancel().
+  // Requests leave the table before their sources are told, because a source may respond from within
+  // cancel().
   std::vector<Client> over;
   over.reserve(ids.size());
   for (const AuthQuestionId id : ids) over.push_back(take_waiting(id));

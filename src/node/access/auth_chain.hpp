@@ -1,5 +1,5 @@
 #pragma once
-// Backends of authentication, asked one after the other until one knows the client.
+// The authentication chain: backends are queried in order until one recognizes the client.
 
 #include <cstdint>
 #include <deque>
@@ -17,12 +17,12 @@
 
 namespace meshmq::node {
 
-/// Carries questions and answers between the walks of clients and the members. Limit: Config::auth_timeout
-/// for a whole walk. Thread rule: one owner.
+/// Passes requests and results between the clients' AuthWalks and the members of the chain. Limit:
+/// Config::auth_timeout for a whole walk. Thread rule: one owner.
 class AuthChain {
  public:
   using Asker = std::pair<WorkerIndex, Token>;
-  /// The receiver of decisions; it does not call back.
+  /// Receives the decisions. It must not call back.
   using Decided = std::function<void(const Asker&, broker::Admission)>;
   using Tried = std::function<void(const AuthOutcome&, Duration took)>;
 
@@ -31,22 +31,22 @@ class AuthChain {
 
   /// `source` becomes the last part of the built-in member, and must outlive the last event.
   void add_built_in(AuthSource& source) { members_.front().sources.push_back(&source); }
-  /// `backend` is started, and asked last where the order does not name it.
+  /// Starts `backend`. If the configured order does not list it, it is queried last.
   void add(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   void set_offload(AuthOffload offload);
   std::deque<AuthMember>& members() { return members_; }
   bool has_backends() const { return members_.size() > 1; }
 
-  /// One decision follows, at once or later, unless the question is withdrawn.
+  /// Exactly one decision follows, immediately or later, unless the request is withdrawn.
   void ask(const Asker& asker, AuthWalk::Plan plan, Now now);
-  /// What the chain, or its member `only`, would say of a client.
+  /// Tests a client against the chain, or against its member `only`.
   void try_out(broker::AdmissionRequest request, std::string only, Now now, Tried tried);
   void withdraw(const Asker& asker);
-  /// The answer that a built-in source has put off.
+  /// Delivers an asynchronous result of a built-in source.
   void answered(AuthQuestionId id, AuthAnswer answer);
-  /// The answer that a backend has put off.
+  /// Delivers an asynchronous result of a backend.
   void backend_answered(AuthQuestionId id, const AuthAnswer& answer, Now now);
-  /// No decision from now on rests on what a backend was asked about these clients before.
+  /// Ensures that no later decision about these clients uses the result of an earlier backend query.
   void forget(const broker::Forgetting& what, Now now);
   void tick(Now now);
 
@@ -62,7 +62,7 @@ class AuthChain {
   void go_on(Client client);
   void take_answers();
   Client take_waiting(AuthQuestionId id);
-  /// The clients whose questions were cancelled.
+  /// Returns the clients whose requests were cancelled.
   std::vector<Client> cancel_if(const std::function<bool(const Client&)>& is_over);
   void for_each_gate(const std::function<void(BackendGate&)>& visit);
 

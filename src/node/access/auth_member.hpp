@@ -1,5 +1,5 @@
 #pragma once
-// One name of auth_order and acl_order.
+// One entry of auth_order and acl_order.
 
 #include <cstdint>
 #include <deque>
@@ -12,14 +12,14 @@
 
 namespace meshmq::node {
 
-/// EMQ X's name for the users and rules that the node knows by itself.
+/// EMQ X's name for the built-in users and stored ACL rules.
 inline constexpr std::string_view built_in_member = "mnesia";
 
 /// auth.<backend>.on_error
 enum class OnError : std::uint8_t { deny, ignore };
 
 struct AuthMember {
-  /// What it has said to CONNECT.
+  /// Counts the member's results for CONNECT.
   struct Verdicts {
     std::uint64_t allow = 0;
     std::uint64_t deny = 0;
@@ -29,7 +29,7 @@ struct AuthMember {
 
   std::string name;
   std::uint8_t number = 0;
-  std::vector<AuthSource*> sources{};   ///< those that are asked about CONNECT
+  std::vector<AuthSource*> sources{};   ///< those that are queried at CONNECT
   std::unique_ptr<BackendGate> gate{};  ///< nullptr: the built-in member
   OnError on_error = OnError::deny;
   Verdicts verdicts{};

@@ -10,7 +10,7 @@
 
 namespace meshmq::node {
 
-/// What `%<letter>` stands for; nothing if the client lacks it, or the letter means nothing.
+/// The value of `%<letter>`; nullopt if the client has none, or the letter is unknown.
 inline std::optional<std::string> placeholder_value(char letter, const AuthQuestion& question) {
   const auto given = [](const std::string& text) {
     return text.empty() ? std::nullopt : std::optional(text);
@@ -62,8 +62,8 @@ inline std::string placeholders_in(std::string_view text, std::string_view lette
   return found;
 }
 
-/// `text` with each placeholder replaced by `value_of(letter)`, in one pass and without escaping; nothing if
-/// that returns nothing. See topic::take_token() for the two sets of letters.
+/// `text` with each placeholder replaced by `value_of(letter)`, in one pass and without escaping; nullopt if
+/// that returns nullopt. See topic::take_token() for the two sets of letters.
 template <class ValueOf>
 std::optional<std::string> replace_placeholders(std::string_view text, std::string_view letters,
                                                 std::string_view short_letters, ValueOf&& value_of) {
@@ -78,7 +78,7 @@ std::optional<std::string> replace_placeholders(std::string_view text, std::stri
   return filled;
 }
 
-/// `text` with the client's values; nothing if it lacks one.
+/// `text` with the client's values; nullopt if it lacks one.
 inline std::optional<std::string> fill_placeholders(std::string_view text, std::string_view letters,
                                                     const AuthQuestion& question) {
   return replace_placeholders(text, letters, letters,

@@ -30,7 +30,7 @@ AuthQuestion question_of(const broker::AdmissionRequest& request) {
           .port = request.port};
 }
 
-/// A full queue is no failure of the backend: on_error = ignore must not let a flood open the door.
+/// A full queue is not a backend failure: with on_error = ignore, a flood must not bypass the backend.
 bool is_busy(const AuthAnswer& answer) {
   return answer.says == Says::deny && answer.reason == ReasonCode::server_busy;
 }
@@ -106,7 +106,7 @@ void AuthWalk::take(AuthAnswer answer) {
   take_verdict(step, std::move(answer));
 }
 
-// ---------------------------------------------------------------- who the client is
+// ---------------------------------------------------------------- authentication
 
 void AuthWalk::take_row(const Step& step, AuthAnswer row) {
   if (!question_.password) {
@@ -184,7 +184,7 @@ void AuthWalk::decide_unknown() {
   plan_acl();
 }
 
-// ---------------------------------------------------------------- what the client may do
+// ---------------------------------------------------------------- authorization
 
 void AuthWalk::plan_acl() {
   // A superuser's will is checked like any other.
@@ -226,7 +226,7 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   const bool denies_all = answer.says == Says::deny && step.about == About::rules;
   if (is_busy(answer) || denies_all || (failed && !is_ignored(*step.member, answer)))
     return refuse(*step.member, answer);
-  // An answer that no query has brought, because the client lacks a value, never changes.
+  // A result without a query, because the client lacks a value, never changes.
   const TimePoint good_until = answer.origin ? answer.fresh_until : TimePoint::max();
   const TimePoint fresh_until = failed ? context_.now.mono + std::chrono::seconds(1) : good_until;
   if (step.about == About::superuser) {
@@ -246,7 +246,7 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   }
 }
 
-// ---------------------------------------------------------------- ends
+// ---------------------------------------------------------------- completion
 
 void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
   steps_.clear();
@@ -258,8 +258,8 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
         .why = fmt::format("{} failed: {}", member.name, answer.why)};
     return;
   }
-  // Workers go by the code alone: a denial with a harmless one would let the client in, and one with
-  // "try again" would let it stay.
+  // Workers act on the reason code alone: a denial with a success code would accept the client, and one with
+  // a retry code would leave it connected.
   const bool keeps_code =
       plan_.request.purpose == AdmissionPurpose::connect ? mqtt::is_error(answer.reason) : is_busy(answer);
   admission = {.reason = keeps_code ? answer.reason : ReasonCode::not_authorized,

@@ -1,5 +1,5 @@
 #pragma once
-// One client's way through the chain: whom to ask next, and what the answers add up to.
+// One client's pass through the chain: which source to query next, and the combined result.
 
 #include <cstddef>
 #include <deque>
@@ -15,29 +15,29 @@ namespace meshmq::node {
 
 struct AuthOutcome {
   broker::Admission admission;
-  std::string member{};                                  ///< who has decided; empty: allow_anonymous
-  AuthAnswer answer{.says = AuthAnswer::Says::unknown};  ///< the last one about CONNECT
+  std::string member{};                                  ///< the member that decided; empty: allow_anonymous
+  AuthAnswer answer{.says = AuthAnswer::Says::unknown};  ///< the last result for CONNECT
 };
 
-/// The first answer about CONNECT other than `unknown` decides; without one, allow_anonymous does. For a
-/// client that may come in follow: whether it is a superuser, its rules, its topics.
+/// The first CONNECT result other than `unknown` decides; if there is none, allow_anonymous does. For an
+/// accepted client, the walk then determines its superuser status, its ACL rules and its topics.
 class AuthWalk {
  public:
   struct Plan {
     broker::AdmissionRequest request;
-    std::optional<broker::Admission> proven{};  ///< by SCRAM: only rules are asked for
-    bool trial = false;                         ///< an operator asks: no cache, no counters
-    std::string only{};                         ///< of a trial: the one member that is asked
+    std::optional<broker::Admission> proven{};  ///< by SCRAM: only ACL rules are requested
+    bool trial = false;                         ///< an operator's test: no cache, no counters
+    std::string only{};                         ///< of a trial: the only member to query
   };
 
   /// `hashes` compares slow passwords; nullptr: they are compared in place.
   AuthWalk(const GateContext& context, std::deque<AuthMember>& members, AuthSource* hashes, Plan plan);
 
-  /// Who is to be asked question(); nullptr: the walk is over.
+  /// The source to send question() to; nullptr when the walk is over.
   AuthSource* source() const { return steps_.empty() ? nullptr : steps_.front().source; }
   const AuthQuestion& question();
   void take(AuthAnswer answer);
-  /// The time is over.
+  /// Ends the walk after a timeout.
   void give_up();
   AuthOutcome finish();
   const Plan& plan() const { return plan_; }

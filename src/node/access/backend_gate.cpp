@@ -49,7 +49,7 @@ std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion
   return std::nullopt;
 }
 
-/// A query that runs goes on: its answer serves the client's next attempt.
+/// A running query continues, because its result serves the client's next attempt.
 void BackendGate::cancel(AuthQuestionId id) {
   const auto asker = query_by_asker_.extract(id);
   if (!asker) return;
@@ -86,7 +86,7 @@ void BackendGate::tick() {
   run_queued();
 }
 
-/// A backend that answers one kind of question with errors only shuts clients out like one that is away.
+/// A backend that fails every request of one kind locks clients out just like one that is down.
 std::string BackendGate::trouble() const {
   const auto is_broken = [](const auto& kind) { return kind.second >= CircuitBreaker::failures_max; };
   const bool down = breaker_.is_open() || std::ranges::any_of(unusable_in_a_row_, is_broken);
@@ -160,7 +160,7 @@ Duration BackendGate::lifetime(const Query& query, const AuthAnswer& answer) con
   }
   time = answer.keep.value_or(time);
   if (answer.until) time = std::min(time, Duration(*answer.until - context_.now.wall));
-  // Up to an eighth less, so that the answers of one storm do not expire together.
+  // Up to an eighth less, so that the results of one storm do not expire together.
   return time - time * static_cast<unsigned char>(query.key.front()) / 2048;
 }
 
@@ -192,7 +192,7 @@ std::string BackendGate::describe(const AuthQuestion& question) const {
     if (!value || traits_.secrets.find(letter) != std::string::npos) continue;
     text += fmt::format("{} %{} = '{:.100}'", std::exchange(joint, ","), letter, *value);
   }
-  // Viewers are kept from the rest of a line only (rest/redaction.hpp).
+  // Redaction for viewers hides only the rest of a line (rest/redaction.hpp).
   std::ranges::replace(text, '\n', ' ');
   return text;
 }

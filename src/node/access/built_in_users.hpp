@@ -1,5 +1,5 @@
 #pragma once
-// The first members of AuthChain: users whom the node knows by itself.
+// The first members of AuthChain: the node's built-in users.
 
 #include <cstddef>
 #include <map>
@@ -15,10 +15,10 @@
 
 namespace meshmq::node {
 
-/// The share of auth.max_pending that a client counts for: share_of() its address.
+/// The share of auth.max_pending that a client uses: share_of() its address.
 std::string share_of_address(std::string_view address);
 
-/// Users of auth.user.* and auth.client.*. One whom the tables know too may bring either password.
+/// Users from auth.user.* and auth.client.*. A user that is also in the tables may use either password.
 class ConfiguredUsers final : public AuthSource {
  public:
   ConfiguredUsers(const Config& config, const AccessTables& tables) : config_(config), tables_(tables) {}
@@ -29,34 +29,35 @@ class ConfiguredUsers final : public AuthSource {
   const AccessTables& tables_;
 };
 
-/// Users of the tables. Their hashes are slow, so other threads check them, in the order of PasswordQueue.
+/// Users from the shared tables. Their hashes are slow, so other threads check them, in the order of
+/// PasswordQueue.
 class StoredUsers final : public AuthSource {
  public:
   StoredUsers(const Config& config, const AccessTables& tables, ControlPorts& ports, AuthChain& chain)
       : config_(config), tables_(tables), ports_(ports), chain_(chain) {}
   std::optional<AuthAnswer> ask(AuthQuestionId id, const AuthQuestion& question) override;
   void cancel(AuthQuestionId id) override;
-  /// Answer to ControlPorts::check_password().
+  /// The result of ControlPorts::check_password().
   void password_checked(PasswordCheckId id, bool fits);
 
  private:
   struct Check {
-    std::string from;  ///< as PasswordQueue::Job has it
+    std::string from;  ///< as in PasswordQueue::Job
     std::string name;
   };
-  /// Threads get no more checks than keep them busy, so that the queue decides the order.
+  /// Threads get only enough checks to keep them busy, so that the queue decides the order.
   void check_next();
 
   const Config& config_;
   const AccessTables& tables_;
   ControlPorts& ports_;
   AuthChain& chain_;
-  std::map<PasswordCheckId, Check> checks_;  ///< a check has the number of its question
+  std::map<PasswordCheckId, Check> checks_;  ///< a check has the id of its request
   PasswordQueue waiting_;
-  std::size_t under_way_ = 0;  ///< checks that have not been answered, also of clients that are gone
+  std::size_t under_way_ = 0;  ///< running checks, including those of disconnected clients
 };
 
-/// Names that SCRAM proves. Rules go by user names, so nobody takes one without its proof.
+/// SCRAM user names. ACL rules depend on user names, so no client may use one without SCRAM.
 class ScramNames final : public AuthSource {
  public:
   explicit ScramNames(const AccessTables& tables) : tables_(tables) {}

@@ -1,5 +1,5 @@
 #pragma once
-// A backend that fails is left alone for a while, so that clients need not wait for its time limit.
+// Stops querying a failing backend for a while, so that clients need not wait for its timeout.
 
 #include <algorithm>
 #include <chrono>
@@ -18,7 +18,7 @@ class CircuitBreaker {
 
   bool is_open() const { return failures_ >= failures_max; }
   bool is_open_for(const std::string& user) const { return is_open() && (!only_user_ || only_user_ == user); }
-  /// Whether a query may go out. Its outcome must be reported.
+  /// Whether a query may be sent. Its outcome must then be reported.
   bool lets_pass(const std::string& user, TimePoint now) {
     if (!is_open_for(user)) return true;
     if (trying_ || now < try_at_) return false;

@@ -5,7 +5,7 @@
 
 namespace meshmq::node {
 
-// ---------------------------------------------------------------- one line
+// ---------------------------------------------------------------- one queue
 
 void PasswordQueue::Line::add(Job job) {
   std::deque<Job>& own = jobs_[job.from];
@@ -15,7 +15,7 @@ void PasswordQueue::Line::add(Job job) {
   own.push_back(std::move(job));
 }
 
-/// A job of this address has been taken away.
+/// Call after a job of this address has been removed.
 void PasswordQueue::Line::took(const std::string& from) {
   shares_.remove(from);
   --size_;
@@ -57,7 +57,7 @@ void PasswordQueue::Line::remove(PasswordCheckId id) {
   }
 }
 
-// ---------------------------------------------------------------- both
+// ---------------------------------------------------------------- both queues
 
 void PasswordQueue::add(Job job) {
   lines_[is_known(key_of(job.from, job.name)) ? 0 : 1].add(std::move(job));

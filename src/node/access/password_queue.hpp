@@ -1,5 +1,5 @@
 #pragma once
-// Whose password is checked next, when more come than can be checked at once.
+// Schedules password checks when more arrive than can run at once.
 
 #include <cstddef>
 #include <deque>
@@ -15,33 +15,33 @@
 
 namespace meshmq::node {
 
-/// Addresses take turns, so that whoever guesses passwords waits for himself. Before them go those who have
-/// lately shown the right one from where they come, three of four times. Limit: `known_max` of these are
-/// remembered. Thread rule: one owner.
+/// Addresses are served round-robin, so a brute-force attack delays only its own address. Clients that
+/// recently authenticated from the same address get three of every four checks. Limit: `known_max` of those
+/// are remembered. Thread rule: one owner.
 class PasswordQueue {
  public:
   static constexpr std::size_t known_max = 20'000;
 
   struct Job {
     PasswordCheckId id;
-    std::string from;  ///< what share_of() says of the address
-    std::string name;  ///< whom the client says it is
+    std::string from;  ///< share_of() the address
+    std::string name;  ///< the name that the client claims
     std::string password;
     std::vector<std::string> hashes;
   };
   void add(Job job);
   std::optional<Job> next();
-  /// Somebody has to go: the last of those who have most, the newcomer if he is among them. nullopt: nobody
-  /// waits.
+  /// Drops the last job of the address with the most jobs, preferring the newcomer's on a tie. Returns
+  /// nullopt if no job is waiting.
   std::optional<PasswordCheckId> drop_one(const std::string& newcomer);
   void remove(PasswordCheckId id);
   std::size_t size() const { return lines_[0].size() + lines_[1].size(); }
 
-  /// How a check has ended.
+  /// Records the outcome of a check.
   void remember(const std::string& from, const std::string& name, bool right);
 
  private:
-  /// One queue for each address, in turns.
+  /// One queue per address, served round-robin.
   class Line {
    public:
     void add(Job job);
@@ -53,7 +53,7 @@ class PasswordQueue {
    private:
     void took(const std::string& from);
     std::map<std::string, std::deque<Job>> jobs_;
-    std::deque<std::string> turns_;  ///< those who have jobs, each once
+    std::deque<std::string> turns_;  ///< the addresses that have jobs, each once
     Shares shares_;
     std::size_t size_ = 0;
   };
@@ -62,7 +62,7 @@ class PasswordQueue {
   }
   bool is_known(const std::string& key) const { return recent_.contains(key) || older_.contains(key); }
 
-  Line lines_[2];  ///< known ones, others
+  Line lines_[2];  ///< known clients, others
   std::size_t turn_ = 0;
   std::set<std::string> recent_;
   std::set<std::string> older_;

@@ -1,5 +1,5 @@
 #pragma once
-// Clients that are connected when they lose the right to be: banned, or their user is gone.
+// Disconnects clients that lose access while connected, because of a ban or a deleted user.
 
 #include <string>
 #include <string_view>
@@ -14,8 +14,7 @@ namespace meshmq::node {
 /// The address of a client without its port, as bans name it.
 std::string host_of(std::string_view peername);
 
-/// Ends the connections of a worker's clients that are named. Zones that ask neither for bans nor for users
-/// keep theirs.
+/// Disconnects the selected clients of a worker, except in zones that skip that check of bans or users.
 void disconnect_revoked(broker::Clients& clients, const Config& config, const AccessRevoked& whom, Now now);
 
 }  // namespace meshmq::node

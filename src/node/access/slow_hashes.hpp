@@ -1,5 +1,5 @@
 #pragma once
-// Comparisons of passwords that take too long for the control thread.
+// Password comparisons that are too slow for the control thread.
 
 #include <chrono>
 #include <cstddef>
@@ -13,8 +13,8 @@ namespace meshmq::node {
 /// Runs `work` on another thread, and hands its result to AuthChain::backend_answered().
 using AuthOffload = std::function<void(AuthQuestionId, std::function<AuthAnswer()> work)>;
 
-/// A backend in form, so that a gate queues and coalesces its work: a thousand clients with the same name and
-/// password cost one bcrypt.
+/// Implemented as a backend, so that a gate queues and coalesces its work: a thousand clients with the same
+/// name and password cost one bcrypt.
 class SlowHashes final : public AuthBackend {
  public:
   SlowHashes(AuthOffload offload, std::size_t threads) : offload_(std::move(offload)), threads_(threads) {}

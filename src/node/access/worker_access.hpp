@@ -1,5 +1,5 @@
 #pragma once
-// A worker's half of access: who comes in, who may do what, who may not stay.
+// The worker's side of access control: authentication, authorization and revocation.
 
 #include <string>
 #include <utility>

@@ -1,5 +1,5 @@
 #pragma once
-// Questions that the owner of one control core asks the owner of another node's: docs/wire/call-v1.md.
+// Administrative requests between the control threads of two nodes: docs/wire/call-v1.md.
 
 #include <cstddef>
 #include <cstdint>
@@ -15,22 +15,21 @@
 
 namespace meshmq::node {
 
-/// Bytes there and bytes back; what they mean is the owners' business. Every question ends in
-/// ControlPorts::peer_answered(), at the latest after `answer_wait`. Pure. Thread rule: one owner. Limit: an
-/// answer of `answer_bytes_max`.
+/// Requests and responses are opaque bytes. Every request ends in ControlPorts::peer_answered(), after
+/// `answer_wait` at the latest. Pure. Thread rule: one owner. Limit: `answer_bytes_max` per response.
 class PeerCalls final : public ControlPart {
  public:
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   static constexpr std::size_t part_bytes = 256 * 1024;
   static constexpr std::size_t answer_bytes_max = 256 * 1024 * 1024;
 
-  /// False: the node is not up.
+  /// Returns false if the node is not up.
   using Send = std::function<bool(const std::string& node, std::string bytes)>;
 
   PeerCalls(ControlPorts& ports, Send send) : ports_(ports), send_(std::move(send)) {}
 
   void ask(OperationId operation, const std::string& node, std::string_view question, Now now);
-  /// What ControlPorts::peer_asks() wanted to know.
+  /// Responds to a request that was delivered by ControlPorts::peer_asks().
   void answer(const PeerCall& call, std::string_view answer);
   FrameOwner frames() const override { return FrameOwner::calls; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;

@@ -1,5 +1,5 @@
 #pragma once
-// Questions to all workers of this node, and their answers.
+// Queries to all workers of this node, and their replies.
 
 #include <cstdint>
 #include <map>
@@ -14,15 +14,15 @@
 
 namespace meshmq::node {
 
-/// Ends in ControlPorts::query_done(), with fewer replies if a worker did not answer in time. Thread rule:
-/// one owner.
+/// A query ends in ControlPorts::query_done(), with fewer replies if a worker timed out. Thread rule: one
+/// owner.
 class WorkerQueries final : public ControlPart {
  public:
   static constexpr Duration answer_wait = std::chrono::seconds(3);
 
   WorkerQueries(const Config& config, ControlPorts& ports) : config_(config), ports_(ports) {}
 
-  /// The number of `query` is given here.
+  /// Assigns the number of `query`.
   void ask(OperationId operation, Query query, Now now);
   void handle(QueryReply& reply, Now now);
   void tick(Now now) override;

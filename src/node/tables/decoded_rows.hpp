@@ -1,6 +1,6 @@
 #pragma once
-// Rows of a last-writer-wins table as values. `Row::decode(bytes)` gives std::optional<Row>: what cannot be
-// read counts as absent.
+// Decodes the rows of a last-writer-wins table. `Row::decode(bytes)` returns std::optional<Row>; an
+// unreadable row counts as absent.
 
 #include <optional>
 #include <string>
@@ -17,7 +17,7 @@ std::optional<Row> find_row(const LwwRows& rows, std::string_view key) {
   return value == nullptr ? std::nullopt : Row::decode(*value);
 }
 
-/// The same, but `otherwise` where a row is there and cannot be read: for what decides who may come in.
+/// The same, but returns `otherwise` for an unreadable row, so that access control can fail closed.
 template <class Row>
 std::optional<Row> find_row(const LwwRows& rows, std::string_view key, Row otherwise) {
   const std::string* value = rows.find(key);
@@ -26,7 +26,7 @@ std::optional<Row> find_row(const LwwRows& rows, std::string_view key, Row other
   return row ? std::move(row) : std::optional<Row>(std::move(otherwise));
 }
 
-/// visit(key, row) for every row that is there and can be read, by key.
+/// Calls visit(key, row) for every live, readable row, in key order.
 template <class Row, class Visit>
 void for_each_row(const LwwRows& rows, Visit&& visit) {
   rows.for_each_live([&](std::string_view key, std::string_view value) {

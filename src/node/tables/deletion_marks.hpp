@@ -1,5 +1,5 @@
 #pragma once
-// Marks of deleted rows, the oldest first.
+// The tombstones of a table, oldest first.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,18 +11,18 @@
 
 namespace meshmq::node {
 
-/// An index of the marks that a table holds: a mark is a row without a value. Limit: `marks_max` for each
-/// table; what goes beyond is told to Deletions. Thread rule: one owner.
+/// An index of a table's tombstones, which are rows without a value. Limit: `marks_max` per table; those
+/// dropped beyond it are reported to Deletions. Thread rule: one owner.
 class DeletionMarks {
  public:
   static constexpr std::size_t marks_max = 100'000;
 
-  /// `key` must live as long as the mark.
+  /// `key` must live as long as the tombstone.
   void add(cluster::RowStamp stamp, std::string_view key) { marks_.emplace(stamp, key); }
   void remove(cluster::RowStamp stamp, std::string_view key) { marks_.erase({stamp, key}); }
   std::size_t size() const { return marks_.size(); }
 
-  /// Calls drop(key) for marks that nobody needs; the table erases its row then.
+  /// Calls drop(key) for tombstones that are no longer needed. The table then erases their rows.
   template <class Drop>
   void sweep(cluster::Deletions& deletions, Drop&& drop) {
     for (auto it = marks_.begin(); it != marks_.end();) {
@@ -37,7 +37,7 @@ class DeletionMarks {
       drop(key);
     }
   }
-  /// XORs those since then into the sums.
+  /// XORs the tombstones from `since` on into `sums`.
   void add_to(cluster::BucketDigests& sums, std::uint64_t since) const {
     for (auto it = marks_.lower_bound({{since, 0}, {}}); it != marks_.end(); ++it)
       sums[cluster::bucket_of(it->second)] ^= cluster::row_digest(it->second, it->first);

@@ -1,5 +1,5 @@
 #pragma once
-// Answers that wait until the disk has what they speak of.
+// Holds responses until the changes that they confirm are on disk.
 
 #include <cstdint>
 #include <deque>
@@ -16,11 +16,11 @@ class DiskGate {
  public:
   explicit DiskGate(const StoreWriter& store) : store_(store) {}
 
-  /// Until this change is durable, but not beyond `deadline`. Both only grow.
+  /// Waits until this change is durable, or until `deadline`. Neither may decrease between calls.
   void wait(Ticket ticket, std::uint64_t change, TimePoint deadline = TimePoint::max()) {
     waiting_.push_back({std::move(ticket), change, deadline});
   }
-  /// Calls pass(ticket, durable) for each that need not wait any more, in the order in which they came.
+  /// Calls pass(ticket, durable) for each ticket that has finished waiting, in order of arrival.
   template <class Pass>
   void open(Now now, Pass&& pass) {
     while (!waiting_.empty()) {

@@ -1,5 +1,5 @@
 #pragma once
-// Whether the disk takes what it is given, for those who must tell others.
+// Tracks whether the disk accepts writes, for alarms and readiness.
 
 #include <string>
 
@@ -12,14 +12,14 @@
 
 namespace meshmq::node {
 
-/// In trouble from the first write that fails, or that does not end, until one succeeds; short of room while
-/// writes take the reserve. Thread rule: one owner.
+/// The disk is failing from the first write that fails or hangs until one succeeds. It is low on space while
+/// writes use the reserve. Thread rule: one owner.
 class DiskWatch final : public ControlPart {
  public:
-  /// A write that is under way for longer: the disk hangs.
+  /// A write that takes longer than this counts as hanging.
   static constexpr Duration hang_wait = std::chrono::seconds(10);
 
-  /// Between two looks at a disk that is short of room.
+  /// The interval between probes of a disk that is low on space.
   static constexpr Duration probe_pause = std::chrono::seconds(5);
 
   DiskWatch(StoreWriter& store, Alarms& alarms, const char* alarm)
@@ -32,21 +32,21 @@ class DiskWatch final : public ControlPart {
   }
   void tick(Now now) override {
     if (store_.idle() && shortage_.empty()) progress_ = now.mono;
-    // Only a write can tell that there is room again.
+    // Only a write can show that there is space again.
     if (store_.idle() && progress_ + probe_pause <= now.mono) store_.erase(about_store, "nothing");
     if (progress_ + hang_wait <= now.mono) too_late();
     alarms_.set(alarm_, complaint().empty() ? warning_ : complaint(), now);
   }
-  /// A reason for the alarm that does not lie with the disk; empty: none.
+  /// Sets a reason for the alarm that is not a disk failure; empty for none.
   void set_warning(std::string text) { warning_ = std::move(text); }
-  /// Somebody has waited for the disk in vain.
+  /// A wait for the disk has timed out.
   void too_late() {
     if (trouble_.empty()) trouble_ = "a disk write is stalled";
   }
 
-  /// Why what is written now is lost with the process; empty: it is not.
+  /// Why current writes would be lost with the process; empty if they are durable.
   const std::string& trouble() const { return trouble_; }
-  /// For operators: trouble, or what will soon be some; empty: neither.
+  /// The failure or the warning, for operators; empty if there is neither.
   const std::string& complaint() const { return trouble_.empty() ? shortage_ : trouble_; }
 
  private:

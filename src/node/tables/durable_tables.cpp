@@ -10,7 +10,7 @@ namespace meshmq::node {
 namespace {
 
 constexpr std::uint8_t row_version = 1;
-/// Table 0 has this one row. Earlier versions leave it alone: its form is none that they know.
+/// The only row of table 0: the version vector. Earlier versions do not know its format and leave it alone.
 constexpr std::string_view heard_key("\0", 1);
 constexpr std::uint8_t heard_version = 2;
 
@@ -52,7 +52,7 @@ std::uint64_t DurableTables::save(std::string_view key, cluster::RowStamp stamp,
 }
 
 void DurableTables::save_heard(std::string_view image) {
-  // Rows that are not kept would look deleted after a restart.
+  // Rows that are not persisted would look deleted after a restart.
   if (!retained_) return;
   std::string row;
   ByteWriter w(row);

@@ -14,28 +14,30 @@
 
 namespace meshmq::node {
 
-/// Every row of every table, tombstones and stamps included, whoever wrote it: a table that is added is
-/// durable without more code. Form on disk: docs/wire/store-v1.md. Thread rule: one owner.
+/// Persists every row of every table, with tombstones and stamps, whoever wrote it, so a new table needs no
+/// storage code. Format on disk: docs/wire/store-v1.md. Thread rule: one owner.
 class DurableTables {
  public:
-  /// `retained`: whether retained messages are kept as well (retainer.storage_type).
+  /// `retained`: whether retained messages are persisted too (retainer.storage_type).
   DurableTables(SharedTables& tables, StoreWriter& writer, bool retained)
       : tables_(tables), writer_(writer), retained_(retained) {}
 
-  /// A row from disk, before anything else happens. Returns its stamp, or what is wrong with it.
+  /// Loads a row from disk, before any other event. Returns its stamp, or an error.
   Result<cluster::RowStamp> load(std::string_view key, std::string_view value);
-  /// Every row once more: the disk has lost them.
+  /// Writes every row again, after the disk has lost them.
   void save_all();
-  /// A row has changed; the key as on the wire. Returns the number of the change, 0 if it is not kept.
+  /// Saves a changed row; the key is as on the wire. Returns the number of the change, or 0 if it is not
+  /// persisted.
   std::uint64_t save(std::string_view key, cluster::RowStamp stamp, std::string_view value);
-  /// As SharedRows has it, in memory and on disk.
+  /// As SharedRows::clock_stepped(), in memory and on disk.
   void clock_stepped(WallMillis by);
-  /// Forgets what is over, in memory and on disk.
+  /// Drops expired rows and unneeded tombstones, in memory and on disk.
   void expire(WallMillis now, cluster::Deletions& deletions);
 
-  /// What the node has heard of goes to the disk with every batch: it is true for these rows only.
+  /// Saves the version vector with every batch, because it is valid only for these rows.
   void save_heard(std::string_view image);
-  /// After the last row: that image, if the rows are those with which it was written; empty otherwise.
+  /// Call after loading the last row. Returns the version vector if the rows are those that it was saved
+  /// with, and otherwise an empty string.
   std::string take_heard();
 
  private:
@@ -46,7 +48,7 @@ class DurableTables {
   SharedTables& tables_;
   StoreWriter& writer_;
   bool retained_;
-  std::string heard_;  ///< as it was on disk
+  std::string heard_;  ///< the version vector as it was on disk
 };
 
 }  // namespace meshmq::node

@@ -6,7 +6,7 @@ namespace meshmq::node {
 
 namespace {
 
-/// Farther than any row's end.
+/// Later than the expiry of any row.
 constexpr WallMillis end_of_time = INT64_MAX / 2;
 
 }  // namespace

@@ -14,17 +14,17 @@
 
 namespace meshmq::node {
 
-/// A row without a value is the mark of one that was deleted: it stays until all members have heard of it, so
-/// that a node that was away cannot bring the row back. Thread rule: one owner.
+/// A row without a value is a tombstone. It stays until all members have seen it, so that a node that was
+/// down cannot bring the row back. Thread rule: one owner.
 class LwwRows final : public cluster::SharedRows {
  public:
-  /// Called with every row that has changed; the value is empty if it is gone.
+  /// Called for every changed row. The value is empty if the row was deleted.
   std::function<void(std::string_view key, std::string_view value)> on_change;
 
-  /// Whether a row has outlived itself: every node forgets it, and nobody writes a mark.
+  /// Whether a row has expired. Every node then drops it, without a tombstone.
   std::function<bool(std::string_view value, WallMillis now)> is_over;
 
-  /// The value with its moments put forward; for tables that have any.
+  /// Returns the value with its times moved forward; for tables whose rows contain times.
   std::function<std::string(std::string_view value, WallMillis by)> put_forward;
 
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
@@ -44,9 +44,9 @@ class LwwRows final : public cluster::SharedRows {
 
   /// The value, or nullptr.
   const std::string* find(std::string_view key) const;
-  /// Rows that are there, by key.
+  /// Visits the rows that are not deleted, in key order.
   void for_each_live(const std::function<void(std::string_view key, std::string_view value)>& visit) const;
-  /// Those as well.
+  /// The number of rows that are not deleted.
   std::size_t size() const { return rows_.size() - marks_.size(); }
 
  private:
@@ -55,7 +55,7 @@ class LwwRows final : public cluster::SharedRows {
     std::string value;
   };
   using Rows = std::map<std::string, Row, std::less<>>;
-  /// Counts the row in, or out again.
+  /// Toggles the row in the digests.
   void count(const Rows::value_type& item);
 
   Rows rows_;
@@ -64,7 +64,7 @@ class LwwRows final : public cluster::SharedRows {
   std::uint64_t sum_ = 0;
 };
 
-/// A value with a number of seconds since 1970 at `place` (0: never), put forward.
+/// Moves forward the Unix time in seconds at offset `place` of a value, unless it is 0 (never).
 std::string put_seconds_forward(std::string_view value, std::size_t place, WallMillis by);
 
 }  // namespace meshmq::node

@@ -1,5 +1,5 @@
 #pragma once
-// Operators hear of what they have written when all nodes and the disk have it.
+// Confirms an operator's change once all nodes and the disk have it.
 
 #include <cstdint>
 
@@ -15,7 +15,8 @@
 
 namespace meshmq::node {
 
-/// A user who was added here may log in anywhere once the operator has the answer. Thread rule: one owner.
+/// A user who was added here can log in on any node once the operator has the response. Thread rule: one
+/// owner.
 class OperatorWrites final : public ControlPart {
  public:
   OperatorWrites(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
@@ -28,10 +29,10 @@ class OperatorWrites final : public ControlPart {
         known_(cluster),
         kept_(store) {}
 
-  /// Grows with each row that is written here and is not a client's message.
+  /// Counts the rows written here that are not client messages.
   std::uint64_t count() const { return writer_.written(); }
-  /// Ends in ControlPorts::operation_done(): when all running nodes have what was written so far, or after
-  /// cluster.suback_wait, and then the disk has it too, or after cluster.forward_ack_wait.
+  /// Ends in ControlPorts::operation_done(). Waits first until all running nodes have everything written so
+  /// far (at most cluster.suback_wait), and then until the disk has it (at most cluster.forward_ack_wait).
   void await(OperationId operation, Now now) { known_.wait(operation, config_.suback_wait, now); }
   bool answer_waiting(Now now) override {
     known_.open(now, [&](OperationId operation) {

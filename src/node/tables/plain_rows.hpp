@@ -1,5 +1,5 @@
 #pragma once
-// A table of owned rows whose keys and values mean nothing to it.
+// An owned table with opaque keys and values.
 
 #include <cstdint>
 #include <functional>
@@ -15,14 +15,14 @@ namespace meshmq::node {
 
 using cluster::Slot;
 
-/// Keys and values are bytes, kept as they came. Thread rule: the control thread.
+/// Keys and values are stored as received. Thread rule: the control thread.
 class PlainRows final : public cluster::OwnedRows {
  public:
   using Rows = std::unordered_map<std::string, std::string, StringHash, std::equal_to<>>;
 
-  /// A row is there, or there is another value in it. Called when the table is done with it.
+  /// Called after a row has been added or its value has changed.
   std::function<void(Slot owner, std::string_view key, std::string_view value)> on_set;
-  /// A row was there and is not any more.
+  /// Called after a row has been erased.
   std::function<void(Slot owner, const std::string& key, std::string value)> on_erase;
 
   cluster::RowChange apply(cluster::RowOwner owner, bool add, std::string_view key,
@@ -32,10 +32,10 @@ class PlainRows final : public cluster::OwnedRows {
 
   /// nullptr if there are none.
   const Rows* of(Slot owner) const;
-  /// Owners that have any, each with its rows.
+  /// Iterates over the owners that have rows, each with its rows.
   std::map<Slot, Rows>::const_iterator begin() const { return rows_.begin(); }
   std::map<Slot, Rows>::const_iterator end() const { return rows_.end(); }
-  /// Takes them out, without a word to on_erase.
+  /// Removes and returns an owner's rows, without calling on_erase.
   Rows take(Slot owner);
 
  private:

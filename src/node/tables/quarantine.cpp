@@ -15,7 +15,7 @@ namespace meshmq::node {
 
 namespace {
 
-/// Who may come in, and what he may do.
+/// Whether the row affects authentication or authorization.
 bool decides(std::string_view key) {
   if (key.empty()) return false;
   const auto* table = cluster::find_table(cluster::shared_tables, static_cast<SharedTable>(key[0]));
@@ -115,7 +115,7 @@ void Quarantine::verified(const cluster::VerifyReport& report, Now now) {
 }
 
 void Quarantine::tick(Now now) {
-  // Nobody but an operator ends this alarm: so he says that what is there will do.
+  // Only an operator deactivates this alarm, and thereby accepts the remaining data.
   if (!alarms_.is_active(store_damaged_alarm)) accept();
   if (!reason_.empty() && !asked_ && next_ <= now.mono && !giver().empty()) {
     asked_ = true;

@@ -1,5 +1,5 @@
 #pragma once
-// A node that has lost tables cannot judge who may come in.
+// Refuses clients while the node may have lost access control rows.
 
 #include <cstdint>
 #include <map>
@@ -17,32 +17,32 @@
 
 namespace meshmq::node {
 
-/// Begins with a store that was damaged, or that has rows of users, rules, bans and the like which this
-/// version cannot read. Clients stay outside until this node holds the same as a member that has lost
-/// nothing, or an operator says that what is there holds. Thread rule: one owner.
+/// Quarantine begins with a damaged store, or with rows of users, ACL rules, bans and the like that this
+/// version cannot read. Clients are refused until this node's tables equal those of an undamaged member, or
+/// an operator accepts the remaining data. Thread rule: one owner.
 class Quarantine final : public ControlPart {
  public:
-  /// Of its Cluster::verify().
+  /// The id of its Cluster::verify().
   static constexpr cluster::OperationId operation{UINT64_MAX - 1};
-  /// Between two of them.
+  /// The interval between two verifications.
   static constexpr Duration pause = std::chrono::seconds(1);
 
   Quarantine(cluster::Cluster& cluster, StoreWriter& writer, Alarms& alarms, Logger log)
       : cluster_(cluster), writer_(writer), alarms_(alarms), log_(log) {}
 
-  /// What the store says of itself.
+  /// Loads a metadata entry of the store.
   void load(std::string_view key, std::string_view value);
-  /// A row of a table on disk that could not be read.
+  /// Reports an unreadable row of a table on disk.
   void unreadable(std::string_view key, std::string_view value);
-  /// A row of the journal that cannot be read: what was acknowledged may be in it.
+  /// Reports an unreadable journal row, which may hold acknowledged data.
   void unreadable_session(std::string_view key, std::string_view value);
-  /// All rows are here.
+  /// Call after all rows have been loaded.
   void loaded(Now now);
 
-  /// Why no client may come, for operators; empty: they may.
+  /// Why clients are refused, for operators; empty if they are accepted.
   const std::string& reason() const { return reason_; }
 
-  // --- other members: who is in quarantine himself gives nothing back
+  // --- other members: a node that is itself in quarantine cannot repair this one
   FrameOwner frames() const override { return FrameOwner::quarantine; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
@@ -50,9 +50,9 @@ class Quarantine final : public ControlPart {
   void tick(Now now) override;
 
  private:
-  /// An operator takes what is there for the whole.
+  /// An operator accepts the remaining data as complete.
   void accept();
-  /// A running member that has lost nothing; empty: there is none.
+  /// A running, undamaged member; empty if there is none.
   std::string giver() const;
   void tell(const std::string& node) const;
   void end();
@@ -62,8 +62,8 @@ class Quarantine final : public ControlPart {
   Alarms& alarms_;
   Logger log_;
   std::string damage_;
-  std::set<std::uint64_t> unreadable_;  ///< hashes of rows that decide
-  std::set<std::uint64_t> given_up_;    ///< such, of earlier starts
+  std::set<std::uint64_t> unreadable_;  ///< hashes of unreadable access control rows
+  std::set<std::uint64_t> given_up_;    ///< those whose loss was accepted in earlier runs
   std::string reason_;
   std::set<std::string> others_;  ///< members that are in quarantine
   bool asked_ = false;

@@ -1,5 +1,5 @@
 #pragma once
-// Values of configuration keys that hold on all nodes.
+// Cluster-wide values of configuration keys.
 
 #include <algorithm>
 #include <map>
@@ -17,15 +17,15 @@
 
 namespace meshmq::node {
 
-/// Whose doing a value is.
+/// Who set a value.
 struct SettingAuthor {
   std::string who{};
   std::string from{};
-  std::string node{};  ///< that was asked
+  std::string node{};  ///< that received the request
 };
 
-/// A last-writer-wins table that every node has: a node that was away gets what was set meanwhile. What keys
-/// and values mean is for the owner of the node to know. Thread rule: one owner.
+/// A last-writer-wins table on every node, so a node that was down receives what was set meanwhile. The owner
+/// of the node interprets the keys and values. Thread rule: one owner.
 class SharedSettings final : public ControlPart {
  public:
   SharedSettings(SharedTables& shared, SharedWriter& writer, ControlPorts& ports)
@@ -34,7 +34,7 @@ class SharedSettings final : public ControlPart {
     rows_.on_change = [this](std::string_view key, std::string_view) { changed_.emplace(key); };
   }
 
-  /// `value` is one line; an empty one: none holds on all nodes any more.
+  /// `value` is one line. An empty value unsets the key on all nodes.
   void put(std::string_view key, std::string_view value, const SettingAuthor& author, Now now) {
     std::string row(value);
     for (const std::string* part : {&author.who, &author.from, &author.node}) {
@@ -44,18 +44,18 @@ class SharedSettings final : public ControlPart {
     }
     writer_.write(SharedTable::settings, rows_, key, row, now);
   }
-  /// Empty: there is none.
+  /// Empty if the key is not set.
   std::string_view value(std::string_view key) const {
     const std::string* row = rows_.find(key);
     return row == nullptr ? std::string_view() : part_of(*row, 0);
   }
-  /// Of the value, or of its having been taken back; all empty: nobody knows.
+  /// Who set or unset the value; all fields are empty if that is unknown.
   SettingAuthor author(std::string_view key) const {
     const std::string* row = rows_.find(key);
     if (row == nullptr) return {};
     return {std::string(part_of(*row, 1)), std::string(part_of(*row, 2)), std::string(part_of(*row, 3))};
   }
-  /// By key.
+  /// Sorted by key.
   std::map<std::string, std::string> all() const {
     std::map<std::string, std::string> values;
     rows_.for_each_live([&](std::string_view key, std::string_view row) {
@@ -66,11 +66,11 @@ class SharedSettings final : public ControlPart {
   void write_rows(Now) override {
     if (!changed_.empty()) ports_.settings_changed();
   }
-  /// Keys whose value is another since the last call; those from the disk too.
+  /// The keys whose values changed since the last call, including those loaded from disk.
   std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
 
  private:
-  /// A row: the value and its author's parts, a line each.
+  /// A row is the value and the author's fields, one per line.
   static constexpr char separator = '\n';
   static std::string_view part_of(std::string_view row, std::size_t index) {
     for (; index > 0; --index) {

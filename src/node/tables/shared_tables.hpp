@@ -1,5 +1,5 @@
 #pragma once
-// The last-writer-wins tables of a node side by side, as replication sees them: one.
+// Presents all last-writer-wins tables of a node to replication as one table.
 
 #include <cstdint>
 #include <functional>
@@ -16,8 +16,9 @@ namespace meshmq::node {
 
 using cluster::SharedTable;
 
-/// A row's key on the wire is its table's number (u8) and its key there. Rows of tables that this version
-/// does not know are kept and passed on: a node of a later version finds them again. Thread rule: one owner.
+/// A row's key on the wire is its table's number (u8) followed by its key in that table. Rows of unknown
+/// tables are stored and replicated, so that nodes of a later version find them again. Thread rule: one
+/// owner.
 class SharedTables final : public cluster::SharedRows {
  public:
   /// `rows` must outlive this object.
@@ -27,7 +28,7 @@ class SharedTables final : public cluster::SharedRows {
 
   static std::string key_of(SharedTable table, std::string_view key);
 
-  /// Called with every row that apply() has taken; the key as on the wire.
+  /// Called for every row that apply() has accepted. The key is as on the wire.
   Visit on_row;
 
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
@@ -40,11 +41,11 @@ class SharedTables final : public cluster::SharedRows {
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;
   void clock_stepped(WallMillis by, const Visit& changed) override;
   void expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) override;
-  /// As apply(), for a row that was kept on disk: on_row is not called.
+  /// Like apply(), for a row loaded from disk. Does not call on_row.
   bool load(std::string_view key, cluster::RowStamp stamp, std::string_view value);
 
  private:
-  /// The table of this key; nullptr: there is none yet.
+  /// The table of this key; nullptr if there is none yet.
   const cluster::SharedRows* table_of(std::string_view key) const;
 
   std::map<std::uint8_t, cluster::SharedRows*> tables_;

@@ -1,5 +1,5 @@
 #pragma once
-// Writing rows of the last-writer-wins tables, so that all nodes and the disk get them.
+// Writes rows of the last-writer-wins tables, replicating and persisting them.
 
 #include <cstdint>
 #include <string>
@@ -20,22 +20,22 @@ class SharedWriter {
 
   /// Later than every stamp that this node has seen.
   cluster::RowStamp stamp(Now now) { return cluster_.shared_stamp(now); }
-  /// A row that its table has taken already. Returns the number of its change for the disk, as
-  /// DurableTables::save().
+  /// Replicates and saves a row that its table has already applied. Returns the number of the change, as
+  /// DurableTables::save() does.
   std::uint64_t replicate(SharedTable table, std::string_view key, cluster::RowStamp stamp,
                           std::string_view value) {
     const std::string prefixed = SharedTables::key_of(table, key);
     cluster_.replicator().append_shared(prefixed, stamp, value);
     return durable_.save(prefixed, stamp, value);
   }
-  /// Both; an empty value deletes the row.
+  /// Applies and replicates a row. An empty value deletes it.
   void write(SharedTable table, LwwRows& rows, std::string_view key, std::string_view value, Now now) {
     const cluster::RowStamp written = stamp(now);
     rows.apply(key, written, value);
     replicate(table, key, written, value);
     if (table != SharedTable::delayed) ++written_;
   }
-  /// How often write() was called, for other rows than messages.
+  /// The number of write() calls for rows other than messages.
   std::uint64_t written() const { return written_; }
 
  private:

@@ -46,7 +46,7 @@ void StoreWriter::stored(StoreOutcome outcome, Now now) {
                   outcome.result.error().message);
   }
   not_before_ = now.mono + retry_pause;
-  // In their old order, behind them what has changed since.
+  // The failed rows keep their order, followed by what has changed since.
   StoreBatch since = std::exchange(next_, {});
   places_.clear();
   const std::uint64_t last = last_;

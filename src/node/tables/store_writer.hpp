@@ -1,5 +1,5 @@
 #pragma once
-// Rows on their way to the disk.
+// Batches rows for the disk.
 
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstddef>
@@ -15,17 +15,16 @@
 
 namespace meshmq::node {
 
-/// One batch is under way at a time; what changes meanwhile gathers for the next, the same row once. So a
-/// slow disk makes batches larger, not a queue longer: what waits is at most one version of every row. A disk
-/// that refuses is tried again for ever, with a line in the log when that begins and when it ends. Thread
-/// rule: one owner.
+/// One batch is in flight at a time. Changes made meanwhile are coalesced by row for the next, so a slow disk
+/// makes batches larger instead of a queue longer: at most one version of each row waits. Failed writes are
+/// retried indefinitely, and the start and end of the failure are logged. Thread rule: one owner.
 class StoreWriter {
  public:
   static constexpr Duration retry_pause = std::chrono::seconds(1);
 
   StoreWriter(StorePort& disk, Logger log) : disk_(disk), log_(log) {}
 
-  /// Called before a batch is handed over: may write what belongs to it.
+  /// Called before a batch is submitted. It may add rows that belong to that batch.
   std::function<void()> on_batch;
 
   /// Returns the number of this change: it is durable once durable() has reached it.
@@ -36,16 +35,16 @@ class StoreWriter {
   std::uint64_t durable() const { return durable_; }
   /// Everything so far is on disk.
   bool idle() const { return durable_ == last_; }
-  /// Changes that are not on disk yet, but for those under way.
+  /// Changes that are not on disk yet, excluding those in flight.
   std::size_t waiting() const { return next_.size(); }
-  /// The same with those under way, which a disk that fails or hangs holds most of the time.
+  /// The same including those in flight, which is where most are while the disk fails or hangs.
   std::size_t unwritten() const { return next_.size() + (under_way_ == 0 ? 0 : batch_size_); }
-  /// The disk refuses: changes are kept in memory only.
+  /// Whether the disk refuses writes, so that changes are only in memory.
   bool failing() const { return failing_; }
 
-  /// Hands over the next batch, unless one is under way.
+  /// Submits the next batch, unless one is in flight.
   void end_of_turn(Now now);
-  /// Answer to StorePort::store().
+  /// The result of StorePort::store().
   void stored(StoreOutcome outcome, Now now);
 
  private:
@@ -54,10 +53,10 @@ class StoreWriter {
   StorePort& disk_;
   Logger log_;
   StoreBatch next_;
-  /// Places in next_, by the hash of area and key. A key whose hash is taken has the next number.
+  /// Indexes into next_, by the hash of area and key. On a collision, a key takes the next number.
   boost::unordered_flat_map<std::uint64_t, std::size_t> places_;
   std::uint64_t last_ = 0;
-  std::uint64_t under_way_ = 0;  ///< last_ when that batch was handed over; 0: there is none
+  std::uint64_t under_way_ = 0;  ///< last_ when the batch in flight was submitted; 0: none is in flight
   std::size_t batch_size_ = 0;
   std::uint64_t durable_ = 0;
   bool failing_ = false;

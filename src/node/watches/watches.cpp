@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t name_bytes_max = 64;
 
-/// A trace's name becomes that of a file, so only harmless characters pass.
+/// A trace's name becomes a file name, so only safe characters are allowed.
 bool is_name(std::string_view name) {
   return !name.empty() && name.size() <= name_bytes_max && std::all_of(name.begin(), name.end(), [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_' || c == '-';

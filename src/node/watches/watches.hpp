@@ -1,5 +1,5 @@
 #pragma once
-// What operators watch, on all nodes alike: traces of clients, topics and addresses; topics that are counted.
+// Cluster-wide observation: traces of clients, topics and addresses, and topic metrics.
 
 #include <optional>
 #include <string>
@@ -22,7 +22,7 @@
 
 namespace meshmq::node {
 
-/// A trace as all nodes know it.
+/// A trace as it is replicated.
 struct TraceRow {
   broker::TraceKind kind = broker::TraceKind::client_id;
   std::string value{};
@@ -37,32 +37,32 @@ struct TraceRow {
   static std::optional<TraceRow> decode(std::string_view bytes);
 };
 
-/// Last-writer-wins tables that every node has: a trace begins on nodes that come back later, too, and ends
-/// everywhere at its time. Thread rule: one owner.
+/// Last-writer-wins tables on every node, so a trace also starts on nodes that return later, and ends
+/// everywhere at the same time. Thread rule: one owner.
 class Watches final : public ControlPart {
  public:
   /// `config` may change, and must outlive it.
   Watches(const Config& config, SharedTables& shared, SharedWriter& writer, ControlPorts& ports);
 
   // --- traces
-  /// `duration` 0: trace.duration. Fails with what an operator is told.
+  /// A `duration` of 0 means trace.duration. An error is meant for the operator.
   Result<void> start(std::string_view name, TraceRow row, Duration duration, Now now);
-  /// False: there is none that runs.
+  /// Returns false if no such trace is running.
   bool stop(std::string_view name, Now now);
   bool remove(std::string_view name, Now now);
   std::optional<TraceRow> find(std::string_view name) const;
-  /// By name.
+  /// Sorted by name.
   std::vector<std::pair<std::string, TraceRow>> traces() const;
   std::vector<std::string> names() const;
 
   // --- topics
-  /// Fails with what an operator is told.
+  /// An error is meant for the operator.
   Result<void> count_topic(std::string_view topic, Now now);
   bool count_no_more(std::string_view topic, Now now);
-  /// With the time since when.
+  /// Each topic with the time of its registration.
   std::vector<std::pair<std::string, WallMillis>> counted_topics() const;
 
-  /// Tells the workers what has changed.
+  /// Notifies the workers of changes.
   void write_rows(Now now) override;
 
  private:
