@@ -74,8 +74,7 @@ bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
   const CachedAuthorization& cached_auth = *authorization_of(channel);
   if (now.mono < cached_auth.rights.fresh_until || now.mono < cached_auth.retry_at) return false;
   // A packet that has waited for its topics does not start over: with a slow backend it would never finish.
-  if (cached_auth.heard != CachedAuthorization::VersionVector::nothing && !cached_auth.forgotten)
-    return false;
+  if (cached_auth.heard != CachedAuthorization::LookupResult::nothing && !cached_auth.forgotten) return false;
   // A subscription outlasts the rules that allowed it, so it is worth the wait.
   const bool urgent = !cached_auth.failing && (cached_auth.forgotten || action == AclAction::subscribe);
   if (!urgent && !is_too_old(cached_auth.rights.fresh_until, now)) {
@@ -92,15 +91,15 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
                                 Now now) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
   world_.access.drop_outdated_topics(cached_auth);
-  const CachedAuthorization::VersionVector heard =
-      std::exchange(cached_auth.heard, CachedAuthorization::VersionVector::nothing);
+  const CachedAuthorization::LookupResult heard =
+      std::exchange(cached_auth.heard, CachedAuthorization::LookupResult::nothing);
   std::vector<TopicUse> open;
   for (const std::string_view topic : topics) {
     CachedAuthorization::KnownTopic* known = cached_auth.find(action, topic);
     // An uncacheable response is still valid for the packet that has waited for it.
-    if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::VersionVector::answer))
+    if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::LookupResult::answer))
       continue;
-    if (known != nullptr && heard == CachedAuthorization::VersionVector::failure &&
+    if (known != nullptr && heard == CachedAuthorization::LookupResult::failure &&
         !is_too_old(known->verdict.fresh_until, now)) {
       known->ask_at = now.mono + ask_again_after;
     } else {
@@ -117,7 +116,7 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
     return true;
   });
   if (open.empty()) return false;
-  if (heard == CachedAuthorization::VersionVector::failure) {
+  if (heard == CachedAuthorization::LookupResult::failure) {
     closing_.fail(channel, backend_away, now);
     return true;
   }
@@ -218,8 +217,8 @@ void Authorizing::answered(AdmissionToken token, const Admission& admission, Now
     CachedAuthorization& cached_auth = *authorization_of(*channel);
     const AdmissionPurpose purpose = std::exchange(cached_auth.asking, {}).value_or(AdmissionPurpose::rules);
     if (purpose == AdmissionPurpose::topics) {
-      cached_auth.heard = admission.rights ? CachedAuthorization::VersionVector::answer
-                                           : CachedAuthorization::VersionVector::failure;
+      cached_auth.heard = admission.rights ? CachedAuthorization::LookupResult::answer
+                                           : CachedAuthorization::LookupResult::failure;
       if (admission.rights) learn(*channel, admission.rights->topics);
     } else if (admission.rights) {
       take_rights(*channel, purpose, *admission.rights, now);

@@ -21,7 +21,7 @@ struct CachedAuthorization {
     TimePoint ask_at;  ///< later than TopicVerdict::fresh_until while the backend is failing
   };
   using Topics = std::map<std::string, KnownTopic, std::less<>>;
-  enum class VersionVector : std::uint8_t { nothing, answer, failure };
+  enum class LookupResult : std::uint8_t { nothing, answer, failure };
 
   Rights rights;
   std::optional<std::string> password{};  ///< for AdmissionPurpose::review
@@ -31,11 +31,11 @@ struct CachedAuthorization {
   TimePoint retry_at{};                 ///< rules are not fetched before then
   std::uint32_t topics_generation = 0;  ///< of Access, whose tables may precede the backend
   std::uint16_t zone = 0;
-  std::optional<AdmissionPurpose> asking{};      ///< one query at a time
-  std::optional<AdmissionPurpose> forgotten{};   ///< what an operator has asked to refresh
-  VersionVector heard = VersionVector::nothing;  ///< result for the waiting packet's topics
-  bool queued = false;                           ///< for a background query
-  bool failing = false;                          ///< the last query for rules failed
+  std::optional<AdmissionPurpose> asking{};     ///< one query at a time
+  std::optional<AdmissionPurpose> forgotten{};  ///< what an operator has asked to refresh
+  LookupResult heard = LookupResult::nothing;   ///< result for the waiting packet's topics
+  bool queued = false;                          ///< for a background query
+  bool failing = false;                         ///< the last query for rules failed
   bool expired = false;
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }
