@@ -52,8 +52,8 @@ Answer call_once(const RpcTarget& target, const std::string& address, std::strin
   const std::uint32_t creation = random_challenge() | 1;
 
   std::optional<tl::expected<erldist::Term, DialError>> result;
-  const auto finish = [&](tl::expected<erldist::Term, DialError> value) {
-    if (!result) result = std::move(value);
+  const auto finish = [&](auto value) {
+    if (!result) result.emplace(std::move(value));
     io.stop();
   };
   erldist::RpcClient client(self, creation);
