@@ -77,6 +77,7 @@ void CurlPool::act(curl_socket_t socket) {
   int count = 0;
   // Without events libcurl polls the socket itself, so one that was replaced meanwhile does no harm.
   curl_multi_socket_action(multi_, socket, 0, &count);
+  try_next_addresses();
   while (const CURLMsg* message = curl_multi_info_read(multi_, &count)) {
     if (message->msg != CURLMSG_DONE) continue;
     news_[message->easy_handle] = message->data.result;
@@ -84,6 +85,16 @@ void CurlPool::act(curl_socket_t socket) {
     curl_easy_getinfo(message->easy_handle, CURLINFO_ACTIVESOCKET, &kept);
     if (kept != CURL_SOCKET_BAD) pooled_.insert(kept);
   }
+}
+
+/// libcurl 7.88 abandons a silent address without scheduling the attempt at the next one. Running every
+/// transfer once begins that attempt.
+void CurlPool::try_next_addresses() {
+  int count = 0;
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+  while (std::exchange(connect_abandoned_, false)) curl_multi_socket_all(multi_, &count);
+#pragma GCC diagnostic pop
 }
 
 void CurlPool::notify() {
@@ -126,7 +137,8 @@ void CurlPool::watch(int socket, std::uint32_t events) {
 int CurlPool::on_socket(CURL*, curl_socket_t socket, int what, void* self, void*) {
   auto& pool = *static_cast<CurlPool*>(self);
   if (what == CURL_POLL_REMOVE) {
-    pool.watched_.erase(socket);
+    const auto watched = pool.watched_.extract(socket);
+    if (watched && watched.mapped() == EPOLLOUT) pool.connect_abandoned_ = true;
     ::epoll_ctl(pool.epoll_.native_handle(), EPOLL_CTL_DEL, socket, nullptr);
     return 0;
   }

@@ -45,6 +45,7 @@ class CurlPool : public std::enable_shared_from_this<CurlPool> {
   void await_sockets();
   void serve_sockets();
   void act(curl_socket_t socket);
+  void try_next_addresses();
   void notify();
   void close_talking_connections();
   void watch(int socket, std::uint32_t events);
@@ -63,6 +64,7 @@ class CurlPool : public std::enable_shared_from_this<CurlPool> {
   std::map<int, std::uint32_t> watched_;  ///< sockets in use, with their events
   std::set<int> pooled_;                  ///< sockets that have outlived a transfer
   bool has_new_transfers_ = false;
+  bool connect_abandoned_ = false;  ///< libcurl has dropped a socket that was still connecting
 };
 
 }  // namespace meshmq::http
