@@ -35,6 +35,8 @@ class Combined final : public Scenario {
   /// With the faults of a written scenario, which calls the steps below.
   Outcome run(const std::function<void(Combined&)>& script);
 
+  void log(const std::string& node, LogLevel level, std::string_view text) override;
+
   // --- steps: faults.cpp
   void wait(Micros time) { scheduler.run_until(scheduler.now_us() + time); }
   void start(const std::string& node);

@@ -17,6 +17,13 @@ std::size_t unequal_replicas(const cluster::VerifyReport& report) {
 
 }  // namespace
 
+/// A verification that is still running when a partition begins is right to find a difference.
+void Combined::log(const std::string& node, LogLevel level, std::string_view text) {
+  const bool expected =
+      !verifiable_ && text.find("found that shared tables differ") != std::string_view::npos;
+  Scenario::log(node, expected ? LogLevel::warning : level, text);
+}
+
 void Combined::begin_verify(Process& process) {
   process.with_control(
       [&](node::Control& control, Now now) { control.verify(node::OperationId(++last_operation_), now); });
