@@ -375,7 +375,9 @@ class RestApi(SceneTest):
     def membership(self, api, there):
         both = sorted((self.node1.name, self.node2.name))
         self.assertEqual(api.data("cluster_status")["running_nodes"], both)
-        self.assertEqual(api.data("cluster_verify")["differences"], [])
+        # The module was unloaded on one node only.
+        drift = f"the configuration of {both[1]} differs from that of {both[0]}: module.presence"
+        self.assertEqual(api.data("cluster_verify")["differences"], [drift])
         self.assertEqual(api.data("cluster_heal_log"), [])
         self.assertEqual(api.data("cluster_discovery")["provider"], "manual")
         self.assertEqual(api.call("cluster_heal")["message"], "There is no partition to heal.")
