@@ -72,10 +72,10 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
   const Refusal refusal = check(*channel.zone, packet);
   if (refusal.reason != ReasonCode::success) return refuse(channel, refusal, packet.version, now);
   if (world_.turns_away) return refuse(channel, turned_away, packet.version, now);
-  if (!packet.client_id.empty() && home_worker(packet.client_id) != world_.self) {
+  if (!packet.client_id.empty() && home_of(packet.client_id) != world_.self) {
     channel.state = ChannelState::moved;
     world_.timers.disarm(channel.conn);
-    world_.output.move(channel.conn, home_worker(packet.client_id));
+    world_.output.move(channel.conn, home_of(packet.client_id));
     return;
   }
   std::string assigned = channel.auth ? channel.auth->assigned_id : std::string();
@@ -284,7 +284,7 @@ std::string_view Connecting::end_of(std::string_view topic) const {
   return world_.config.delayed ? topic::final_topic(topic) : topic;
 }
 
-WorkerIndex Connecting::home_worker(std::string_view client_id) const {
+WorkerIndex Connecting::home_of(std::string_view client_id) const {
   return home_worker(client_id, world_.config.worker_count);
 }
 
@@ -299,7 +299,7 @@ std::string Connecting::assign_client_id() {
     for (const std::uint64_t half : halves) {
       for (int shift = 60; shift >= 0; shift -= 4) id.push_back(digits[half >> shift & 0xF]);
     }
-  } while (home_worker(id) != world_.self || world_.sessions.find(id) != nullptr);
+  } while (home_of(id) != world_.self || world_.sessions.find(id) != nullptr);
   return id;
 }
 

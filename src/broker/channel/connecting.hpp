@@ -73,7 +73,7 @@ class Connecting {
              std::string_view bytes, Now now);
   void refuse(Channel& channel, const Refusal& refusal, mqtt::Version version, Now now);
   void trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const;
-  WorkerIndex home_worker(std::string_view client_id) const;
+  WorkerIndex home_of(std::string_view client_id) const;
   /// [MQTT-3.1.3-6] An id whose home worker is this one, so that the session can be resumed here.
   std::string assign_client_id();
   static void remember_messages(Session& session);
