@@ -1,0 +1,30 @@
+#pragma once
+// What the control thread needs from the shell to write to sinks.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/strong_id.hpp"
+#include "mqtt/message.hpp"
+#include "rule/contract/definitions.hpp"
+
+namespace meshmq::node {
+
+using SinkWriteId = StrongId<struct SinkWriteIdTag, std::uint64_t>;
+
+/// Never calls back from within a call.
+class SinkPort {
+ public:
+  virtual ~SinkPort() = default;
+  /// This node runs a lane of the resource, or the resource has changed. Connects to the destination, and
+  /// reports its state through Integration::set_connected() from now on.
+  virtual void open(const rule::Resource& resource) = 0;
+  virtual void close(const std::string& resource) = 0;
+  /// Writes one batch of rule::Record. A lane has one batch outstanding at most. Integration::written() follows
+  /// exactly once and within a bounded time, also if the resource is closed or opened again meanwhile.
+  virtual void write(SinkWriteId id, const std::string& resource, std::uint16_t lane,
+                     std::vector<mqtt::MessagePtr> records) = 0;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,57 @@
+#pragma once
+// The counters of rules and the state of sinks on one node.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+
+#include "base/time.hpp"
+
+namespace meshmq::node {
+
+struct ActionCounters {
+  std::uint64_t taken = 0;
+  std::uint64_t success = 0;  ///< of a sink's action: the destination has the record
+  std::uint64_t failed = 0;
+};
+
+/// EMQ X's `matched` is the sum of the first three, and its `failed` that of `exception` and `no_result`.
+struct RuleCounters {
+  std::uint64_t passed = 0;
+  std::uint64_t exception = 0;
+  std::uint64_t no_result = 0;
+  double speed = 0;  ///< matches per second
+  double speed_max = 0;
+  double speed_last5m = 0;
+  std::string last_error{};
+  std::map<std::string, ActionCounters, std::less<>> actions{};  ///< by action id, fallbacks included
+};
+
+enum class SinkState : std::uint8_t {
+  standby,  ///< other nodes run its lanes
+  connecting,
+  connected,
+  failing,
+  stopped,    ///< the resource is disabled
+  undefined,  ///< a backlog without a resource
+};
+
+struct SinkStatus {
+  std::string id{};
+  SinkState state = SinkState::standby;
+  std::uint16_t lanes = 0;  ///< that this node runs
+  std::uint64_t backlog = 0;
+  std::uint64_t backlog_bytes = 0;
+  Duration oldest{0};  ///< the age of the oldest record that waits
+  bool full = false;   ///< publishers are refused
+  std::uint64_t written = 0;
+  std::uint64_t retried = 0;
+  std::uint64_t rejected = 0;
+  std::uint64_t dropped = 0;   ///< results of QoS 0 messages and of events, while the backlog was full
+  std::uint64_t received = 0;  ///< by a bridge
+  std::string last_error{};
+  WallMillis last_error_at = 0;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,42 @@
+#pragma once
+// Rules in the form that workers run. Immutable, and shared by all workers.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "mqtt/event.hpp"
+#include "rule/contract/definitions.hpp"
+#include "rule/contract/types.hpp"
+
+namespace meshmq::rule {
+
+class Republish;
+class Statement;
+
+struct CompiledAction {
+  enum class Kind : std::uint8_t { nothing, console, republish, sink };
+
+  std::string id{};
+  Kind kind = Kind::nothing;
+  std::shared_ptr<const Republish> republish{};
+  RecordFormatPtr format{};
+  std::string resource{};
+  std::uint16_t lanes = 1;
+  std::vector<CompiledAction> fallbacks{};
+};
+
+struct CompiledRule {
+  std::string id{};
+  Dialect dialect = Dialect::v4;
+  std::shared_ptr<const Statement> statement{};
+  std::vector<std::string> filters{};  ///< the topic filters in FROM
+  mqtt::EventMask events = 0;          ///< the events in FROM
+  std::vector<std::string> sources{};  ///< `FROM "$bridges/mqtt:name"` as `mqtt:name`
+  std::vector<CompiledAction> actions{};
+  bool stop_on_failure = false;
+};
+using CompiledRulePtr = std::shared_ptr<const CompiledRule>;
+
+}  // namespace meshmq::rule
