@@ -25,7 +25,7 @@ add_library(fuzzed_jwt INTERFACE)
 add_library(fuzzed_wire INTERFACE)
 if(MESHMQ_FUZZ)
   # Only what the fuzzers need of the larger rooms is compiled by clang.
-  file(GLOB config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
+  file(GLOB_RECURSE config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
   target_sources(fuzzed_config INTERFACE ${config_sources})
   target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
