@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "config/load.hpp"
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 #include "fuzz.hpp"
 
 namespace meshmq::fuzz {

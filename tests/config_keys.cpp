@@ -2,7 +2,7 @@
 
 #include <cstdio>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 int main() {
   std::fputs(meshmq::config::describe_keys().c_str(), stdout);

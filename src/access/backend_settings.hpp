@@ -9,12 +9,12 @@
 
 #include "base/result.hpp"
 #include "base/time.hpp"
-#include "config/access_options.hpp"
+#include "config/contract/access_options.hpp"
 #include "tls/options.hpp"
 
 namespace meshmq::access {
 
-/// Values as config/backend_schema.cpp has checked them, defaults included. `last` is a key without
+/// Values as config/schema/backend_schema.cpp has checked them, defaults included. `last` is a key without
 /// `auth.<backend>.`; a key without value reads as empty, 0 or false.
 class BackendSettings {
  public:

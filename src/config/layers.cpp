@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "config/emqx_backends.hpp"
 #include "config/installed.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/emqx_backends.hpp"
 
 namespace meshmq::config {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 

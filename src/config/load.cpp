@@ -8,11 +8,11 @@
 #include <set>
 
 #include "config/anonymous.hpp"
-#include "config/backend_placeholders.hpp"
-#include "config/chain_order.hpp"
-#include "config/nearest.hpp"
-#include "config/schema.hpp"
-#include "config/source.hpp"
+#include "config/schema/backend_placeholders.hpp"
+#include "config/schema/chain_order.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/nearest.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "config/layers.hpp"
 
 namespace meshmq::config {

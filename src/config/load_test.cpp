@@ -8,7 +8,7 @@
 #include <iterator>
 #include <sstream>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 namespace {

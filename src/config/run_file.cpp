@@ -7,7 +7,7 @@
 #include <fstream>
 #include <map>
 
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 
 namespace meshmq::config {
 

@@ -9,7 +9,7 @@
 #include "config/installed.hpp"
 #include "config/load.hpp"
 #include "config/run_file.hpp"
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 #include "ctl/ctl.hpp"
 
 namespace meshmq::ctl {

@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "admin/commands/command_table.hpp"
-#include "config/effect.hpp"
-#include "config/schema.hpp"
+#include "config/schema/effect.hpp"
+#include "config/schema/schema.hpp"
 #include "manual/manual.hpp"
 #include "manual/roff.hpp"
 #include "server/settings/options.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 #include "rest/api_server.hpp"
 #include "rest/body.hpp"
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 
 namespace meshmq::config {
 

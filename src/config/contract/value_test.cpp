@@ -1,4 +1,4 @@
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 
 #include <gtest/gtest.h>
 

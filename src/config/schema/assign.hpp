@@ -5,7 +5,7 @@
 #include <type_traits>
 
 #include "base/time.hpp"
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 
 namespace meshmq::config {
 

@@ -1,6 +1,6 @@
 // Keys of backends of authentication. access::BackendSettings reads them.
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

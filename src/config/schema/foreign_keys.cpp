@@ -1,5 +1,5 @@
-#include "config/expanded_table.hpp"
-#include "config/schema.hpp"
+#include "config/schema/expanded_table.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

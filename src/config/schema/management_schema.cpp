@@ -1,7 +1,7 @@
 // Keys of the management API, its listeners, and of Prometheus.
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

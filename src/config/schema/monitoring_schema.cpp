@@ -1,7 +1,7 @@
 // Keys of what a node tells of itself and watches: $SYS, alarms, the machine.
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -1,7 +1,7 @@
 // The keys of WebSocket listeners.
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 

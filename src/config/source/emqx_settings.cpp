@@ -1,4 +1,4 @@
-#include "config/emqx_settings.hpp"
+#include "config/source/emqx_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -10,10 +10,10 @@
 #include <string_view>
 #include <utility>
 
-#include "config/emqx5_environment.hpp"
-#include "config/emqx_backends.hpp"
-#include "config/schema.hpp"
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/emqx5_environment.hpp"
+#include "config/source/emqx_backends.hpp"
 
 namespace meshmq::config {
 

@@ -1,4 +1,4 @@
-#include "config/emqx_settings.hpp"
+#include "config/source/emqx_settings.hpp"
 
 #include <gtest/gtest.h>
 

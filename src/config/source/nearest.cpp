@@ -1,9 +1,9 @@
-#include "config/nearest.hpp"
+#include "config/source/nearest.hpp"
 
 #include <algorithm>
 #include <vector>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

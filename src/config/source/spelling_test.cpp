@@ -1,9 +1,9 @@
-#include "config/spelling.hpp"
+#include "config/source/spelling.hpp"
 
 #include <gtest/gtest.h>
 
-#include "config/schema.hpp"
-#include "config/source.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 namespace {

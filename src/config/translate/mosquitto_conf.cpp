@@ -1,4 +1,4 @@
-#include "config/mosquitto_conf.hpp"
+#include "config/translate/mosquitto_conf.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 

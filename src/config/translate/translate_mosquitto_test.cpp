@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "config/load.hpp"
-#include "config/source.hpp"
-#include "config/translation.hpp"
+#include "config/source/source.hpp"
+#include "config/translate/translation.hpp"
 
 namespace meshmq::config {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/log.hpp"
 #include "base/result.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "node/control.hpp"
 #include "server/disk/session_database.hpp"
 #include "store/commit_thread.hpp"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "admin/context/records.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "server/log/line_writer.hpp"
 #include "server/log/log_output.hpp"
 #include "server/log/rotating_file.hpp"

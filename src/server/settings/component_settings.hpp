@@ -4,7 +4,7 @@
 #include "admin/context/audit.hpp"
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
 

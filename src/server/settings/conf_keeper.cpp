@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "config/effect.hpp"
-#include "config/nearest.hpp"
-#include "config/schema.hpp"
+#include "config/schema/effect.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/nearest.hpp"
 #include "server/settings/configuration.hpp"
 
 namespace meshmq::server {

@@ -8,7 +8,7 @@
 #include "access/backends.hpp"
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "sasl/digest.hpp"
 #include "server/settings/acl_source.hpp"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "net/listeners/listener.hpp"
 #include "net/tls/tls_listener.hpp"
 

@@ -12,7 +12,7 @@
 #include "access/acl_file.hpp"
 #include "base/bytes.hpp"
 #include "base/text.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 #include "sasl/digest.hpp"
 
 namespace meshmq::server {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "config/layers.hpp"
 #include "server/settings/acl_source.hpp"
 #include "server/settings/setting_hashes.hpp"

@@ -6,7 +6,7 @@
 
 #include "admin/context/context.hpp"
 #include "base/log.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "erldist/secure_channel.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/disk/membership_file.hpp"

@@ -14,7 +14,7 @@
 
 #include "admin/context/context.hpp"
 #include "base/log.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "http/server.hpp"
 #include "net/tls/tls_listener.hpp"
 #include "rest/api_server.hpp"

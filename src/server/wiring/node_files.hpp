@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "mesh/mesh.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/wiring/management.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/result.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 #include "config/layers.hpp"
 #include "server/disk/data_dir.hpp"
 #include "server/log/log_output.hpp"

@@ -8,7 +8,7 @@
 #include "admin/context/context.hpp"
 #include "admin/monitor/statsd.hpp"
 #include "base/log.hpp"
-#include "config/config.hpp"
+#include "config/contract/config.hpp"
 
 namespace meshmq::server {
 

@@ -11,13 +11,13 @@
 #include <utility>
 #include <vector>
 
-#include "config/effect.hpp"
-#include "config/emqx_backends.hpp"
-#include "config/emqx_modules.hpp"
-#include "config/emqx_settings.hpp"
-#include "config/schema.hpp"
-#include "config/source.hpp"
-#include "config/translation.hpp"
+#include "config/schema/effect.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/emqx_backends.hpp"
+#include "config/source/emqx_settings.hpp"
+#include "config/source/source.hpp"
+#include "config/translate/emqx_modules.hpp"
+#include "config/translate/translation.hpp"
 
 namespace meshmq::config {
 

@@ -1,4 +1,4 @@
-#include "config/mosquitto_listener.hpp"
+#include "config/translate/mosquitto_listener.hpp"
 
 #include <fmt/format.h>
 

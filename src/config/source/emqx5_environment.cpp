@@ -1,4 +1,4 @@
-#include "config/emqx5_environment.hpp"
+#include "config/source/emqx5_environment.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

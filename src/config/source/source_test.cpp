@@ -1,4 +1,4 @@
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 #include <gtest/gtest.h>
 #include <stdlib.h>
@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "config/nearest.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/nearest.hpp"
 
 namespace meshmq::config {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "config/translation.hpp"
+#include "config/translate/translation.hpp"
 
 namespace meshmq::config {
 

@@ -1,10 +1,10 @@
-#include "config/effect.hpp"
+#include "config/schema/effect.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 namespace {

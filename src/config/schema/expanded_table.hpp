@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/mosquitto_conf.hpp"
+#include "config/translate/mosquitto_conf.hpp"
 
 namespace meshmq::config {
 

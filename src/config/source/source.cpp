@@ -1,4 +1,4 @@
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 #include <fmt/format.h>
 #include <glob.h>
@@ -15,10 +15,10 @@
 
 #include "base/read_all.hpp"
 #include "base/text.hpp"
-#include "config/emqx_settings.hpp"
-#include "config/nearest.hpp"
-#include "config/schema.hpp"
-#include "config/spelling.hpp"
+#include "config/schema/schema.hpp"
+#include "config/source/emqx_settings.hpp"
+#include "config/source/nearest.hpp"
+#include "config/source/spelling.hpp"
 
 namespace meshmq::config {
 

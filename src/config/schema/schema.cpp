@@ -1,10 +1,10 @@
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "config/assign.hpp"
-#include "config/expanded_table.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/expanded_table.hpp"
 
 namespace meshmq::config {
 

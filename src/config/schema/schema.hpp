@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "config/config.hpp"
-#include "config/effect.hpp"
-#include "config/value.hpp"
+#include "config/contract/config.hpp"
+#include "config/contract/value.hpp"
+#include "config/schema/effect.hpp"
 
 namespace meshmq::config {
 

@@ -1,7 +1,7 @@
 // Keys of what operators look at: slow subscribers, traces, counted topics, StatsD, the audit log.
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -1,11 +1,11 @@
-#include "config/emqx_backends.hpp"
+#include "config/source/emqx_backends.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

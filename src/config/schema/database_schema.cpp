@@ -1,6 +1,6 @@
 // Keys of the databases in which clients are looked up. Those of TLS stand in backend_schema.cpp.
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

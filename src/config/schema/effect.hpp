@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
 
 namespace meshmq::config {
 

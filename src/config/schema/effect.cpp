@@ -1,6 +1,6 @@
-#include "config/effect.hpp"
+#include "config/schema/effect.hpp"
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -1,4 +1,4 @@
-#include "config/emqx_modules.hpp"
+#include "config/translate/emqx_modules.hpp"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "config/emqx_settings.hpp"
+#include "config/source/emqx_settings.hpp"
 
 namespace meshmq::config {
 

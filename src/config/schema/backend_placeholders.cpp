@@ -1,10 +1,10 @@
-#include "config/backend_placeholders.hpp"
+#include "config/schema/backend_placeholders.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::config {

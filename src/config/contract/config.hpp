@@ -11,7 +11,7 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/discovery/discovery_sources.hpp"
-#include "config/access_options.hpp"
+#include "config/contract/access_options.hpp"
 #include "node/contract/config.hpp"
 #include "tls/options.hpp"
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "config/assign.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

@@ -1,8 +1,8 @@
 // Keys of who may come in and do what: for all zones, then for one.
 
-#include "config/assign.hpp"
-#include "config/chain_order.hpp"
-#include "config/schema.hpp"
+#include "config/schema/assign.hpp"
+#include "config/schema/chain_order.hpp"
+#include "config/schema/schema.hpp"
 #include "sasl/password_hash.hpp"
 #include "sasl/scram.hpp"
 

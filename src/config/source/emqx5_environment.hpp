@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "base/assert.hpp"
-#include "config/mosquitto_conf.hpp"
-#include "config/mosquitto_listener.hpp"
-#include "config/schema.hpp"
-#include "config/translation.hpp"
-#include "config/value.hpp"
+#include "config/contract/value.hpp"
+#include "config/schema/schema.hpp"
+#include "config/translate/mosquitto_conf.hpp"
+#include "config/translate/mosquitto_listener.hpp"
+#include "config/translate/translation.hpp"
 
 namespace meshmq::config {
 

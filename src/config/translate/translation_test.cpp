@@ -1,4 +1,4 @@
-#include "config/translation.hpp"
+#include "config/translate/translation.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "config/load.hpp"
-#include "config/source.hpp"
+#include "config/source/source.hpp"
 
 namespace meshmq::config {
 namespace {

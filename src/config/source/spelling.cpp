@@ -1,8 +1,8 @@
-#include "config/spelling.hpp"
+#include "config/source/spelling.hpp"
 
 #include <algorithm>
 
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 

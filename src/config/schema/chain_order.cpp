@@ -1,11 +1,11 @@
-#include "config/chain_order.hpp"
+#include "config/schema/chain_order.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "base/text.hpp"
-#include "config/schema.hpp"
+#include "config/schema/schema.hpp"
 
 namespace meshmq::config {
 
