@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "rest/openapi.hpp"
+#include "rest/openapi/openapi.hpp"
 
 int main(int argc, char** argv) {
   const bool wants_openapi = argc == 2 && std::string_view(argv[1]) == "--openapi";

@@ -56,7 +56,7 @@ def main():
     said = [joined(found) for path in sources for found in LITERALS.findall(path.read_text())]
     everything = "\0".join(said)
     whole = set()
-    for path in (path for path in sources if path.parent.name == "rest"):
+    for path in (path for path in sources if path.parent.parent.name == "rest"):
         whole.update(joined(found).strip() for found in REFUSAL.findall(path.read_text()))
     problems = []
     for text in sorted(texts | whole):

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "broker/contract/traffic.hpp"
-#include "rest/chain_shapes.hpp"
-#include "rest/schema.hpp"
+#include "rest/contract/schema.hpp"
+#include "rest/openapi/chain_shapes.hpp"
 
 namespace meshmq::rest {
 

@@ -17,8 +17,8 @@
 #include "config/contract/config.hpp"
 #include "http/server.hpp"
 #include "net/tls/tls_listener.hpp"
-#include "rest/api_server.hpp"
-#include "rest/feed.hpp"
+#include "rest/server/api_server.hpp"
+#include "rest/server/feed.hpp"
 #include "server/wiring/dashboard_pages.hpp"
 
 namespace meshmq::server {

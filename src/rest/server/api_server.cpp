@@ -1,0 +1,274 @@
+#include "rest/server/api_server.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/parse.hpp>
+#include <utility>
+
+#include "admin/commands/command_table.hpp"
+#include "admin/commands/kept.hpp"
+#include "admin/context/accounts.hpp"
+#include "node/access/access_admin.hpp"
+#include "rest/contract/body.hpp"
+#include "rest/server/call_audit.hpp"
+#include "rest/server/redaction.hpp"
+#include "sasl/same_secret.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+http::Response plain(unsigned status, std::string body) {
+  return {.status = status, .content_type = "text/plain", .body = std::move(body)};
+}
+
+/// [RFC 9110 15.5.6]
+http::Response not_allowed(const std::string& methods) {
+  http::Response response = plain(405, "Method Not Allowed\n");
+  response.headers = {{"Allow", methods}};
+  return response;
+}
+
+/// In the error format of EMQX 5, whose clients take status 400 for "already exists".
+http::Response api_v5_not_implemented() {
+  return {.status = 501,
+          .content_type = "application/json",
+          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve /api/v5. Use /api/v4."})"};
+}
+
+/// As minirest answers.
+http::Response unauthorized() {
+  http::Response response = plain(401, "UNAUTHORIZED");
+  response.headers = {{"WWW-Authenticate", "Basic Realm=\"minirest-server\""}};
+  return response;
+}
+
+http::Response too_many(Duration wait) {
+  http::Response response = plain(429, "Too many failed login attempts.\n");
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(wait).count();
+  response.headers = {{"Retry-After", std::to_string(seconds)}};
+  return response;
+}
+
+/// A page of another site that makes a browser send what it remembers.
+bool comes_from_elsewhere(const http::Request& request) {
+  const bool reads = request.method == "GET" || request.method == "HEAD";
+  return !reads && has_foreign_origin(request);
+}
+
+std::string trimmed(std::string text) {
+  while (text.ends_with('\n')) text.pop_back();
+  return text;
+}
+
+/// What a command said that it has not done.
+std::string reason_of(const admin::Answer& answer) {
+  boost::system::error_code error;
+  const auto value = boost::json::parse(answer.text, error);
+  const auto* object = error ? nullptr : value.if_object();
+  const auto* reason = object == nullptr ? nullptr : object->if_contains("error");
+  return reason != nullptr && reason->is_string() ? std::string(reason->get_string()) : trimmed(answer.text);
+}
+
+void finish(const Call& call, const Result<admin::Answer>& answer) {
+  if (!answer) return call.fail(Code::badrpc, answer.error().message);
+  if (answer->outcome != admin::Outcome::done) return call.fail(Code::unknown, reason_of(*answer));
+  call.endpoint->data.empty() ? call.ok() : call.ok(Json::raw(trimmed(answer->text)));
+}
+
+}  // namespace
+
+ApiServer::ApiServer(admin::Context& context, Settings settings, Logger log)
+    : context_(context), settings_(std::move(settings)), log_(log), tokens_(settings_.token_lifetime) {}
+
+void ApiServer::handle(const http::Request& request, Now now, http::Respond respond) {
+  const std::string_view target = request.target;
+  const std::size_t mark = std::min(target.find('?'), target.size());
+  const std::string_view path = target.substr(0, mark);
+  const Found found = find_endpoint(request.method, path);
+  if (found.endpoint == nullptr) {
+    if (!found.allowed.empty()) return respond(not_allowed(found.allowed));
+    if (path == "/api/v5" || path.starts_with("/api/v5/")) return respond(api_v5_not_implemented());
+    return respond(plain(path.starts_with("/api/v4") ? 404 : 400, "Not found."));
+  }
+  Call call{.endpoint = found.endpoint,
+            .params = found.params,
+            .body = nullptr,
+            .peer = request.peer,
+            .now = now,
+            .respond = std::move(respond)};
+  auto query = parse_query(target.substr(std::min(mark + 1, target.size())));
+  if (!query) return call.respond(plain(400, "Bad Request"));
+  call.params.merge(*query);
+  if (comes_from_elsewhere(request))
+    return call.respond(plain(403, "Cross-origin requests are not allowed.\n"));
+  const bool harmless = call.endpoint->credentials == Credentials::none && request.method == "GET";
+  if (!harmless && !is_meant(request)) {
+    return call.fail(
+        Code::unknown,
+        fmt::format("{} is not an allowed host name: add it to dashboard.hosts", request.header("host")),
+        403);
+  }
+  admit(request, std::move(call));
+}
+
+void ApiServer::admit(const http::Request& request, Call call) {
+  const bool metrics = settings_.metrics_need_login && call.endpoint->name == "prometheus_metrics";
+  if (call.endpoint->credentials == Credentials::none && !metrics) return run(request, std::move(call));
+  call.token = bearer_token(request.header("authorization"));
+  if (!call.token.empty()) {
+    if (admit_token(call)) run(request, std::move(call));
+    return;
+  }
+  const auto credential = basic_credential(request.header("authorization"));
+  if (!credential) return call.respond(unauthorized());
+  if (slow_down(call)) return;
+  const auto role = role_of(*credential, call.now);
+  if (!role) {
+    failed(call, credential->id);
+    return call.respond(unauthorized());
+  }
+  if (credential->secret == admin::well_known_password && !admit_well_known(request, call, *credential))
+    return;
+  succeeded(call);
+  call.who = credential->id;
+  call.all_rights = role == node::Role::administrator;
+  run(request, std::move(call));
+}
+
+/// False: it has been refused.
+bool ApiServer::admit_token(Call& call) {
+  const Tokens::Session* session = session_of(call.token, call.now);
+  if (session == nullptr) {
+    // A page that asks with a token has its own way to ask for a password: no dialogue of the browser.
+    http::Response response = unauthorized();
+    response.headers.clear();
+    call.respond(std::move(response));
+  } else if (session->change_first && call.endpoint->name != "change_pwd") {
+    call.fail(Code::wrong_password, "The default password must be changed first.", 403);
+  } else {
+    call.who = session->username;
+    call.all_rights = admin::role_of(context_, call.who) == node::Role::administrator;
+    return true;
+  }
+  return false;
+}
+
+const Tokens::Session* ApiServer::session_of(std::string_view token, Now now) const {
+  const Tokens::Session* session = tokens_.find(token, now);
+  // Deleted, or with another password, perhaps on another node: the login is over.
+  const bool over = session != nullptr && password_hash(session->username) != session->hash;
+  return over ? nullptr : session;
+}
+
+bool ApiServer::logged_in(std::string_view token, Now now) const {
+  const Tokens::Session* session = session_of(token, now);
+  return session != nullptr && !session->change_first;
+}
+
+std::optional<std::string> ApiServer::password_hash(const std::string& username) const {
+  if (const auto known = context_.control.access().accounts().administrator(username)) return known->hash;
+  return username == context_.defaults.user.id ? std::optional(std::string()) : std::nullopt;
+}
+
+double ApiServer::cpu_use(const admin::SystemLoad& load) {
+  const auto before = std::exchange(seen_load_, load);
+  if (!before || load.cpu_ticks <= before->cpu_ticks || load.cpu_busy_ticks < before->cpu_busy_ticks)
+    return 0;
+  const auto busy = static_cast<double>(load.cpu_busy_ticks - before->cpu_busy_ticks);
+  return 100 * busy / static_cast<double>(load.cpu_ticks - before->cpu_ticks);
+}
+
+bool ApiServer::slow_down(const Call& call) {
+  const Duration wait = guard_.wait(call.peer, call.now);
+  if (wait.count() > 0) call.respond(too_many(wait));
+  return wait.count() > 0;
+}
+
+void ApiServer::failed(const Call& call, std::string_view who) {
+  guard_.failed(call.peer, call.now);
+  log_.about({who, call.peer, {}}, LogLevel::warning,
+             "Management API: authentication failed for '{}' from {}", who, call.peer);
+}
+
+std::optional<node::Role> ApiServer::role_of(const Credential& credential, Now now) {
+  const auto application = admin::application_of(context_, credential.id);
+  const bool fits = application && application->usable(now.wall) && !application->secret.empty() &&
+                    sasl::same_secret(credential.secret, application->secret);
+  return fits ? std::optional(application->role) : std::nullopt;
+}
+
+bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
+                                 const Credential& credential) {
+  if (comes_from_here(request) && admin::well_known_secret_counts(context_)) return true;
+  const std::string why = fmt::format(
+      "'{}' has the default secret, which is accepted only from localhost and only until the dashboard "
+      "password is changed: set management.default_application.secret",
+      credential.id);
+  if (call.now.mono >= next_warning_) {
+    log_.warning("Management API: request from {} refused: {}", call.peer, why);
+    next_warning_ = call.now.mono + std::chrono::minutes(1);
+  }
+  http::Response response = unauthorized();
+  response.body += ": " + why + "\n";
+  call.respond(std::move(response));
+  return false;
+}
+
+void ApiServer::run(const http::Request& request, Call call) {
+  const admin::Audit::Acting acting(context_.audit, {call.who, call.peer});
+  if (changes_something(*call.endpoint)) audit_call(context_.audit, request, call);
+  if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
+  if (!call.all_rights) {
+    call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
+      redact(response, context.configuration);
+      respond(std::move(response));
+    };
+  }
+  if (!call.endpoint->body.empty()) {
+    auto body = parse_body(request.body);
+    if (!body) {
+      const Json text = Json::object(
+          {{"code", static_cast<int>(Code::not_json)}, {"message", "Bad Request: " + body.error().message}});
+      return call.respond({.status = 400, .body = text.text()});
+    }
+    call.body = std::move(*body);
+  }
+  const std::uint64_t count = context_.control.operator_writes().count();
+  const std::string_view path = call.endpoint->path;
+  const bool deletes =
+      call.endpoint->method == "DELETE" && (path.starts_with("/retained") || path.starts_with("/delayed"));
+  call.respond = [&context = context_, count, deletes, now = call.now,
+                  respond = std::move(call.respond)](http::Response response) {
+    if (!context.has_written_since(count) && !deletes) return respond(std::move(response));
+    admin::when_kept(context, now, [response = std::move(response), respond](const Result<void>& kept) {
+      if (kept || response.status >= 300) return respond(response);
+      Call refusal{};
+      refusal.respond = respond;
+      refusal.fail(Code::unknown, kept.error().message, 503);
+    });
+  };
+  call.endpoint->run(*this, call);
+}
+
+void ApiServer::serve(std::string_view question, Now now,
+                      const std::function<void(const std::string&)>& done) {
+  const auto decoded = decode_question(question);
+  const Reporter* reporter = decoded ? find_reporter(decoded->name) : nullptr;
+  if (reporter == nullptr)
+    return done(encode(Report::failure(Code::unknown, "this node does not support the request")));
+  reporter->run(*this, *decoded, now, [done](const Report& report) { done(encode(report)); });
+}
+
+void answer_command(ApiServer& api, const Call& call, const std::string& node,
+                    std::vector<std::string> words) {
+  const admin::RemoteCommand command{std::move(words), {.json = true}};
+  admin::Context& context = api.context();
+  if (node != context.name)
+    return context.ask_peer(node, command, call.now,
+                            [call](const Result<admin::Answer>& answer) { finish(call, answer); });
+  admin::CommandTable(context).run(command.words, command.options, call.now,
+                                   [call](const admin::Answer& answer) { finish(call, answer); });
+}
+
+}  // namespace meshmq::rest

@@ -1,0 +1,129 @@
+#pragma once
+// The management API of one node: requests are answered here, for the whole cluster where they ask for it.
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "admin/context/context.hpp"
+#include "base/log.hpp"
+#include "base/result.hpp"
+#include "base/time.hpp"
+#include "http/message.hpp"
+#include "node/access/api_accounts.hpp"
+#include "rest/contract/endpoint.hpp"
+#include "rest/contract/report.hpp"
+#include "rest/monitor/rate_history.hpp"
+#include "rest/monitor/round_trips.hpp"
+#include "rest/server/credentials.hpp"
+#include "rest/server/tokens.hpp"
+
+namespace meshmq::rest {
+
+struct Settings {
+  std::size_t rows_max = 10000;                     ///< management.max_row_limit
+  bool emqx_names = false;                          ///< prometheus.emqx_names
+  bool metrics_need_login = false;                  ///< prometheus.auth
+  Duration token_lifetime = std::chrono::hours(1);  ///< dashboard.token_lifetime
+  std::vector<std::string> hosts;                   ///< the node's own names, and dashboard.hosts
+  std::vector<std::string> zones;                   ///< names, as broker::ClientInfo::zone counts them
+  std::uint64_t (*monotonic_us)() = nullptr;        ///< a clock for round trips; nullptr: they are not known
+};
+
+/// What all nodes say to one question.
+struct Gathered {
+  std::vector<std::pair<std::string, Report>> reports;  ///< this node first, the others by name
+  std::vector<std::string> unanswered;                  ///< nodes that did not answer in time
+
+  /// For an answer's `meta`.
+  Call::Members notes() const;
+  /// The failure of the first node that has one; nullptr: none.
+  const Report* failure() const;
+};
+
+/// Decides nothing about MQTT or the cluster: it asks the context, here and on other nodes. Thread rule: one
+/// owner, the control thread.
+class ApiServer {
+ public:
+  /// `context` must outlive it.
+  ApiServer(admin::Context& context, Settings settings, Logger log);
+
+  /// `respond` is called once, perhaps before this returns.
+  void handle(const http::Request& request, Now now, http::Respond respond);
+  /// A question of another node; `done` gets the encoded Report.
+  void serve(std::string_view question, Now now, const std::function<void(const std::string&)>& done);
+
+  /// This node or another one. Fails with what a caller is to be told.
+  using Answered = std::function<void(const Result<Report>&)>;
+  void ask(const std::string& node, const Question& question, Now now, Answered done);
+  using AllAnswered = std::function<void(const Gathered&)>;
+  void ask_all(const Question& question, Now now, AllAnswered done);
+
+  /// Other settings. Who is logged in stays so for as long as was said.
+  void reconfigure(Settings settings) {
+    tokens_.set_lifetime(settings.token_lifetime);
+    settings_ = std::move(settings);
+  }
+
+  admin::Context& context() { return context_; }
+  const Settings& settings() const { return settings_; }
+  Tokens& tokens() { return tokens_; }
+  RoundTrips& round_trips() { return round_trips_; }
+  RateHistory& history() { return history_; }
+  const admin::Context& context() const { return context_; }
+  /// Percent of the machine's processors since the last call; 0 at first.
+  double cpu_use(const admin::SystemLoad& load);
+  /// False: a page of a name that is not the node's may have made the browser ask.
+  bool is_meant(const http::Request& request) const {
+    // Who has shown the certificate of that name is who it says.
+    return request.secure || may_mean_this_node(request.header("host"), settings_.hosts);
+  }
+  /// Whether the token is of a login that may look, whatever its role.
+  bool logged_in(std::string_view token, Now now) const;
+  /// Of somebody who may log in; empty: the password stands in the configuration.
+  std::optional<std::string> password_hash(const std::string& username) const;
+
+  // --- guessing of passwords, by the address that a call comes from
+  /// True: it has to wait, and has been told so.
+  bool slow_down(const Call& call);
+  void failed(const Call& call, std::string_view who);
+  void succeeded(const Call& call) { guard_.succeeded(call.peer); }
+
+ private:
+  void admit(const http::Request& request, Call call);
+  /// Nothing: id or secret is wrong.
+  std::optional<node::Role> role_of(const Credential& credential, Now now);
+  /// Of the secret that everybody knows. False: it has been refused.
+  bool admit_well_known(const http::Request& request, const Call& call, const Credential& credential);
+  bool admit_token(Call& call);
+  /// nullptr: there is none, or it is over.
+  const Tokens::Session* session_of(std::string_view token, Now now) const;
+  void run(const http::Request& request, Call call);
+
+  admin::Context& context_;
+  Settings settings_;
+  const Logger log_;
+  LoginGuard guard_;
+  Tokens tokens_;
+  RoundTrips round_trips_;
+  RateHistory history_;
+  std::optional<admin::SystemLoad> seen_load_;
+  TimePoint next_warning_{};  ///< of a secret that everybody knows
+};
+
+// --- how routes are written
+
+/// The one node that the path names: its only value is `data`. `silence`: the code if it does not answer.
+void answer_of_node(ApiServer& api, const Call& call, const Question& question, Code silence = Code::badrpc);
+/// Values of the one node that the path names, as a list.
+void answer_rows_of_node(ApiServer& api, const Call& call, const Question& question);
+/// Values of all nodes one behind the other.
+void answer_rows_of_all(ApiServer& api, const Call& call, const Question& question);
+/// What a command of meshmq_ctl does there, and its JSON if the endpoint has `data`.
+void answer_command(ApiServer& api, const Call& call, const std::string& node,
+                    std::vector<std::string> words);
+
+}  // namespace meshmq::rest

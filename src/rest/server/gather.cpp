@@ -1,0 +1,105 @@
+// One question to one node or to all of them.
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "rest/server/api_server.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+/// What has come so far; the last answer ends it.
+struct Gathering {
+  ApiServer::AllAnswered done;
+  std::vector<std::pair<std::string, Result<Report>>> answers{};
+  std::size_t missing = 0;
+
+  void finish() const {
+    Gathered gathered;
+    for (const auto& [node, report] : answers) {
+      if (report) {
+        gathered.reports.emplace_back(node, *report);
+      } else {
+        gathered.unanswered.push_back(node);
+      }
+    }
+    done(gathered);
+  }
+};
+
+/// `data` is one value, or all of them.
+void answer_node(ApiServer& api, const Call& call, const Question& question, bool list, Code silence) {
+  api.ask(std::string(call.get("node")), question, call.now,
+          [call, list, silence](const Result<Report>& report) {
+            if (!report) return call.fail(silence, report.error().message);
+            if (report->code != Code::ok) return call.fail(report->code, report->message);
+            if (list) return call.ok(Json::array(report->rows, Json::raw));
+            report->rows.empty() ? call.ok() : call.ok(Json::raw(report->rows.front()));
+          });
+}
+
+}  // namespace
+
+Call::Members Gathered::notes() const {
+  if (unanswered.empty()) return {};
+  return {{"unanswered", Json::strings(unanswered)}};
+}
+
+const Report* Gathered::failure() const {
+  for (const auto& [node, report] : reports) {
+    if (report.code != Code::ok) return &report;
+  }
+  return nullptr;
+}
+
+void ApiServer::ask(const std::string& node, const Question& question, Now now, Answered done) {
+  if (node == context_.name) {
+    const Reporter* reporter = find_reporter(question.name);
+    if (reporter == nullptr) return done(meshmq::fail(Errc::unsupported, "unsupported request"));
+    return reporter->run(*this, question, now,
+                         [done = std::move(done)](Report report) { done(std::move(report)); });
+  }
+  context_.ask_node(node, encode(question), now, [done = std::move(done)](const Result<std::string>& answer) {
+    if (!answer) return done(tl::unexpected<Error>(answer.error()));
+    done(decode_report(*answer));
+  });
+}
+
+void ApiServer::ask_all(const Question& question, Now now, AllAnswered done) {
+  std::vector<std::string> nodes = context_.control.status().running_nodes;
+  // This node's rows first: a page of it costs no other node anything.
+  std::stable_partition(nodes.begin(), nodes.end(), [&](const auto& node) { return node == context_.name; });
+  const auto gathering = std::make_shared<Gathering>(Gathering{.done = std::move(done)});
+  for (const std::string& node : nodes)
+    gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no response"));
+  gathering->missing = nodes.size();
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    ask(nodes[i], question, now, [gathering, i](const Result<Report>& report) {
+      gathering->answers[i].second = report;
+      if (--gathering->missing == 0) gathering->finish();
+    });
+  }
+}
+
+void answer_of_node(ApiServer& api, const Call& call, const Question& question, Code silence) {
+  answer_node(api, call, question, false, silence);
+}
+
+void answer_rows_of_node(ApiServer& api, const Call& call, const Question& question) {
+  answer_node(api, call, question, true, Code::badrpc);
+}
+
+void answer_rows_of_all(ApiServer& api, const Call& call, const Question& question) {
+  api.ask_all(question, call.now, [call](const Gathered& gathered) {
+    if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
+    std::vector<Json> rows;
+    for (const auto& [node, report] : gathered.reports) {
+      for (const std::string& row : report.rows) rows.push_back(Json::raw(row));
+    }
+    call.ok(Json::array(rows), gathered.notes());
+  });
+}
+
+}  // namespace meshmq::rest

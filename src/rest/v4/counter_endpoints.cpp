@@ -1,0 +1,143 @@
+// Statistics and metrics: as JSON, and for Prometheus.
+
+#include "admin/monitor/metrics.hpp"
+#include "rest/monitor/prometheus.hpp"
+#include "rest/server/api_server.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+/// `stats` or `metrics`; `_bare`: without the node around them.
+void report_counters(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
+  admin::Context& context = api.context();
+  context.query(node::QueryKind::stats, {}, now,
+                [&context, question, done](const std::vector<node::QueryReply>& replies) {
+                  const bool stats = question.name == "stats";
+                  const Json counters = admin::counters_json(stats ? admin::stats_of(context, replies)
+                                                                   : admin::metrics_of(context, replies));
+                  if (question.params.contains("_bare")) return done(Report::one(counters));
+                  done(Report::one(Json::object({{"node", context.name}, {question.name, counters}})));
+                });
+}
+
+void list_stats(ApiServer& api, const Call& call) {
+  answer_rows_of_all(api, call, {"stats"});
+}
+void node_stats(ApiServer& api, const Call& call) {
+  answer_of_node(api, call, {"stats", {{"_bare", "1"}}});
+}
+void list_metrics(ApiServer& api, const Call& call) {
+  answer_rows_of_all(api, call, {"metrics"});
+}
+void node_metrics(ApiServer& api, const Call& call) {
+  answer_of_node(api, call, {"metrics", {{"_bare", "1"}}});
+}
+
+node::WorkerTimes times_of(const std::vector<node::QueryReply>& replies) {
+  node::WorkerTimes times;
+  for (const node::QueryReply& reply : replies) {
+    if (!reply.times) continue;
+    times.delivery.merge(reply.times->delivery);
+    times.forward.merge(reply.times->forward);
+    times.turns.merge(reply.times->turns);
+  }
+  return times;
+}
+
+void expose(ApiServer& api, const Call& call, PrometheusNames names) {
+  admin::Context& context = api.context();
+  context.query(node::QueryKind::stats, {}, call.now,
+                [&api, &context, call, names](const std::vector<node::QueryReply>& replies) {
+                  const admin::SystemLoad system = context.host.system_load();
+                  call.raw(exposition({.node = context.name,
+                                       .version = std::string(context.host.version()),
+                                       .counters = admin::metrics_of(context, replies),
+                                       .sizes = admin::stats_of(context, replies),
+                                       .control = context.control.stats(),
+                                       .cluster = context.control.status(),
+                                       .alarms = context.control.alarms().active().size(),
+                                       .listeners = context.host.listeners(),
+                                       .runtime = context.host.runtime(),
+                                       .system = system,
+                                       .cpu_use = api.cpu_use(system),
+                                       .times = times_of(replies),
+                                       .route_lag = context.control.route_lag(),
+                                       .uptime = call.now.mono - context.started.mono,
+                                       .ready = context.hindrance().empty(),
+                                       .partitioned = context.control.alarms().is_active("partition"),
+                                       .drift = context.control.profiles().drift(),
+                                       .certificates = context.host.certificates()},
+                                      names));
+                });
+}
+
+void prometheus(ApiServer& api, const Call& call) {
+  expose(api, call, api.settings().emqx_names ? PrometheusNames::emqx : PrometheusNames::own);
+}
+
+/// EMQ X's place for its own names.
+void emqx_prometheus(ApiServer& api, const Call& call) {
+  const std::string_view type = call.get("type");
+  if (!type.empty() && type != "prometheus") return call.raw("type must be prometheus\n", 400);
+  expose(api, call, PrometheusNames::emqx);
+}
+
+constexpr Parameter type_parameters[] = {{"type", "string", "prometheus"}};
+constexpr std::string_view exposition_type = "text/plain; version=0.0.4; charset=utf-8";
+
+constexpr Endpoint counter_rows[] = {
+    {.method = "GET",
+     .path = "/stats",
+     .name = "list_stats",
+     .help = "Get current and peak statistics of all nodes",
+     .run = list_stats,
+     .data = "[NodeStats]"},
+    {.method = "GET",
+     .path = "/nodes/:node/stats",
+     .name = "lookup_node_stats",
+     .help = "Get current and peak statistics of one node",
+     .run = node_stats,
+     .data = "counters"},
+    {.method = "GET",
+     .path = "/metrics",
+     .name = "list_all_metrics",
+     .help = "Get the counters of all nodes since they started",
+     .run = list_metrics,
+     .data = "[NodeMetrics]"},
+    {.method = "GET",
+     .path = "/nodes/:node/metrics",
+     .name = "list_node_metrics",
+     .help = "Get the counters of one node since it started",
+     .run = node_metrics,
+     .data = "counters"},
+    {.method = "GET",
+     .path = "/metrics",
+     .name = "prometheus_metrics",
+     .help = "Get this node's metrics in Prometheus format",
+     .run = prometheus,
+     .credentials = Credentials::none,
+     .media = exposition_type,
+     .outside = true},
+    {.method = "GET",
+     .path = "/emqx_prometheus",
+     .name = "emqx_prometheus",
+     .help = "Get this node's metrics in Prometheus format, with EMQ X's names",
+     .run = emqx_prometheus,
+     .query = type_parameters,
+     .media = exposition_type},
+};
+
+constexpr Reporter counter_reports[] = {{"stats", report_counters}, {"metrics", report_counters}};
+
+}  // namespace
+
+std::span<const Endpoint> counter_endpoints() {
+  return counter_rows;
+}
+
+std::span<const Reporter> counter_reporters() {
+  return counter_reports;
+}
+
+}  // namespace meshmq::rest

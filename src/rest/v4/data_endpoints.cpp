@@ -1,0 +1,134 @@
+// What operators have entered, to files of this node and back.
+
+#include <boost/json/serialize.hpp>
+
+#include "admin/context/formats.hpp"
+#include "admin/data/backup.hpp"
+#include "rest/contract/body.hpp"
+#include "rest/server/api_server.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+Json file_row(const ApiServer& api, const admin::BackupFiles::File& file) {
+  return Json::object({{"filename", file.name},
+                       {"size", file.bytes},
+                       {"created_at", admin::format_datetime(file.created_at)},
+                       {"node", api.context().name}});
+}
+
+/// nullptr: it has been told that there are none.
+admin::BackupFiles* files(ApiServer& api, const Call& call) {
+  if (api.context().backups == nullptr) call.fail(Code::unknown, "this node has no backup directory");
+  return api.context().backups;
+}
+
+void export_file(ApiServer& api, const Call& call) {
+  const auto file = admin::write_backup(api.context(), call.now);
+  if (!file) return call.fail(Code::unknown, file.error().message);
+  call.ok(file_row(api, *file));
+}
+
+void list_files(ApiServer& api, const Call& call) {
+  const auto* kept = files(api, call);
+  if (kept == nullptr) return;
+  call.ok(Json::array(kept->list(), [&](const auto& file) { return file_row(api, file); }));
+}
+
+void import_file(ApiServer& api, const Call& call) {
+  Body body(call.body.get());
+  const std::string name = body.needed("filename");
+  const auto* env = body.find("env");
+  if (!body.good()) return call.fail(body.code(), body.problem());
+  const auto* kept = files(api, call);
+  if (kept == nullptr) return;
+  const auto document = kept->read(name);
+  if (!document) return call.fail(Code::unknown, document.error().message);
+  const auto done = [call](const Result<admin::ImportReport>& report) {
+    if (!report) return call.fail(Code::unknown, report.error().message);
+    call.ok(admin::report_json(*report));
+  };
+  admin::import_data(api.context(), *document, call.now, done,
+                     env == nullptr ? "{}" : boost::json::serialize(*env));
+}
+
+void download_file(ApiServer& api, const Call& call) {
+  const auto* kept = files(api, call);
+  if (kept == nullptr) return;
+  auto document = kept->read(std::string(call.get("filename")));
+  if (!document) return call.fail(Code::unknown, document.error().message, 404);
+  const std::string name(call.get("filename"));
+  call.ok(Json::object({{"filename", name}, {"file", Json::raw(*std::move(document))}}));
+}
+
+void upload_file(ApiServer& api, const Call& call) {
+  Body body(call.body.get());
+  const std::string name = body.needed("filename");
+  const auto* content = body.find("file");
+  if (content == nullptr || !content->is_object())
+    body.fail(Code::bad_parameter, "file must be a JSON object");
+  if (!body.good()) return call.fail(body.code(), body.problem());
+  auto* kept = files(api, call);
+  if (kept == nullptr) return;
+  const auto written = kept->write(name, boost::json::serialize(*content) + "\n");
+  if (!written) return call.fail(Code::bad_parameter, written.error().message);
+  call.ok();
+}
+
+void delete_file(ApiServer& api, const Call& call) {
+  auto* kept = files(api, call);
+  if (kept == nullptr) return;
+  const auto removed = kept->remove(std::string(call.get("filename")));
+  if (!removed) return call.fail(Code::unknown, removed.error().message, 404);
+  call.ok();
+}
+
+constexpr Endpoint data_rows[] = {
+    {.method = "POST",
+     .path = "/data/export",
+     .name = "export_data",
+     .help = "Export users, ACL rules, bans, accounts, settings and retained messages to a file on this node",
+     .run = export_file,
+     .data = "ExportedFile"},
+    {.method = "GET",
+     .path = "/data/export",
+     .name = "list_exported_data",
+     .help = "List the export files on this node, newest first",
+     .run = list_files,
+     .data = "[ExportedFile]",
+     .credentials = Credentials::administrator},
+    {.method = "POST",
+     .path = "/data/import",
+     .name = "import_data",
+     .help = "Import a MeshMQ or EMQ X 4 export file stored on this node",
+     .run = import_file,
+     .data = "DataImport",
+     .body = "FileName"},
+    {.method = "GET",
+     .path = "/data/file/:filename",
+     .name = "download_data",
+     .help = "Download an export file",
+     .run = download_file,
+     .data = "ExportedData",
+     .credentials = Credentials::administrator},
+    {.method = "POST",
+     .path = "/data/file",
+     .name = "upload_data",
+     .help = "Upload an export file to this node for import",
+     .run = upload_file,
+     .body = "ExportedData"},
+    {.method = "DELETE",
+     .path = "/data/file/:filename",
+     .name = "delete_data",
+     .help = "Delete an export file",
+     .run = delete_file},
+};
+
+}  // namespace
+
+std::span<const Endpoint> data_endpoints() {
+  return data_rows;
+}
+
+}  // namespace meshmq::rest

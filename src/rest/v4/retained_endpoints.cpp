@@ -1,0 +1,113 @@
+// Messages that wait: retained ones for subscribers, delayed ones for their time. Every node has all of them.
+
+#include "admin/context/formats.hpp"
+#include "rest/server/api_server.hpp"
+#include "rest/server/paging.hpp"
+#include "sasl/base64.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+Call::Members members_of(const mqtt::Message& message) {
+  return {{"topic", message.topic()},
+          {"qos", static_cast<int>(message.qos())},
+          {"from_clientid", message.publisher()},
+          {"payload_size", message.payload().size()}};
+}
+
+Json retained_row(const mqtt::Message& message, bool with_payload) {
+  Call::Members row = members_of(message);
+  row.emplace_back("publish_at", admin::format_datetime(message.created_at()));
+  if (with_payload) row.emplace_back("payload", sasl::to_base64(message.payload()));
+  return Json::object(row);
+}
+
+void list_retained(ApiServer& api, const Call& call) {
+  const std::string filter(call.get("topic").empty() ? "#" : call.get("topic"));
+  if (!topic::is_valid_filter(filter)) return call.fail(Code::bad_topic, "bad_topic");
+  std::vector<Json> rows;
+  for (const mqtt::MessagePtr& message : api.context().control.messages().retained(filter))
+    rows.push_back(retained_row(*message, false));
+  answer_page(call, api.settings(), rows);
+}
+
+void show_retained(ApiServer& api, const Call& call) {
+  const std::string name(call.get("topic"));
+  if (!topic::is_valid_name(name)) return call.fail(Code::bad_topic, "bad_topic");
+  const auto found = api.context().control.messages().retained(name);
+  if (found.empty()) return call.fail(Code::unknown, "not_found");
+  call.ok(retained_row(*found.front(), true));
+}
+
+void delete_retained(ApiServer& api, const Call& call) {
+  const std::string name(call.get("topic"));
+  // A filter would delete more than the path names.
+  if (!topic::is_valid_name(name)) return call.fail(Code::bad_topic, "bad_topic");
+  const std::size_t count = api.context().control.messages().clean_retained(name, call.now);
+  count == 0 ? call.fail(Code::unknown, "not_found") : call.ok();
+}
+
+void list_delayed(ApiServer& api, const Call& call) {
+  std::vector<Json> rows;
+  for (const node::DelayedMessage& waiting : api.context().control.messages().delayed().list()) {
+    Call::Members row = members_of(*waiting.message);
+    row.emplace_back("id", waiting.id);
+    row.emplace_back("node", waiting.node);
+    row.emplace_back("expected_at", admin::format_datetime(waiting.due));
+    rows.push_back(Json::object(row));
+  }
+  answer_page(call, api.settings(), rows);
+}
+
+void delete_delayed(ApiServer& api, const Call& call) {
+  const bool found = api.context().control.messages().delayed().erase(call.get("id"), call.now);
+  found ? call.ok() : call.fail(Code::unknown, "not_found");
+}
+
+constexpr Parameter retained_parameters[] = {
+    page_parameters[0], page_parameters[1], {"topic", "string", "Filter by topic filter"}};
+
+constexpr Endpoint retained_rows[] = {
+    {.method = "GET",
+     .path = "/retained",
+     .name = "list_retained",
+     .help = "List retained messages, without payloads",
+     .run = list_retained,
+     .data = "[RetainedMessage]",
+     .query = retained_parameters,
+     .meta = Meta::page},
+    {.method = "GET",
+     .path = "/retained/:topic",
+     .name = "lookup_retained",
+     .help = "Get a retained message with its payload",
+     .run = show_retained,
+     .data = "RetainedMessage"},
+    {.method = "DELETE",
+     .path = "/retained/:topic",
+     .name = "delete_retained",
+     .help = "Delete a retained message on all nodes",
+     .run = delete_retained},
+    {.method = "GET",
+     .path = "/delayed",
+     .name = "list_delayed",
+     .help = "List delayed messages",
+     .run = list_delayed,
+     .data = "[DelayedMessage]",
+     .query = page_parameters,
+     .meta = Meta::page},
+    {.method = "DELETE",
+     .path = "/delayed/:id",
+     .name = "delete_delayed",
+     .help = "Delete a delayed message on all nodes",
+     .run = delete_delayed},
+};
+
+}  // namespace
+
+std::span<const Endpoint> retained_endpoints() {
+  return retained_rows;
+}
+
+}  // namespace meshmq::rest
