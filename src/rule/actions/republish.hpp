@@ -1,0 +1,55 @@
+#pragma once
+// The action that publishes a result as a new message.
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.hpp"
+#include "mqtt/message.hpp"
+#include "mqtt/properties.hpp"
+#include "rule/contract/types.hpp"
+#include "rule/sql/template.hpp"
+
+namespace meshmq::rule {
+
+struct Republished {
+  std::string topic{};
+  std::string payload{};
+  std::string properties{};  ///< encoded as in mqtt::MessageParts
+  mqtt::QoS qos = mqtt::QoS::at_most_once;
+  bool retain = false;
+  std::uint32_t expiry_s = mqtt::Message::no_expiry;
+  bool direct = false;  ///< no rule sees the message
+};
+
+/// Immutable, and shared by all workers.
+class Republish {
+ public:
+  /// The params of EMQ X 4.3 (`target_topic`, ...) or the args of EMQX 5 (`topic`, ...). QoS, retain and
+  /// direct_dispatch are listed as strings, because they can be placeholders; numbers and booleans are valid too.
+  static const ActionType& type(Dialect dialect);
+  /// Takes the names of either dialect, applies the defaults, and refuses unknown members.
+  static Result<std::shared_ptr<const Republish>> compile(const Value& params, Dialect dialect);
+
+  /// Overwrites `out` and reuses its memory. An invalid topic, or one with a wildcard, is an error.
+  Result<void> render(const ActionInput& input, Republished& out) const;
+
+ private:
+  Result<void> configure(const Value& params);
+  Result<void> render_flags(const ActionInput& input, Republished& out) const;
+  Result<void> render_properties(const ActionInput& input, Republished& out) const;
+
+  Dialect dialect_ = Dialect::v4;
+  Template topic_;
+  Template payload_;
+  Template qos_;
+  Template retain_;
+  Template direct_;
+  Template user_properties_;
+  std::vector<std::pair<mqtt::PropertyId, Template>> properties_;
+};
+
+}  // namespace meshmq::rule
