@@ -6,9 +6,9 @@
 #include <boost/asio/post.hpp>
 #include <set>
 
-#include "access/db/load_driver.hpp"
-#include "access/db/pool.hpp"
 #include "base/printable.hpp"
+#include "db/load_driver.hpp"
+#include "db/pool.hpp"
 #include "node/access/auth_placeholders.hpp"
 #include "tls/context.hpp"
 
@@ -128,7 +128,7 @@ class DatabaseBackend final : public node::AuthBackend {
 
 Result<std::unique_ptr<node::AuthBackend>> make_database_backend(const BackendContext& context,
                                                                  db::Options options, Lookups lookups) {
-  const auto driver = db::load_driver(options.name);
+  const auto driver = db::load_driver(options.name, "auth." + options.name);
   if (!driver) return db::error_of(driver);
   const auto tls = load_database_tls(context, options.tls);
   if (!tls) return db::error_of(tls);

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "access/backends.hpp"
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
 namespace meshmq::access {
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 #include "node/access/auth_backend.hpp"
 
 namespace meshmq::access {

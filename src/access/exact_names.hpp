@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 #include "node/access/auth_backend.hpp"
 
 namespace meshmq::access {

@@ -6,9 +6,9 @@
 
 #include <cerrno>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -168,4 +168,4 @@ extern "C" const Driver* meshmq_driver() {
   return &driver_of<LdapConnection>;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

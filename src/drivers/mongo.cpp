@@ -2,10 +2,10 @@
 
 #include <mongoc/mongoc.h>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 #include "drivers/mongo_stream.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -132,4 +132,4 @@ extern "C" const Driver* meshmq_driver() {
   return &driver_of<MongoConnection>;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 /// What the streams of one client share.
 struct MongoTransport {
@@ -102,4 +102,4 @@ class MongoStream : public mongoc_stream_t {
   std::unique_ptr<Stream> stream_;
 };
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -11,12 +11,12 @@
 #include <cstring>
 #include <map>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
 /// The library exports this for plugins that watch its traffic, and installs no header for it.
 extern "C" int ma_pvio_register_callback(my_bool add, void (*)(int, MYSQL*, const unsigned char*, size_t));
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -186,7 +186,8 @@ class MysqlConnection final : public Connection {
     set_tls(options().tls);
     if (!log_in(server, address)) return fail(Errc::unreachable, mysql_error(handle_.get()));
     if (options().tls.on && mysql_get_ssl_cipher(handle_.get()) == nullptr)
-      return fail(Errc::refused, "the server does not support TLS, which auth.mysql.ssl requires");
+      return fail(Errc::refused,
+                  "the server does not support TLS, which " + options().key("ssl") + " requires");
     network().keep_alive(mysql_get_socket(handle_.get()));
     return set_up_session();
   }
@@ -228,4 +229,4 @@ extern "C" const Driver* meshmq_driver() {
   return &driver_of<MysqlConnection>;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -3,9 +3,9 @@
 #include <libpq-fe.h>
 #include <poll.h>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -177,4 +177,4 @@ extern "C" const Driver* meshmq_driver() {
   return &driver_of<PgsqlConnection>;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -8,10 +8,10 @@
 #include <mutex>
 #include <thread>
 
-#include "access/db/driver.hpp"
-#include "access/db/sockets.hpp"
+#include "db/driver.hpp"
+#include "db/sockets.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 /// One queue feeds all connections, so no job waits behind a slow one while another connection is idle.
 /// Connections are made when jobs need them. Who submits bounds the queue. Thread rule: one owner.
@@ -62,4 +62,4 @@ class Pool {
   bool stopping_ = false;
 };
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -1,4 +1,4 @@
-#include "access/db/sockets.hpp"
+#include "db/sockets.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -15,7 +15,7 @@
 
 #include "tls/context.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -262,4 +262,4 @@ void Sockets::keep_alive(int descriptor) {
   set(IPPROTO_TCP, TCP_KEEPCNT, 3);
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

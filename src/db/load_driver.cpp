@@ -1,4 +1,4 @@
-#include "access/db/load_driver.hpp"
+#include "db/load_driver.hpp"
 
 #include <dlfcn.h>
 #include <fmt/format.h>
@@ -6,15 +6,16 @@
 
 #include <filesystem>
 
-#include "access/db/redis.hpp"
+#include "db/redis.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
 std::string_view development_package(std::string_view name) {
   if (name == "pgsql") return "libpq-dev";
   if (name == "mysql") return "libmariadb-dev";
+  if (name == "kafka") return "librdkafka-dev";
   return name == "ldap" ? "libldap-dev" : "libmongoc-dev";
 }
 
@@ -36,14 +37,14 @@ Result<const Driver*> open_library(const std::string& name) {
 
 }  // namespace
 
-Result<const Driver*> load_driver(const std::string& name) {
+Result<const Driver*> load_driver(const std::string& name, std::string_view wanted_by) {
   if (name == "redis") return &redis_driver();
   auto driver = open_library(name);
   if (driver) return driver;
   return fail(driver.error().code,
-              fmt::format("auth.{0} requires its driver: {1}. Install the Debian packages meshmq and "
+              fmt::format("{3} requires its driver: {1}. Install the Debian packages meshmq and "
                           "meshmq-{0}, or build MeshMQ with {2} installed",
-                          name, driver.error().message, development_package(name)));
+                          name, driver.error().message, development_package(name), wanted_by));
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -1,10 +1,10 @@
-#include "access/db/resp.hpp"
+#include "db/resp.hpp"
 
 #include <fmt/format.h>
 
 #include <charconv>
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -83,4 +83,4 @@ Result<void> RespClient::read_more() {
   return {};
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

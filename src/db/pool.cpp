@@ -1,10 +1,10 @@
-#include "access/db/pool.hpp"
+#include "db/pool.hpp"
 
 #include <pthread.h>
 
 #include <csignal>
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 Pool::~Pool() {
   {
@@ -41,7 +41,7 @@ void Pool::serve() {
   sigset_t signals;
   sigfillset(&signals);
   pthread_sigmask(SIG_SETMASK, &signals, nullptr);
-  pthread_setname_np(pthread_self(), ("auth-" + options_.name).c_str());
+  pthread_setname_np(pthread_self(), (options_.user + "-" + options_.name).c_str());
   Sockets sockets(options_.tls, tls_.get(), stop_);
   Kept kept;
   while (const auto job = next_job()) {
@@ -72,4 +72,4 @@ Result<void> Pool::perform(const Job& job, Kept& kept, Sockets& sockets) {
   return result;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

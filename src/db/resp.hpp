@@ -3,9 +3,9 @@
 
 #include <cstdint>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 struct Reply {
   enum class Kind : std::uint8_t { nil, text, error, array };
@@ -39,4 +39,4 @@ class RespClient {
   std::size_t taken_ = 0;
 };
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

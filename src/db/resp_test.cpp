@@ -1,10 +1,10 @@
-#include "access/db/resp.hpp"
+#include "db/resp.hpp"
 
 #include <gtest/gtest.h>
 
-#include "access/db/redis.hpp"
+#include "db/redis.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 namespace {
 
 /// Gives its bytes one at a time, then ends.
@@ -52,4 +52,4 @@ TEST(RedisSlot, IsThatOfTheKeyOrOfItsTag) {
 }
 
 }  // namespace
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

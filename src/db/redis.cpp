@@ -1,12 +1,12 @@
-#include "access/db/redis.hpp"
+#include "db/redis.hpp"
 
 #include <boost/crc.hpp>
 #include <charconv>
 #include <map>
 
-#include "access/db/resp.hpp"
+#include "db/resp.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 namespace {
 
@@ -102,14 +102,15 @@ class RedisConnection final : public Connection {
     if (!stream) return error_of(stream);
     RespClient sentinel(std::move(*stream));
     if (const auto own = log_in(sentinel, options().sentinel_username, options().sentinel_password); !own)
-      return fail(own.error().code, own.error().message + " (auth.redis.sentinel_password)");
+      return fail(own.error().code, own.error().message + " (" + options().key("sentinel_password") + ")");
     const RespClient::Command question{"SENTINEL", "get-master-addr-by-name", options().group};
     auto master = sentinel.demand(question);
     if (!master && master.error().message.starts_with("NOAUTH") && log_in(sentinel))
       master = sentinel.demand(question);
     if (!master) return error_of(master);
     if (master->items.size() != 2)
-      return fail(Errc::not_found, "unknown master " + options().group + " (auth.redis.sentinel)");
+      return fail(Errc::not_found,
+                  "unknown master " + options().group + " (" + options().key("sentinel") + ")");
     home_ = {master->items[0].text, short_number(master->items[1].text)};
     const auto role = demand(home_, {"ROLE"});
     if (!role) return error_of(role);
@@ -167,4 +168,4 @@ unsigned redis_slot(std::string_view key) {
   return crc.checksum() % slot_count;
 }
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -4,6 +4,7 @@
 // A driver is written as if it blocked, but waits only through its Network. So each wait ends at the query's
 // deadline, or at once when the node stops. A driver links nothing of the node.
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -13,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "access/db/options.hpp"
 #include "base/result.hpp"
+#include "db/options.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 /// Values of clients stand in `arguments` and are never read as the database's language.
 ///
@@ -38,6 +39,21 @@ using Row = std::vector<Cell>;
 using Rows = std::vector<Row>;
 /// MongoDB's boolean, which no text of a document equals.
 inline constexpr std::string_view bson_true = "\xFFtrue";
+
+/// One record of a sink. The views outlive the call that gets them.
+///
+///              statement       values
+///   SQL        the statement   its parameters
+///   Redis                      the command's words
+///   Kafka                      topic, key, value, timestamp, then the name and value of each header
+struct Write {
+  enum class State : std::uint8_t { pending, written, rejected };
+
+  std::string_view statement{};
+  std::span<const std::optional<std::string_view>> values{};
+  State state = State::pending;
+  std::string error{};  ///< why it was rejected
+};
 
 /// A TCP connection, with TLS if the options ask for it.
 class Stream {
@@ -83,7 +99,14 @@ class Connection {
 
   /// Connects and logs in; called once.
   virtual Result<void> open() = 0;
-  virtual Result<Rows> run(const Query& query) = 0;
+  virtual Result<Rows> run(const Query& /*query*/) {
+    return fail(Errc::unsupported, "not a database to query");
+  }
+  /// Writes the pending rows in order, and sets the state of those whose fate it knows, also when it fails.
+  /// Errc::invalid_argument: one of the rows is bad and none was written, so the caller tries fewer.
+  virtual Result<void> write(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
+  /// One round trip that changes nothing.
+  virtual Result<void> ping() { return {}; }
   /// Whether a directory accepts this password for the entry.
   virtual Result<bool> accepts(const std::string& /*dn*/, const std::string& /*password*/) { return false; }
 
@@ -96,7 +119,7 @@ class Connection {
   Network& network_;
 };
 
-/// Changes with the text of this file and of the options (src/access/CMakeLists.txt).
+/// Changes with the text of this file and of the options (src/db/CMakeLists.txt).
 inline constexpr const char* boundary_version = MESHMQ_DRIVER_BOUNDARY;
 
 /// What a library's function `meshmq_driver` returns.
@@ -135,4 +158,4 @@ using Owned = std::unique_ptr<Object, FreeWith<Free>>;
 /// Prepares the client library. Called before any thread uses it.
 extern "C" [[gnu::visibility("default")]] const Driver* meshmq_driver();
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

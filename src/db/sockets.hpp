@@ -4,13 +4,13 @@
 #include <chrono>
 #include <memory>
 
-#include "access/db/driver.hpp"
+#include "db/driver.hpp"
 
 namespace meshmq::tls {
 class Context;
 }
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 /// A flag that poll() can wait for. Thread rule: any.
 class Event {
@@ -58,4 +58,4 @@ class Sockets final : public Network {
   bool stopped_ = false;
 };
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -3,11 +3,12 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/time.hpp"
 
-namespace meshmq::access::db {
+namespace meshmq::db {
 
 struct Server {
   std::string host;
@@ -43,7 +44,8 @@ struct MongoOptions {
 };
 
 struct Options {
-  std::string name;  ///< as the keys have it: `pgsql`
+  std::string name;           ///< as the keys have it: `pgsql`
+  std::string user = "auth";  ///< `auth` or `sink`
   std::vector<Server> servers;
   std::string type;   ///< of Redis and MongoDB
   std::string group;  ///< Sentinel's master, MongoDB's replica set
@@ -56,6 +58,12 @@ struct Options {
   Duration timeout{};
   TlsOptions tls;
   MongoOptions mongo;
+  std::vector<std::pair<std::string, std::string>> properties;  ///< of librdkafka
+
+  /// The name of a setting, for messages.
+  std::string key(const std::string& last) const {
+    return user == "auth" ? "auth." + name + "." + last : last;
+  }
 };
 
-}  // namespace meshmq::access::db
+}  // namespace meshmq::db

@@ -1,0 +1,81 @@
+#pragma once
+// The connection to one resource. Everything here runs on the sinks thread.
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/log.hpp"
+#include "base/result.hpp"
+#include "mqtt/message.hpp"
+#include "rule/contract/definitions.hpp"
+#include "rule/contract/record.hpp"
+
+namespace boost::asio {
+class io_context;
+}
+
+namespace meshmq::rule {
+class Value;
+}
+
+namespace meshmq::sinks {
+
+/// What the node does for one destination. Callbacks come from the loop, never from within a call. Once the
+/// destination is destroyed, its calls do nothing and its callbacks are dropped. Neither does anything reach
+/// the node during a test.
+class Host {
+ public:
+  using Retained = std::function<void(std::vector<mqtt::MessagePtr>)>;
+
+  virtual ~Host() = default;
+  virtual boost::asio::io_context& io() const = 0;
+  virtual Logger log() const = 0;
+  virtual const std::string& node() const = 0;
+  /// Repeating the same state costs nothing.
+  virtual void set_connected(bool connected, const std::string& error) = 0;
+  /// See node::Integration::receive(). Messages keep their order, and cross threads in batches.
+  virtual void receive(const std::string& source, mqtt::MessagePtr message,
+                       std::function<void(bool)> done) = 0;
+  /// Publishes in this cluster, with the message's retain flag. Also works from the destination's destructor.
+  virtual void publish(mqtt::MessagePtr message) = 0;
+  virtual void retained(const std::string& filter, Retained found) = 0;
+};
+
+/// The next records of one lane, oldest first.
+struct Batch {
+  std::uint16_t lane = 0;
+  std::vector<mqtt::MessagePtr> messages{};
+  std::vector<rule::Record> records{};  ///< one for each message, from which it borrows
+};
+using BatchPtr = std::shared_ptr<const Batch>;
+
+/// Its constructor opens no connection. It may be destroyed at any time outside its own calls, and must then
+/// cancel its work; the batches it has not answered are retried. When the node stops, the loop runs a moment
+/// longer for the last writes to sockets.
+class Destination {
+ public:
+  using Written = std::function<void(rule::BatchResult)>;
+  using Tested = std::function<void(Result<void>)>;
+
+  virtual ~Destination() = default;
+  /// Connects. From now on it reports its state, also while idle, and reconnects by itself.
+  virtual void start() = 0;
+  /// Called instead of start(): one connection attempt that writes nothing, and takes over no session.
+  virtual void test(Tested done) = 0;
+  /// Calls `done` once, within a bounded time, possibly from within the call. A lane has one batch
+  /// outstanding at most. After a `retry`, the later records with the same key must be `retry` too.
+  virtual void write(BatchPtr batch, Written done) = 0;
+};
+using DestinationPtr = std::shared_ptr<Destination>;
+
+/// The arguments of a function that makes a destination; the references are valid during that call only.
+struct Setup {
+  const rule::Resource& resource;
+  const rule::Value& config;  ///< checked, and with its defaults
+  std::shared_ptr<Host> host;
+};
+
+}  // namespace meshmq::sinks
