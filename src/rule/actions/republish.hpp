@@ -29,7 +29,8 @@ struct Republished {
 class Republish {
  public:
   /// The params of EMQ X 4.3 (`target_topic`, ...) or the args of EMQX 5 (`topic`, ...). QoS, retain and
-  /// direct_dispatch are listed as strings, because they can be placeholders; numbers and booleans are valid too.
+  /// direct_dispatch are listed as strings, because they can be placeholders; they also take numbers and
+  /// booleans.
   static const ActionType& type(Dialect dialect);
   /// Takes the names of either dialect, applies the defaults, and refuses unknown members.
   static Result<std::shared_ptr<const Republish>> compile(const Value& params, Dialect dialect);

@@ -86,7 +86,7 @@ struct Environment {
 class Evaluator {
  public:
   /// An object of columns for each time that the actions run; empty: no match. The values borrow from the
-  /// evaluator, the statement, the input and the environment's texts, until the next call. Copy one to keep it.
+  /// evaluator, the statement, the input and the environment's texts, until the next call. A copy lasts.
   using Results = Result<std::span<const Value>>;
 
   Evaluator();
@@ -99,8 +99,8 @@ class Evaluator {
   /// The same for an object of columns.
   Results run(const Statement& statement, const Value& columns, const Environment& environment);
   /// For the SQL test routes. Columns that `context` lacks get example values, and a null column is missing.
-  /// The event is `context.event` or `context.event_type`, or else the first in FROM that fits. It is no match
-  /// if FROM does not name that event or topic.
+  /// The event is `context.event` or `context.event_type`, or else the first in FROM that fits. It is no
+  /// match if FROM does not name that event or topic.
   Results test(const Statement& statement, const Value& context, const Environment& environment);
 
  private:
