@@ -14,6 +14,10 @@
 #include "base/log.hpp"
 #include "base/result.hpp"
 
+namespace meshmq::rule {
+struct Resource;
+}
+
 namespace meshmq::admin {
 
 struct ListenerInfo {
@@ -87,6 +91,10 @@ class Host {
   virtual Result<std::size_t> reload_acl() = 0;
   /// Runs `work` where it holds up nobody, then `done` on the control thread.
   virtual void offload(std::function<void()> work, std::function<void()> done) = 0;
+  /// Connects to the destination and writes nothing. `done` is called once, on the control thread.
+  virtual void test_resource(const rule::Resource&, std::function<void(Result<void>)> done) {
+    std::exchange(done, {})(fail(Errc::unsupported, "this node cannot connect to sinks"));
+  }
   virtual RuntimeInfo runtime() const = 0;
   virtual SystemLoad system_load() const = 0;
   virtual LogLevel log_level() const = 0;

@@ -13,6 +13,7 @@
 #include "cluster/discovery/discovery_sources.hpp"
 #include "config/contract/access_options.hpp"
 #include "node/contract/config.hpp"
+#include "rule/contract/definitions.hpp"
 #include "tls/options.hpp"
 
 namespace meshmq::config {
@@ -210,6 +211,7 @@ struct Config {
   Management management;
   Statsd statsd;
   AuditLog audit;
+  rule::Definitions rules;              ///< rule.*, resource.*, action.*, and what other keys stand for
   std::size_t trace_bytes_max = 0;      ///< trace.max_file_size
   std::vector<Listener> listeners;      ///< by name
   std::vector<std::string> zone_names;  ///< as node.broker has them: zone 0 first

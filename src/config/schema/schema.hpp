@@ -78,6 +78,8 @@ std::span<const Key> listener_keys();
 std::span<const Key> websocket_keys();
 std::span<const Key> discovery_keys();
 std::span<const Key> module_keys();
+/// The loader only checks their types: read_rules() turns them into definitions.
+std::span<const Key> rule_keys();
 std::span<const Key> monitoring_keys();
 std::span<const Key> observation_keys();
 std::span<const Key> management_keys();

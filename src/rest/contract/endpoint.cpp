@@ -10,6 +10,7 @@ namespace meshmq::rest {
 namespace {
 
 constexpr std::string_view api_prefix = "/api/v4";
+constexpr std::string_view v5_prefix = "/api/v5";
 constexpr auto route_groups = {
     about_endpoints,   node_endpoints,     client_endpoints,  subscription_endpoints, routing_endpoints,
     publish_endpoints, listener_endpoints, counter_endpoints, alarm_endpoints,        retained_endpoints,
@@ -53,7 +54,21 @@ Json code_json(Code code) {
   return Json(static_cast<int>(code));
 }
 
+/// `status` is 200 unless the caller has chosen one.
+std::pair<unsigned, std::string_view> v5_error(Code code, unsigned status) {
+  if (status == 403) return {403, "FORBIDDEN"};
+  if (status == 503 || code == Code::badrpc) return {503, "SERVICE_UNAVAILABLE"};
+  if (status == 404 || code == Code::not_found || code == Code::no_user) return {404, "NOT_FOUND"};
+  if (code == Code::not_online) return {404, "CLIENTID_NOT_FOUND"};
+  if (code == Code::user_exists) return {409, "ALREADY_EXISTS"};
+  return {400, "BAD_REQUEST"};
+}
+
 }  // namespace
+
+bool is_v5_path(std::string_view path) {
+  return path.starts_with(v5_prefix) && (path.size() == v5_prefix.size() || path[v5_prefix.size()] == '/');
+}
 
 std::vector<const Endpoint*> all_endpoints() {
   std::vector<const Endpoint*> all;
@@ -73,6 +88,8 @@ Found find_endpoint(std::string_view method, std::string_view path) {
   static const auto table = [] {
     std::vector<std::pair<std::string, const Endpoint*>> rows;
     for (const Endpoint* endpoint : all_endpoints()) rows.emplace_back(full_path(*endpoint), endpoint);
+    for (const Endpoint* endpoint : v5_endpoints())
+      rows.emplace_back(std::string(v5_prefix).append(endpoint->path), endpoint);
     // A literal level is tried before a parameter: ':' comes last.
     std::stable_sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) {
       return std::count(a.first.begin(), a.first.end(), ':') <
@@ -110,6 +127,7 @@ std::optional<Params> parse_query(std::string_view query) {
 // ---------------------------------------------------------------- answers
 
 void Call::ok() const {
+  if (v5) return raw({}, 204);
   raw(Json::object({{"code", code_json(Code::ok)}}).text());
 }
 
@@ -118,6 +136,10 @@ void Call::ok(const Json& data) const {
 }
 
 void Call::ok(const Json& data, const Members& meta) const {
+  if (v5) {
+    const Json answer = meta.empty() ? data : Json::object({{"data", data}, {"meta", Json::object(meta)}});
+    return raw(answer.text(), endpoint->status);
+  }
   Members members;
   if (!meta.empty()) members.emplace_back("meta", Json::object(meta));
   members.emplace_back("data", data);
@@ -126,7 +148,13 @@ void Call::ok(const Json& data, const Members& meta) const {
 }
 
 void Call::fail(Code code, std::string_view message, unsigned status) const {
-  raw(Json::object({{"code", code_json(code)}, {"message", message}}).text(), status);
+  if (!v5) return raw(Json::object({{"code", code_json(code)}, {"message", message}}).text(), status);
+  const auto [v5_status, v5_code] = v5_error(code, status);
+  refuse(v5_status, v5_code, message);
+}
+
+void Call::refuse(unsigned status, std::string_view code, std::string_view message) const {
+  respond({.status = status, .body = Json::object({{"code", code}, {"message", message}}).text()});
 }
 
 void Call::forbid() const {

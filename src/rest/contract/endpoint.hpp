@@ -57,6 +57,7 @@ struct Endpoint {
   Credentials credentials = Credentials::needed;
   std::string_view media = {};  ///< not the envelope, but this content type
   bool outside = false;         ///< `path` is not below /api/v4
+  unsigned status = 200;        ///< of /api/v5: the status of an answer with data
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
@@ -81,9 +82,13 @@ enum class Code : int {
   not_online = 112,
   user_exists = 113,
   bad_topic = 115,
+  bad_request = 400,  ///< of the rule engine
+  not_found = 404,
 };
 
 /// One request under way. Copied into the continuations of asynchronous ones; exactly one answer is given.
+/// Below /api/v5 answers have EMQX 5's form: ok() is status 204, data has no envelope unless it has `meta`,
+/// and a Code becomes a status.
 struct Call {
   const Endpoint* endpoint = nullptr;
   Params params;  ///< of path and query
@@ -94,6 +99,7 @@ struct Call {
   bool all_rights = false;  ///< their role is administrator
   Now now;
   http::Respond respond;
+  bool v5 = false;
 
   /// Empty if it is not given.
   std::string_view get(std::string_view name) const {
@@ -106,6 +112,8 @@ struct Call {
   using Members = std::vector<std::pair<std::string, Json>>;
   void ok(const Json& data, const Members& meta) const;
   void fail(Code code, std::string_view message, unsigned status = 200) const;
+  /// An error in the form of EMQX 5: `refuse(409, "ALREADY_EXISTS", ...)`.
+  void refuse(unsigned status, std::string_view code, std::string_view message) const;
   /// The refusal of a viewer.
   void forbid() const;
   /// Not the envelope.
@@ -133,9 +141,14 @@ std::span<const Endpoint> data_endpoints();
 std::span<const Endpoint> trace_endpoints();
 std::span<const Endpoint> watch_endpoints();
 std::span<const Endpoint> module_endpoints();
+std::span<const Endpoint> rule_endpoints();
+std::span<const Endpoint> resource_endpoints();
 
 /// All of them, in that order.
 std::vector<const Endpoint*> all_endpoints();
+/// Those below /api/v5 (v5/routes.cpp). They are not part of the OpenAPI document.
+std::vector<const Endpoint*> v5_endpoints();
+bool is_v5_path(std::string_view path);
 /// `/api/v4/nodes/:node`, or /metrics.
 std::string full_path(const Endpoint& endpoint);
 

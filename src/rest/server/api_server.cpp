@@ -29,11 +29,10 @@ http::Response not_allowed(const std::string& methods) {
   return response;
 }
 
-/// In the error format of EMQX 5, whose clients take status 400 for "already exists".
+/// Not 400 or 404, which clients of EMQX 5 take for "already exists" and "create it".
 http::Response api_v5_not_implemented() {
   return {.status = 501,
-          .content_type = "application/json",
-          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve /api/v5. Use /api/v4."})"};
+          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve this route of /api/v5."})"};
 }
 
 /// As minirest answers.
@@ -41,6 +40,11 @@ http::Response unauthorized() {
   http::Response response = plain(401, "UNAUTHORIZED");
   response.headers = {{"WWW-Authenticate", "Basic Realm=\"minirest-server\""}};
   return response;
+}
+
+void refuse_credentials(const Call& call) {
+  if (!call.v5) return call.respond(unauthorized());
+  call.refuse(401, "BAD_API_KEY_OR_SECRET", "Check the API key and its secret.");
 }
 
 http::Response too_many(Duration wait) {
@@ -87,8 +91,8 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   const std::string_view path = target.substr(0, mark);
   const Found found = find_endpoint(request.method, path);
   if (found.endpoint == nullptr) {
+    if (is_v5_path(path)) return respond(api_v5_not_implemented());
     if (!found.allowed.empty()) return respond(not_allowed(found.allowed));
-    if (path == "/api/v5" || path.starts_with("/api/v5/")) return respond(api_v5_not_implemented());
     return respond(plain(path.starts_with("/api/v4") ? 404 : 400, "Not found."));
   }
   Call call{.endpoint = found.endpoint,
@@ -96,8 +100,10 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
             .body = nullptr,
             .peer = request.peer,
             .now = now,
-            .respond = std::move(respond)};
+            .respond = std::move(respond),
+            .v5 = is_v5_path(path)};
   auto query = parse_query(target.substr(std::min(mark + 1, target.size())));
+  if (!query && call.v5) return call.refuse(400, "BAD_REQUEST", "malformed query string");
   if (!query) return call.respond(plain(400, "Bad Request"));
   call.params.merge(*query);
   if (comes_from_elsewhere(request))
@@ -121,12 +127,12 @@ void ApiServer::admit(const http::Request& request, Call call) {
     return;
   }
   const auto credential = basic_credential(request.header("authorization"));
-  if (!credential) return call.respond(unauthorized());
+  if (!credential) return refuse_credentials(call);
   if (slow_down(call)) return;
   const auto role = role_of(*credential, call.now);
   if (!role) {
     failed(call, credential->id);
-    return call.respond(unauthorized());
+    return refuse_credentials(call);
   }
   if (credential->secret == admin::well_known_password && !admit_well_known(request, call, *credential))
     return;
@@ -139,7 +145,9 @@ void ApiServer::admit(const http::Request& request, Call call) {
 /// False: it has been refused.
 bool ApiServer::admit_token(Call& call) {
   const Tokens::Session* session = session_of(call.token, call.now);
-  if (session == nullptr) {
+  if (session == nullptr && call.v5) {
+    call.refuse(401, "BAD_TOKEN", "The token is invalid or has expired. Log in again.");
+  } else if (session == nullptr) {
     // A page that asks with a token has its own way to ask for a password: no dialogue of the browser.
     http::Response response = unauthorized();
     response.headers.clear();
@@ -209,6 +217,10 @@ bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
     log_.warning("Management API: request from {} refused: {}", call.peer, why);
     next_warning_ = call.now.mono + std::chrono::minutes(1);
   }
+  if (call.v5) {
+    call.refuse(401, "BAD_API_KEY_OR_SECRET", why);
+    return false;
+  }
   http::Response response = unauthorized();
   response.body += ": " + why + "\n";
   call.respond(std::move(response));
@@ -227,24 +239,21 @@ void ApiServer::run(const http::Request& request, Call call) {
   }
   if (!call.endpoint->body.empty()) {
     auto body = parse_body(request.body);
-    if (!body) {
-      const Json text = Json::object(
-          {{"code", static_cast<int>(Code::not_json)}, {"message", "Bad Request: " + body.error().message}});
-      return call.respond({.status = 400, .body = text.text()});
-    }
+    if (!body) return call.fail(Code::not_json, "Bad Request: " + body.error().message, 400);
     call.body = std::move(*body);
   }
   const std::uint64_t count = context_.control.operator_writes().count();
   const std::string_view path = call.endpoint->path;
   const bool deletes =
       call.endpoint->method == "DELETE" && (path.starts_with("/retained") || path.starts_with("/delayed"));
-  call.respond = [&context = context_, count, deletes, now = call.now,
+  call.respond = [&context = context_, count, deletes, now = call.now, v5 = call.v5,
                   respond = std::move(call.respond)](http::Response response) {
     if (!context.has_written_since(count) && !deletes) return respond(std::move(response));
-    admin::when_kept(context, now, [response = std::move(response), respond](const Result<void>& kept) {
+    admin::when_kept(context, now, [response = std::move(response), respond, v5](const Result<void>& kept) {
       if (kept || response.status >= 300) return respond(response);
       Call refusal{};
       refusal.respond = respond;
+      refusal.v5 = v5;
       refusal.fail(Code::unknown, kept.error().message, 503);
     });
   };

@@ -43,7 +43,8 @@ class Cutter {
 
 void answer(const Call& call, const Page& page, const Rows& rows, bool filtered, const Call::Members& notes) {
   Call::Members meta = page.meta(rows.total, filtered);
-  if (call.endpoint->meta == Meta::more) meta.emplace_back("hasnext", rows.total > page.end());
+  if (call.v5 && filtered) meta.pop_back();
+  if (call.v5 || call.endpoint->meta == Meta::more) meta.emplace_back("hasnext", rows.total > page.end());
   meta.insert(meta.end(), notes.begin(), notes.end());
   call.ok(Json::array(rows.page), meta);
 }
@@ -51,8 +52,10 @@ void answer(const Call& call, const Page& page, const Rows& rows, bool filtered,
 }  // namespace
 
 Result<Page> Page::of(const Call& call, const Settings& settings) {
-  Page page{.number = 1, .limit = settings.rows_max};
-  for (const auto& [name, field] : {std::pair("_page", &page.number), std::pair("_limit", &page.limit)}) {
+  constexpr std::size_t v5_limit = 100;
+  Page page{.number = 1, .limit = call.v5 ? v5_limit : settings.rows_max};
+  for (const auto& [name, field] : {std::pair(call.v5 ? "page" : "_page", &page.number),
+                                    std::pair(call.v5 ? "limit" : "_limit", &page.limit)}) {
     const std::string_view text = call.get(name);
     if (text.empty()) continue;
     const auto number = positive(text);

@@ -1,5 +1,5 @@
 #pragma once
-// Long lists in pages: `_page` and `_limit`.
+// Long lists in pages: `_page` and `_limit`, or below /api/v5 `page` and `limit`.
 
 #include <cstddef>
 #include <string>
