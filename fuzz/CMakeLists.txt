@@ -55,6 +55,7 @@ meshmq_fuzzer(erlang DEPS meshmq_erldist)
 meshmq_fuzzer(cluster_wire DEPS meshmq_broker fuzzed_wire)
 meshmq_fuzzer(journal DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
+meshmq_fuzzer(hocon DEPS meshmq_hocon)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY

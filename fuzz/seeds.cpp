@@ -122,6 +122,12 @@ void add_jwt(Seeds& seeds) {
   seeds.add("jwt", keys + R"("oct","alg":"HS512","use":"sig","k":"c2ln"}]})");
 }
 
+void add_hocon(Seeds& seeds) {
+  seeds.add("hocon", "a { b = 1 c = [x@h, 15s, {d: null}] } # comment\na.c.3.e = \"\\u00e9\"\n");
+  seeds.add("hocon", "a = ${b} {y = 2}\nb.x = ${?c} text\ninclude \"d = 1.5\"\ninclude required(\"self\")\n");
+  seeds.add("hocon", "sql = \"\"\"~\n  SELECT *\n    FROM t~\"\"\"\n");
+}
+
 void add_config(Seeds& seeds) {
   seeds.add("config", "node.name = meshmq@127.0.0.1\nnode.cookie = secret\nnode.workers = 2\n");
   seeds.add("config", "listener.tcp.external = 0.0.0.0:1883\nlistener.tcp.external.max_connections = 10\n");
@@ -146,6 +152,7 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_sessions(seeds);
   meshmq::fuzz::add_front(seeds);
   meshmq::fuzz::add_scram(seeds);
+  meshmq::fuzz::add_hocon(seeds);
   meshmq::fuzz::add_config(seeds);
   meshmq::fuzz::add_jwt(seeds);
   meshmq::fuzz::add_durable_seeds(seeds);

@@ -1,0 +1,5 @@
+meshmq_module(
+  NAME hocon
+  LAYER 1
+  DEPS base
+  LIBS fmt::fmt)
