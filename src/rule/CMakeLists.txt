@@ -1,4 +1,4 @@
 meshmq_module(
   NAME rule
   LAYER 2
-  DEPS base topic mqtt)
+  DEPS base topic mqtt sasl)

@@ -13,6 +13,7 @@
 #include <iterator>
 #include <memory>
 
+#include "base/edit_distance.hpp"
 #include "base/read_all.hpp"
 #include "base/text.hpp"
 #include "config/schema/schema.hpp"

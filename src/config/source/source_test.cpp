@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/edit_distance.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
 

@@ -25,6 +25,11 @@ Result<Rule> decode_rule(std::string_view stored);
 
 /// Checks the type and the config.
 Result<SinkOptions> sink_options(const Resource& resource);
+/// The checked config as JSON, in the form that resolve_params() describes.
+Result<std::string> effective_config(const Resource& resource);
+
+/// Gives an id to each action that has none, or that of an earlier one. The same rule gets the same ids.
+void assign_action_ids(Rule& rule);
 
 struct Catalog {
   template <class Definition>
@@ -42,6 +47,8 @@ struct Catalog {
   Result<CompiledRulePtr> compile(const Rule& rule) const;
   /// The ids of the rules that use this resource or shared action, directly or not.
   std::vector<std::string> rules_using(DefinitionKind kind, std::string_view id) const;
+  /// The ids of the resources that the rule's actions and fallbacks write to, each once.
+  std::vector<std::string> resources_of(const Rule& rule) const;
 };
 
 }  // namespace meshmq::rule
