@@ -405,7 +405,7 @@ class RestApi(SceneTest):
         self.assertEqual([row["name"] for row in stopped], [self.node2.name])
 
 
-class Doors(SceneTest):
+class ListenersAndAccounts(SceneTest):
     """Who may ask, and where."""
 
     def test_listeners_and_credentials(self):
