@@ -226,7 +226,7 @@ class MockMongo(Server):
     }
 
     def command(self):
-        return [*MONGO_SCRIPT, "mock", self.cert, self.key]
+        return [*MONGO_SCRIPT, "mock", self.cert, self.key, self.ca]
 
 
 class Mongod(Server):

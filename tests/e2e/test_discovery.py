@@ -17,7 +17,36 @@ def found(node):
     return dict(line.removeprefix("found ").split(": ", 1) for line in lines if line.startswith("found "))
 
 
-class Discovery(SceneTest):
+class WithEtcd(SceneTest):
+    def etcd(self, host, data, scheme="http", *more):
+        url = f"{scheme}://{host.address}:2379"
+        options = ["--data-dir", self.scene.directory / data, "--listen-client-urls", url]
+        options += ["--advertise-client-urls", url, "--listen-peer-urls", f"http://{host.address}:2380"]
+        options += ["--initial-advertise-peer-urls", f"http://{host.address}:2380"]
+        options += ["--initial-cluster", f"default=http://{host.address}:2380", "--log-level", "error", *more]
+        return self.scene.spawn(host, ["etcd", *options], stdout=subprocess.DEVNULL)
+
+    def etcd_says(self, server, path, method="GET", body=None, user=None, token=None):
+        """The answer's body to a request of our own."""
+        words = ["curl", "--silent", "--show-error", "-X", method, f"http://{server.address}:2379{path}"]
+        words += ["--data", body] if body is not None else []
+        words += ["--user", user] if user else []
+        words += ["--header", f"Authorization: {token}"] if token else []
+        return server.run(words).stdout
+
+    def require_login(self, server):
+        """The v3 API then serves only root, whose password is `secret`."""
+        eventually(lambda: "etcdserver" in self.etcd_says(server, "/version"), "etcd answers")
+        for path, body in (
+            ("/v3/auth/user/add", '{"name": "root", "password": "secret"}'),
+            ("/v3/auth/role/add", '{"name": "root"}'),
+            ("/v3/auth/user/grant", '{"user": "root", "role": "root"}'),
+            ("/v3/auth/enable", "{}"),
+        ):
+            self.assertNotIn("error", self.etcd_says(server, path, "POST", body))
+
+
+class Discovery(WithEtcd):
     def static(self, hosts, seeds=None):
         seeds = seeds or [f"meshmq@{host.address}" for host in hosts]
         settings = {"cluster.discovery": "static", "cluster.static.seeds": ",".join(seeds)}
@@ -110,6 +139,20 @@ class Discovery(SceneTest):
         wait_running(blue)
         wait_running([intruder])
 
+    def test_multicast_finds_nodes_in_every_step_of_a_change_of_the_cookie(self):
+        def start(cookie, previous=""):
+            return self.mcast(self.scene.host(), "blue", cookie, **{"node.previous_cookie": previous}).start()
+
+        old, between = start("old-cookie"), start("new-cookie", "old-cookie")
+        wait_running([old, between])
+        for here, there in ((old, between), (between, old)):
+            eventually(lambda: there.name in found(here), f"{here.name} hears {there.name}")
+        old.ctl("cluster", "leave")
+        old.stop()
+        new = start("new-cookie")
+        wait_running([between, new])
+        eventually(lambda: between.name in found(new) and new.name in found(between), "they hear each other")
+
     def test_multicast_over_ipv6(self):
         hosts = [self.scene.host() for _ in range(2)]
         group = {"cluster.mcast.addr": "ff05::4d51", "cluster.mcast.iface": "eth0"}
@@ -160,14 +203,6 @@ class Discovery(SceneTest):
         self.launch(nodes)
         wait_running(nodes)
 
-    def etcd(self, host, data, scheme="http", *more):
-        url = f"{scheme}://{host.address}:2379"
-        options = ["--data-dir", self.scene.directory / data, "--listen-client-urls", url]
-        options += ["--advertise-client-urls", url, "--listen-peer-urls", f"http://{host.address}:2380"]
-        options += ["--initial-advertise-peer-urls", f"http://{host.address}:2380"]
-        options += ["--initial-cluster", f"default=http://{host.address}:2380", "--log-level", "error", *more]
-        return self.scene.spawn(host, ["etcd", *options], stdout=subprocess.DEVNULL)
-
     def names_in_etcd(self, *flags, **more):
         """Names are written, found, written anew after data were lost, taken away; whatever the API."""
         server, *hosts = [self.scene.host() for _ in range(4)]
@@ -199,13 +234,6 @@ class Discovery(SceneTest):
         eventually(lambda: not found(first), "who died is forgotten with its lease")
         return server
 
-    def etcd_says(self, server, path, method="GET", body=None, user=None):
-        """The answer's body to a request of our own."""
-        words = ["curl", "--silent", "--show-error", "-X", method, f"http://{server.address}:2379{path}"]
-        words += ["--data", body] if body is not None else []
-        words += ["--user", user] if user else []
-        return server.run(words).stdout
-
     def test_names_in_etcd(self):
         server = self.names_in_etcd()
         self.assertIn("404", self.etcd_says(server, "/v2/keys"))
@@ -220,14 +248,7 @@ class Discovery(SceneTest):
     def test_users_of_etcd(self):
         server, *hosts = [self.scene.host() for _ in range(3)]
         self.etcd(server, "etcd", "http", "--enable-v2")
-        eventually(lambda: "etcdserver" in self.etcd_says(server, "/version"), "etcd answers")
-        for path, body in (
-            ("/v3/auth/user/add", '{"name": "root", "password": "secret"}'),
-            ("/v3/auth/role/add", '{"name": "root"}'),
-            ("/v3/auth/user/grant", '{"user": "root", "role": "root"}'),
-            ("/v3/auth/enable", "{}"),
-        ):
-            self.assertNotIn("error", self.etcd_says(server, path, "POST", body))
+        self.require_login(server)
         user = '{"user": "root", "password": "secret"}'
         self.assertIn("root", self.etcd_says(server, "/v2/auth/users/root", "PUT", user))
         self.etcd_says(server, "/v2/auth/enable", "PUT", "", "root:secret")

@@ -1,11 +1,13 @@
 """A node is ready, or alive, because of what it has seen and not because a time-out has passed."""
 
+import json
 import shutil
 import time
 
 import pki
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from health import MONITORED, alarms, get, local, not_ready, wait_alarm, wait_no_alarm
+from test_discovery import WithEtcd
 from test_dist_tls import TlsScene, optfile
 from test_k8s import WithApiServer
 
@@ -67,6 +69,30 @@ class RefusedByDiscovery(WithApiServer):
         wait_no_alarm(node, "discovery")
         self.control(rights=[])
         self.assertIn("HTTP 403", wait_alarm(node, "discovery"))
+        self.assertEqual(not_ready(node), "")
+
+
+class RefusedByEtcd(WithEtcd):
+    def test_a_starting_node_is_not_ready_and_a_serving_one_raises_an_alarm(self):
+        server = self.scene.host()
+        self.etcd(server, "etcd")
+        self.require_login(server)
+        login = '{"name": "root", "password": "%s"}'
+
+        def change_password(old, new):
+            token = json.loads(self.etcd_says(server, "/v3/auth/authenticate", "POST", login % old))["token"]
+            answer = self.etcd_says(server, "/v3/auth/user/changepw", "POST", login % new, token=token)
+            self.assertNotIn("error", answer)
+
+        etcd = {"server": f"http://{server.address}:2379", "user": "root", "password": "next"}
+        settings = {"cluster.discovery": "etcd", "cluster.discovery_interval": "1s", "cluster.start_wait": "3s"}
+        node = self.scene.node(settings=settings | {f"cluster.etcd.{key}": value for key, value in etcd.items()})
+        self.assertIn("authentication failed", not_ready(node.start()))
+        change_password("secret", "next")
+        eventually_equal(lambda: not_ready(node), "", "readiness")
+        wait_no_alarm(node, "discovery")
+        change_password("next", "secret")
+        self.assertIn("authentication failed", wait_alarm(node, "discovery"))
         self.assertEqual(not_ready(node), "")
 
 

@@ -1,17 +1,15 @@
-"""Every security-related key of the schema changes what a client gets, or is listed with the reason why not here.
+"""Every security-related key of the schema changes what a client gets, or is listed with the reason why it cannot.
 
-A row has a key, a value, a probe, and what the probe sees without and with the value. Rows for listeners and zones
-share one node, with a pair of listeners each; the other rows start a node each.
+Rows (key_rows.py) for listeners and zones share one node, with a pair of listeners each; the other rows start a node
+each. Rows that need a database, a TLS service or other nodes are in test_security_keys_{backends,cluster}.py.
 """
 
 import base64
-import collections
 import contextlib
 import hmac
 import http.client
 import json
 import os
-import pathlib
 import re
 import socket
 import ssl
@@ -20,7 +18,10 @@ import time
 import unittest
 import unittest.mock
 
+import test_security_keys_backends as backends
+import test_security_keys_cluster as cluster
 from harness import BIN, PATIENCE, Failed, eventually, main
+from key_rows import BAD_ID, BAD_PASSWORD, BANNED, CLOSED, DENIED, OK, UNAVAILABLE, Row, both_cases, expand
 from mqtt_client import Client, Message, MqttError
 from pki import Authority
 from web_service import BackendTest
@@ -31,52 +32,30 @@ SECURITY = re.compile(
     r"|passw|secret|cookie|token|login|cert|crl|psk|verify|tls|cipher|\.ssl\.[a-z]|keyfile|\.depth$|alpn|plaintext"
     r"|proto_dist|optfile|proxy_(protocol$|address)|origin|\.hosts$|default_application|\.sni\.|reuse_sessions"
 )
-# These need a database, a cluster or a service with TLS. A key counts only if those tests name its last word.
-ELSEWHERE = {
-    "test_databases.py database_servers.py": ["auth.{pgsql,mysql,redis,ldap,mongo}.**"],
-    "test_auth_http.py test_auth_jwt.py test_http_semantics.py": [
-        "auth.{http,jwt}.{proxy,ssl.*}", "auth.jwt.{pubkey,jwks,jwks.*}",
-    ],
-    "test_dist_tls.py test_rolling_changes.py": [
-        "cluster.{proto_dist,allow_plaintext}", "node.{ssl_dist_optfile,cookie,previous_cookie}",
-    ],
-    "test_discovery.py test_k8s.py": ["cluster.etcd.{password,ssl.*}", "cluster.k8s.{token_file,cacertfile}"],
-    "test_access_settings.py": ["migration.unsupported_emqx_settings"],
-}
-# These set the cost of a check, choose among equivalent servers, or raise an alarm.
 NO_EFFECT_ON_RIGHTS = [
-    "auth.{argon2.memory,argon2.iterations,scram.iterations,mnesia.password_hash,max_pending,timeout}",
-    "auth.http.{timeout,connect_timeout,pool_size}",
-    "auth.mongo.{r_mode,rs_set_name,auth_source,topology.*}",
+    # The cost and format of new password hashes: the same passwords match.
+    "auth.{argon2.memory,argon2.iterations,scram.iterations,mnesia.password_hash}",
+    # Sizes of pools, queues and caches: the same questions get the same answers.
+    "auth.{max_pending,http.pool_size,*.pool}",
     "acl_cache_max_size",
+    # When a silent backend counts as failed. What follows is decided by `on_error`, which has rows.
+    "auth.{timeout,http.timeout,http.connect_timeout,ldap.timeout,*.query_timeout}",
+    # The choice among members of a replica set, which hold the same documents.
+    "auth.mongo.{r_mode,topology.*}",
+    # Only raises an alarm.
     "os_mon.certificate_warning",
 ]
 
-Row = collections.namedtuple("Row", "keys value probe without with_value base", defaults=[{}])
-OK, BAD_ID, BAD_PASSWORD, DENIED, UNAVAILABLE, BANNED, CLOSED = 0, 0x85, 0x86, 0x87, 0x88, 0x8A, "closed"
 RULES = '{deny, all, pubsub, ["secret/#"]}.\n{allow, all, subscribe, ["#"]}.\n'
 PSK = "0123456789abcdef"
 AES128, AES256 = "ECDHE-ECDSA-AES128-GCM-SHA256", "ECDHE-ECDSA-AES256-GCM-SHA384"
 WILL = Message("secret/will", "x", 0, False, False)
 
 
-def expand(pattern):
-    """`a.{b,c}` is a.b and a.c."""
-    if not (group := re.search(r"\{(.*?)\}", pattern)):
-        return [pattern]
-    return [key for word in group[1].split(",") for key in expand(pattern.replace(group[0], word, 1))]
-
-
 def matching(patterns, keys):
-    """`*` stands for one level and `**` for several."""
+    """`*` stands for one level."""
     plain = "|".join(re.escape(key) for pattern in patterns for key in expand(pattern))
-    return {key for key in keys if re.fullmatch(plain.replace(r"\*\*", ".+").replace(r"\*", "[^.]+"), key)}
-
-
-def both_cases(row, key):
-    """Settings and what the probe must see: without the row's value, then with it."""
-    change = row.value if isinstance(row.value, dict) else {key: row.value}
-    return (row.base, row.without), (row.base | change, row.with_value)
+    return {key for key in keys if re.fullmatch(plain.replace(r"\*", "[^.]+"), key)}
 
 
 def jwt(algorithm="HS256", **claims):
@@ -421,13 +400,11 @@ class Completeness(unittest.TestCase):
         program = os.environ.get("MESHMQ_CONFIG_KEYS", BIN / "config_keys")
         table = subprocess.run([program], capture_output=True, text=True, check=True).stdout
         schema = {key for pattern in re.findall(r"^\| `(.*?)` \|", table, re.MULTILINE) for key in expand(pattern)}
-        rows = {key for row in LISTENER_ROWS + NODE_ROWS + API_ROWS + HTTPS_ROWS for key in expand(row.keys)}
+        tables = LISTENER_ROWS, NODE_ROWS, API_ROWS, HTTPS_ROWS, *backends.TABLES, *cluster.TABLES
+        rows = {key for table in tables for row in table for key in expand(row.keys)}
         self.assertEqual(rows - schema, set(), "rows for keys that do not exist")
         missing = {key for key in schema - rows if SECURITY.search(key)}
         missing -= matching(NO_EFFECT_ON_RIGHTS, missing)
-        for names, patterns in ELSEWHERE.items():
-            tests = "".join(pathlib.Path(__file__).with_name(name).read_text().lower() for name in names.split())
-            missing -= {key for key in matching(patterns, missing) if key.removesuffix(".*").split(".")[-1] in tests}
         self.assertEqual(sorted(missing), [], "add a row for each of these keys")
 
 

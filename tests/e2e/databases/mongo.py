@@ -1,9 +1,13 @@
 """MongoDB's side of the tests; it needs Debian's Python, which has pymongo and mockupdb.
 
 usage: mongo.py fill PORT...     gives real servers a login and the documents; several become a replica set
-       mongo.py mock CERT KEY    serves the documents on 27017, and over TLS on 27018
+       mongo.py mock CERT KEY CA serves the documents on 27017, on 27018 over mutual TLS, and on 27019 as the
+                                 replica set `plant`, which requires the login
 """
 
+import base64
+import hashlib
+import hmac
 import signal
 import ssl
 import sys
@@ -40,24 +44,65 @@ def fill(*ports):
         client.mqtt.get_collection(collection, write_concern=on_all_disks).insert_many(documents)
 
 
-def answer(request):
+def answer(request, **hello):
     if request.command_name != "find":
-        return request.ok(ismaster=True, isWritablePrimary=True, minWireVersion=0, maxWireVersion=8)
+        return request.ok(ismaster=True, isWritablePrimary=True, minWireVersion=0, maxWireVersion=8, **hello)
     collection, wanted = request["find"], dict(request["filter"])
     if collection == "caseless_user":
         collection, wanted = "mqtt_user", {name: value.lower() for name, value in wanted.items()}
-    found = [one for one in DOCUMENTS[collection] if wanted.items() <= one.items()]
+    documents = DOCUMENTS.get(collection, []) if request["$db"] == "mqtt" else []
+    found = [one for one in documents if wanted.items() <= one.items()]
     return request.ok(cursor={"id": 0, "ns": f"mqtt.{request['find']}", "firstBatch": found})
 
 
-def mock(cert, key):
+class Protected:
+    """Answers queries only on connections that have logged in as fill()'s user, by SCRAM-SHA-256."""
+
+    SALT, ROUNDS = b"s" * 28, 4096
+
+    def __init__(self):
+        self.first_messages, self.logged_in = {}, set()
+        salted = hashlib.pbkdf2_hmac("sha256", b"node-secret", self.SALT, self.ROUNDS)
+        self.client_key = hmac.digest(salted, b"Client Key", "sha256")
+        self.server_key = hmac.digest(salted, b"Server Key", "sha256")
+
+    def answer(self, request):
+        if request.command_name in ("saslStart", "saslContinue"):
+            step = self.challenge if request.command_name == "saslStart" else self.verify
+            if reply := step(request, request["payload"].decode()):
+                return request.ok(conversationId=1, done=step == self.verify, payload=reply.encode())
+            return request.command_err(18, "Authentication failed.")
+        if request.command_name == "find" and request.client_port not in self.logged_in:
+            return request.command_err(13, "command find requires authentication")
+        return answer(request, setName="plant", hosts=["127.0.0.1:27019"], saslSupportedMechs=["SCRAM-SHA-256"])
+
+    def challenge(self, request, first):
+        if request.namespace != "admin" or not first.startswith("n,,n=meshmq,"):
+            return None
+        reply = f"r={first.partition(',r=')[2]}mock,s={base64.b64encode(self.SALT).decode()},i={self.ROUNDS}"
+        self.first_messages[request.client_port] = f"{first.removeprefix('n,,')},{reply}"
+        return reply
+
+    def verify(self, request, final):
+        final, _, proof = final.partition(",p=")
+        transcript = f"{self.first_messages[request.client_port]},{final}".encode()
+        signature = hmac.digest(hashlib.sha256(self.client_key).digest(), transcript, "sha256")
+        if base64.b64decode(proof) != bytes(a ^ b for a, b in zip(self.client_key, signature)):
+            return None
+        self.logged_in.add(request.client_port)
+        return "v=" + base64.b64encode(hmac.digest(self.server_key, transcript, "sha256")).decode()
+
+
+def mock(cert, key, ca):
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(cert, key)
+    context.load_verify_locations(ca)
+    context.verify_mode = ssl.CERT_REQUIRED
     # MockupDB has no other way to take a certificate.
     ssl.wrap_socket = lambda port, **_: context.wrap_socket(port, server_side=True, do_handshake_on_connect=False)
-    for port, tls in ((27018, True), (27017, False)):
-        server = mockupdb.MockupDB(port=port, ssl=tls, auto_ismaster=False)
-        server.autoresponds(answer)
+    for port, responder in ((27019, Protected().answer), (27018, answer), (27017, answer)):
+        server = mockupdb.MockupDB(port=port, ssl=port == 27018, auto_ismaster=False)
+        server.autoresponds(responder)
         server.run()
     signal.pause()
 
