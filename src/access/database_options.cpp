@@ -1,11 +1,10 @@
 // The keys that all databases have.
 
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
 
 #include "access/database_backend.hpp"
 #include "base/text.hpp"
+#include "db/load_driver.hpp"
 #include "sasl/foreign_hash.hpp"
 
 namespace meshmq::access {
@@ -22,14 +21,6 @@ std::optional<db::Server> parse_server(std::string text, std::uint16_t port) {
   const auto address = config::parse_value(config::Type::address, text, {}, {});
   if (!address || address->number == 0) return std::nullopt;
   return db::Server{address->text, static_cast<std::uint16_t>(address->number)};
-}
-
-/// libpq and Connector/C want the authorities that the machine trusts as a file.
-std::string system_authorities() {
-  if (const char* named = std::getenv("SSL_CERT_FILE")) return named;
-  const char* const of_red_hat = "/etc/pki/tls/certs/ca-bundle.crt";
-  std::error_code ignored;
-  return std::filesystem::exists(of_red_hat, ignored) ? of_red_hat : "/etc/ssl/certs/ca-certificates.crt";
 }
 
 /// `ssl.<last>`, or one of its older spellings.
@@ -55,7 +46,7 @@ Result<db::TlsOptions> read_tls(const BackendSettings& settings) {
       return settings.wrong("ssl.cacertfile",
                             "required when the host name is not verified; otherwise any publicly trusted "
                             "certificate would be accepted");
-    tls.cacertfile = system_authorities();
+    tls.cacertfile = db::system_authorities();
   }
   return tls;
 }

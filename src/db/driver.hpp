@@ -51,8 +51,16 @@ struct Write {
 
   std::string_view statement{};
   std::span<const std::optional<std::string_view>> values{};
+  std::string_view key{};  ///< the publisher's client id
+  WallMillis created_at = 0;
+  std::size_t index = 0;  ///< for the caller
   State state = State::pending;
   std::string error{};  ///< why it was rejected
+
+  void reject(std::string why) {
+    state = State::rejected;
+    error = std::move(why);
+  }
 };
 
 /// A TCP connection, with TLS if the options ask for it.
@@ -102,8 +110,8 @@ class Connection {
   virtual Result<Rows> run(const Query& /*query*/) {
     return fail(Errc::unsupported, "not a database to query");
   }
-  /// Writes the pending rows in order, and sets the state of those whose fate it knows, also when it fails.
-  /// Errc::invalid_argument: one of the rows is bad and none was written, so the caller tries fewer.
+  /// Writes the rows in order, and sets the state of those whose outcome it knows, also when it fails.
+  /// Errc::invalid_argument: one of the rows that are still pending is bad, so the caller tries fewer.
   virtual Result<void> write(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
   /// One round trip that changes nothing.
   virtual Result<void> ping() { return {}; }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/auxv.h>
 
+#include <cstdlib>
 #include <filesystem>
 
 #include "db/redis.hpp"
@@ -45,6 +46,13 @@ Result<const Driver*> load_driver(const std::string& name, std::string_view want
               fmt::format("{3} requires its driver: {1}. Install the Debian packages meshmq and "
                           "meshmq-{0}, or build MeshMQ with {2} installed",
                           name, driver.error().message, development_package(name), wanted_by));
+}
+
+std::string system_authorities() {
+  if (const char* named = std::getenv("SSL_CERT_FILE")) return named;
+  const char* const of_red_hat = "/etc/pki/tls/certs/ca-bundle.crt";
+  std::error_code ignored;
+  return std::filesystem::exists(of_red_hat, ignored) ? of_red_hat : "/etc/ssl/certs/ca-certificates.crt";
 }
 
 }  // namespace meshmq::db

@@ -1,5 +1,6 @@
 #include "db/redis.hpp"
 
+#include <algorithm>
 #include <boost/crc.hpp>
 #include <charconv>
 #include <map>
@@ -29,6 +30,12 @@ Result<Rows> rows_of(const Reply& reply) {
   return Rows{std::move(row)};
 }
 
+/// Other errors describe the server: OOM, READONLY, LOADING, NOPERM and the like.
+bool blames_command(const Reply& reply) {
+  if (reply.is_error("ERR max number of clients")) return false;
+  return reply.is_error("ERR") || reply.is_error("WRONGTYPE") || reply.is_error("CROSSSLOT");
+}
+
 class RedisConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -45,20 +52,96 @@ class RedisConnection final : public Connection {
   Result<Rows> run(const Query& query) override {
     RespClient::Command command;
     for (const auto& word : query.arguments) command.push_back(word.value_or(""));
-    Server server = owner_of(command);
+    return call(command).and_then(rows_of);
+  }
+
+  Result<void> ping() override {
+    if (const auto reply = demand(home_, {"PING"}); !reply) return error_of(reply);
+    return {};
+  }
+
+  Result<void> write(std::span<Write> rows) override {
+    std::map<std::string, std::pair<Server, std::vector<Write*>>> by_server;
+    const Server* last = nullptr;
+    std::vector<Write*>* share = nullptr;
+    for (Write& row : rows) {
+      const Server& server = row.values.size() < 2 ? home_ : owner_of(row.values[1].value_or(""));
+      if (std::exchange(last, &server) != &server)
+        share = &by_server.try_emplace(server.text(), server, std::vector<Write*>()).first->second.second;
+      share->push_back(&row);
+    }
+    for (const auto& [name, part] : by_server) {
+      if (auto done = write_to(part.first, part.second); !done) return done;
+    }
+    return {};
+  }
+
+ private:
+  bool is_cluster() const { return options().type == "cluster"; }
+  bool is_redirect(const Reply& reply) const {
+    return is_cluster() && (reply.is_error("MOVED ") || reply.is_error("ASK "));
+  }
+
+  Result<Reply> call(const RespClient::Command& command) {
+    Server server = command.size() < 2 ? home_ : owner_of(command[1]);
     for (int i = 0; i < redirections_max; ++i) {
       const auto client = client_of(server);
       if (!client) return error_of(client);
-      const auto reply = (*client)->call(command);
-      if (!reply) return error_of(reply);
-      if (!is_cluster() || !(reply->is_error("MOVED ") || reply->is_error("ASK "))) return rows_of(*reply);
+      auto reply = (*client)->call(command);
+      if (!reply || !is_redirect(*reply)) return reply;
       if (auto followed = follow(*reply, server); !followed) return error_of(followed);
     }
     return fail(Errc::unreachable, "too many redirects between the cluster's nodes");
   }
 
- private:
-  bool is_cluster() const { return options().type == "cluster"; }
+  /// One reply for each row. In a transaction, a server that runs out of memory refuses all commands rather
+  /// than some, which keeps their order. A cluster has no transactions across slots.
+  Result<std::vector<Reply>> pipeline(const Server& server, const std::vector<Write*>& rows) {
+    const auto client = client_of(server);
+    if (!client) return error_of(client);
+    std::string commands = is_cluster() ? "" : "*1\r\n$5\r\nMULTI\r\n";
+    for (const Write* row : rows) RespClient::encode(commands, row->values);
+    if (!is_cluster()) commands += "*1\r\n$4\r\nEXEC\r\n";
+    if (auto sent = (*client)->send(commands); !sent) return error_of(sent);
+    std::vector<Reply> replies(rows.size() + (is_cluster() ? 0 : 2));
+    for (Reply& reply : replies) {
+      auto next = (*client)->receive();
+      if (!next) return error_of(next);
+      reply = std::move(*next);
+    }
+    if (is_cluster()) return replies;
+    // Without the permission for MULTI, the commands have run one by one.
+    if (replies.front().is_error()) return std::vector(replies.begin() + 1, replies.end() - 1);
+    if (replies.back().items.size() == rows.size()) return std::move(replies.back().items);
+    const auto cause =
+        std::find_if(replies.begin(), replies.end(), [](const Reply& one) { return one.is_error(); });
+    if (cause == replies.end()) return fail(Errc::malformed, "invalid response to EXEC");
+    return fail(blames_command(*cause) ? Errc::invalid_argument : Errc::refused, cause->text);
+  }
+
+  Result<void> write_to(const Server& server, const std::vector<Write*>& rows) {
+    auto replies = pipeline(server, rows);
+    if (!replies) return error_of(replies);
+    Result<void> result;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      Result<Reply> reply = std::move((*replies)[i]);
+      if (result && is_redirect(*reply)) {
+        RespClient::Command command;
+        for (const auto& word : rows[i]->values) command.emplace_back(word.value_or(""));
+        reply = call(command);
+      }
+      if (!reply) {
+        result = error_of(reply);
+      } else if (!reply->is_error()) {
+        rows[i]->state = Write::State::written;
+      } else if (blames_command(*reply)) {
+        rows[i]->reject(reply->text);
+      } else if (result) {
+        result = fail(Errc::refused, reply->text);
+      }
+    }
+    return result;
+  }
 
   static Result<Reply> log_in(RespClient& client, const std::string& username, const std::string& password) {
     if (password.empty()) return Reply{};
@@ -132,8 +215,8 @@ class RedisConnection final : public Connection {
     return {};
   }
 
-  const Server& owner_of(const RespClient::Command& command) const {
-    const auto owner = command.size() < 2 ? owners_.end() : owners_.lower_bound(redis_slot(command[1]));
+  const Server& owner_of(std::string_view key) const {
+    const auto owner = owners_.empty() ? owners_.end() : owners_.lower_bound(redis_slot(key));
     return owner == owners_.end() ? home_ : owner->second;
   }
 

@@ -17,13 +17,25 @@ tl::unexpected<Error> not_resp() {
 
 }  // namespace
 
-Result<Reply> RespClient::call(const Command& command) {
-  std::string bytes = fmt::format("*{}\r\n", command.size());
-  for (const std::string& word : command) bytes += fmt::format("${}\r\n{}\r\n", word.size(), word);
-  if (auto sent = stream_->write(bytes); !sent) return error_of(sent);
+void RespClient::encode(std::string& out, std::span<const std::optional<std::string_view>> words) {
+  out.append(1, '*').append(fmt::format_int(words.size()).c_str()).append("\r\n");
+  for (const auto& word : words) {
+    out.append(1, '$').append(fmt::format_int(word.value_or("").size()).c_str()).append("\r\n");
+    out.append(word.value_or("")).append("\r\n");
+  }
+}
+
+Result<void> RespClient::send(std::string_view commands) {
   input_.clear();
   taken_ = 0;
-  return read_reply(0);
+  return stream_->write(commands);
+}
+
+Result<Reply> RespClient::call(const Command& command) {
+  std::string bytes;
+  encode(bytes, std::vector<std::optional<std::string_view>>(command.begin(), command.end()));
+  if (auto sent = send(bytes); !sent) return error_of(sent);
+  return receive();
 }
 
 Result<Reply> RespClient::demand(const Command& command) {

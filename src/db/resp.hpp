@@ -27,6 +27,11 @@ class RespClient {
   /// As call(), but such a reply fails too.
   Result<Reply> demand(const Command& command);
 
+  /// For pipelining: encode() commands, send() them together, and receive() each reply.
+  static void encode(std::string& out, std::span<const std::optional<std::string_view>> words);
+  Result<void> send(std::string_view commands);
+  Result<Reply> receive() { return read_reply(0); }
+
  private:
   Result<Reply> read_reply(int depth);
   Result<Reply> read_bulk(std::size_t size);
@@ -35,7 +40,7 @@ class RespClient {
   Result<void> read_more();
 
   std::unique_ptr<Stream> stream_;
-  std::string input_;  ///< of the current reply
+  std::string input_;  ///< the replies to the last send()
   std::size_t taken_ = 0;
 };
 

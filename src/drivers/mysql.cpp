@@ -55,6 +55,17 @@ tl::unexpected<Error> statement_error(MYSQL_STMT* statement) {
   return fail(is_about_statement(code) ? Errc::refused : Errc::unreachable, mysql_stmt_error(statement));
 }
 
+/// For a write, constraints are about the values too, and a record carries a statement that cannot be parsed.
+tl::unexpected<Error> write_error(MYSQL_STMT* statement) {
+  constexpr unsigned check_violated = 3819;  // MySQL 8
+  const unsigned code = mysql_stmt_errno(statement);
+  const bool of_row = std::string_view(mysql_stmt_sqlstate(statement)).starts_with("23") ||
+                      code == ER_TRUNCATED_WRONG_VALUE_FOR_FIELD || code == WARN_DATA_TRUNCATED ||
+                      code == ER_NO_PARTITION_FOR_GIVEN_VALUE || code == check_violated ||
+                      code == ER_PARSE_ERROR;
+  return of_row ? fail(Errc::invalid_argument, mysql_stmt_error(statement)) : statement_error(statement);
+}
+
 void close_without_waiting(MYSQL* handle) {
   ::shutdown(mysql_get_socket(handle), SHUT_RD);
   mysql_close(handle);
@@ -116,7 +127,10 @@ class MysqlConnection final : public Connection {
 
   Result<Rows> run(const Query& query) override {
     const auto watch = watch_tls();
-    const auto statement = prepared(query.text);
+    auto statement = prepared(query.text);
+    // No value of a client is involved yet.
+    if (!statement && statement.error().code == Errc::invalid_argument)
+      statement.error().code = Errc::refused;
     if (!statement) return error_of(statement);
     auto values = query.arguments;
     if (mysql_stmt_param_count(*statement) != values.size())
@@ -137,7 +151,72 @@ class MysqlConnection final : public Connection {
     return rows;
   }
 
+  Result<void> ping() override {
+    const auto watch = watch_tls();
+    return mysql_ping(handle_.get()) == 0 ? Result<void>() : connection_error();
+  }
+
+  /// A statement that fails for its values is rolled back alone, so the transaction continues without it.
+  Result<void> write(std::span<Write> rows) override {
+    const auto watch = watch_tls();
+    if (packet_bytes_max_ == 0 && !read_packet_limit()) return connection_error();
+    if (mysql_query(handle_.get(), "begin") != 0) return connection_error();
+    std::vector<std::pair<Write*, std::string>> rejected;
+    for (Write& row : rows) {
+      auto done = execute(row);
+      if (!done && done.error().code != Errc::invalid_argument) return done;
+      if (!done) rejected.emplace_back(&row, std::move(done.error().message));
+    }
+    if (mysql_commit(handle_.get()) != 0) return connection_error();
+    for (Write& row : rows) row.state = Write::State::written;
+    for (auto& [row, error] : rejected) row->reject(std::move(error));
+    return {};
+  }
+
  private:
+  tl::unexpected<Error> connection_error() const {
+    return fail(is_about_statement(mysql_errno(handle_.get())) ? Errc::refused : Errc::unreachable,
+                mysql_error(handle_.get()));
+  }
+
+  /// The server closes the connection for a larger packet, which would look like an outage.
+  bool read_packet_limit() {
+    if (mysql_query(handle_.get(), "select @@max_allowed_packet") != 0) return false;
+    const Owned<MYSQL_RES, mysql_free_result> result(mysql_store_result(handle_.get()));
+    char* const* const row = result ? mysql_fetch_row(result.get()) : nullptr;
+    packet_bytes_max_ = row != nullptr && row[0] != nullptr ? std::strtoull(row[0], nullptr, 10) : SIZE_MAX;
+    return true;
+  }
+
+  Result<void> execute(const Write& row) {
+    constexpr std::size_t overhead_bytes = 16;
+    const auto statement = prepared(row.statement);
+    if (!statement) return error_of(statement);
+    if (mysql_stmt_param_count(*statement) != row.values.size())
+      return fail(Errc::invalid_argument,
+                  "the statement contains a literal ?, or a placeholder in a comment");
+    std::size_t bytes = overhead_bytes;
+    binds_.assign(row.values.size(), MYSQL_BIND{});
+    for (std::size_t i = 0; i < binds_.size(); ++i) {
+      const std::string_view value = row.values[i].value_or("");
+      binds_[i].buffer_type = row.values[i] ? MYSQL_TYPE_STRING : MYSQL_TYPE_NULL;
+      binds_[i].buffer = const_cast<char*>(value.data());
+      binds_[i].buffer_length = value.size();
+      bytes += value.size() + overhead_bytes;
+    }
+    if (bytes > packet_bytes_max_) return fail(Errc::invalid_argument, "the row exceeds max_allowed_packet");
+    if (mysql_stmt_bind_param(*statement, binds_.data()) != 0 || mysql_stmt_execute(*statement) != 0)
+      return write_error(*statement);
+    // A CALL may bring result sets.
+    while (true) {
+      if (mysql_stmt_field_count(*statement) > 0 && mysql_stmt_store_result(*statement) != 0)
+        return write_error(*statement);
+      mysql_stmt_free_result(*statement);
+      if (mysql_stmt_more_results(*statement) == 0) return {};
+      if (mysql_stmt_next_result(*statement) > 0) return write_error(*statement);
+    }
+  }
+
   void set(mysql_option option, const void* value) { mysql_options(handle_.get(), option, value); }
 
   void set_tls(const TlsOptions& tls) {
@@ -206,18 +285,19 @@ class MysqlConnection final : public Connection {
     return {};
   }
 
-  Result<MYSQL_STMT*> prepared(const std::string& text) {
+  Result<MYSQL_STMT*> prepared(std::string_view text) {
     if (const auto known = statements_.find(text); known != statements_.end()) return known->second.get();
     Owned<MYSQL_STMT, mysql_stmt_close> statement(mysql_stmt_init(handle_.get()));
     const my_bool on = 1;
     mysql_stmt_attr_set(statement.get(), STMT_ATTR_UPDATE_MAX_LENGTH, &on);
     if (mysql_stmt_prepare(statement.get(), text.data(), text.size()) != 0)
-      return fail(is_about_statement(mysql_stmt_errno(statement.get())) ? Errc::refused : Errc::unreachable,
-                  mysql_stmt_error(statement.get()));
+      return write_error(statement.get());
     return statements_.emplace(text, std::move(statement)).first->second.get();
   }
 
-  std::map<std::string, Owned<MYSQL_STMT, mysql_stmt_close>> statements_;
+  std::map<std::string, Owned<MYSQL_STMT, mysql_stmt_close>, std::less<>> statements_;
+  std::vector<MYSQL_BIND> binds_;
+  std::size_t packet_bytes_max_ = 0;
   Owned<MYSQL, close_without_waiting> handle_;  ///< closed first, so that statements end without the server
 };
 

@@ -3,6 +3,9 @@
 #include <libpq-fe.h>
 #include <poll.h>
 
+#include <algorithm>
+#include <map>
+
 #include "db/driver.hpp"
 
 namespace meshmq::db {
@@ -10,6 +13,8 @@ namespace meshmq::db {
 namespace {
 
 using PgResult = Owned<PGresult, PQclear>;
+
+constexpr Oid bytea = 17;
 
 const char* ssl_mode(const TlsOptions& tls) {
   if (!tls.on) return "disable";
@@ -26,8 +31,19 @@ Errc errc_of(const char* sqlstate) {
   return of_server ? Errc::unreachable : Errc::refused;
 }
 
+/// A record carries its statement, so one that can never run is the record's fault too.
+tl::unexpected<Error> write_error(const PGresult* result) {
+  const char* const sqlstate = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+  if (sqlstate == nullptr) return fail(Errc::unreachable, PQresultErrorMessage(result));
+  const std::string state = sqlstate;
+  const bool of_row = state.starts_with("23") || state.starts_with("44") || state.starts_with("54");
+  const bool of_statement = state == "42601" || state == "42P02" || state == "42P08" || state == "42P18";
+  const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+  return fail(of_row || of_statement ? Errc::invalid_argument : errc_of(sqlstate),
+              std::string(message != nullptr ? message : "error") + " (SQLSTATE " + state + ")");
+}
+
 Cell cell_of(const PGresult* result, int line, int column) {
-  constexpr Oid bytea = 17;
   constexpr Oid padded_char = 1042;
   if (PQgetisnull(result, line, column) != 0) return {};
   const char* const value = PQgetvalue(result, line, column);
@@ -73,16 +89,121 @@ class PgsqlConnection final : public Connection {
         return fail(Errc::invalid_argument, "a value contains a NUL character");
       values.push_back(value ? value->c_str() : nullptr);
     }
-    // The server does not notice a closed connection while a query waits for a lock, so it gets the deadline.
-    // The setting lasts for this pipeline's transaction only, which suits PgBouncer too.
-    const std::string timeout = std::to_string(network().time_left().count() + 1);
-    if (!send("select set_config('statement_timeout', $1, true)", {timeout.c_str()}) ||
-        !send(query.text.c_str(), values) || PQpipelineSync(handle_.get()) == 0)
+    if (!send_deadline() || !send(query.text.c_str(), values) || PQpipelineSync(handle_.get()) == 0)
       return last_error();
     return receive_rows();
   }
 
+  Result<void> ping() override {
+    if (!send("select 1", {})) return last_error();
+    return sync().map([](const PgResult&) {});
+  }
+
+  Result<void> write(std::span<Write> rows) override {
+    const bool had_statements = !statements_.empty();
+    auto done = write_transaction(rows);
+    // The parameter types of a statement date from when it was prepared, and a column may have changed since.
+    const bool rejects = !done && done.error().code == Errc::invalid_argument && rows.size() == 1;
+    if (!(rejects && had_statements) && statements_.size() <= statements_max) return done;
+    statements_.clear();
+    if (!send("deallocate all", {})) return last_error();
+    if (const auto dropped = sync(); !dropped) return error_of(dropped);
+    return rejects ? write_transaction(rows) : done;
+  }
+
  private:
+  static constexpr std::size_t statements_max = 256;
+
+  struct Prepared {
+    std::string name{};
+    std::vector<int> formats{};  ///< of the parameters; 1 is binary, for bytea
+  };
+
+  /// The server does not notice a closed connection while a query waits for a lock, so it gets the deadline.
+  /// The setting lasts for this pipeline's transaction only, which suits PgBouncer too.
+  bool send_deadline() {
+    const std::string timeout = std::to_string(network().time_left().count() + 1);
+    return send("select set_config('statement_timeout', $1, true)", {timeout.c_str()});
+  }
+
+  /// A pipeline is one transaction.
+  Result<void> write_transaction(std::span<Write> rows) {
+    std::vector<const Prepared*> statements;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      const bool repeats = i > 0 && rows[i].statement == rows[i - 1].statement;
+      const auto statement = repeats ? statements.back() : prepared(rows[i].statement);
+      if (!statement) return error_of(statement);
+      statements.push_back(*statement);
+    }
+    if (!send_deadline()) return last_error();
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (!send_row(*statements[i], rows[i])) return last_error();
+    }
+    if (const auto done = sync(); !done) return error_of(done);
+    for (Write& row : rows) {
+      if (row.state == Write::State::pending) row.state = Write::State::written;
+    }
+    return {};
+  }
+
+  Result<const Prepared*> prepared(std::string_view text) {
+    if (const auto known = statements_.find(text); known != statements_.end()) return &known->second;
+    Prepared statement{"meshmq_" + std::to_string(++last_statement_)};
+    if (!send_deadline() ||
+        PQsendPrepare(handle_.get(), statement.name.c_str(), std::string(text).c_str(), 0, nullptr) == 0 ||
+        PQsendDescribePrepared(handle_.get(), statement.name.c_str()) == 0)
+      return last_error();
+    const auto description = sync();
+    if (!description) return error_of(description);
+    for (int i = 0; i < PQnparams(description->get()); ++i)
+      statement.formats.push_back(PQparamtype(description->get(), i) == bytea ? 1 : 0);
+    return &statements_.emplace(text, std::move(statement)).first->second;
+  }
+
+  /// Rejects a row that the protocol cannot carry. False if the connection has failed.
+  bool send_row(const Prepared& statement, Write& row) {
+    const std::size_t count = row.values.size();
+    if (count != statement.formats.size()) {
+      row.reject("the statement contains a literal $1, or a placeholder in a dollar-quoted string");
+      return true;
+    }
+    // libpq wants text with a NUL at its end.
+    texts_.resize(std::max(texts_.size(), count));
+    pointers_.assign(count, nullptr);
+    lengths_.assign(count, 0);
+    for (std::size_t i = 0; i < count; ++i) {
+      if (!row.values[i]) continue;
+      if (statement.formats[i] == 0 && row.values[i]->find('\0') != std::string_view::npos) {
+        row.reject("a value contains a NUL character, which only bytea can hold");
+        return true;
+      }
+      pointers_[i] = texts_[i].assign(*row.values[i]).c_str();
+      lengths_[i] = static_cast<int>(texts_[i].size());
+    }
+    return PQsendQueryPrepared(handle_.get(), statement.name.c_str(), static_cast<int>(count),
+                               pointers_.data(), lengths_.data(), statement.formats.data(), 0) != 0;
+  }
+
+  /// Ends the pipeline. Returns its last result, or its first error.
+  Result<PgResult> sync() {
+    if (PQpipelineSync(handle_.get()) == 0) return last_error();
+    Result<PgResult> last;
+    while (true) {
+      if (auto ready = await_result(); !ready) return error_of(ready);
+      PgResult next(PQgetResult(handle_.get()));
+      if (PQstatus(handle_.get()) == CONNECTION_BAD) return last_error();
+      if (!next) continue;
+      const ExecStatusType status = PQresultStatus(next.get());
+      if (status == PGRES_PIPELINE_SYNC) return last;
+      if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT)
+        return fail(Errc::refused, "COPY is not supported");
+      if (last)
+        last = status == PGRES_FATAL_ERROR ? Result<PgResult>(write_error(next.get())) : std::move(next);
+      // An error of libpq itself is followed by nothing.
+      if (!last && last.error().code == Errc::unreachable) return last;
+    }
+  }
+
   bool send(const char* statement, const std::vector<const char*>& values) {
     return PQsendQueryParams(handle_.get(), statement, static_cast<int>(values.size()), nullptr,
                              values.data(), nullptr, nullptr, 0) != 0;
@@ -169,6 +290,12 @@ class PgsqlConnection final : public Connection {
   }
 
   Owned<PGconn, PQfinish> handle_;
+  std::map<std::string, Prepared, std::less<>> statements_;
+  std::uint64_t last_statement_ = 0;
+  /// Of the row that is being sent.
+  std::vector<std::string> texts_;
+  std::vector<const char*> pointers_;
+  std::vector<int> lengths_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.hpp"
 #include "base/time.hpp"
@@ -56,6 +57,10 @@ class Client {
   Result<void> read_certificates();
   /// `request.target` is appended to `server` (Url::target).
   Cancel send(const Url& server, Request request, Answered answered);
+  /// Opens and closes a new connection, with its TLS handshake, and sends no request. The status is 0.
+  Cancel connect(const Url& server, Answered answered) {
+    return send(server, Request(), std::move(answered));
+  }
   /// For a streamed response: `line` gets each line of a status 200 as it arrives, and `ended` the end. From
   /// that status on, `wait` replaces the timeout.
   Cancel follow(const Url& server, Request request, Duration wait, Line line, Answered ended);

@@ -112,6 +112,7 @@ void CurlTransfer::set_destination(const Setup& setup) {
 }
 
 void CurlTransfer::set_request(const Request& request) {
+  if (request.method.empty()) return set(CURLOPT_CONNECT_ONLY, 1L);
   if (request.method == "HEAD") set(CURLOPT_NOBODY, 1L);
   if (!request.body.empty() || request.method == "POST" || request.method == "PUT") {
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));

@@ -1,7 +1,7 @@
 meshmq_module(
   NAME server
   LAYER 7
-  DEPS access admin config discovery http mesh net rest store)
+  DEPS access admin config discovery http mesh net rest sinks store)
 target_compile_definitions(meshmq_server PUBLIC MESHMQ_VERSION="${PROJECT_VERSION}")
 
 add_executable(meshmq main.cpp)

@@ -3,10 +3,15 @@
 #include <algorithm>
 #include <vector>
 
+#include "rule/actions/databases.hpp"
+#include "rule/actions/influxdb.hpp"
+#include "rule/actions/web_hook.hpp"
+
 namespace meshmq::rule {
 
 std::span<const ResourceType> resource_types() {
-  static const std::vector<ResourceType> types = {};
+  static const std::vector<ResourceType> types = {mysql_type(), pgsql_type(),    redis_type(),
+                                                  kafka_type(), influxdb_type(), web_hook_type()};
   return types;
 }
 

@@ -1,0 +1,226 @@
+// The driver of Kafka, on librdkafka. A connection is one idempotent producer.
+
+#include <librdkafka/rdkafka.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "db/driver.hpp"
+
+namespace meshmq::db {
+
+namespace {
+
+enum KafkaField : std::uint8_t { topic_field, key_field, value_field, timestamp_field, first_header };
+
+bool is_topic_name(std::string_view name) {
+  constexpr std::size_t bytes_max = 249;
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  return !name.empty() && name.size() <= bytes_max && name != "." && name != ".." &&
+         name.find_first_not_of(allowed) == std::string_view::npos;
+}
+
+bool blames_record(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE || code == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE ||
+         code == RD_KAFKA_RESP_ERR_INVALID_RECORD || code == RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP ||
+         code == RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
+}
+
+/// A field that is empty has a default.
+std::string_view field_or(const Write& row, KafkaField field, std::string_view otherwise = {}) {
+  return row.values[field].value_or("").empty() ? otherwise : *row.values[field];
+}
+
+class KafkaConnection final : public Connection {
+ public:
+  using Connection::Connection;
+  ~KafkaConnection() override {
+    if (producer_) rd_kafka_purge(producer_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+    while (events_ && Event(rd_kafka_queue_poll(events_.get(), 0))) continue;
+    events_.reset();
+    producer_.reset();
+    if (signal_ >= 0) ::close(signal_);
+  }
+
+  Result<void> open() override {
+    char error[512] = "no file descriptor is left";
+    Owned<rd_kafka_conf_t, rd_kafka_conf_destroy> conf(rd_kafka_conf_new());
+    for (const auto& [name, value] : properties()) {
+      if (rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), error, sizeof error) != RD_KAFKA_CONF_OK)
+        return fail(Errc::unsupported, error);
+    }
+    rd_kafka_conf_set_log_cb(conf.get(), [](const rd_kafka_t*, int, const char*, const char*) {});
+    rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_ERROR);
+    if (signal_ >= 0) producer_.reset(rd_kafka_new(RD_KAFKA_PRODUCER, conf.get(), error, sizeof error));
+    if (!producer_) return fail(Errc::unsupported, error);
+    static_cast<void>(conf.release());
+    events_.reset(rd_kafka_queue_get_main(producer_.get()));
+    const std::uint64_t one = 1;
+    rd_kafka_queue_io_event_enable(events_.get(), signal_, &one, sizeof one);
+    return ping();
+  }
+
+  /// The request cannot be interrupted, so it is repeated with short limits.
+  Result<void> ping() override {
+    for (Duration limit{100}; network().time_left() > Duration(0);
+         limit = std::min(limit * 2, Duration(1000))) {
+      const rd_kafka_metadata_t* metadata = nullptr;
+      const auto code =
+          rd_kafka_metadata(producer_.get(), 0, nullptr, &metadata, static_cast<int>(limit.count()));
+      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_metadata_destroy(metadata);
+      auto events = take_events();
+      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
+      if (!events) return events;
+      // Waiting is how a driver learns that the node stops.
+      static_cast<void>(network().within(Duration(1), [this] { return network().wait(signal_, POLLIN); }));
+    }
+    return timeout();
+  }
+
+  /// The producer borrows the rows. It is destroyed after any failure that leaves one unreported.
+  Result<void> write(std::span<Write> rows) override {
+    static_cast<void>(take_events());
+    last_error_.clear();
+    outcome_ = {};
+    for (Write& row : rows) {
+      if (auto queued = produce(row); !queued) return queued;
+    }
+    while (outstanding_ > 0) {
+      if (!network().wait(signal_, POLLIN)) return timeout();
+      if (auto events = take_events(); !events) return events;
+    }
+    return outcome_;
+  }
+
+ private:
+  using Event = Owned<rd_kafka_event_t, rd_kafka_event_destroy>;
+
+  std::vector<std::pair<std::string, std::string>> properties() const {
+    std::string servers;
+    for (const Server& server : options().servers) servers += (servers.empty() ? "" : ",") + server.text();
+    const TlsOptions& tls = options().tls;
+    const bool logs_in = !options().username.empty();
+    auto all = options().properties;
+    all.insert(all.end(),
+               {{"bootstrap.servers", servers},
+                {"security.protocol", std::string(logs_in ? "sasl_" : "") + (tls.on ? "ssl" : "plaintext")},
+                {"enable.idempotence", "true"},
+                {"acks", "all"},
+                {"partitioner", "murmur2_random"},  // as the Java client
+                {"linger.ms", "2"},
+                {"message.timeout.ms", "0"},  // the node's deadline applies
+                {"queue.buffering.max.messages", "10000000"},
+                {"topic.metadata.propagation.max.ms", "2000"},
+                {"reconnect.backoff.max.ms", "500"},
+                {"socket.nagle.disable", "true"},
+                {"socket.keepalive.enable", "true"}});
+    if (logs_in)
+      all.insert(all.end(), {{"sasl.username", options().username}, {"sasl.password", options().password}});
+    if (!tls.on) return all;
+    all.emplace_back("enable.ssl.certificate.verification", tls.verify ? "true" : "false");
+    all.emplace_back("ssl.endpoint.identification.algorithm", tls.checks_name() ? "https" : "none");
+    if (tls.verify) all.emplace_back("ssl.ca.location", tls.cacertfile);
+    if (!tls.certfile.empty())
+      all.insert(all.end(), {{"ssl.certificate.location", tls.certfile}, {"ssl.key.location", tls.keyfile}});
+    return all;
+  }
+
+  Result<void> produce(Write& row) {
+    if (row.values.size() < first_header || !is_topic_name(field_or(row, topic_field))) {
+      row.reject("not a valid Kafka topic name");
+      return {};
+    }
+    std::int64_t timestamp = row.created_at;
+    if (const std::string_view text = field_or(row, timestamp_field); !text.empty()) {
+      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), timestamp);
+      if (error != std::errc() || end != text.data() + text.size() || timestamp < 0) {
+        row.reject("the timestamp is not a number of milliseconds");
+        return {};
+      }
+    }
+    const rd_kafka_resp_err_t code = enqueue(row, timestamp);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) {
+      ++outstanding_;
+    } else if (blames_record(code)) {
+      row.reject(rd_kafka_err2str(code));
+    } else {
+      return fail(Errc::refused, "topic " + topic_ + ": " + rd_kafka_err2str(code));
+    }
+    return {};
+  }
+
+  rd_kafka_resp_err_t enqueue(Write& row, std::int64_t timestamp) {
+    Owned<rd_kafka_headers_t, rd_kafka_headers_destroy> headers(
+        rd_kafka_headers_new((row.values.size() - first_header) / 2));
+    for (std::size_t i = first_header; i + 1 < row.values.size(); i += 2) {
+      const std::string_view name = row.values[i].value_or("");
+      const std::string_view value = row.values[i + 1].value_or("");
+      rd_kafka_header_add(headers.get(), name.data(), static_cast<ssize_t>(name.size()), value.data(),
+                          static_cast<ssize_t>(value.size()));
+    }
+    topic_ = field_or(row, topic_field);
+    const std::string_view key = field_or(row, key_field, row.key);
+    const std::string_view value = field_or(row, value_field, "");
+    const rd_kafka_resp_err_t code =
+        rd_kafka_producev(producer_.get(), RD_KAFKA_VTYPE_TOPIC, topic_.c_str(), RD_KAFKA_VTYPE_KEY,
+                          key.empty() ? nullptr : key.data(), key.size(), RD_KAFKA_VTYPE_VALUE, value.data(),
+                          value.size(), RD_KAFKA_VTYPE_TIMESTAMP, timestamp, RD_KAFKA_VTYPE_HEADERS,
+                          headers.get(), RD_KAFKA_VTYPE_OPAQUE, &row, RD_KAFKA_VTYPE_END);
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) static_cast<void>(headers.release());
+    return code;
+  }
+
+  /// Fails if no broker can be reached, or the producer cannot continue.
+  Result<void> take_events() {
+    eventfd_t ignored = 0;
+    ::eventfd_read(signal_, &ignored);
+    bool broken = false;
+    while (const Event event{rd_kafka_queue_poll(events_.get(), 0)}) {
+      if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_DR) {
+        while (const rd_kafka_message_t* message = rd_kafka_event_message_next(event.get())) report(*message);
+        continue;
+      }
+      const bool all_down = rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
+      broken = broken || all_down || rd_kafka_event_error_is_fatal(event.get()) != 0;
+      if (!all_down || last_error_.empty()) last_error_ = rd_kafka_event_error_string(event.get());
+    }
+    // The time that librdkafka appends would make each repetition a new error.
+    if (broken) return fail(Errc::unreachable, last_error_.substr(0, last_error_.rfind(" (after ")));
+    return {};
+  }
+
+  /// A broker refuses a whole message set for one record, so the caller has to find which.
+  void report(const rd_kafka_message_t& message) {
+    --outstanding_;
+    if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
+      static_cast<Write*>(message._private)->state = Write::State::written;
+    } else if (outcome_ || !blames_record(message.err)) {
+      outcome_ = fail(
+          blames_record(message.err) ? Errc::invalid_argument : Errc::refused,
+          std::string("topic ") + rd_kafka_topic_name(message.rkt) + ": " + rd_kafka_err2str(message.err));
+    }
+  }
+
+  tl::unexpected<Error> timeout() const {
+    return fail(Errc::timed_out, last_error_.empty() ? "timed out" : "timed out: " + last_error_);
+  }
+
+  const int signal_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+  Owned<rd_kafka_t, rd_kafka_destroy> producer_;
+  Owned<rd_kafka_queue_t, rd_kafka_queue_destroy> events_;
+  std::string topic_;
+  std::string last_error_;
+  std::size_t outstanding_ = 0;
+  Result<void> outcome_;  ///< of the current write
+};
+
+}  // namespace
+
+extern "C" const Driver* meshmq_driver() {
+  return &driver_of<KafkaConnection>;
+}
+
+}  // namespace meshmq::db

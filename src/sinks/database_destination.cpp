@@ -1,0 +1,231 @@
+#include "sinks/database_destination.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "db/load_driver.hpp"
+#include "db/pool.hpp"
+#include "rule/actions/databases.hpp"
+#include "rule/actions/params.hpp"
+#include "rule/sql/value.hpp"
+#include "sinks/client_tls.hpp"
+#include "sinks/health_check.hpp"
+#include "sinks/narrowing.hpp"
+#include "sinks/rejection.hpp"
+#include "tls/context.hpp"
+
+namespace meshmq::sinks {
+
+namespace {
+
+/// One batch on a thread of the pool. A second run, on a new connection, continues where the first ended.
+class BatchWriter {
+ public:
+  BatchWriter(BatchPtr batch, const rule::DatabaseKind& kind, Narrowing narrowing)
+      : batch_(std::move(batch)), narrowing_(narrowing) {
+    const bool has_statements = &kind == &rule::pgsql_kind || &kind == &rule::mysql_kind;
+    result.outcomes.assign(batch_->records.size(), rule::Outcome::retry);
+    rows_.reserve(batch_->records.size());
+    for (std::size_t i = 0; i < batch_->records.size(); ++i) {
+      const rule::Record& record = batch_->records[i];
+      if (record.fields.size() < (has_statements ? 1 : 2) || !record.fields[0] ||
+          (!has_statements && record.fields[0] != kind.driver)) {
+        reject_foreign(result, i);
+        continue;
+      }
+      rows_.push_back(
+          {*record.fields[0], std::span(record.fields).subspan(1), record.key, record.created_at, i});
+    }
+  }
+
+  Result<void> run(db::Connection& connection) {
+    while (first_ < rows_.size()) {
+      const auto rows = std::span(rows_).subspan(first_, narrowing_.next(rows_.size() - first_));
+      const auto done = connection.write(rows);
+      const bool has_bad_row = !done && done.error().code == Errc::invalid_argument;
+      if (done) narrowing_.succeeded();
+      if (has_bad_row && narrowing_.refused(rows.size())) rows[0].reject(done.error().message);
+      settle(rows);
+      if (!done && !has_bad_row) return done;
+    }
+    return {};
+  }
+
+  rule::BatchResult result;
+
+ private:
+  /// Moves the rows that are no longer pending to the front, and past them.
+  void settle(std::span<db::Write> rows) {
+    const auto is_settled = [](const db::Write& row) { return row.state != db::Write::State::pending; };
+    if (!std::is_partitioned(rows.begin(), rows.end(), is_settled))
+      std::stable_partition(rows.begin(), rows.end(), is_settled);
+    for (const db::Write& row : rows) {
+      if (!is_settled(row)) return;
+      ++first_;
+      result.outcomes[row.index] = rule::Outcome::written;
+      if (row.state == db::Write::State::rejected)
+        reject(
+            result, row.index, quoted_error(row.error),
+            Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}}));
+    }
+  }
+
+  const BatchPtr batch_;
+  Narrowing narrowing_;
+  std::vector<db::Write> rows_;
+  std::size_t first_ = 0;  ///< the rows before it are settled
+};
+
+class DatabaseDestination final : public Destination {
+ public:
+  DatabaseDestination(const Setup& setup, const rule::DatabaseKind& kind, std::unique_ptr<PemFiles> files,
+                      std::unique_ptr<db::Pool> pool)
+      : host_(setup.host),
+        kind_(kind),
+        files_(std::move(files)),
+        health_(*host_, Duration(setup.config["health_check_interval"].integer()),
+                [this](Tested done) { test(std::move(done)); }),
+        pool_(std::move(pool)) {}
+
+  void start() override { health_.start(); }
+
+  void test(Tested done) override {
+    submit([](db::Connection& connection) { return connection.ping(); }, std::move(done));
+  }
+
+  void write(BatchPtr batch, Written done) override {
+    const std::size_t count = batch->records.size();
+    const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, first_attempt_);
+    submit([writer](db::Connection& connection) { return writer->run(connection); },
+           [this, writer, count, written = std::move(done)](const Result<void>& result) {
+             note(result, count);
+             if (!result) writer->result.error = result.error().message;
+             written(std::move(writer->result));
+           });
+  }
+
+ private:
+  /// The callback stays on this thread, where its captures belong.
+  void submit(std::function<Result<void>(db::Connection&)> work, Tested done) {
+    const std::uint64_t id = ++last_job_;
+    waiting_.emplace(id, std::move(done));
+    const auto finish = [this, id, &io = host_->io(),
+                         alive = std::weak_ptr(alive_)](const Result<void>& result) {
+      boost::asio::post(io, [this, id, alive, result] {
+        if (!alive.expired())
+          waiting_.extract(id).mapped()(result.map_error([this](const Error& e) { return explain(e); }));
+      });
+    };
+    pool_->submit(id, {std::move(work), finish});
+  }
+
+  Error explain(const Error& error) const {
+    std::string text = quoted_error(error.message);
+    if (error.code == Errc::timed_out)
+      text += fmt::format(" (request_timeout = {}ms)", pool_->options().timeout.count());
+    return {error.code, std::move(text)};
+  }
+
+  void note(const Result<void>& result, std::size_t count) {
+    // A transaction that is too large for the timeout would otherwise be repeated forever.
+    if (!result && result.error().code == Errc::timed_out)
+      first_attempt_.refused(first_attempt_.next(count) / 4);
+    if (result) first_attempt_.succeeded();
+    result || result.error().code == Errc::refused ? health_.answered()
+                                                   : health_.unreachable(result.error().message);
+  }
+
+  const std::shared_ptr<Host> host_;
+  const rule::DatabaseKind& kind_;
+  const std::unique_ptr<PemFiles> files_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  HealthCheck health_;
+  Narrowing first_attempt_;
+  std::uint64_t last_job_ = 0;
+  std::map<std::uint64_t, Tested> waiting_;
+  const std::unique_ptr<db::Pool> pool_;  ///< last, so that its threads end first
+};
+
+db::Options database_options(const rule::Value& config, const rule::DatabaseKind& kind) {
+  db::Options options;
+  options.name = kind.driver;
+  options.user = "sink";
+  const auto servers = rule::parse_servers(config, kind.servers_param, kind.port);
+  for (const auto& server : servers.value_or(std::vector<rule::ServerAddress>()))
+    options.servers.push_back({server.host, server.port});
+  options.username = config["username"].text();
+  options.password = config["password"].text();
+  options.database = config["database"].text();
+  options.pool = static_cast<std::size_t>(config["pool_size"].integer());
+  options.timeout = Duration(config["request_timeout"].integer());
+  return options;
+}
+
+/// Also for drivers that read the files by themselves, whose errors would say less.
+Result<std::shared_ptr<const tls::Context>> load_tls(const rule::Value& config, PemFiles& files,
+                                                     db::TlsOptions& out) {
+  if (!config["ssl"].boolean()) return nullptr;
+  auto options = client_tls(config, files);
+  if (!options) return db::error_of(options);
+  out = {.on = true,
+         .verify = options->verify_peer,
+         .cacertfile = options->cacertfile.empty() ? db::system_authorities() : options->cacertfile,
+         .certfile = options->certificate.certfile,
+         .keyfile = options->certificate.keyfile,
+         .server_name = std::string(config["server_name_indication"].text()),
+         .versions = options->tls_versions};
+  const auto loaded = tls::Context::load(std::move(*options));
+  if (!loaded) return db::error_of(loaded);
+  return loaded->context;
+}
+
+Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKind& kind,
+                                     db::Options options) {
+  const auto driver = db::load_driver(options.name, kind.type);
+  if (!driver) return db::error_of(driver);
+  auto files = std::make_unique<PemFiles>();
+  const auto context = load_tls(setup.config, *files, options.tls);
+  if (!context) return db::error_of(context);
+  return std::make_shared<DatabaseDestination>(
+      setup, kind, std::move(files), std::make_unique<db::Pool>(**driver, std::move(options), *context));
+}
+
+}  // namespace
+
+Result<DestinationPtr> make_pgsql_destination(const Setup& setup) {
+  return make_database(setup, rule::pgsql_kind, database_options(setup.config, rule::pgsql_kind));
+}
+
+Result<DestinationPtr> make_mysql_destination(const Setup& setup) {
+  return make_database(setup, rule::mysql_kind, database_options(setup.config, rule::mysql_kind));
+}
+
+Result<DestinationPtr> make_redis_destination(const Setup& setup) {
+  db::Options options = database_options(setup.config, rule::redis_kind);
+  options.type = setup.config["redis_type"].text();
+  options.database = std::to_string(setup.config["database"].integer());
+  options.group = setup.config["sentinel"].text();
+  options.sentinel_password = setup.config["sentinel_password"].text();
+  return make_database(setup, rule::redis_kind, std::move(options));
+}
+
+Result<DestinationPtr> make_kafka_destination(const Setup& setup) {
+  db::Options options = database_options(setup.config, rule::kafka_kind);
+  options.properties = {{"client.id", setup.host->node()},
+                        {"compression.type", std::string(setup.config["compression"].text())},
+                        {"message.max.bytes", std::to_string(setup.config["max_message_bytes"].integer())}};
+  const std::string_view mechanism = setup.config["sasl_mechanism"].text();
+  if (mechanism != "none")
+    options.properties.emplace_back(
+        "sasl.mechanism",
+        mechanism == "plain" ? "PLAIN" : "SCRAM-SHA-" + std::string(mechanism.substr(mechanism.size() - 3)));
+  return make_database(setup, rule::kafka_kind, std::move(options));
+}
+
+}  // namespace meshmq::sinks

@@ -1,0 +1,228 @@
+#include "sinks/http_destination.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <deque>
+#include <map>
+#include <set>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "http/client.hpp"
+#include "rule/sql/value.hpp"
+#include "sinks/client_tls.hpp"
+#include "sinks/health_check.hpp"
+#include "sinks/narrowing.hpp"
+#include "sinks/rejection.hpp"
+
+namespace meshmq::sinks {
+
+namespace {
+
+/// No request of a batch begins after this time, so that a slow server's progress is committed.
+constexpr std::chrono::seconds batch_time_max{20};
+/// Of the records in one request. Common proxies refuse larger bodies.
+constexpr std::size_t request_bytes_max = 1 << 20;
+
+struct HttpJob {
+  BatchPtr batch{};
+  Destination::Written done{};
+  std::chrono::steady_clock::time_point deadline{};
+  rule::BatchResult result{};
+  std::size_t open_sequences = 1;
+  std::size_t failures = 0;
+  bool abandoned = false;
+};
+
+/// Records of a batch that must be sent one after the other: those of one key, or of one group.
+struct HttpSequence {
+  std::shared_ptr<HttpJob> job{};
+  bool shares_requests = false;
+  std::vector<const rule::Record*> records{};
+  std::size_t first = 0;  ///< the records before it are settled
+  Narrowing narrowing{};
+
+  std::size_t index_of(const rule::Record* record) const {
+    return static_cast<std::size_t>(record - job->batch->records.data());
+  }
+  HttpProtocol::Records next() const {
+    const std::size_t limit = shares_requests ? narrowing.next(records.size() - first) : 1;
+    std::size_t count = 0;
+    for (std::size_t bytes = 0; count < limit; ++count) {
+      bytes += job->batch->messages[index_of(records[first + count])]->payload().size();
+      if (count > 0 && bytes > request_bytes_max) break;
+    }
+    return std::span(records).subspan(first, count);
+  }
+};
+using HttpSequencePtr = std::shared_ptr<HttpSequence>;
+
+std::string status_error(const http::Response& response) {
+  return fmt::format("HTTP {}{}{}", response.status, response.body.empty() ? "" : ": ",
+                     quoted_error(response.body));
+}
+
+class HttpDestination final : public Destination {
+ public:
+  HttpDestination(const Setup& setup, std::unique_ptr<const HttpProtocol> protocol, http::Url url,
+                  std::unique_ptr<PemFiles> files, std::unique_ptr<http::Client> client)
+      : host_(setup.host),
+        protocol_(std::move(protocol)),
+        url_(std::move(url)),
+        files_(std::move(files)),
+        client_(std::move(client)),
+        pool_size_(static_cast<std::size_t>(setup.config["pool_size"].integer())),
+        health_(*host_, Duration(setup.config["health_check_interval"].integer()),
+                [this](Tested done) { test(std::move(done)); }) {
+    for (const rule::Value& status : setup.config["retry_statuses"].items())
+      retry_statuses_.insert(static_cast<unsigned>(status.integer()));
+  }
+  ~HttpDestination() override {
+    for (const auto& [id, cancel] : requests_) cancel();
+  }
+
+  void start() override { health_.start(); }
+
+  void test(Tested done) override {
+    send(protocol_->probe(), [this, tested = std::move(done)](const Result<http::Response>& response) {
+      if (!response) return tested(tl::unexpected(response.error()));
+      tested(is_retried(response->status) ? fail(Errc::refused, status_error(*response)) : Result<void>());
+    });
+  }
+
+  void write(BatchPtr batch, Written done) override {
+    const auto job = std::make_shared<HttpJob>(
+        HttpJob{std::move(batch), std::move(done), std::chrono::steady_clock::now() + batch_time_max});
+    job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
+    std::unordered_map<std::string, HttpSequencePtr> sequences;
+    std::string name;
+    for (std::size_t i = 0; i < job->batch->records.size(); ++i) {
+      const rule::Record& record = job->batch->records[i];
+      if (!protocol_->understands(record)) {
+        reject_foreign(job->result, i);
+        continue;
+      }
+      name.clear();
+      protocol_->append_group(name, record);
+      const bool shares = !name.empty();
+      if (!shares) name.append(1, '\0').append(record.key);
+      HttpSequencePtr& sequence = sequences[name];
+      if (!sequence) {
+        sequence = waiting_.emplace_back(std::make_shared<HttpSequence>(HttpSequence{job, shares}));
+        ++job->open_sequences;
+      }
+      sequence->records.push_back(&record);
+    }
+    end_sequence(*job);
+    send_waiting();
+  }
+
+ private:
+  bool is_retried(unsigned status) const {
+    return status == 408 || status == 429 || status >= 500 || retry_statuses_.contains(status);
+  }
+
+  /// Without a request it only connects.
+  void send(std::optional<http::Request> request, http::Answered answered) {
+    const std::uint64_t id = ++last_request_;
+    auto finish = [this, id, then = std::move(answered)](const Result<http::Response>& response) {
+      requests_.erase(id);
+      then(response);
+    };
+    requests_[id] = request ? client_->send(url_, std::move(*request), std::move(finish))
+                            : client_->connect(url_, std::move(finish));
+  }
+
+  /// The client's own queue is not used, because the time in it would count against the timeout.
+  void send_waiting() {
+    while (running_ < pool_size_ && !waiting_.empty()) {
+      const HttpSequencePtr sequence = std::move(waiting_.front());
+      waiting_.pop_front();
+      HttpJob& job = *sequence->job;
+      if (job.abandoned || std::chrono::steady_clock::now() > job.deadline) {
+        if (job.result.error.empty())
+          job.result.error = "the server is too slow for the backlog; raise pool_size";
+        end_sequence(job);
+        continue;
+      }
+      ++running_;
+      const auto records = sequence->next();
+      send(protocol_->request(records), [this, sequence, records](const Result<http::Response>& response) {
+        --running_;
+        response ? health_.answered() : health_.unreachable(response.error().message);
+        const bool continues =
+            settle(*sequence, records, response) && sequence->first < sequence->records.size();
+        continues ? waiting_.push_back(sequence) : end_sequence(*sequence->job);
+        send_waiting();
+      });
+    }
+  }
+
+  /// False if the rest of the sequence must be retried.
+  bool settle(HttpSequence& sequence, HttpProtocol::Records records,
+              const Result<http::Response>& response) const {
+    HttpJob& job = *sequence.job;
+    const unsigned status = response ? response->status : 0;
+    if (!response || (is_retried(status) && !(status == 404 && protocol_->has_own_url(*records[0])))) {
+      job.result.error = response ? status_error(*response) : response.error().message;
+      // One failing record holds up only its own key, but a failing server is not sent the whole batch.
+      if (!response || status == 429 || ++job.failures >= pool_size_) job.abandoned = true;
+      return false;
+    }
+    if (status >= 200 && status < 300) {
+      for (const rule::Record* record : records)
+        job.result.outcomes[sequence.index_of(record)] = rule::Outcome::written;
+      sequence.first += records.size();
+      sequence.narrowing.succeeded();
+    } else if (sequence.narrowing.refused(records.size())) {
+      reject(job.result, sequence.index_of(records[0]), status_error(*response),
+             protocol_->describe(*records[0]));
+      ++sequence.first;
+    }
+    return true;
+  }
+
+  static void end_sequence(HttpJob& job) {
+    if (--job.open_sequences == 0) job.done(std::move(job.result));
+  }
+
+  const std::shared_ptr<Host> host_;
+  const std::unique_ptr<const HttpProtocol> protocol_;
+  const http::Url url_;
+  const std::unique_ptr<PemFiles> files_;
+  const std::unique_ptr<http::Client> client_;
+  const std::size_t pool_size_;
+  std::set<unsigned> retry_statuses_;
+  HealthCheck health_;
+  std::deque<HttpSequencePtr> waiting_;
+  std::size_t running_ = 0;
+  std::uint64_t last_request_ = 0;
+  std::map<std::uint64_t, http::Cancel> requests_;
+};
+
+}  // namespace
+
+Result<DestinationPtr> make_http_destination(const Setup& setup,
+                                             std::unique_ptr<const HttpProtocol> protocol) {
+  const rule::Value& config = setup.config;
+  auto url = http::Url::parse(config["url"].text());
+  if (!url) return fail(url.error().code, "url: " + url.error().message);
+  auto files = std::make_unique<PemFiles>();
+  auto tls = client_tls(config, *files);
+  if (!tls) return tl::unexpected(std::move(tls.error()));
+  // The additional connection is for health checks.
+  http::ClientOptions options{.tls = std::move(*tls),
+                              .timeout = Duration(config["request_timeout"].integer()),
+                              .body_bytes_max = std::size_t{16} << 20,
+                              .connections_max = static_cast<std::size_t>(config["pool_size"].integer()) + 1,
+                              .connect_timeout = Duration(config["connect_timeout"].integer())};
+  if (const std::string_view name = config["server_name_indication"].text(); !name.empty())
+    options.tls_name = name == "disable" ? "" : name;
+  return std::make_shared<HttpDestination>(
+      setup, std::move(protocol), std::move(*url), std::move(files),
+      std::make_unique<http::Client>(setup.host->io(), std::move(options)));
+}
+
+}  // namespace meshmq::sinks

@@ -1,0 +1,40 @@
+#pragma once
+// A destination that writes by HTTP requests: their order and concurrency, and what a status means.
+
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/json.hpp"
+#include "http/message.hpp"
+#include "sinks/destination.hpp"
+
+namespace meshmq::sinks {
+
+/// How records become requests.
+class HttpProtocol {
+ public:
+  using Records = std::span<const rule::Record* const>;
+
+  virtual ~HttpProtocol() = default;
+  /// Whether it has the fields that the other calls expect.
+  virtual bool understands(const rule::Record& record) const = 0;
+  /// Appends what records have in common that can share a request; nothing if this one needs its own.
+  virtual void append_group(std::string& out, const rule::Record& record) const = 0;
+  /// The target is relative to the resource's URL.
+  virtual http::Request request(Records records) const = 0;
+  /// For the dead-letter message, without secrets.
+  virtual Json describe(const rule::Record& record) const = 0;
+  /// Whether the record's own values are part of its URL, so that a 404 is about this record.
+  virtual bool has_own_url(const rule::Record& /*record*/) const { return false; }
+  /// A request that writes nothing. Without one, a health check only connects.
+  virtual std::optional<http::Request> probe() const { return std::nullopt; }
+};
+
+/// For a config with rule::http_params().
+Result<DestinationPtr> make_http_destination(const Setup& setup,
+                                             std::unique_ptr<const HttpProtocol> protocol);
+
+}  // namespace meshmq::sinks

@@ -1,0 +1,118 @@
+#include "sinks/running_sink.hpp"
+
+#include <chrono>
+
+#include "sinks/destinations.hpp"
+
+namespace meshmq::sinks {
+
+namespace {
+
+constexpr std::chrono::seconds remake_interval{1};
+constexpr std::chrono::seconds test_time_max{15};
+
+}  // namespace
+
+void RunningSink::start() {
+  reports_ = true;
+  auto made = make_destination(resource_, shared_from_this());
+  if (made) {
+    destination_ = std::move(*made);
+    return destination_->start();
+  }
+  set_connected(false, made.error().message);
+  timer_.expires_after(remake_interval);
+  timer_.async_wait([self = shared_from_this()](boost::system::error_code error) {
+    if (!error && self->reports_) self->start();
+  });
+}
+
+void RunningSink::test(const Destination::Tested& done) {
+  // The timer ends the test in any case, so that the destination is not destroyed within its own call.
+  const auto result = std::make_shared<Result<void>>(fail(Errc::timed_out, "no answer within 15 seconds"));
+  timer_.expires_after(test_time_max);
+  timer_.async_wait([self = shared_from_this(), result, done](boost::system::error_code) { done(*result); });
+  const auto tested = [this, result](Result<void> outcome) {
+    *result = std::move(outcome);
+    timer_.cancel();
+  };
+  auto made = make_destination(resource_, shared_from_this());
+  if (!made) return tested(tl::unexpected(std::move(made.error())));
+  destination_ = std::move(*made);
+  destination_->test(tested);
+}
+
+void RunningSink::write(node::SinkWriteId id, std::uint16_t lane, std::vector<mqtt::MessagePtr> messages) {
+  writes_.insert(id.value);
+  if (!destination_) return finish(id, {.error = state_ ? state_->second : ""});
+  const auto batch = std::make_shared<Batch>(Batch{lane, std::move(messages)});
+  batch->records.resize(batch->messages.size());
+  for (std::size_t i = 0; i < batch->messages.size(); ++i) {
+    rule::Record& record = batch->records[i];
+    if (i > 0) record.fields.reserve(batch->records[i - 1].fields.size());
+    // Destinations reject a record without fields.
+    if (!record.decode(*batch->messages[i])) record.fields.clear();
+  }
+  destination_->write(batch, [self = shared_from_this(), id](rule::BatchResult result) {
+    self->finish(id, std::move(result));
+  });
+}
+
+void RunningSink::finish(node::SinkWriteId id, rule::BatchResult result) {
+  if (writes_.erase(id.value) == 0) return;
+  runtime_.to_control.post([&side = runtime_.side, id, outcome = std::move(result)]() mutable {
+    side.written(id, std::move(outcome));
+  });
+}
+
+void RunningSink::close() {
+  receiving_.clear();
+  fetching_.clear();
+  destination_.reset();
+  reports_ = false;
+  timer_.cancel();
+  while (!writes_.empty()) finish(node::SinkWriteId(*writes_.begin()), {.error = "the resource was closed"});
+}
+
+void RunningSink::set_connected(bool connected, const std::string& error) {
+  if (!reports_ || (state_ && state_->first == connected && state_->second == error)) return;
+  state_.emplace(connected, error);
+  runtime_.to_control.post([&side = runtime_.side, id = resource_.id, connected, error] {
+    side.set_connected(id, connected, error);
+  });
+}
+
+void RunningSink::receive(const std::string& source, mqtt::MessagePtr message,
+                          std::function<void(bool)> done) {
+  if (!reports_ || !destination_) return;
+  receiving_.emplace(++last_call_, std::move(done));
+  auto answer = [&runtime = runtime_, weak = weak_from_this(), call = last_call_](bool committed) {
+    runtime.to_sinks.post([weak, call, committed] {
+      const auto self = weak.lock();
+      if (!self) return;
+      if (const auto waiting = self->receiving_.extract(call)) waiting.mapped()(committed);
+    });
+  };
+  runtime_.to_control.post([&side = runtime_.side, id = resource_.id, source, received = std::move(message),
+                            then = std::move(answer)] { side.receive(id, source, received, then); });
+}
+
+void RunningSink::publish(mqtt::MessagePtr message) {
+  if (!reports_) return;
+  runtime_.to_control.post(
+      [&side = runtime_.side, id = resource_.id, own = std::move(message)] { side.publish(id, own); });
+}
+
+void RunningSink::retained(const std::string& filter, Retained found) {
+  if (!reports_ || !destination_) return;
+  fetching_.emplace(++last_call_, std::move(found));
+  runtime_.to_control.post([&runtime = runtime_, weak = weak_from_this(), call = last_call_, filter] {
+    runtime.to_sinks.post([weak, call, messages = runtime.side.retained(filter)]() mutable {
+      const auto self = weak.lock();
+      if (!self) return;
+      if (const auto waiting = self->fetching_.extract(call)) waiting.mapped()(std::move(messages));
+    });
+  });
+}
+
+}  // namespace meshmq::sinks

@@ -1,0 +1,68 @@
+#pragma once
+// One open resource on the sinks thread: its destination, and the host that the destination talks to.
+
+#include <boost/asio/steady_timer.hpp>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <utility>
+
+#include "sinks/destination.hpp"
+#include "sinks/service.hpp"
+#include "sinks/thread_link.hpp"
+
+namespace meshmq::sinks {
+
+/// What all sinks of a node share.
+struct Runtime {
+  NodeSide& side;
+  boost::asio::io_context& control;
+  std::string node{};
+  Logger log{};
+  boost::asio::io_context io{1};
+  ThreadLink to_control{io, control};
+  ThreadLink to_sinks{control, io};
+};
+
+/// It owns the destination and is owned by it, until close(). Thread rule: the sinks thread.
+class RunningSink final : public Host, public std::enable_shared_from_this<RunningSink> {
+ public:
+  RunningSink(Runtime& runtime, rule::Resource resource)
+      : runtime_(runtime), resource_(std::move(resource)), timer_(runtime.io) {}
+
+  /// If the destination cannot be made, this is repeated: a missing certificate file may appear.
+  void start();
+  /// Instead of start(). `done` is called once, from the loop, unless it is closed first.
+  void test(const Destination::Tested& done);
+  void write(node::SinkWriteId id, std::uint16_t lane, std::vector<mqtt::MessagePtr> messages);
+  /// Outstanding batches are retried.
+  void close();
+
+  boost::asio::io_context& io() const override { return runtime_.io; }
+  Logger log() const override { return runtime_.log; }
+  const std::string& node() const override { return runtime_.node; }
+  void set_connected(bool connected, const std::string& error) override;
+  void receive(const std::string& source, mqtt::MessagePtr message, std::function<void(bool)> done) override;
+  void publish(mqtt::MessagePtr message) override;
+  void retained(const std::string& filter, Retained found) override;
+
+ private:
+  void finish(node::SinkWriteId id, rule::BatchResult result);
+
+  Runtime& runtime_;
+  const rule::Resource resource_;
+  boost::asio::steady_timer timer_;
+  DestinationPtr destination_;
+  bool reports_ = false;
+  std::optional<std::pair<bool, std::string>> state_;
+  std::set<std::uint64_t> writes_;
+  /// Callbacks stay on this thread, where their captures belong.
+  std::uint64_t last_call_ = 0;
+  std::unordered_map<std::uint64_t, std::function<void(bool)>> receiving_;
+  std::unordered_map<std::uint64_t, Retained> fetching_;
+};
+
+}  // namespace meshmq::sinks
