@@ -38,6 +38,7 @@ include(BoostUrl)
 include(Portable)
 
 add_subdirectory(src/cluster)
+add_subdirectory(src/bridge)
 add_subdirectory(src/node)
 add_subdirectory(src/tls)
 add_subdirectory(src/url)

@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "rule/actions/databases.hpp"
+#include "rule/actions/mqtt_bridge.hpp"
 #include "rule/catalog/catalog.hpp"
 #include "rule/sql/json.hpp"
 #include "sinks/database_destination.hpp"
 #include "sinks/http_protocols.hpp"
+#include "sinks/mqtt_destination.hpp"
 
 namespace meshmq::sinks {
 
@@ -16,7 +18,8 @@ namespace {
 constexpr std::pair<std::string_view, Result<DestinationPtr> (*)(const Setup&)> destination_makers[] = {
     {rule::mysql_kind.type, make_mysql_destination}, {rule::pgsql_kind.type, make_pgsql_destination},
     {rule::redis_kind.type, make_redis_destination}, {rule::kafka_kind.type, make_kafka_destination},
-    {"influxdb", make_influxdb_destination},         {"web_hook", make_web_hook_destination},
+    {rule::bridge_type_name, make_mqtt_destination}, {"influxdb", make_influxdb_destination},
+    {"web_hook", make_web_hook_destination},
 };
 
 }  // namespace

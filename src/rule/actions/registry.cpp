@@ -5,13 +5,15 @@
 
 #include "rule/actions/databases.hpp"
 #include "rule/actions/influxdb.hpp"
+#include "rule/actions/mqtt_bridge.hpp"
 #include "rule/actions/web_hook.hpp"
 
 namespace meshmq::rule {
 
 std::span<const ResourceType> resource_types() {
-  static const std::vector<ResourceType> types = {mysql_type(), pgsql_type(),    redis_type(),
-                                                  kafka_type(), influxdb_type(), web_hook_type()};
+  static const std::vector<ResourceType> types = {mysql_type(),   pgsql_type(),       redis_type(),
+                                                  kafka_type(),   mqtt_bridge_type(), influxdb_type(),
+                                                  web_hook_type()};
   return types;
 }
 

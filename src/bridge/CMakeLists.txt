@@ -1,0 +1,5 @@
+meshmq_module(
+  NAME bridge
+  LAYER 3
+  DEPS base topic mqtt sasl rule
+  LIBS fmt::fmt)

@@ -1,0 +1,16 @@
+#pragma once
+// The resource type `bridge_mqtt` and its actions.
+
+#include <string_view>
+
+#include "rule/contract/types.hpp"
+
+namespace meshmq::rule {
+
+inline constexpr std::string_view bridge_type_name = "bridge_mqtt";
+/// The action that sends a message as the `forwards` of its resource say.
+inline constexpr std::string_view bridge_forward_action = "bridge_forward";
+
+ResourceType mqtt_bridge_type();
+
+}  // namespace meshmq::rule
