@@ -4,7 +4,7 @@ meshmq_module(
   NAME access
   LAYER 6
   UNTHREADED
-  DEPS node config base topic erldist front broker db http tls sasl
+  DEPS admin node rule config base topic erldist front broker db http tls sasl
   LIBS fmt::fmt meshmq_boost_json ${RE2_LIBRARY})
 if(TARGET access_test)
   target_compile_definitions(access_test PRIVATE MESHMQ_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

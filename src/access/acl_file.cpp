@@ -8,13 +8,14 @@
 #include <fstream>
 #include <memory>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "access/mosquitto_acl.hpp"
-#include "access/text_pattern.hpp"
 #include "base/read_all.hpp"
 #include "base/text.hpp"
 #include "erldist/term_text.hpp"
+#include "node/access/text_pattern.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::access {
@@ -75,7 +76,9 @@ class RuleReader {
   static Result<AclWho> name(const Term& term, AclWho::Kind exact, AclWho::Kind pattern);
   static Result<AclWho> address(const Term& term);
   static Result<AclWho> parts(const Term& term, AclWho::Kind kind, Result<AclWho> (*read)(const Term&));
-  static Result<AclAction> action(const Term& term);
+  static Result<AclWho> attribute(const Term& term);
+  static Result<void> action(const Term& term, AclRule& rule);
+  static Result<void> condition(const Term& term, AclRule& rule);
   static Result<std::vector<AclTopic>> topics(const Term& term);
   static Result<AclTopic> topic(const Term& term);
 };
@@ -95,30 +98,34 @@ Result<AclRule> RuleReader::rule(const Term& term) {
   }
   auto who_read = who(term.items[1]);
   if (!who_read) return tl::unexpected<Error>(std::move(who_read.error()));
-  auto action_read = action(term.items[2]);
+  auto action_read = action(term.items[2], rule);
   if (!action_read) return tl::unexpected<Error>(std::move(action_read.error()));
-  auto topics_read = topics(term.items[3]);
+  auto topics_read = term.items[3].is_atom("all") ? std::vector<AclTopic>{{"#"}} : topics(term.items[3]);
   if (!topics_read) return tl::unexpected<Error>(std::move(topics_read.error()));
   rule.who = *std::move(who_read);
-  rule.action = *action_read;
   rule.topics = *std::move(topics_read);
   return rule;
 }
 
 Result<AclWho> RuleReader::who(const Term& term) {
   if (term.is_atom("all")) return AclWho{};
+  if (term.is_tuple(3) && term.items[0].is_atom("client_attr")) return attribute(term);
   if (term.is_tuple(2)) {
     const Term& word = term.items[0];
     const Term& value = term.items[1];
-    if (word.is_atom("user")) return name(value, AclWho::Kind::username, AclWho::Kind::username_pattern);
-    if (word.is_atom("client")) return name(value, AclWho::Kind::client_id, AclWho::Kind::client_id_pattern);
+    if (word.is_atom("user") || word.is_atom("username"))
+      return name(value, AclWho::Kind::username, AclWho::Kind::username_pattern);
+    if (word.is_atom("client") || word.is_atom("clientid"))
+      return name(value, AclWho::Kind::client_id, AclWho::Kind::client_id_pattern);
     if (word.is_atom("ipaddr")) return address(value);
     if (word.is_atom("ipaddrs")) return parts(value, AclWho::Kind::one_of, address);
     if (word.is_atom("and")) return parts(value, AclWho::Kind::all_of, who);
     if (word.is_atom("or")) return parts(value, AclWho::Kind::one_of, who);
   }
-  return expected("all, {user, _}, {client, _}, {ipaddr, _}, {ipaddrs, [_]}, {'and', [_]} or {'or', [_]}",
-                  term);
+  return expected(
+      "all, {user, _}, {client, _}, {ipaddr, _}, {client_attr, _, _}, {ipaddrs, [_]}, {'and', [_]} or {'or', "
+      "[_]}",
+      term);
 }
 
 Result<AclWho> RuleReader::name(const Term& term, AclWho::Kind exact, AclWho::Kind pattern) {
@@ -127,7 +134,7 @@ Result<AclWho> RuleReader::name(const Term& term, AclWho::Kind exact, AclWho::Ki
   if (term.is_tuple(2) && term.items[0].is_atom("re")) {
     const auto expression = plain_text(term.items[1]);
     if (!expression) return expected("a regular expression as text", term.items[1]);
-    auto made = make_text_pattern(*expression);
+    auto made = node::make_text_pattern(*expression);
     if (!made) {
       return fail(Errc::malformed, fmt::format("{} is not a valid regular expression: {}",
                                                shown(term.items[1]), made.error().message));
@@ -156,11 +163,51 @@ Result<AclWho> RuleReader::parts(const Term& term, AclWho::Kind kind, Result<Acl
   return result;
 }
 
-Result<AclAction> RuleReader::action(const Term& term) {
-  if (term.is_atom("publish")) return AclAction::publish;
-  if (term.is_atom("subscribe")) return AclAction::subscribe;
-  if (term.is_atom("pubsub")) return AclAction::pubsub;
-  return expected("publish, subscribe or pubsub", term);
+Result<AclWho> RuleReader::attribute(const Term& term) {
+  const std::string text = plain_text(term.items[1]).value_or("");
+  if (!topic::is_attribute_name(text)) return expected("the name of an attribute as text", term.items[1]);
+  if (term.items[2].is_atom("all")) return expected("a value as text, or {re, _}", term.items[2]);
+  auto read = name(term.items[2], AclWho::Kind::attribute, AclWho::Kind::attribute_pattern);
+  if (read) read->attribute = text;
+  return read;
+}
+
+Result<void> RuleReader::action(const Term& term, AclRule& rule) {
+  const Term& word = term.is_tuple(2) ? term.items[0] : term;
+  if (word.is_atom("publish")) {
+    rule.action = AclAction::publish;
+  } else if (word.is_atom("subscribe")) {
+    rule.action = AclAction::subscribe;
+  } else if (!word.is_atom("pubsub") && !word.is_atom("all")) {
+    return expected("publish, subscribe or pubsub", term);
+  }
+  if (!term.is_tuple(2)) return {};
+  const std::vector<Term>* conditions = list_of(term.items[1]);
+  if (conditions == nullptr) return expected("a list of {qos, _} and {retain, _}", term.items[1]);
+  rule.qos = 0;
+  for (const Term& item : *conditions) {
+    if (auto read = condition(item, rule); !read) return read;
+  }
+  if (rule.qos == 0) rule.qos = broker::every_qos;
+  return {};
+}
+
+Result<void> RuleReader::condition(const Term& term, AclRule& rule) {
+  const bool of_qos = term.is_tuple(2) && term.items[0].is_atom("qos");
+  if (!of_qos && !(term.is_tuple(2) && term.items[0].is_atom("retain")))
+    return expected("{qos, _} or {retain, _}", term);
+  const Term& value = term.items[1];
+  if (!of_qos) {
+    if (value.is_atom("true") || value.is_atom("false")) rule.retain = value.is_atom("true");
+    return rule.retain || value.is_atom("all") ? Result<void>() : expected("true, false or all", value);
+  }
+  const std::vector<Term>* list = list_of(value);
+  for (const Term& level : list != nullptr ? std::span(*list) : std::span(&value, 1)) {
+    const std::string digit = erldist::print(level);
+    if (digit != "0" && digit != "1" && digit != "2") return expected("a QoS of 0, 1 or 2", level);
+    rule.qos |= broker::qos_bit(static_cast<mqtt::QoS>(digit.front() - '0'));
+  }
+  return rule.qos != 0 ? Result<void>() : expected("at least one QoS", value);
 }
 
 Result<std::vector<AclTopic>> RuleReader::topics(const Term& term) {

@@ -1,5 +1,5 @@
 #pragma once
-// acl_file: rules as Erlang terms, in EMQ X 4.3's words.
+// acl_file: rules as Erlang terms, as EMQ X 4 and EMQX 5 write them.
 
 #include <string>
 #include <string_view>
@@ -16,16 +16,23 @@ struct AclFile {
 };
 
 ///     {allow | deny, all}.
-///     {allow | deny, Who, publish | subscribe | pubsub, [Topic]}.
+///     {allow | deny, Who, Action, [Topic] | all}.
 ///
-///     Who    all | {user, Name} | {client, Id} | {ipaddr, "10.0.0.0/8"} | {ipaddrs, ["10.0.0.1", ...]}
-///            | {'and', [Who]} | {'or', [Who]}; Name and Id: "text", all, {re, "expression"}
+///     Action publish | subscribe | pubsub | all, or {Action, [{qos, 1 | [0, 1]}, {retain, true | false}]}
+///     Who    all | {user, Name} | {client, Name} | {ipaddr, "10.0.0.0/8"} | {ipaddrs, ["10.0.0.1", ...]}
+///            | {'and', [Who]} | {'or', [Who]} | {client_attr, "name", Name}; also username and clientid
+///     Name   "text" | all | {re, "expression"}
 ///     Topic  "filter", with placeholders (topic/placeholders.hpp); {eq, "filter"} or "eq filter"
 ///
 /// `path` is for errors.
 AclFile parse_acl(std::string_view text, const std::string& path);
 /// Of either form, this or mosquitto's (mosquitto_acl.hpp).
 AclFile read_acl_file(const std::string& path);
+
+/// False if the value of acl_file is `none`, or the rules themselves.
+inline bool is_acl_path(std::string_view value) {
+  return value != "none" && !value.starts_with('{');
+}
 
 /// EMQ X 4.3's shipped rules. They apply where acl_file is not set and acl_nomatch is allow.
 std::string_view default_acl();

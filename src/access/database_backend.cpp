@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <set>
 
+#include "access/named_rows.hpp"
 #include "base/printable.hpp"
 #include "db/load_driver.hpp"
 #include "db/pool.hpp"
@@ -49,7 +50,8 @@ class DatabaseBackend final : public node::AuthBackend {
                             .server = context_.settings.describe_server(servers, options_.tls.on),
                             .parallel = options_.pool,
                             .timeout = options_.timeout + head_start,
-                            .takes_missing_values = true};
+                            .takes_missing_values = true,
+                            .needs_password = reads_by_name(context_.settings)};
     for (const auto& [about, lookup] : lookups_) traits.questions.emplace(about, lookup.question);
     return traits;
   }

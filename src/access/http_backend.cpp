@@ -6,6 +6,7 @@
 #include <set>
 
 #include "access/backends.hpp"
+#include "access/http_answer.hpp"
 #include "access/http_exchange.hpp"
 #include "http/client.hpp"
 
@@ -48,13 +49,14 @@ class HttpBackend final : public node::AuthBackend {
   }
 
   std::optional<node::AuthAnswer> ask(node::AuthQuestionId id, const node::AuthQuestion& question) override {
-    const HttpQuestion& form = questions_.at(question.about);
+    auto filled = questions_.at(question.about).fill(question);
+    if (!filled) return node::AuthAnswer::provoked_error(filled.error().message);
     const auto answered = [this, id, about = question.about](const Result<http::Response>& response) {
       open_.erase(id);
-      context_.answer(id, response ? read_http_answer(about, *response)
+      context_.answer(id, response ? read_http_answer(about, *response, format_)
                                    : node::AuthAnswer::failed(response.error().message));
     };
-    open_[id] = client_.send(form.server(), form.request(question), answered);
+    open_[id] = client_.send(filled->url, std::move(filled->request), answered);
     return std::nullopt;
   }
 
@@ -73,6 +75,8 @@ class HttpBackend final : public node::AuthBackend {
 
   const BackendContext context_;
   const Questions questions_;
+  const ResponseFormat format_ =
+      context_.settings.text("response_format") == "result" ? ResponseFormat::result : ResponseFormat::status;
   http::Client client_;
   std::map<node::AuthQuestionId, http::Cancel> open_;
 };

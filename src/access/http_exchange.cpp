@@ -3,178 +3,116 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
+#include <boost/json/serialize.hpp>
 
+#include "access/http_answer.hpp"
 #include "access/json_rights.hpp"
 #include "base/json.hpp"
 #include "base/text.hpp"
 #include "node/access/auth_placeholders.hpp"
-#include "topic/filter.hpp"
 #include "url/url.hpp"
 
 namespace meshmq::access {
 
-using node::AuthAnswer;
 using node::AuthQuestion;
 
 namespace {
 
-constexpr std::string_view http_letters = "ucaPCdprmAt";
+constexpr std::string_view http_letters = "ucaPCdprmAtoqRznex";
 constexpr std::string_view form_type = "application/x-www-form-urlencoded";
-
-std::string in_small_letters(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
+constexpr std::string_view json_type = "application/json";
 
 /// Services know EMQ X's words for a value that the client lacks.
-std::string http_placeholder_value(char letter, const AuthQuestion& question) {
+std::string parameter_placeholder(const topic::Token& token, const AuthQuestion& question) {
+  const char letter = token.letter;
   const bool is_undefined =
       letter == 'u' || letter == 'm' || (letter == 'P' && question.about != AuthQuestion::About::topic);
-  return node::placeholder_value(letter, question).value_or(is_undefined ? "undefined" : "null");
+  return node::placeholder_value(token, question).value_or(is_undefined ? "undefined" : "null");
 }
 
 /// Within other text only `%u` and `%c` have a short form: a constant with `%P` must not leak the password.
-template <class ValueOf>
-std::string fill_parameter(std::string_view written, ValueOf&& value_of) {
-  const bool whole = node::whole_placeholder(written, http_letters).has_value();
-  return node::replace_placeholders(written, http_letters, whole ? http_letters : topic::name_letters,
-                                    value_of)
-      .value_or("");
+std::string_view short_letters_of(std::string_view parameter) {
+  return node::whole_placeholder(parameter, http_letters) ? http_letters : topic::name_letters;
 }
 
 std::string parameter_value(const std::string& written, const AuthQuestion& question) {
-  return fill_parameter(written, [&](char letter) { return http_placeholder_value(letter, question); });
+  const auto value_of = [&](const topic::Token& token) { return parameter_placeholder(token, question); };
+  return node::replace_placeholders(written, http_letters, short_letters_of(written), value_of).value_or("");
 }
 
-/// [RFC 9111 5.2.2]
-std::optional<Duration> cache_lifetime(const http::Headers& headers) {
-  constexpr std::string_view max_age = "max-age=";
-  std::optional<Duration> lifetime;
-  for (const auto& [name, value] : headers) {
-    if (name != "cache-control") continue;
-    for (const std::string& directive : split_list(in_small_letters(value))) {
-      if (directive == "no-store" || directive == "no-cache") return Duration();
-      if (!directive.starts_with(max_age)) continue;
-      std::uint32_t seconds = 0;
-      std::from_chars(directive.data() + max_age.size(), directive.data() + directive.size(), seconds);
-      lifetime = std::chrono::seconds(seconds);
-    }
-  }
-  return lifetime;
+/// For URL, headers and `body`: only long forms count, and a missing value is empty. `escape` may fail.
+template <class Escape>
+std::optional<std::string> fill_template(std::string_view text, const AuthQuestion& question,
+                                         const Escape& escape) {
+  return node::replace_placeholders(text, http_letters, "", [&](const topic::Token& token) {
+    return escape(node::placeholder_value(token, question).value_or(""));
+  });
 }
 
-AuthAnswer answer_of_status(AuthQuestion::About about, unsigned status) {
-  using enum mqtt::ReasonCode;
-  const std::string why = fmt::format("status {}", status);
-  if (status >= 500) {
-    AuthAnswer answer = AuthAnswer::unusable(why);
-    if (status == 504) answer.reason = server_busy;
-    return answer;
-  }
-  if (status == 403 || about != AuthQuestion::About::connect) return AuthAnswer::deny(not_authorized, why);
-  if (status == 400 || status == 401) return AuthAnswer::deny(bad_user_name_or_password, why);
-  // No failure, which on_error = ignore would pass over: a service may well mean "no" by 404.
-  return AuthAnswer::deny(status == 429 ? banned : server_unavailable, why);
+std::string filled_text(std::string_view text, const AuthQuestion& question) {
+  return fill_template(text, question, [](std::string value) { return value; }).value_or("");
 }
 
-/// Services write "no" as their databases do.
-bool says_no(const boost::json::value& value) {
-  return value == false || value == 0 || value == "false" || value == "0";
+Json filled_json(const boost::json::value& value, const AuthQuestion& question);
+
+Json filled_object(const boost::json::object& object, const AuthQuestion& question) {
+  std::vector<std::pair<std::string, Json>> members;
+  for (const auto& member : object)
+    members.emplace_back(filled_text(member.key(), question), filled_json(member.value(), question));
+  return Json::object(members);
 }
 
-bool says_yes(const boost::json::value& value) {
-  return value == true || value == 1 || value == "true" || value == "1";
+Json filled_json(const boost::json::value& value, const AuthQuestion& question) {
+  if (value.is_string()) return filled_text(value.get_string(), question);
+  if (value.is_object()) return filled_object(value.get_object(), question);
+  if (!value.is_array()) return Json::raw(boost::json::serialize(value));
+  return Json::array(value.get_array(),
+                     [&](const boost::json::value& item) { return filled_json(item, question); });
 }
 
-AuthAnswer accepted_with(const boost::json::object& body) {
-  const auto given = [&](std::string_view name) {
-    const auto* value = body.if_contains(name);
-    return value == nullptr || value->is_null() ? nullptr : value;
-  };
-  AuthAnswer answer = AuthAnswer::allow();
-  if (const auto* value = given("is_superuser")) {
-    if (!says_no(*value) && !says_yes(*value))
-      return AuthAnswer::unusable("is_superuser: expected true or false");
-    // EMQ X 4.3 reads no member, so a number or a text makes no superuser by itself.
-    if (value->is_bool() || says_no(*value)) answer.superuser = says_yes(*value);
-  }
-  if (const auto* value = given("mountpoint")) {
-    answer.mountpoint = json_text(body, "mountpoint");
-    if (!value->is_string() || answer.mountpoint->size() > 1024 || answer.mountpoint->starts_with('$') ||
-        !topic::is_valid_name(*answer.mountpoint + "t"))
-      return AuthAnswer::unusable("mountpoint: expected a topic prefix without $, of at most 1024 bytes");
-  }
-  if (const auto* value = given("expire_at")) {
-    answer.until = json_time(*value);
-    if (!answer.until) return AuthAnswer::unusable("expire_at: expected Unix time in seconds");
-  }
-  if (const auto* value = given("acl")) {
-    const auto rules = json_rules(*value);
-    if (!rules) return AuthAnswer::unusable("acl: " + rules.error().message);
-    answer.rules = *rules;
-  }
-  return answer;
+/// Servers resolve `..` even if it is encoded.
+std::optional<std::string> path_segment(const std::string& value) {
+  return value == "." || value == ".." ? std::nullopt : std::optional(url::encode(value));
 }
 
-/// A body that is not UTF-8 is read as ISO-8859-1, the default of servlet containers.
-std::string body_as_utf8(const std::string& bytes) {
-  std::string text = meshmq::plain_text(bytes);
-  if (find_no_utf8(text) == std::string::npos) return text;
-  std::string converted;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x80) converted += static_cast<char>(0xC0 | byte >> 6);
-    converted += static_cast<char>(byte >= 0x80 ? byte & 0xBF : byte);
-  }
-  return converted;
-}
-
-AuthAnswer answer_of_body(AuthQuestion::About about, const std::string& bytes) {
-  const std::string text = body_as_utf8(bytes);
-  if (text == "ignore" || text == "ignore\n") return AuthAnswer::unknown("ignore");
-  const auto body = parse_json_object(text);
-  // An object that is cut off or misspelt may have been a denial.
-  if (!body)
-    return trim(text).starts_with('{') ? AuthAnswer::unusable("the body is not valid JSON")
-                                       : AuthAnswer::allow();
-  const std::string result = in_small_letters(json_text(*body, "result"));
-  if (result == "ignore") return AuthAnswer::unknown("result: ignore");
-  const auto* written = body->if_contains("result");
-  if (result == "deny" || (written != nullptr && *written == false))
-    return AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "result: deny");
-  if (about == AuthQuestion::About::topic) return AuthAnswer::allow();
-  AuthAnswer answer = accepted_with(*body);
-  if (about == AuthQuestion::About::superuser && !answer.superuser.value_or(true))
-    return AuthAnswer::unknown();
-  return answer;
+/// Servers drop the blanks around a header, so that `ann ` would pass for `ann`.
+std::optional<std::string> header_text(const std::string& value) {
+  const bool has_control = std::ranges::any_of(value, [](unsigned char c) { return c < ' ' || c == 0x7F; });
+  return has_control || trim(value) != value ? std::nullopt : std::optional(value);
 }
 
 }  // namespace
 
 Result<HttpQuestion> HttpQuestion::read(const BackendSettings& settings, const std::string& name) {
-  auto address = read_web_address(settings, name + ".url");
-  if (!address) return tl::unexpected(address.error());
   HttpQuestion question;
-  question.address_ = *std::move(address);
   question.posts_ = settings.text(name + ".method") != "get";
-  for (const std::string& pair : split_list(settings.text(name + ".params"))) {
-    const std::size_t sign = pair.find('=');
-    if (sign == 0 || sign == std::string::npos)
-      return settings.wrong(name + ".params", "expected comma-separated name=value pairs");
-    question.params_.emplace_back(trim(pair.substr(0, sign)), trim(pair.substr(sign + 1)));
+  for (const auto step : {&HttpQuestion::read_url, &HttpQuestion::read_headers, &HttpQuestion::read_params}) {
+    if (const auto done = (question.*step)(settings, name); !done) return tl::unexpected(done.error());
   }
-  if (auto headers = question.read_headers(settings, name); !headers) return tl::unexpected(headers.error());
   return question;
 }
 
+Result<void> HttpQuestion::read_url(const BackendSettings& settings, const std::string& name) {
+  const std::string key = name + ".url";
+  const std::string text = settings.text(key);
+  if (const std::size_t first = text.find("${"); first != std::string::npos) {
+    const std::size_t scheme = text.find("://");
+    const std::size_t end = text.find_first_of("/?", scheme < text.find('/') ? scheme + 3 : 0);
+    if (first < end)
+      return settings.wrong(key, "placeholders are supported in the path and the query, not in the host");
+    target_ = text.substr(end);
+  }
+  return read_web_address(settings, key).map([this](http::Url address) { address_ = std::move(address); });
+}
+
 Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const std::string& name) {
-  std::string type(form_type);
+  const bool has_body = settings.has(name + ".body");
+  std::string type(has_body ? json_type : form_type);
   for (const auto& [written, value] : settings.below(name + ".headers")) {
-    std::string header = in_small_letters(written);
+    std::string header = lower_case(written);
     // Only the first, as in EMQ X: services expect what they have always got.
-    if (const auto at = std::find(header.begin(), header.end(), '_'); at != header.end()) *at = '-';
+    const auto at = std::find(header.begin(), header.end(), '_');
+    if (at != header.end() && (!has_body || header == "content_type")) *at = '-';
     if (header == "content-type") {
       type = value;
     } else {
@@ -182,27 +120,75 @@ Result<void> HttpQuestion::read_headers(const BackendSettings& settings, const s
     }
   }
   if (!posts_) return {};
-  as_json_ = type.starts_with("application/json");
+  as_json_ = type.starts_with(json_type);
   if (!as_json_ && !type.starts_with(form_type))
     return settings.wrong(name + ".headers.content_type",
-                          fmt::format("expected application/json or {}", form_type));
+                          fmt::format("expected {} or {}", json_type, form_type));
   headers_.emplace_back("content-type", type);
   return {};
 }
 
-node::AuthTemplate HttpQuestion::described() const {
-  node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + shown_address(address_), {}};
-  for (const auto& [name, value] : params_) {
-    fill_parameter(value, [&](char letter) { return asked.placeholders += letter; });
+Result<void> HttpQuestion::read_params(const BackendSettings& settings, const std::string& name) {
+  if (!settings.has(name + ".body")) {
+    for (const std::string& pair : split_list(settings.text(name + ".params"))) {
+      const std::size_t sign = pair.find('=');
+      if (sign == 0 || sign == std::string::npos)
+        return settings.wrong(name + ".params", "expected comma-separated name=value pairs");
+      params_.emplace_back(trim(pair.substr(0, sign)), trim(pair.substr(sign + 1)));
+    }
+    return {};
   }
+  body_ = parse_json_object(settings.text(name + ".body"));
+  if (!body_)
+    return settings.wrong(name + ".body", R"(expected a JSON object, such as {"user": "${username}"})");
+  if (as_json_) return {};
+  for (const auto& member : *body_) {
+    const boost::json::value& value = member.value();
+    if (value.is_structured())
+      return settings.wrong(name + ".body", "a form or a query cannot hold lists and objects");
+    params_.emplace_back(member.key(),
+                         value.is_string() ? std::string(value.get_string()) : boost::json::serialize(value));
+  }
+  return {};
+}
+
+node::AuthTemplate HttpQuestion::described() const {
+  const std::string shown =
+      target_.empty() ? shown_address(address_) : address_.origin() + target_.substr(0, target_.find('?'));
+  node::AuthTemplate asked{(posts_ ? "POST " : "GET ") + shown, {}};
+  const auto note = [&](std::string_view text, std::string_view short_letters) {
+    node::replace_placeholders(text, http_letters, short_letters, [&](const topic::Token& token) {
+      if (asked.placeholders.find(token.letter) == std::string::npos) asked.placeholders += token.letter;
+      return std::string();
+    });
+  };
+  note(target_, "");
+  for (const auto& [name, value] : headers_) note(value, "");
+  if (body_) {
+    note(boost::json::serialize(*body_), "");
+    return asked;
+  }
+  for (const auto& [name, value] : params_) note(value, short_letters_of(value));
   return asked;
 }
 
-http::Request HttpQuestion::request(const AuthQuestion& question) const {
+Result<http::Url> HttpQuestion::fill_url(const AuthQuestion& question) const {
+  if (target_.empty()) return address_;
+  const std::size_t mark = std::min(target_.find('?'), target_.size());
+  const auto path = fill_template(std::string_view(target_).substr(0, mark), question, path_segment);
+  if (!path) return fail(Errc::invalid_argument, "a value for the path of the URL is . or ..");
+  const auto query = fill_template(std::string_view(target_).substr(mark), question,
+                                   [](const std::string& value) { return url::encode(value); });
+  return http::Url::parse(address_.origin() + *path + query.value_or(""));
+}
+
+std::string HttpQuestion::fill_params(const AuthQuestion& question) const {
+  if (body_ && as_json_) return filled_object(*body_, question).text();
   std::vector<std::pair<std::string, Json>> members;
   std::string form;
-  for (const auto& [name, written] : params_) {
-    const std::string value = parameter_value(written, question);
+  for (const auto& [written_name, written] : params_) {
+    const std::string name = body_ ? filled_text(written_name, question) : written_name;
+    const std::string value = body_ ? filled_text(written, question) : parameter_value(written, question);
     if (as_json_) {
       members.emplace_back(name, value);
     } else {
@@ -210,20 +196,28 @@ http::Request HttpQuestion::request(const AuthQuestion& question) const {
           fmt::format("{}{}={}", form.empty() ? "" : "&", url::encode_form(name), url::encode_form(value));
     }
   }
-  http::Request made{posts_ ? "POST" : "GET", {}, headers_, {}, {}};
-  if (posts_) {
-    made.body = as_json_ ? Json::object(members).text() : form;
-  } else if (!form.empty()) {
-    made.target = "?" + form;
-  }
-  return made;
+  return as_json_ ? Json::object(members).text() : form;
 }
 
-AuthAnswer read_http_answer(AuthQuestion::About about, const http::Response& response) {
-  AuthAnswer answer = response.status == 200 ? answer_of_body(about, response.body)
-                                             : answer_of_status(about, response.status);
-  answer.keep = cache_lifetime(response.headers);
-  return answer;
+Result<HttpQuestion::Filled> HttpQuestion::fill(const AuthQuestion& question) const {
+  auto address = fill_url(question);
+  if (!address) return tl::unexpected(address.error());
+  Filled made{*std::move(address), {posts_ ? "POST" : "GET", {}, {}, {}, {}}};
+  for (const auto& [name, written] : headers_) {
+    auto value = fill_template(written, question, header_text);
+    if (!value)
+      return fail(
+          Errc::invalid_argument,
+          fmt::format("a value for the header {} has control characters or surrounding spaces", name));
+    made.request.headers.emplace_back(name, *std::move(value));
+  }
+  std::string params = fill_params(question);
+  if (posts_) {
+    made.request.body = std::move(params);
+  } else if (!params.empty()) {
+    made.request.target = "?" + params;
+  }
+  return made;
 }
 
 }  // namespace meshmq::access

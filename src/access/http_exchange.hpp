@@ -1,6 +1,8 @@
 #pragma once
-// What an HTTP service is asked about clients, and what its answers mean.
+// The requests that an HTTP backend gets.
 
+#include <boost/json/object.hpp>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,22 +16,33 @@ namespace meshmq::access {
 /// One of auth_req, super_req and acl_req.
 class HttpQuestion {
  public:
+  struct Filled {
+    http::Url url;
+    http::Request request;
+  };
+
   static Result<HttpQuestion> read(const BackendSettings& settings, const std::string& name);
 
   const http::Url& server() const { return address_; }
   node::AuthTemplate described() const;
-  http::Request request(const node::AuthQuestion& question) const;
+  /// Fails if one of the client's values cannot be escaped for its place.
+  Result<Filled> fill(const node::AuthQuestion& question) const;
 
  private:
+  Result<void> read_url(const BackendSettings& settings, const std::string& name);
   Result<void> read_headers(const BackendSettings& settings, const std::string& name);
+  Result<void> read_params(const BackendSettings& settings, const std::string& name);
+  Result<http::Url> fill_url(const node::AuthQuestion& question) const;
+  /// JSON or a form.
+  std::string fill_params(const node::AuthQuestion& question) const;
 
   http::Url address_;
+  std::string target_;  ///< path and query, if they have placeholders
   bool posts_ = true;
   bool as_json_ = false;
   http::Headers headers_;
-  std::vector<std::pair<std::string, std::string>> params_;
+  std::optional<boost::json::object> body_;
+  std::vector<std::pair<std::string, std::string>> params_;  ///< of `params`, or of `body` as a form
 };
-
-node::AuthAnswer read_http_answer(node::AuthQuestion::About about, const http::Response& response);
 
 }  // namespace meshmq::access

@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "admin/context/acl_json.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::access {
@@ -45,29 +46,6 @@ Result<broker::AclRules> json_whitelist(const boost::json::object& lists) {
   return rules;
 }
 
-/// A rule with further conditions (`qos`, `retain`) is refused: without them it would allow too much.
-std::optional<broker::AclRule> json_rule(const boost::json::object* rule) {
-  if (rule == nullptr || rule->size() != 3) return std::nullopt;
-  const std::string permission = json_text(*rule, "permission");
-  const auto action = json_action(json_text(*rule, "action"));
-  const auto where = json_topic(rule->if_contains("topic"));
-  if (!action || !where || (permission != "allow" && permission != "deny")) return std::nullopt;
-  return broker::AclRule{.allow = permission == "allow", .action = *action, .topics = {*where}};
-}
-
-Result<broker::AclRules> json_rule_list(const boost::json::array& list) {
-  broker::AclRules rules;
-  for (const boost::json::value& item : list) {
-    auto rule = json_rule(item.if_object());
-    if (!rule)
-      return fail(
-          Errc::malformed,
-          fmt::format("rule {} must have exactly the fields permission, action and topic", rules.size() + 1));
-    rules.push_back(*std::move(rule));
-  }
-  return rules;
-}
-
 }  // namespace
 
 std::optional<boost::json::object> parse_json_object(std::string_view text) {
@@ -93,10 +71,26 @@ std::optional<WallMillis> json_time(const boost::json::value& value) {
   return static_cast<WallMillis>(std::clamp(seconds, 0.0, seconds_max) * 1000);
 }
 
+bool json_is_true(const boost::json::value* value) {
+  return value != nullptr && (*value == true || *value == 1 || *value == "true" || *value == "1");
+}
+
+topic::Attributes json_attributes(const boost::json::object& object) {
+  const auto* value = object.if_contains("client_attrs");
+  topic::Attributes attributes;
+  if (value == nullptr || !value->is_object()) return attributes;
+  for (const auto& member : value->get_object()) {
+    const boost::json::value& given = member.value();
+    if (!topic::is_attribute_name(member.key())) continue;
+    if (given.is_string()) attributes.emplace_back(member.key(), given.get_string());
+    if (given.is_int64()) attributes.emplace_back(member.key(), std::to_string(given.get_int64()));
+  }
+  return attributes;
+}
+
 Result<broker::AclRulesPtr> json_rules(const boost::json::value& value) {
   if (!value.is_structured()) return fail(Errc::malformed, "expected an object or a list");
-  const auto rules =
-      value.is_object() ? json_whitelist(value.get_object()) : json_rule_list(value.get_array());
+  const auto rules = value.is_object() ? json_whitelist(value.get_object()) : admin::parse_acl_rules(value);
   if (!rules) return tl::unexpected(rules.error());
   return std::make_shared<const broker::AclRules>(*rules);
 }

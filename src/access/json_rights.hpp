@@ -17,7 +17,11 @@ std::optional<boost::json::object> parse_json_object(std::string_view text);
 std::string json_text(const boost::json::object& object, std::string_view name);
 /// Seconds since 1970: a number, or digits in quotes.
 std::optional<WallMillis> json_time(const boost::json::value& value);
-/// A whitelist `{"pub": [...], "sub": [...], "all": [...]}`, or rules `{"permission", "action", "topic"}`.
+/// `true` or 1, also in quotes; nullptr is false.
+bool json_is_true(const boost::json::value* value);
+/// The texts and integers in the member `client_attrs`.
+topic::Attributes json_attributes(const boost::json::object& object);
+/// A whitelist `{"pub": [...], "sub": [...], "all": [...]}`, or what admin::parse_acl_rules() reads.
 Result<broker::AclRulesPtr> json_rules(const boost::json::value& value);
 
 }  // namespace meshmq::access

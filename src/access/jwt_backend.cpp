@@ -12,6 +12,7 @@
 #include "access/web_address.hpp"
 #include "base/text.hpp"
 #include "http/client.hpp"
+#include "node/access/auth_placeholders.hpp"
 #include "tls/files.hpp"
 #include "url/url.hpp"
 
@@ -87,6 +88,14 @@ class RemoteKeySet {
   std::chrono::steady_clock::time_point next_early_;
 };
 
+/// Base64 in either alphabet, with or without padding.
+std::optional<std::string> decode_secret(std::string text) {
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  text.erase(text.find_last_not_of('=') + 1);
+  return from_base64url(text);
+}
+
 class JwtBackend final : public node::AuthBackend {
  public:
   explicit JwtBackend(const BackendContext& context)
@@ -94,7 +103,8 @@ class JwtBackend final : public node::AuthBackend {
         from_username_(context.settings.text("from") == "username"),
         policy_{.rules_claim = context.settings.text("acl_claim_name"),
                 .disconnects = context.settings.flag("disconnect_after_expire"),
-                .leeway = context.settings.duration("leeway")} {
+                .leeway = context.settings.duration("leeway"),
+                .client_claims = context.settings.flag("client_claims")} {
     if (!context.settings.flag("verify_claims")) return;
     for (const auto& [claim, value] : context.settings.below("verify_claims"))
       policy_.expected[url::decode(claim).value_or(claim)] = value;
@@ -103,16 +113,23 @@ class JwtBackend final : public node::AuthBackend {
   Result<void> read_keys() {
     const BackendSettings& settings = context_.settings;
     if (settings.has("secret")) {
-      own_keys_.push_back({.secret = settings.text("secret")});
+      const auto secret =
+          settings.flag("secret_base64") ? decode_secret(settings.text("secret")) : settings.text("secret");
+      if (!secret || secret->empty())
+        return settings.wrong("secret", "expected Base64, because auth.jwt.secret_base64 is on");
+      own_keys_.push_back({.secret = *secret});
       sources_.push_back(settings.key("secret"));
     }
     if (settings.has("pubkey")) {
-      const auto pem = tls::read_text({settings.key("pubkey"), settings.text("pubkey")});
+      const std::string written = settings.text("pubkey");
+      const bool is_pem = written.starts_with("-----BEGIN");
+      const auto pem =
+          is_pem ? Result<std::string>(written) : tls::read_text({settings.key("pubkey"), written});
       if (!pem) return tl::unexpected(pem.error());
       const auto key = read_pem_key(*pem);
       if (!key) return settings.wrong("pubkey", "expected a public key or a certificate in PEM");
       own_keys_.push_back(*key);
-      sources_.push_back(settings.text("pubkey"));
+      sources_.push_back(is_pem ? settings.key("pubkey") : written);
     }
     if (!settings.has("jwks")) return {};
     const auto address = read_web_address(settings, "jwks");
@@ -127,10 +144,12 @@ class JwtBackend final : public node::AuthBackend {
   }
 
   node::AuthTraits traits() const override {
+    std::string letters = "ucP";
+    for (const auto& [claim, value] : policy_.expected) letters += node::placeholders_in(value, "aCdzex");
     // Tokens that wait for the key set must not keep others from being checked.
     return {.name = "jwt",
             .server = fmt::format("{}", fmt::join(sources_, "; ")),
-            .questions = {{node::AuthQuestion::About::connect, {"the token", "ucP"}}},
+            .questions = {{node::AuthQuestion::About::connect, {"the token", letters}}},
             .parallel = waiting_max + 1,
             .timeout = 2 * RemoteKeySet::fetch_timeout,
             .takes_missing_values = true,
@@ -188,6 +207,8 @@ class JwtBackend final : public node::AuthBackend {
     if (lacks_key && !remote_->error().empty()) return {node::AuthAnswer::unusable(remote_->error())};
     if (keys.empty())
       return {node::AuthAnswer::unknown("the token's key is not in auth.jwt.jwks"), lacks_key};
+    if (context_.settings.text("on_bad_signature") == "ignore")
+      return {node::AuthAnswer::unknown("invalid token signature"), lacks_key};
     return {node::AuthAnswer::deny(mqtt::ReasonCode::not_authorized, "invalid token signature"), lacks_key};
   }
 

@@ -69,6 +69,10 @@ node::AuthAnswer JwtPolicy::judge(std::string_view claims_json, const node::Auth
     if (!rules) return bad_claim(rules_claim, rules.error().message);
     answer.rules = *rules;
   }
+  if (client_claims) {
+    answer.superuser = json_is_true(claims->if_contains("is_superuser"));
+    answer.attributes = json_attributes(*claims);
+  }
   return answer;
 }
 

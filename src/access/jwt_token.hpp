@@ -31,6 +31,7 @@ struct JwtPolicy {
   std::string rules_claim = "acl";                ///< auth.jwt.acl_claim_name
   bool disconnects = true;                        ///< auth.jwt.disconnect_after_expire
   Duration leeway{};                              ///< auth.jwt.leeway
+  bool client_claims = false;                     ///< auth.jwt.client_claims
 
   node::AuthAnswer judge(std::string_view claims_json, const node::AuthQuestion& client,
                          WallMillis now) const;

@@ -7,6 +7,7 @@
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
 #include "access/exact_names.hpp"
+#include "access/named_rows.hpp"
 #include "base/text.hpp"
 #include "node/access/auth_placeholders.hpp"
 
@@ -14,7 +15,7 @@ namespace meshmq::access {
 
 namespace {
 
-constexpr std::string_view mongo_letters = "ucCd";
+constexpr std::string_view mongo_short_letters = "ucCd";
 
 /// A field without a value is compared with the username. Operators are refused, because `$where=%u` would
 /// run a client's name.
@@ -28,12 +29,14 @@ std::optional<db::Query> with_selector(db::Query query, std::string_view selecto
   return query.names.empty() ? std::nullopt : std::optional(query);
 }
 
-/// A selector that needs a value which the client lacks finds nothing.
+/// A value that the client lacks is empty with result_format = named; otherwise its selector finds nothing.
 Result<db::Rows> find_documents(db::Connection& connection, std::vector<db::Query> queries,
                                 const node::AuthQuestion& question) {
   db::Rows documents;
   for (db::Query& query : queries) {
-    for (auto& value : query.arguments) value = node::fill_placeholders(*value, mongo_letters, question);
+    const auto missing = query.scalars_from == SIZE_MAX ? std::nullopt : std::optional(std::string());
+    for (auto& value : query.arguments)
+      value = node::fill_placeholders(*value, mongo_short_letters, question, missing);
     if (std::count(query.arguments.begin(), query.arguments.end(), std::nullopt) > 0) continue;
     auto found = connection.run(query);
     if (!found) return found;
@@ -45,7 +48,7 @@ Result<db::Rows> find_documents(db::Connection& connection, std::vector<db::Quer
 std::string letters_of(const std::vector<db::Query>& queries) {
   std::string letters;
   for (const db::Query& query : queries) {
-    for (const auto& value : query.arguments) letters += node::placeholders_in(*value, mongo_letters);
+    for (const auto& value : query.arguments) letters += node::placeholders_in(*value, node::client_letters);
   }
   return letters;
 }
@@ -55,6 +58,7 @@ struct MongoQuestion {
   std::string key;  ///< `auth_query`
   std::vector<std::string> fields;
   std::function<node::AuthAnswer(const db::Rows&)> read;
+  std::size_t scalars_from = SIZE_MAX;  ///< see db::Query; set with result_format = named
 };
 
 /// A collection may have a collation that ignores case, so the fields of the selector are fetched too.
@@ -82,7 +86,9 @@ Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuesti
   auto selectors = settings.below(key);
   if (settings.has(key)) selectors[""] = settings.text(key);
   if (selectors.empty()) return {};
-  const db::Query all{.text = settings.text(asked.key + ".collection"), .fields = asked.fields};
+  const db::Query all{.text = settings.text(asked.key + ".collection"),
+                      .fields = asked.fields,
+                      .scalars_from = asked.scalars_from};
   std::vector<db::Query> queries;
   std::string text;
   for (const auto& [number, selector] : selectors) {
@@ -96,17 +102,40 @@ Result<void> add_mongo_lookup(const BackendSettings& settings, const MongoQuesti
     return find_documents(connection, queries, question).map(read);
   };
   const std::string letters = letters_of(queries);
-  lookups[asked.about] = {{text, letters}, queries.size() == 1 ? letters : "", run};
+  lookups[asked.about] = {
+      {text, letters}, queries.size() == 1 && !reads_by_name(settings) ? letters : "", run};
   if (asked.about == node::AuthQuestion::About::connect && settings.flag("exact_names"))
     lookups[asked.about].run = std::bind_front(find_exact_user, queries.front(), asked.read);
   return {};
+}
+
+Result<MongoQuestion> named_user_question(const BackendSettings& settings, const std::string& scheme) {
+  if (settings.has("super_query.selector"))
+    return settings.wrong(
+        "super_query.selector",
+        "not used with result_format = named; super_field is read from the user's document");
+  std::vector<std::string> fields = split_list(settings.text("auth_query.password_field"));
+  if (fields.size() == 1) fields.emplace_back("salt");
+  if (fields.size() != 2) return settings.wrong("auth_query.password_field", "expected one or two fields");
+  fields.push_back(settings.text("super_query.super_field"));
+  return MongoQuestion{node::AuthQuestion::About::connect, "auth_query", fields,
+                       std::bind_front(named_user_answer, scheme), 2};
 }
 
 Result<Lookups> mongo_lookups(const BackendSettings& settings) {
   using About = node::AuthQuestion::About;
   std::vector<MongoQuestion> questions{
       {About::rules, "acl_query", {"publish", "subscribe", "pubsub"}, mongo_rules_answer}};
-  if (settings.has("auth_query.selector")) {
+  const bool by_name = reads_by_name(settings);
+  if (by_name) questions = {{About::rules, "acl_query", rule_columns(), named_rules_answer, 3}};
+  if (settings.has("auth_query.selector") && by_name) {
+    const auto user =
+        read_password_scheme(settings, "auth_query.password_hash").and_then([&](const std::string& scheme) {
+          return named_user_question(settings, scheme);
+        });
+    if (!user) return db::error_of(user);
+    questions.push_back(*user);
+  } else if (settings.has("auth_query.selector")) {
     const auto scheme = read_password_scheme(settings, "auth_query.password_hash");
     if (!scheme) return db::error_of(scheme);
     const auto read_user = [how = *scheme](const db::Rows& found) {

@@ -8,9 +8,9 @@
 #include <optional>
 #include <utility>
 
-#include "access/text_pattern.hpp"
 #include "base/text.hpp"
 #include "broker/acl/message_filter.hpp"
+#include "node/access/text_pattern.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::access {
@@ -101,7 +101,7 @@ class MosquittoRules {
 
   /// As mosquitto asks them: first clients with a user name, then the others.
   AclRules in_order() {
-    const AclWho named{.kind = AclWho::Kind::username_pattern, .pattern = *make_text_pattern("")};
+    const AclWho named{.kind = AclWho::Kind::username_pattern, .pattern = *node::make_text_pattern("")};
     AclRules all = of_names(denied_, true);
     append(all, of_names(topics_, true));
     append_patterns(all, named);
@@ -125,7 +125,7 @@ class MosquittoRules {
   void append_patterns(AclRules& all, const AclWho& who) const {
     if (patterns_.empty() && denied_patterns_.empty()) return;
     // With `+` for a name a pattern would reach what is others'.
-    const auto wildcards = *make_text_pattern("[+#]");
+    const auto wildcards = *node::make_text_pattern("[+#]");
     for (const auto kind : {AclWho::Kind::client_id_pattern, AclWho::Kind::username_pattern}) {
       const AclWho strange{.kind = kind, .pattern = wildcards};
       all.push_back({.who = {.kind = AclWho::Kind::all_of, .parts = {who, strange}}, .everywhere = true});

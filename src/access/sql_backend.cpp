@@ -5,13 +5,14 @@
 #include "access/database_backend.hpp"
 #include "access/database_rows.hpp"
 #include "access/exact_names.hpp"
+#include "access/named_rows.hpp"
 #include "node/access/auth_placeholders.hpp"
 
 namespace meshmq::access {
 
 namespace {
 
-constexpr std::string_view sql_letters = "ucaCd";
+constexpr std::string_view sql_letters = node::client_letters;
 
 struct SqlDialect {
   const char* name;
@@ -22,29 +23,34 @@ struct SqlDialect {
 };
 
 struct SqlStatement {
-  std::string text;
-  std::string letters;  ///< of each parameter
+  std::string text{};
+  std::string letters{};                  ///< of each parameter
+  std::vector<std::string> parameters{};  ///< as written
+  std::vector<std::string> columns{};     ///< to read by name; none: by position
 };
 
-/// Removes a parameter from the front of `text`: `'%u'`, `'${username}'` or `${username}`. The short form
-/// needs its quotes, because in `like '%user'` the sign is SQL's.
-std::optional<char> take_sql_parameter(std::string_view& text, bool in_string) {
-  const bool quoted = text.starts_with('\'');
-  std::string_view rest = text.substr(quoted ? 1 : 0);
-  if (rest.empty() || (in_string && !quoted)) return std::nullopt;
-  const char letter = topic::take_token(rest, sql_letters, quoted ? sql_letters : "").letter;
-  if (sql_letters.find(letter) == std::string_view::npos || (quoted && !rest.starts_with('\'')))
+/// Removes a parameter from the front of `text`: `'%u'`, or `${username}` with or without quotes. The short
+/// form needs its quotes, because in `like '%user'` the sign is SQL's.
+std::optional<topic::Token> take_sql_parameter(std::string_view& text, bool in_string) {
+  const bool single = text.starts_with('\'');
+  const std::string_view quote = text.substr(0, single || text.starts_with('"') ? 1 : 0);
+  std::string_view rest = text.substr(quote.size());
+  if (rest.empty() || (in_string && !single)) return std::nullopt;
+  const topic::Token token = topic::take_token(rest, sql_letters, single ? sql_letters : "");
+  if (sql_letters.find(token.letter) == std::string_view::npos || !rest.starts_with(quote))
     return std::nullopt;
-  text = rest.substr(quoted ? 1 : 0);
-  return letter;
+  text = rest.substr(quote.size());
+  return token;
 }
 
-SqlStatement parse_statement(std::string_view text, const SqlDialect& dialect) {
-  SqlStatement statement;
+SqlStatement parse_statement(std::string_view text, const SqlDialect& dialect,
+                             std::vector<std::string> columns = {}) {
+  SqlStatement statement{.columns = std::move(columns)};
   bool in_string = false;
   while (!text.empty()) {
-    if (const auto letter = take_sql_parameter(text, in_string)) {
-      statement.letters += *letter;
+    if (const auto token = take_sql_parameter(text, in_string)) {
+      statement.letters += token->letter;
+      statement.parameters.emplace_back(token->text);
       statement.text += fmt::format(fmt::runtime(dialect.parameter), statement.letters.size());
       continue;
     }
@@ -56,18 +62,19 @@ SqlStatement parse_statement(std::string_view text, const SqlDialect& dialect) {
 }
 
 db::Query bound_query(const SqlStatement& statement, const node::AuthQuestion& question) {
-  db::Query query{.text = statement.text};
-  for (const char letter : statement.letters)
-    query.arguments.push_back(node::placeholder_value(letter, question));
+  db::Query query{.text = statement.text, .fields = statement.columns};
+  const auto missing = statement.columns.empty() ? std::nullopt : std::optional(std::string());
+  for (const std::string& written : statement.parameters)
+    query.arguments.push_back(node::fill_placeholders(written, sql_letters, question, missing));
   return query;
 }
 
 using ReadRows = std::function<node::AuthAnswer(const db::Rows&)>;
 
 Lookup sql_lookup(const BackendContext& context, std::string_view key, const SqlDialect& dialect,
-                  const ReadRows& read) {
+                  const ReadRows& read, const std::vector<std::string>& columns = {}) {
   const std::string text = context.settings.text(key);
-  const SqlStatement statement = parse_statement(text, dialect);
+  const SqlStatement statement = parse_statement(text, dialect, columns);
   for (const char letter : node::placeholders_in(statement.text, "ucaCdP"))
     context.log.warning(
         "{}: %{} is not substituted: the placeholders are '%u', '%c', '%a', '%C' and '%d', each alone in its "
@@ -76,7 +83,7 @@ Lookup sql_lookup(const BackendContext& context, std::string_view key, const Sql
   const auto run = [statement, read](db::Connection& connection, const node::AuthQuestion& question) {
     return connection.run(bound_query(statement, question)).map(read);
   };
-  return {{text, statement.letters}, statement.letters, run};
+  return {{text, statement.letters}, columns.empty() ? statement.letters : "", run};
 }
 
 /// Looks a user up by the exact name, and refuses a client that the statement finds by another spelling.
@@ -146,21 +153,28 @@ Result<std::unique_ptr<node::AuthBackend>> make_sql_backend(const BackendContext
       return settings.wrong(key,
                             "a placeholder cannot be part of an SQL string; use concat('x-', ${username})");
   }
+  const bool by_name = reads_by_name(settings);
+  if (by_name && settings.has("super_query"))
+    return settings.wrong("super_query",
+                          "not used with result_format = named; select is_superuser in auth_query");
   Lookups lookups;
   if (settings.has("auth_query")) {
     const auto scheme = read_password_scheme(settings, "password_hash");
     if (!scheme) return db::error_of(scheme);
-    const ReadRows read_user = std::bind_front(sql_user_answer, *scheme);
-    lookups[About::connect] = sql_lookup(context, "auth_query", dialect, read_user);
+    const ReadRows read_user = std::bind_front(by_name ? named_user_answer : sql_user_answer, *scheme);
+    const std::vector<std::string> columns = by_name ? user_columns() : std::vector<std::string>();
+    lookups[About::connect] = sql_lookup(context, "auth_query", dialect, read_user, columns);
     if (const std::string text = settings.text("auth_query"); settings.flag("exact_names"))
       lookups[About::connect].run = ExactUserLookup{
-          dialect.name, parse_statement(text, dialect),
-          parse_statement(with_exact_conditions(text, dialect.same_bytes), dialect), read_user};
+          dialect.name, parse_statement(text, dialect, columns),
+          parse_statement(with_exact_conditions(text, dialect.same_bytes), dialect, columns), read_user};
     const auto read = [yes = dialect.yes](const db::Rows& rows) { return superuser_answer(rows, yes); };
     if (settings.has("super_query"))
       lookups[About::superuser] = sql_lookup(context, "super_query", dialect, read);
   }
-  if (settings.has("acl_query")) {
+  if (settings.has("acl_query") && by_name) {
+    lookups[About::rules] = sql_lookup(context, "acl_query", dialect, named_rules_answer, rule_columns());
+  } else if (settings.has("acl_query")) {
     lookups[About::rules] = sql_lookup(context, "acl_query", dialect, sql_rules_answer);
     lookups[About::rules].run =
         std::bind_front(sql_rules_of, parse_statement(settings.text("acl_query"), dialect));

@@ -155,7 +155,8 @@ void Explaining::say_access(Session& session, const Matched& matched, Now now) {
     std::string_view own = shared ? shared->filter : filter;
     if (session.view && own.starts_with(session.view->mountpoint))
       own.remove_prefix(session.view->mountpoint.size());
-    const auto [allowed, why] = world_.access.explain(*channel, AclAction::subscribe, own, now);
+    const auto [allowed, why] =
+        world_.access.explain(*channel, AclAction::subscribe, own, {matched.qos}, now);
     if (allowed && !why.empty()) add("access", true, fmt::format("it may subscribe to '{}' ({})", own, why));
     if (allowed) continue;
     // [MQTT5 3.8.4] The ACL is checked when a client subscribes, not for every message.

@@ -4,6 +4,7 @@
 // A driver is written as if it blocked, but waits only through its Network. So each wait ends at the query's
 // deadline, or at once when the node stops. A driver links nothing of the node.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -22,7 +23,7 @@ namespace meshmq::db {
 /// Values of clients stand in `arguments` and are never read as the database's language.
 ///
 ///              text                 arguments            names            fields
-///   SQL        the statement        its parameters
+///   SQL        the statement        its parameters                        columns by name; none: all
 ///   Redis                           the command's words
 ///   MongoDB    the collection       values to select by  of those fields  what to return
 ///   LDAP       the base, escaped    the filter, escaped                   what to return, behind the DN
@@ -31,12 +32,28 @@ struct Query {
   std::vector<std::optional<std::string>> arguments{};  ///< nullopt: SQL's NULL
   std::vector<std::string> names{};
   std::vector<std::string> fields{};
+  /// MongoDB: from this field on, numbers and booleans are returned too, as text.
+  std::size_t scalars_from = SIZE_MAX;
 };
 
 /// No value is NULL; arrays and attributes have several.
 using Cell = std::vector<std::string>;
 using Row = std::vector<Cell>;
 using Rows = std::vector<Row>;
+/// The cells of `fields`, in that order, from rows that have `columns`; NULL for a missing column.
+inline Rows select_fields(Rows rows, const std::vector<std::string>& columns,
+                          const std::vector<std::string>& fields) {
+  if (fields.empty()) return rows;
+  for (Row& row : rows) {
+    Row selected;
+    for (const std::string& field : fields) {
+      const auto at = std::find(columns.begin(), columns.end(), field);
+      selected.push_back(at == columns.end() ? Cell() : row[static_cast<std::size_t>(at - columns.begin())]);
+    }
+    row = std::move(selected);
+  }
+  return rows;
+}
 /// MongoDB's boolean, which no text of a document equals.
 inline constexpr std::string_view bson_true = "\xFFtrue";
 

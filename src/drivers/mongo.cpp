@@ -12,7 +12,8 @@ namespace {
 using Document = Owned<_bson_t, bson_destroy>;  // bson_t has an attribute that templates drop
 using Uri = Owned<mongoc_uri_t, mongoc_uri_destroy>;
 
-void add_values(const bson_iter_t& field, Cell& cell) {
+/// `scalars`: see Query::scalars_from.
+void add_values(const bson_iter_t& field, bool scalars, Cell& cell) {
   std::uint32_t size = 0;
   bson_iter_t item;
   if (BSON_ITER_HOLDS_UTF8(&field)) {
@@ -22,23 +23,28 @@ void add_values(const bson_iter_t& field, Cell& cell) {
     const std::uint8_t* bytes = nullptr;
     bson_iter_binary(&field, nullptr, &size, &bytes);
     cell.emplace_back(bytes, bytes + size);
+  } else if (scalars && BSON_ITER_HOLDS_NUMBER(&field)) {
+    cell.push_back(std::to_string(bson_iter_as_int64(&field)));
+  } else if (scalars && BSON_ITER_HOLDS_BOOL(&field)) {
+    cell.emplace_back(bson_iter_bool(&field) ? "true" : "false");
   } else if (BSON_ITER_HOLDS_BOOL(&field)) {
     if (bson_iter_bool(&field)) cell.emplace_back(bson_true);
   } else if (BSON_ITER_HOLDS_ARRAY(&field) && bson_iter_recurse(&field, &item)) {
     while (bson_iter_next(&item)) {
-      if (BSON_ITER_HOLDS_UTF8(&item)) add_values(item, cell);
+      if (BSON_ITER_HOLDS_UTF8(&item) || (scalars && BSON_ITER_HOLDS_NUMBER(&item)))
+        add_values(item, scalars, cell);
     }
   }
 }
 
-Row row_of(const bson_t* document, const std::vector<std::string>& paths) {
+Row row_of(const bson_t* document, const Query& query) {
   Row row;
-  for (const std::string& path : paths) {
+  for (const std::string& path : query.fields) {
     Cell& cell = row.emplace_back();
     bson_iter_t top;
     bson_iter_t field;
     if (bson_iter_init(&top, document) && bson_iter_find_descendant(&top, path.c_str(), &field))
-      add_values(field, cell);
+      add_values(field, row.size() > query.scalars_from, cell);
   }
   return row;
 }
@@ -107,7 +113,7 @@ class MongoConnection final : public Connection {
         mongoc_collection_find_with_opts(collection.get(), selector->get(), limit.get(), nullptr));
     Rows rows;
     for (const bson_t* document = nullptr; mongoc_cursor_next(cursor.get(), &document);)
-      rows.push_back(row_of(document, query.fields));
+      rows.push_back(row_of(document, query));
     bson_error_t error;
     if (!mongoc_cursor_error(cursor.get(), &error)) return rows;
     if (error.domain == MONGOC_ERROR_QUERY) return fail(Errc::refused, error.message);

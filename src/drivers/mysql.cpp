@@ -88,14 +88,16 @@ std::string text_of(const MYSQL_FIELD& column, std::string bytes) {
 }
 
 /// Numbers come as text too.
-Result<Rows> fetch_rows(MYSQL_STMT* statement) {
+Result<Rows> fetch_rows(MYSQL_STMT* statement, const std::vector<std::string>& fields) {
   constexpr std::size_t number_bytes_max = 512;
   if (mysql_stmt_store_result(statement) != 0) return statement_error(statement);
   const Owned<MYSQL_RES, mysql_free_result> columns(mysql_stmt_result_metadata(statement));
   if (!columns) return fail(Errc::refused, "the query returned no result set");
   std::vector<std::string> buffers(mysql_num_fields(columns.get()));
   std::vector<MYSQL_BIND> binds(buffers.size());
+  std::vector<std::string> names(buffers.size());
   for (unsigned i = 0; i < binds.size(); ++i) {
+    names[i] = mysql_fetch_field_direct(columns.get(), i)->name;
     buffers[i].resize(mysql_fetch_field_direct(columns.get(), i)->max_length + number_bytes_max);
     binds[i] = bound_to(buffers[i]);
     binds[i].length = &binds[i].length_value;
@@ -113,7 +115,7 @@ Result<Rows> fetch_rows(MYSQL_STMT* statement) {
             text_of(*mysql_fetch_field_direct(columns.get(), i), buffers[i].substr(0, *binds[i].length)));
     }
   }
-  return rows;
+  return select_fields(std::move(rows), names, fields);
 }
 
 class MysqlConnection final : public Connection {
@@ -142,7 +144,7 @@ class MysqlConnection final : public Connection {
     }
     if (mysql_stmt_bind_param(*statement, binds.data()) != 0 || mysql_stmt_execute(*statement) != 0)
       return statement_error(*statement);
-    auto rows = fetch_rows(*statement);
+    auto rows = fetch_rows(*statement, query.fields);
     // A CALL brings one more result.
     while (rows && mysql_stmt_more_results(*statement) != 0) {
       mysql_stmt_free_result(*statement);

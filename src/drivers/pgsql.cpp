@@ -59,7 +59,7 @@ Cell cell_of(const PGresult* result, int line, int column) {
   return {std::move(text)};
 }
 
-Result<Rows> rows_of(const PGresult* result) {
+Result<Rows> rows_of(const PGresult* result, const std::vector<std::string>& fields = {}) {
   if (PQresultStatus(result) != PGRES_TUPLES_OK) {
     const char* message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
     return fail(errc_of(PQresultErrorField(result, PG_DIAG_SQLSTATE)),
@@ -70,7 +70,9 @@ Result<Rows> rows_of(const PGresult* result) {
     Row& row = rows.emplace_back();
     for (int column = 0; column < PQnfields(result); ++column) row.push_back(cell_of(result, line, column));
   }
-  return rows;
+  std::vector<std::string> names(static_cast<std::size_t>(PQnfields(result)));
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = PQfname(result, static_cast<int>(i));
+  return select_fields(std::move(rows), names, fields);
 }
 
 class PgsqlConnection final : public Connection {
@@ -91,7 +93,7 @@ class PgsqlConnection final : public Connection {
     }
     if (!send_deadline() || !send(query.text.c_str(), values) || PQpipelineSync(handle_.get()) == 0)
       return last_error();
-    return receive_rows();
+    return receive_rows(query.fields);
   }
 
   Result<void> ping() override {
@@ -210,7 +212,7 @@ class PgsqlConnection final : public Connection {
   }
 
   /// The result of the pipeline's last statement, or its error.
-  Result<Rows> receive_rows() {
+  Result<Rows> receive_rows(const std::vector<std::string>& fields) {
     PgResult last;
     while (true) {
       if (auto ready = await_result(); !ready) return error_of(ready);
@@ -218,7 +220,7 @@ class PgsqlConnection final : public Connection {
       if (PQstatus(handle_.get()) == CONNECTION_BAD) return last_error();
       if (!next) continue;
       const ExecStatusType status = PQresultStatus(next.get());
-      if (status == PGRES_PIPELINE_SYNC) return rows_of(last.get());
+      if (status == PGRES_PIPELINE_SYNC) return rows_of(last.get(), fields);
       if (status == PGRES_PIPELINE_ABORTED) continue;
       last = std::move(next);
       // The results of a COPY never end, and an error of libpq itself is followed by nothing.

@@ -52,7 +52,7 @@ constexpr Field client_quota[] = {{"conn_messages_routing", "string", "Such as `
 constexpr Field client_rates[] = {{"conn_messages_in", "string", "Such as `100,10s`", true},
                                   {"conn_bytes_in", "string", "Such as `100KB,10s`", true}};
 constexpr Field ban[] = {
-    {"as", "string", "clientid, username or peerhost"},
+    {"as", "string", "clientid, username, peerhost, clientid_re, username_re or peerhost_net"},
     {"who", "string", ""},
     {"by", "string", "Who created the ban"},
     {"reason", "string", ""},
@@ -60,8 +60,8 @@ constexpr Field ban[] = {
     {"until", "integer|string", "Expiry as Unix time in seconds; `infinity`: permanent"},
 };
 constexpr Field new_ban[] = {
-    {"as", "string", "clientid, username or peerhost"},
-    {"who", "string", "A client ID, username or IP address"},
+    {"as", "string", "clientid, username, peerhost, clientid_re, username_re or peerhost_net"},
+    {"who", "string", "A client ID, username, IP address, regular expression or network"},
     {"by", "string", "Who creates the ban", true},
     {"reason", "string", "", true},
     {"at", "integer", "Unix time in seconds; default: now", true},

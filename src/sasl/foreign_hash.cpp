@@ -24,6 +24,9 @@ namespace meshmq::sasl {
 
 namespace {
 
+/// Followed by `scheme$salt$hash`, the last two in base64.
+constexpr std::string_view imported_mark = "import$";
+constexpr std::size_t imported_bytes_max = 8192;
 constexpr unsigned pbkdf2_iterations_max = 10'000'000;
 constexpr unsigned pbkdf2_bytes_max = 1024;
 
@@ -169,6 +172,41 @@ Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& sto
     return scheme_fits(how, stored, used, std::string(password));
   };
   return ForeignHash{fits, parsed->iterations > 0 || parsed->function == "bcrypt"};
+}
+
+Result<std::string> import_hash(std::string_view scheme, std::string_view stored, std::string_view salt) {
+  const auto parsed = parse_scheme(scheme);
+  if (!parsed) return fail(Errc::invalid_argument, fmt::format("unknown hash format '{}'", scheme));
+  if (stored.empty() || stored.size() + salt.size() > imported_bytes_max)
+    return fail(Errc::malformed, fmt::format("hash and salt must be 1 to {} bytes long", imported_bytes_max));
+  if (parsed->function == "bcrypt") {
+    if (!trim(stored).starts_with('$')) return fail(Errc::malformed, "a bcrypt hash starts with $");
+  } else if (parsed->function != "plain") {
+    const std::size_t digits =
+        2 * (parsed->iterations > 0 ? parsed->bytes : named_digest(parsed->function, "").size());
+    if (trim(stored).size() != digits ||
+        trim(stored).find_first_not_of("0123456789abcdefABCDEF") != std::string_view::npos)
+      return fail(Errc::malformed,
+                  fmt::format("a hash of the format {} has {} hexadecimal digits", scheme, digits));
+  }
+  return fmt::format("{}{}${}${}", imported_mark, scheme, to_base64(salt), to_base64(stored));
+}
+
+bool is_imported_hash(std::string_view hash) {
+  return hash.starts_with(imported_mark);
+}
+
+bool imported_hash_fits(std::string_view hash, std::string_view password) {
+  hash.remove_prefix(imported_mark.size());
+  const std::size_t first = hash.find('$');
+  const std::size_t last = hash.rfind('$');
+  if (first == last) return false;
+  const auto scheme = parse_scheme(hash.substr(0, first));
+  const auto salt = from_base64(hash.substr(first + 1, last - first - 1));
+  const auto stored = from_base64(hash.substr(last + 1));
+  if (!scheme || !salt || !stored) return false;
+  return scheme_fits(*scheme, *stored, scheme->salt == ForeignScheme::Salt::none ? "" : *salt,
+                     std::string(password));
 }
 
 Result<ForeignHash> directory_hash(std::string_view stored) {

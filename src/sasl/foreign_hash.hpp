@@ -23,6 +23,11 @@ struct ForeignHash {
 /// Fails if the scheme wants a salt and the row has none.
 Result<ForeignHash> foreign_hash(std::string_view scheme, const std::string& stored,
                                  const std::optional<std::string>& salt);
+/// The form in which the built-in database stores a foreign hash; password_fits() reads it. Fails if `stored`
+/// cannot be a hash of that scheme.
+Result<std::string> import_hash(std::string_view scheme, std::string_view stored, std::string_view salt);
+bool is_imported_hash(std::string_view hash);
+bool imported_hash_fits(std::string_view hash, std::string_view password);
 /// LDAP's userPassword: `{SSHA}...`, `{CRYPT}...`. Fails for plain text and unknown schemes.
 Result<ForeignHash> directory_hash(std::string_view stored);
 

@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
+#include "sasl/foreign_hash.hpp"
 #include "sasl/mosquitto_hash.hpp"
 
 namespace meshmq::sasl {
@@ -70,9 +71,14 @@ std::string hash_password(const PasswordHashing& hashing, std::string_view passw
                      to_base64(salted_digest(used, salt, password)));
 }
 
+std::string salted_sha256_hash(std::string_view salt, std::string_view digest) {
+  return fmt::format("sha256${}${}", to_base64(salt), to_base64(digest));
+}
+
 bool password_fits(const std::string& hash, std::string_view password) {
   if (hash.starts_with(argon2_mark))
     return argon2id_verify(hash.c_str(), password.data(), password.size()) == ARGON2_OK;
+  if (is_imported_hash(hash)) return imported_hash_fits(hash, password);
   if (is_mosquitto_hash(hash)) return mosquitto_hash_fits(hash, password);
   if (!hash.starts_with(plain_mark)) return digest_fits(hash, password);
   const auto known = from_base64(std::string_view(hash).substr(plain_mark.size()));

@@ -10,10 +10,26 @@ struct LongForm {
   char letter;
   std::string_view text;
 };
-constexpr LongForm long_forms[] = {
-    {'c', "${clientid}"},         {'u', "${username}"},     {'a', "${peerhost}"}, {'P', "${password}"},
-    {'C', "${cert_common_name}"}, {'d', "${cert_subject}"}, {'p', "${sockport}"}, {'r', "${protocol}"},
-    {'m', "${mountpoint}"},       {'A', "${access}"},       {'t', "${topic}"}};
+constexpr LongForm long_forms[] = {{'c', "${clientid}"},
+                                   {'u', "${username}"},
+                                   {'a', "${peerhost}"},
+                                   {'P', "${password}"},
+                                   {'C', "${cert_common_name}"},
+                                   {'d', "${cert_subject}"},
+                                   {'p', "${sockport}"},
+                                   {'r', "${protocol}"},
+                                   {'m', "${mountpoint}"},
+                                   {'A', "${access}"},
+                                   {'t', "${topic}"},
+                                   {'o', "${action}"},
+                                   {'q', "${qos}"},
+                                   {'R', "${retain}"},
+                                   {'z', "${zone}"},
+                                   {'n', "${proto_name}"},
+                                   {'e', "${peerport}"},
+                                   {attribute_letter, "${client_attrs.NAME}"}};
+constexpr std::string_view with_short_form = "cuaPCdprmAt";
+constexpr std::string_view attribute_prefix = "${client_attrs.";
 
 bool is_one_of(char c, std::string_view set) {
   return set.find(c) != std::string_view::npos;
@@ -24,6 +40,10 @@ Token long_token(std::string_view written, std::string_view letters) {
   for (const LongForm& form : long_forms) {
     if (form.text == written && is_one_of(form.letter, letters)) return {form.letter, written};
   }
+  const Token attribute{attribute_letter, written};
+  if (is_one_of(attribute_letter, letters) && written.starts_with(attribute_prefix) &&
+      written.ends_with('}') && is_attribute_name(attribute.attribute()))
+    return attribute;
   return {Token::unknown, written};
 }
 
@@ -35,7 +55,30 @@ bool is_lone_short_form(std::string_view text, std::size_t at, std::string_view 
          (at + 2 == text.size() || is_one_of(text[at + 2], delimiters));
 }
 
+/// Empty for literal text.
+std::string_view name_for(const Token& token, const ClientNames& names, AttributesView attributes) {
+  if (token.letter == attribute_letter) return attribute_value(attributes, token.attribute());
+  return is_one_of(token.letter, name_letters) ? names.of(token.letter) : std::string_view();
+}
+
 }  // namespace
+
+std::string_view attribute_value(AttributesView attributes, std::string_view name) {
+  for (const auto& [own, value] : attributes) {
+    if (own == name) return value;
+  }
+  return {};
+}
+
+bool is_attribute_name(std::string_view name) {
+  return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
+  });
+}
+
+std::string_view Token::attribute() const {
+  return text.substr(attribute_prefix.size(), text.size() - attribute_prefix.size() - 1);
+}
 
 Token take_token(std::string_view& rest, std::string_view letters, std::string_view short_letters) {
   const auto take = [&rest](std::size_t size) {
@@ -44,7 +87,8 @@ Token take_token(std::string_view& rest, std::string_view letters, std::string_v
     return taken;
   };
   if (rest.starts_with("${")) return long_token(take(std::min(rest.find('}'), rest.size()) + 1), letters);
-  if (rest.size() >= 2 && rest[0] == '%' && is_one_of(rest[1], short_letters)) {
+  if (rest.size() >= 2 && rest[0] == '%' && is_one_of(rest[1], short_letters) &&
+      is_one_of(rest[1], with_short_form)) {
     const std::string_view written = take(2);
     return {written[1], written};
   }
@@ -53,9 +97,14 @@ Token take_token(std::string_view& rest, std::string_view letters, std::string_v
 
 std::string_view unknown_placeholder(std::string_view text, std::string_view letters,
                                      std::string_view delimiters) {
+  return unknown_placeholder(text, letters, delimiters, letters);
+}
+
+std::string_view unknown_placeholder(std::string_view text, std::string_view letters,
+                                     std::string_view delimiters, std::string_view short_letters) {
   for (std::string_view rest = text; !rest.empty();) {
     const std::size_t at = text.size() - rest.size();
-    const Token token = take_token(rest, letters, letters);
+    const Token token = take_token(rest, letters, short_letters);
     if (token.letter == Token::unknown) return token.text;
     if (token.letter == Token::literal && is_lone_short_form(text, at, delimiters)) return text.substr(at, 2);
   }
@@ -63,12 +112,22 @@ std::string_view unknown_placeholder(std::string_view text, std::string_view let
 }
 
 std::string describe_placeholders(std::string_view letters) {
+  return describe_placeholders(letters, letters);
+}
+
+std::string describe_placeholders(std::string_view letters, std::string_view short_letters) {
   std::string text;
   for (const LongForm& form : long_forms) {
     if (!is_one_of(form.letter, letters)) continue;
-    text.append(text.empty() ? "" : ", ").append(form.text).append({' ', '(', '%', form.letter, ')'});
+    text.append(text.empty() ? "" : ", ").append(form.text);
+    if (is_one_of(form.letter, with_short_form) && is_one_of(form.letter, short_letters))
+      text.append({' ', '(', '%', form.letter, ')'});
   }
   return text;
+}
+
+std::string shortest_form(char letter) {
+  return is_one_of(letter, with_short_form) ? std::string{'%', letter} : describe_placeholders({&letter, 1});
 }
 
 bool uses_placeholder(std::string_view text, char letter) {
@@ -79,29 +138,32 @@ bool uses_placeholder(std::string_view text, char letter) {
   return false;
 }
 
-std::optional<std::string> put_names(std::string_view pattern, const ClientNames& names) {
+std::optional<std::string> put_names(std::string_view pattern, const ClientNames& names,
+                                     AttributesView attributes) {
   std::string result;
   while (!pattern.empty()) {
-    const Token token = take_token(pattern, name_letters, name_letters);
-    if (token.letter == Token::literal || token.letter == Token::unknown) {
-      result += token.text;
-      continue;
-    }
-    const std::string_view name = names.of(token.letter);
+    const Token token = take_token(pattern, mountpoint_letters, name_letters);
+    const std::string_view name = name_for(token, names, attributes);
     if (name.find_first_of("+#") != std::string_view::npos) return std::nullopt;
-    result += name.empty() ? std::string{'%', token.letter} : std::string(name);
+    if (name.empty() && is_one_of(token.letter, name_letters)) {
+      result += {'%', token.letter};
+    } else {
+      result += name.empty() ? token.text : name;
+    }
   }
   return result;
 }
 
-bool names_add_levels(std::string_view pattern, const ClientNames& names) {
-  return std::any_of(name_letters.begin(), name_letters.end(), [&](char letter) {
-    return is_one_of('/', names.of(letter)) && uses_placeholder(pattern, letter);
-  });
+bool names_add_levels(std::string_view pattern, const ClientNames& names, AttributesView attributes) {
+  while (!pattern.empty()) {
+    if (is_one_of('/', name_for(take_token(pattern, mountpoint_letters, name_letters), names, attributes)))
+      return true;
+  }
+  return false;
 }
 
 bool starts_with_name(std::string_view pattern) {
-  return !pattern.empty() && is_one_of(take_token(pattern, name_letters, name_letters).letter, name_letters);
+  return !pattern.empty() && is_one_of(take_token(pattern, acl_letters, name_letters).letter, acl_letters);
 }
 
 }  // namespace meshmq::topic

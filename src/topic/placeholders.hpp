@@ -3,13 +3,28 @@
 // `${username}`, `%c` or `${clientid}`, and so on. `${%}` and `${$}` stand for a literal `%` and `$`.
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace meshmq::topic {
 
-/// A placeholder is identified by the letter of its short form. These are valid in topics.
+/// A placeholder is identified by a letter, which for some is also a short form. These are valid in topics.
 inline constexpr std::string_view name_letters = "cu";
+/// The letter of `${client_attrs.NAME}`.
+inline constexpr char attribute_letter = 'x';
+inline constexpr std::string_view mountpoint_letters = "cux";
+inline constexpr std::string_view acl_letters = "cuCzx";
+
+/// Named values that a client gets when it connects, from a backend or from the keys client_attrs.*.
+using Attributes = std::vector<std::pair<std::string, std::string>>;
+using AttributesView = std::span<const std::pair<std::string, std::string>>;
+/// Empty if there is none.
+std::string_view attribute_value(AttributesView attributes, std::string_view name);
+/// Letters, digits, `_` and `-`.
+bool is_attribute_name(std::string_view name);
 
 /// One token of a template.
 struct Token {
@@ -18,6 +33,9 @@ struct Token {
 
   char letter = literal;
   std::string_view text;  ///< the literal text, or the placeholder as written
+
+  /// The NAME of `${client_attrs.NAME}`.
+  std::string_view attribute() const;
 };
 
 /// Removes the first token from `rest`, which is not empty. `letters` are the valid placeholders; any other
@@ -28,9 +46,16 @@ Token take_token(std::string_view& rest, std::string_view letters, std::string_v
 /// short form counts as unknown only if it stands alone between `delimiters`.
 std::string_view unknown_placeholder(std::string_view text, std::string_view letters = name_letters,
                                      std::string_view delimiters = "/");
+/// The same where only `short_letters` are recognized in their short form.
+std::string_view unknown_placeholder(std::string_view text, std::string_view letters,
+                                     std::string_view delimiters, std::string_view short_letters);
 
 /// For error messages: `${clientid} (%c), ${username} (%u)`.
 std::string describe_placeholders(std::string_view letters);
+std::string describe_placeholders(std::string_view letters, std::string_view short_letters);
+
+/// `%u`, or the long form of a placeholder that has no other.
+std::string shortest_form(char letter);
 
 /// Whether `text` has the placeholder in either form.
 bool uses_placeholder(std::string_view text, char letter);
@@ -42,12 +67,13 @@ struct ClientNames {
   std::string_view of(char letter) const { return letter == 'c' ? client_id : username; }
 };
 
-/// Substitutes the client's names; a name that the client lacks becomes `%u` or `%c`. Fails if a substituted
-/// name contains a wildcard, which would reach other clients' topics.
-std::optional<std::string> put_names(std::string_view pattern, const ClientNames& names);
+/// Substitutes the client's names and attributes. A name that it lacks becomes `%u` or `%c`, and a missing
+/// attribute stays as written. Fails if a value contains a wildcard, which would reach other clients' topics.
+std::optional<std::string> put_names(std::string_view pattern, const ClientNames& names,
+                                     AttributesView attributes = {});
 
 /// Whether a substituted name would span several topic levels.
-bool names_add_levels(std::string_view pattern, const ClientNames& names);
+bool names_add_levels(std::string_view pattern, const ClientNames& names, AttributesView attributes = {});
 
 /// Whether the pattern starts with a placeholder, so that the client chooses its first character.
 bool starts_with_name(std::string_view pattern);

@@ -1,7 +1,8 @@
 """Every security-related key of the schema changes what a client gets, or is listed with the reason why it cannot.
 
 Rows (key_rows.py) for listeners and zones share one node, with a pair of listeners each; the other rows start a node
-each. Rows that need a database, a TLS service or other nodes are in test_security_keys_{backends,cluster}.py.
+each. Rows that need a database, a TLS service or other nodes are in test_security_keys_{backends,cluster}.py,
+and rows that need files of users in test_security_keys_logins.py.
 """
 
 import base64
@@ -20,6 +21,7 @@ import unittest.mock
 
 import test_security_keys_backends as backends
 import test_security_keys_cluster as cluster
+import test_security_keys_logins as logins
 from harness import BIN, PATIENCE, Failed, eventually, main
 from key_rows import BAD_ID, BAD_PASSWORD, BANNED, CLOSED, DENIED, OK, UNAVAILABLE, Row, both_cases, expand
 from mqtt_client import Client, Message, MqttError
@@ -34,7 +36,7 @@ SECURITY = re.compile(
 )
 NO_EFFECT_ON_RIGHTS = [
     # The cost and format of new password hashes: the same passwords match.
-    "auth.{argon2.memory,argon2.iterations,scram.iterations,mnesia.password_hash}",
+    "auth.{argon2.memory,argon2.iterations,scram.iterations,mnesia.password_hash,mnesia.bulk_threshold}",
     # Sizes of pools, queues and caches: the same questions get the same answers.
     "auth.{max_pending,http.pool_size,*.pool}",
     "acl_cache_max_size",
@@ -400,7 +402,7 @@ class Completeness(unittest.TestCase):
         program = os.environ.get("MESHMQ_CONFIG_KEYS", BIN / "config_keys")
         table = subprocess.run([program], capture_output=True, text=True, check=True).stdout
         schema = {key for pattern in re.findall(r"^\| `(.*?)` \|", table, re.MULTILINE) for key in expand(pattern)}
-        tables = LISTENER_ROWS, NODE_ROWS, API_ROWS, HTTPS_ROWS, *backends.TABLES, *cluster.TABLES
+        tables = LISTENER_ROWS, NODE_ROWS, API_ROWS, HTTPS_ROWS, *backends.TABLES, *cluster.TABLES, *logins.TABLES
         rows = {key for table in tables for row in table for key in expand(row.keys)}
         self.assertEqual(rows - schema, set(), "rows for keys that do not exist")
         missing = {key for key in schema - rows if SECURITY.search(key)}

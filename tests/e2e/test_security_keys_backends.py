@@ -6,7 +6,7 @@ import unittest.mock
 
 import database_servers as servers
 from harness import Failed, eventually, main
-from key_rows import DENIED, OK, UNAVAILABLE, Row, below, check_rows
+from key_rows import BAD_PASSWORD, DENIED, OK, UNAVAILABLE, Row, below, check_rows
 from pki import Authority
 from test_auth_jwt import ISSUED
 from test_databases import NO_CACHE, TLS_VERSION, WithServer, begin, connack
@@ -68,7 +68,13 @@ def alias_rows(kind, ca, prefix=None):
     return rows
 
 
+def format_row(superuser_key):
+    """Only `named` has a reason code of its own for a client without a password."""
+    return Row("result_format", "named", logs_in("nobody", None), DENIED, BAD_PASSWORD, {superuser_key: None})
+
+
 SQL = [
+    format_row("super_query"),
     Row("username", "nobody", connack, OK, UNAVAILABLE),
     needed("password", servers.SECRET),
     Row("database", "information_schema", connack, OK, UNAVAILABLE),
@@ -103,6 +109,7 @@ REDIS = database_rows(
     *alias_rows(servers.Redis, "cafile", ""),
     needed("username", "reader", base={"password": "of-reader"}),
     needed("password", servers.SECRET),
+    format_row("super_cmd"),
     Row("database", 2, connack, OK, DENIED),
     needed("auth_cmd", servers.Redis.keys["auth_cmd"], without=DENIED),
     Row("password_hash", "sha256", connack, OK, DENIED),
@@ -144,6 +151,7 @@ MONGO = database_rows(
     needed("auth_source", "admin", base=MONGO_LOGIN),
     Row("type", "rs", connack, OK, UNAVAILABLE, MONGO_LOGIN),
     needed("rs_set_name", "plant", base=MONGO_LOGIN | {"type": "rs"}),
+    format_row("super_query.selector"),
     Row("database", "another", connack, OK, DENIED),
     needed("exact_names", "off", logs_in("ANN"), DENIED, {"auth_query.collection": "caseless_user"}),
     Row("auth_query.collection", "another", connack, OK, DENIED),

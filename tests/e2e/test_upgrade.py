@@ -1,9 +1,11 @@
 """A rolling upgrade from the last release, whose programs are in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
 
+import json
 import os
 import pathlib
 
 from harness import BIN, SceneTest, main, wait_running
+from test_built_in_access import connack, login, publishes, rule
 from test_durable import sleeper, waiting
 from test_failover import wait_for_replica
 from workload import UNLIMITED_QUEUES, Workload
@@ -64,6 +66,24 @@ class Upgrade(SceneTest):
             primary.kill()
             self.assertEqual(waiting(replica, 1), ["one"])
             replica.kill()
+
+    def test_an_earlier_node_fails_closed_on_acl_lists_and_superusers(self):
+        first, second = nodes = self.cluster_of([BIN, BIN], {})
+        for name in ("ann", "bob", "chief"):
+            first.ctl("user", "add", name, "pw")
+        first.ctl("user", "superuser", "chief", "on")
+        first.ctl("acl", "add", "_all", "secret", "pub", "deny")
+        rules = json.dumps([rule("deny", "publish", "t", retain=True)])
+        first.ctl("acl", "set", "username", "ann", rules)
+        self.switch(second, EARLIER)
+        wait_running(nodes)
+        self.assertEqual(connack(second, "chief"), 0)
+        probes = ("ann", "t"), ("bob", "t"), ("chief", "secret")
+        self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [False, True, False])
+        self.assertIn("upgrade it first", str(first.ctl("acl", "set", "_all", rules, code=1)))
+        self.assertIn("upgrade it first", str(first.ctl("banned", "add", "clientid_re", "^x", code=1)))
+        self.switch(second, BIN)
+        self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [True, True, True])
 
 
 if __name__ == "__main__":

@@ -1,10 +1,13 @@
 #include <fmt/format.h>
 
+#include <boost/json/parse.hpp>
 #include <charconv>
 #include <optional>
 
 #include "admin/commands/auth_commands.hpp"
 #include "admin/commands/command.hpp"
+#include "admin/context/acl_json.hpp"
+#include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 #include "topic/filter.hpp"
@@ -32,6 +35,10 @@ constexpr UsageLine acl_usage[] = {
     {"acl del clientid <Clientid> <Topic>", "Delete clientid acl"},
     {"acl del username <Username> <Topic>", "Delete username acl"},
     {"acl del _all <Topic>", "Delete $all acl"},
+    {"acl lists", "Show the ordered ACL lists"},
+    {"acl set clientid|username <Name> <Rules>",
+     "Replace an ordered ACL list with rules in JSON; `[]` deletes it"},
+    {"acl set _all <Rules>", "Replace the ordered ACL list for all clients"},
     {"acl reload", "Reload the ACL file (acl_file)"},
     {"acl cache-clean all", "Clears acl cache on all nodes"},
     {"acl cache-clean node <Node>", "Clears acl cache on given node"},
@@ -40,7 +47,7 @@ constexpr UsageLine acl_usage[] = {
 constexpr UsageLine banned_usage[] = {
     {"banned list", "List banned clients"},
     {"banned add <As> <Who> [<Seconds> [<Reason>]]",
-     "Ban a clientid, username or peerhost; 0 seconds: permanently"},
+     "Ban a clientid, username, peerhost, clientid_re, username_re or peerhost_net; 0 seconds: permanently"},
     {"banned del <As> <Who>", "Remove a ban"},
 };
 
@@ -167,14 +174,52 @@ bool change_rule(Context& context, const Call& call, SubjectKind kind) {
   return delete_rule(context, call, subject, rest[named]);
 }
 
+void show_acl_lists(Context& context, const Call& call) {
+  std::string text;
+  std::vector<Json> lists;
+  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
+    for (const auto& [name, rules] : context.control.access().tables().acl_lists(kind)) {
+      text += format_row("{}{}{}:\n", to_string(kind), name.empty() ? "" : " ", name);
+      for (const broker::AclRule& rule : rules) text += format_row("  {}\n", to_string(rule));
+      const bool all = kind == SubjectKind::everybody;
+      lists.push_back(
+          Json::object({{all ? "all" : std::string(to_string(kind)), all ? Json(true) : Json(name)},
+                        {"rules", acl_rules_json(rules)}}));
+    }
+  }
+  call.answer(text, Json::array(lists));
+}
+
+void set_acl_list(Context& context, const Call& call, const Subject& subject) {
+  boost::system::error_code error;
+  const boost::json::value written = boost::json::parse(call.words.back(), error);
+  if (error) return refuse_input(call, "<Rules> is not valid JSON: " + error.message());
+  const auto rules = parse_acl_rules(written);
+  if (!rules) return refuse_input(call, rules.error().message);
+  if (rules->empty()) {
+    context.control.access().tables().remove_acl_list(subject, call.now);
+  } else if (const auto stored = put_acl_list(context, subject, *rules, call.now); !stored) {
+    return call.refuse("Error: " + stored.error().message);
+  }
+  call.answer("ok\n", Json("ok"));
+}
+
 bool run_acl(Context& context, const Call& call) {
   if (call.is("reload", 0)) {
     reload_acl(context, call);
     return true;
   }
+  if (call.is("lists", 0)) {
+    show_acl_lists(context, call);
+    return true;
+  }
   if (call.is("list", 0)) return list_rules(context, call);
   const auto kind = call.words.size() < 2 ? std::nullopt : kind_of(call.words[1]);
   if (!kind || kind == SubjectKind::peerhost) return clean_cache(context, call);
+  if (const bool all = kind == SubjectKind::everybody; call.is("set", all ? 2 : 3)) {
+    set_acl_list(context, call, {*kind, all ? std::string() : call.words[2]});
+    return true;
+  }
   if (call.is("list", 1)) return list_rules(context, call);
   if (call.is("show", 2) && kind != SubjectKind::everybody) return show_rules(context, call, *kind);
   if (call.words[0] == "add" || call.words[0] == "del") return change_rule(context, call, *kind);
@@ -205,14 +250,8 @@ void list_bans(Context& context, const Call& call) {
               }));
 }
 
-constexpr std::string_view ban_subject_expected =
-    "<As> must be clientid, username or peerhost, and <Who> a client ID, username or IP address";
-
-std::optional<Subject> banned_subject(const Call& call) {
-  const auto kind = kind_of(call.words[1]);
-  if (!kind || kind == SubjectKind::everybody || call.words[2].empty()) return std::nullopt;
-  if (kind == SubjectKind::peerhost) return Subject::of_peerhost(call.words[2]);
-  return Subject{*kind, call.words[2]};
+Result<Subject> banned_subject(const Call& call) {
+  return Subject::of_ban(call.words[1], call.words[2]);
 }
 
 void add_ban(Context& context, const Call& call) {
@@ -223,23 +262,23 @@ void add_ban(Context& context, const Call& call) {
   const std::string text = has_time ? call.words[3] : std::string("300");
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
   constexpr std::int64_t seconds_max = 100LL * 365 * 86400;
-  if (!subject) return refuse_input(call, ban_subject_expected);
+  if (!subject) return refuse_input(call, subject.error().message);
   const bool legal =
       error == std::errc() && end == text.data() + text.size() && seconds >= 0 && seconds <= seconds_max;
   if (!legal) return refuse_input(call, "<Seconds> must be a whole number, from 0 (permanent) to 100 years");
   const std::int64_t at = call.now.wall / 1000;
-  context.control.access().tables().put_ban(*subject,
-                                            {.by = "user",
-                                             .reason = call.words.size() > 4 ? call.words[4] : std::string(),
-                                             .at_s = at,
-                                             .until_s = seconds == 0 ? 0 : at + seconds},
-                                            call.now);
-  call.answer("ok\n", Json("ok"));
+  const auto stored = put_ban(context, *subject,
+                              {.by = "user",
+                               .reason = call.words.size() > 4 ? call.words[4] : std::string(),
+                               .at_s = at,
+                               .until_s = seconds == 0 ? 0 : at + seconds},
+                              call.now);
+  stored ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + stored.error().message);
 }
 
 void delete_ban(Context& context, const Call& call) {
   const auto subject = banned_subject(call);
-  if (!subject) return refuse_input(call, ban_subject_expected);
+  if (!subject) return refuse_input(call, subject.error().message);
   if (!context.control.access().tables().remove_ban(*subject, call.now)) return call.refuse("Not Found.");
   call.answer("ok\n", Json("ok"));
 }

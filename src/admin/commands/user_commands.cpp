@@ -7,10 +7,10 @@
 #include <optional>
 
 #include "admin/commands/command.hpp"
+#include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
-#include "sasl/password_hash.hpp"
 #include "sasl/saslprep.hpp"
 #include "sasl/scram.hpp"
 
@@ -26,12 +26,16 @@ constexpr UsageLine user_usage[] = {
     {"user add <Username> <Password>", "Add username auth rule"},
     {"user update <Username> <NewPassword>", "Update username auth rule"},
     {"user del <Username>", "Delete username auth rule"},
+    {"user superuser <Username> on|off", "Exempt a username from the ACL, or end that"},
+    {"user list superusers", "List the usernames that are superusers"},
 };
 constexpr UsageLine clientid_usage[] = {
     {"clientid list", "List clientid auth rules"},
     {"clientid add <ClientId> <Password>", "Add clientid auth rule"},
     {"clientid update <ClientId> <NewPassword>", "Update clientid auth rule"},
     {"clientid del <ClientId>", "Delete clientid auth rule"},
+    {"clientid superuser <ClientId> on|off", "Exempt a client ID from the ACL, or end that"},
+    {"clientid list superusers", "List the client IDs that are superusers"},
 };
 constexpr UsageLine sasl_usage[] = {
     {"sasl scram list", "List SCRAM users"},
@@ -45,45 +49,32 @@ constexpr UsageLine sasl_usage[] = {
 /// Lengths are 16 bits wide in rows, as in MQTT.
 constexpr std::size_t user_name_bytes_max = 65535;
 
-bool usable(const Call& call, const std::string& name) {
-  if (!name.empty() && name.size() <= user_name_bytes_max) return true;
-  call.refuse("Error: the name must be 1 to 65535 bytes long");
-  return false;
-}
-
 // ---------------------------------------------------------------- user, clientid
 
-void list_users(Context& context, const Call& call, SubjectKind kind) {
+void list_users(Context& context, const Call& call, SubjectKind kind, bool only_superusers) {
   std::string text;
   std::vector<std::string> names;
   for (auto& [name, row] : context.control.access().tables().users(kind)) {
+    if (only_superusers && !row.superuser) continue;
     text.append(printable(name)).append("\n");
     names.push_back(std::move(name));
   }
   call.answer(text, Json::array(names, [](const std::string& name) { return Json(name); }));
 }
 
-void put_user(Context& context, const Call& call, const Subject& subject, bool update) {
-  if (!usable(call, subject.name)) return;
-  node::AccessAdmin& access = context.control.access();
-  const auto hash = std::make_shared<std::string>();
-  const auto work = [hash, hashing = access.config().password_hashing, password = call.words[2],
-                     salt = access.salt()] { *hash = sasl::hash_password(hashing, password, salt); };
-  context.host.offload(work, [&access, call, subject, update, hash] {
-    const auto known = access.tables().user(subject);
-    if (known.has_value() != update) return call.refuse(update ? "Error: noexisted" : "Error: existed");
-    access.tables().put_user(
-        subject, {.created_at = update ? known->created_at : call.now.wall, .hash = std::move(*hash)},
-        call.now);
-    call.answer("ok\n", Json("ok"));
+void change_user(Context& context, const Call& call, SubjectKind kind, const UserChange& change) {
+  put_user(context, {kind, call.words[1]}, change, call.now, [call](const Result<node::UserRow>& user) {
+    user ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + user.error().message);
   });
 }
 
 bool run_users(Context& context, const Call& call, SubjectKind kind) {
-  if (call.is("list", 0)) {
-    list_users(context, call, kind);
+  if (call.is("list", 0) || (call.is("list", 1) && call.words[1] == "superusers")) {
+    list_users(context, call, kind, call.words.size() == 2);
   } else if (call.is("add", 2) || call.is("update", 2)) {
-    put_user(context, call, {kind, call.words[1]}, call.words[0] == "update");
+    change_user(context, call, kind, {.password = call.words[2], .add = call.words[0] == "add"});
+  } else if (call.is("superuser", 2) && (call.words[2] == "on" || call.words[2] == "off")) {
+    change_user(context, call, kind, {.superuser = call.words[2] == "on"});
   } else if (call.is("del", 1)) {
     // Deleting is idempotent, as in EMQ X, but a mistyped name must not look like a revoked login.
     const bool existed = context.control.access().tables().remove_user({kind, call.words[1]}, call.now);

@@ -9,9 +9,9 @@ namespace meshmq::admin {
 namespace {
 
 /// Second words of commands that change nothing.
-constexpr std::array<std::string_view, 19> reading = {
-    "list", "show", "match", "status", "info",  "topics",   "stats",     "metrics",  "explain", "lookup",
-    "get",  "help", "log",   "verify", "check", "heal-log", "discovery", "handlers", "describe"};
+constexpr std::array<std::string_view, 20> reading = {
+    "lists",  "list", "show", "match", "status", "info",  "topics",   "stats",     "metrics",  "explain",
+    "lookup", "get",  "help", "log",   "verify", "check", "heal-log", "discovery", "handlers", "describe"};
 /// Commands whose third word and what follows may be a password.
 constexpr std::array<std::string_view, 5> with_passwords = {"admins", "user", "clientid", "mgmt", "sasl"};
 /// Parts of names of keys whose values are secrets.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/context/accounts.hpp"
+#include "admin/context/acl_json.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
 #include "node/access/access_admin.hpp"
@@ -43,7 +44,7 @@ Json applications(Context& context, node::Role role) {
       with_role(context.control.access().accounts().applications(), role), [](const auto& item) {
         const auto& [id, app] = item;
         return Json::object({{"id", id},
-                             {"secret", app.secret},
+                             {app.hashed ? "secret_hash" : "secret", app.secret},
                              {"name", app.name},
                              {"desc", app.description},
                              {"status", app.enabled},
@@ -66,6 +67,7 @@ Json users(Context& context) {
       rows.push_back(Json::object({{"login", name},
                                    {"type", std::string(to_string(kind))},
                                    {"password_hash", row.hash},
+                                   {"superuser", row.superuser},
                                    {"created_at", row.created_at}}));
     }
   }
@@ -101,6 +103,18 @@ Json rules(Context& context) {
       members.emplace_back("access", row.allow ? "allow" : "deny");
       members.emplace_back("created_at", row.created_at);
       rows.push_back(Json::object(members));
+    }
+  }
+  return Json::array(rows);
+}
+
+Json acl_lists(Context& context) {
+  std::vector<Json> rows;
+  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
+    for (const auto& [name, list] : context.control.access().tables().acl_lists(kind)) {
+      rows.push_back(Json::object({{"type", kind == SubjectKind::everybody ? "all" : to_string(kind)},
+                                   {"type_value", name},
+                                   {"rules", acl_rules_json(list)}}));
     }
   }
   return Json::array(rows);
@@ -153,6 +167,7 @@ std::string export_data(Context& context, Now now) {
                        {"auth_mnesia", users(context)},
                        {"auth_scram", scram_users(context)},
                        {"acl_mnesia", rules(context)},
+                       {"acl_lists", acl_lists(context)},
                        {"retained", retained_messages(context)},
                        {"settings", settings(context)}})
       .text();

@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "admin/context/accounts.hpp"
+#include "admin/context/acl_json.hpp"
+#include "admin/context/client_access.hpp"
 #include "admin/context/configuration.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
@@ -63,6 +65,7 @@ class Import {
     section(document, "acl_mnesia", [this](const ImportRow& row) {
       return row.has("allow") && !row.has("access") ? rule_of_login(row) : rule(row);
     });
+    section(document, "acl_lists", [this](const ImportRow& row) { return acl_list(row); });
     take_superusers();
     section(document, "retained", [this](const ImportRow& row) { return retained(row); });
     for (const char* name : {"rules", "resources", "schemas", "modules", "configs", "confs"}) {
@@ -127,18 +130,16 @@ class Import {
     if (object == nullptr || object->size() != 1) return "invalid ban subject";
     const std::string as(object->begin()->key());
     const std::string name = ImportRow(*who).text(as);
-    std::optional<Subject> subject;
-    if (as == "peerhost") subject = Subject::of_peerhost(name);
-    if (as == "clientid" || as == "username") subject = Subject{kind_of(as), name};
-    if (!subject || !is_name(name)) return "invalid ban subject";
+    const auto subject = Subject::of_ban(as, name);
+    if (!subject) return "invalid ban subject";
     const auto until = row.expiry("until");
     if (!until) return "until must be seconds since 1970";
     if (*until != 0 && *until * 1000 <= now_.wall) return pass_over("the ban has expired");
-    context_.control.access().tables().put_ban(
-        *subject,
+    const auto stored = put_ban(
+        context_, *subject,
         {.by = row.text("by"), .reason = row.text("reason"), .at_s = row.integer("at"), .until_s = *until},
         now_);
-    return {};
+    return stored ? std::string() : stored.error().message;
   }
 
   void accounts(const json::object& document, const std::string& prefix, node::Role of_section) {
@@ -152,18 +153,21 @@ class Import {
 
   std::string application(const ImportRow& row, node::Role role) {
     const std::string id = row.text("id");
-    if (!is_name(id) || row.text("secret").empty()) return "missing ID or secret";
+    const bool hashed = row.has("secret_hash");
+    const std::string secret = row.text(hashed ? "secret_hash" : "secret");
+    if (!is_name(id) || !is_name(secret)) return "missing ID or secret";
     // Every export of EMQ X has one: it would open the API to whoever reaches it.
-    if (!ours_ && row.text("secret") == well_known_password)
+    if (!ours_ && secret == well_known_password)
       return pass_over(id + " was not imported because it has the default secret");
     const auto expires = row.expiry("expired");
     if (!expires) return "expired must be seconds since 1970";
-    const node::Application read{.secret = row.text("secret"),
+    const node::Application read{.secret = secret,
                                  .name = row.text("name"),
                                  .description = row.text("desc"),
                                  .enabled = row.boolean("status"),
                                  .expires_s = *expires,
-                                 .role = role};
+                                 .role = role,
+                                 .hashed = hashed};
     const auto stored = store_application(context_, id, read, now_);
     return stored ? std::string() : stored.error().message;
   }
@@ -193,8 +197,11 @@ class Import {
                  : "invalid password hash";
     if (row.boolean("is_superuser")) superusers_.push_back({kind, name});
     const std::int64_t created = row.integer("created_at");
-    context_.control.access().tables().put_user(
-        {kind, name}, {.created_at = created == 0 ? now_.wall : created, .hash = hash}, now_);
+    context_.control.access().tables().put_user({kind, name},
+                                                {.created_at = created == 0 ? now_.wall : created,
+                                                 .hash = hash,
+                                                 .superuser = ours_ && row.boolean("superuser")},
+                                                now_);
     return {};
   }
 
@@ -231,6 +238,16 @@ class Import {
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
         {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
     return {};
+  }
+
+  std::string acl_list(const ImportRow& row) {
+    const SubjectKind kind = kind_of(row.text("type"));
+    if ((kind == SubjectKind::everybody && row.text("type") != "all") || !row.has("rules"))
+      return "malformed row";
+    const auto stored = parse_acl_rules(*row.find("rules")).and_then([&](const broker::AclRules& rules) {
+      return put_acl_list(context_, {kind, row.text("type_value")}, rules, now_);
+    });
+    return stored ? std::string() : stored.error().message;
   }
 
   /// The last one of a login is asked first: it was written first, and the export turns them round.

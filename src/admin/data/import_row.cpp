@@ -115,7 +115,7 @@ bool ImportRow::boolean(std::string_view name) const {
 std::string ImportRow::password_hash() const {
   std::string ours = text("password_hash");
   for (const std::string_view scheme :
-       {"$argon2id$", "plain$$", "md5$", "sha$", "sha256$", "sha512$", "$6$", "$7$"}) {
+       {"$argon2id$", "plain$$", "md5$", "sha$", "sha256$", "sha512$", "$6$", "$7$", "import$"}) {
     if (ours.starts_with(scheme)) return ours;
   }
   const std::string password = text("password");

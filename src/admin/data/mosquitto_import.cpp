@@ -49,7 +49,7 @@ bool is_password_file(std::string_view text) {
   return first.good();
 }
 
-ImportReport import_users(Context& context, std::string_view text, Now now) {
+ImportReport import_password_file(Context& context, std::string_view text, Now now) {
   ImportReport report;
   std::size_t number = 0;
   for (PasswordLine line = next_line(text, number); !line.name.empty() || !text.empty();
@@ -105,7 +105,7 @@ std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::stri
         fmt::format("the password file exceeds the limit of {} MB; import it in parts", megabytes_max));
   const auto checked = checked_text(file, "line", '#');
   if (!checked) return tl::unexpected<Error>(checked.error());
-  return import_users(context, *checked, now);
+  return import_password_file(context, *checked, now);
 }
 
 }  // namespace meshmq::admin

@@ -22,6 +22,11 @@ bool AclWho::means(const AclClient& client) const {
       return !client.username.empty() && pattern->matches(client.username);
     case Kind::address:
       return range.contains(client.address);
+    case Kind::attribute:
+    case Kind::attribute_pattern: {
+      const std::string_view value = topic::attribute_value(client.attributes, attribute);
+      return !value.empty() && (pattern ? pattern->matches(value) : value == text);
+    }
     case Kind::all_of:
       return std::all_of(parts.begin(), parts.end(), meant);
     case Kind::one_of:
@@ -38,17 +43,23 @@ AclTopic AclTopic::from_text(std::string_view text) {
 
 std::string_view AclTopic::unknown_placeholder() const {
   if (exact || filter.starts_with(message_filter)) return {};
-  return topic::unknown_placeholder(std::string_view(filter).substr(is_of_messages(filter) ? 1 : 0));
+  return topic::unknown_placeholder(std::string_view(filter).substr(is_of_messages(filter) ? 1 : 0),
+                                    topic::acl_letters, "/", topic::name_letters);
 }
 
 std::string unknown_placeholder_error(const AclTopic& topic) {
   return "unknown placeholder " + std::string(topic.unknown_placeholder()) + "; topics support " +
-         topic::describe_placeholders(topic::name_letters);
+         topic::describe_placeholders(topic::acl_letters, topic::name_letters);
 }
 
 std::string to_string(const AclRule& rule) {
   std::string text = rule.allow ? "allow" : "deny";
   if (rule.action != AclAction::pubsub) text += rule.action == AclAction::publish ? " publish" : " subscribe";
+  if (rule.qos != every_qos) text += " qos";
+  for (unsigned level = 0; rule.qos != every_qos && level < 3; ++level) {
+    if ((rule.qos >> level & 1) != 0) text += ' ' + std::to_string(level);
+  }
+  if (rule.retain) text += *rule.retain ? " retained" : " not retained";
   if (rule.everywhere) return text + " everything else";
   for (const AclTopic& topic : rule.topics) {
     text.append(topic.exact ? " eq '" : " '")

@@ -3,11 +3,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "front/address_range.hpp"
+#include "mqtt/types.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -18,9 +21,26 @@ struct AclClient {
   std::string_view client_id;
   std::string_view username;  ///< empty: none
   std::string_view address;   ///< 4 or 16 bytes; empty: none
+  std::string_view cn{};      ///< common name of its certificate; empty: none
+  std::string_view zone{};
+  topic::AttributesView attributes{};
 };
 
-/// A regular expression; implemented in src/access, which may use a regex library. Thread rule: any.
+/// The QoS and retain flag of a PUBLISH, or the QoS that a SUBSCRIBE requests.
+struct AclFlags {
+  /// Not set: unknown, so an allow rule must cover every QoS, and a deny rule for any QoS matches.
+  std::optional<mqtt::QoS> qos{};
+  bool retain = false;
+
+  friend auto operator<=>(const AclFlags&, const AclFlags&) = default;
+};
+/// Sets of QoS levels have one bit for each.
+inline constexpr std::uint8_t every_qos = 7;
+constexpr std::uint8_t qos_bit(mqtt::QoS qos) {
+  return static_cast<std::uint8_t>(1U << static_cast<unsigned>(qos));
+}
+
+/// A regular expression; see node/access/text_pattern.hpp. Thread rule: any.
 class TextPattern {
  public:
   virtual ~TextPattern() = default;
@@ -36,6 +56,8 @@ struct AclWho {
     client_id_pattern,  ///< `pattern`
     username_pattern,   ///< `pattern`; never matches a client without a username
     address,            ///< `range`
+    attribute,          ///< `attribute` has the value `text`
+    attribute_pattern,  ///< `attribute` matches `pattern`
     all_of,             ///< `parts`
     one_of,             ///< `parts`
   };
@@ -44,6 +66,7 @@ struct AclWho {
   std::shared_ptr<const TextPattern> pattern{};
   front::AddressRange range{};
   std::vector<AclWho> parts{};
+  std::string attribute{};
 
   bool means(const AclClient& client) const;
 };
@@ -69,7 +92,9 @@ struct AclRule {
   AclAction action = AclAction::pubsub;
   bool everywhere = false;  ///< `{allow, all}.`: matches every topic
   std::vector<AclTopic> topics{};
-  std::uint32_t row = 0;  ///< 1-based row of a backend's response, for `trace explain`; 0: unknown
+  std::uint8_t qos = every_qos;
+  std::optional<bool> retain{};  ///< not set: either; has no meaning for SUBSCRIBE
+  std::uint32_t row = 0;         ///< 1-based row of a backend's response, for `trace explain`; 0: unknown
 
   /// The final rule of an allowlist.
   static AclRule deny_the_rest() { return {.everywhere = true}; }

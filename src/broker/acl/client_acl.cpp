@@ -19,15 +19,31 @@ std::string_view take_level(std::string_view& rest, bool& more) {
   return level;
 }
 
+std::string_view acl_value(const topic::Token& token, const AclClient& client) {
+  switch (token.letter) {
+    case 'c':
+      return client.client_id;
+    case 'u':
+      return client.username;
+    case 'C':
+      return client.cn;
+    case 'z':
+      return client.zone;
+    case topic::attribute_letter:
+      return topic::attribute_value(client.attributes, token.attribute());
+    default:
+      return token.text;
+  }
+}
+
 /// Fails if the client lacks a name, or if a name contains one of the `forbidden` characters.
 std::optional<std::string> with_names(std::string_view filter, const AclClient& client,
                                       std::string_view forbidden) {
-  const topic::ClientNames names{client.client_id, client.username};
   std::string result;
   while (!filter.empty()) {
-    const topic::Token token = topic::take_token(filter, topic::name_letters, topic::name_letters);
+    const topic::Token token = topic::take_token(filter, topic::acl_letters, topic::name_letters);
     const bool is_name = token.letter != topic::Token::literal;
-    const std::string_view text = is_name ? names.of(token.letter) : token.text;
+    const std::string_view text = acl_value(token, client);
     if (is_name && (text.empty() || text.find_first_of(forbidden) != std::string_view::npos))
       return std::nullopt;
     result += text;
@@ -120,15 +136,21 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
       if (!rule.speaks_of(action) || !rule.who.means(client)) continue;
       // Judged by the rule as written: after substituting %u, a client's name could spell any topic.
       const bool must_name_it = topics == Topics::system && rule.allow;
+      const std::optional<bool> retain = action == AclAction::publish ? rule.retain : std::nullopt;
       bool everywhere = rule.everywhere && !must_name_it;
       for (const AclTopic& topic : rule.topics) {
         if (must_name_it && !topic::is_system(topic.filter)) continue;
         auto filter = filter_for(topic, client, rule.allow);
         if (!filter) continue;
         everywhere = everywhere || (!topic.exact && *filter == "#");
-        if (!everywhere) side.entries.push_back({*std::move(filter), topic.exact, rule.allow});
+        if (!everywhere)
+          side.entries.push_back({*std::move(filter), topic.exact, rule.allow, rule.qos, retain});
       }
       if (!everywhere) continue;
+      if (rule.qos != every_qos || retain) {
+        side.entries.push_back({"#", false, rule.allow, rule.qos, retain});
+        continue;
+      }
       // Later rules are unreachable.
       side.otherwise = rule.allow;
       drop_idle_entries(side);
@@ -144,12 +166,18 @@ void ClientAcl::drop_idle_entries(Side& side) {
   side.entries.shrink_to_fit();
 }
 
-bool ClientAcl::search(const Side& side, std::string_view topic) {
+bool ClientAcl::Entry::applies_to(AclFlags flags) const {
+  if (retain && *retain != flags.retain) return false;
+  if (flags.qos) return (qos & qos_bit(*flags.qos)) != 0;
+  return allow ? qos == every_qos : qos != 0;
+}
+
+bool ClientAcl::search(const Side& side, std::string_view topic, AclFlags flags) {
   for (const Entry& entry : side.entries) {
     const bool takes = entry.exact                    ? entry.filter == topic
                        : is_of_messages(entry.filter) ? messages_take(entry.filter, topic, entry.allow)
                                                       : acl_filter_takes(entry.filter, topic, entry.allow);
-    if (takes) return entry.allow;
+    if (takes && entry.applies_to(flags)) return entry.allow;
   }
   return side.otherwise;
 }

@@ -32,10 +32,12 @@ class ClientAcl {
   static IntrusivePtr<ClientAcl> all();
 
   /// `$SYS/...` is reserved for the nodes: a rule must name it explicitly to allow it.
-  bool may_publish(std::string_view topic) const {
-    return topic::is_system(topic) ? search(publish_system_, topic) : may(publish_, topic);
+  bool may_publish(std::string_view topic, AclFlags flags = {}) const {
+    return topic::is_system(topic) ? search(publish_system_, topic, flags) : may(publish_, topic, flags);
   }
-  bool may_subscribe(std::string_view filter) const { return may(subscribe_, filter); }
+  bool may_subscribe(std::string_view filter, AclFlags flags = {}) const {
+    return may(subscribe_, filter, flags);
+  }
 
   void add_ref() { ++references_; }
   void release() {
@@ -47,6 +49,10 @@ class ClientAcl {
     std::string filter;
     bool exact = false;
     bool allow = false;
+    std::uint8_t qos = every_qos;
+    std::optional<bool> retain{};
+
+    bool applies_to(AclFlags flags) const;
   };
   /// The entries for one action, up to the first that matches every topic.
   struct Side {
@@ -61,10 +67,10 @@ class ClientAcl {
                         bool otherwise, Topics topics = Topics::all);
   /// Removes trailing entries that only repeat the default.
   static void drop_idle_entries(Side& side);
-  static bool may(const Side& side, std::string_view topic) {
-    return side.entries.empty() ? side.otherwise : search(side, topic);
+  static bool may(const Side& side, std::string_view topic, AclFlags flags) {
+    return side.entries.empty() ? side.otherwise : search(side, topic, flags);
   }
-  static bool search(const Side& side, std::string_view topic);
+  static bool search(const Side& side, std::string_view topic, AclFlags flags);
 
   std::uint32_t references_ = 1;
   Side publish_;

@@ -27,6 +27,7 @@ struct AclLayer {
     given,    ///< `rules` came with the authentication response
     fetched,  ///< `rules` come from a separate query, which is repeated
     asked,    ///< the backend is queried for each topic
+    file,     ///< acl_file, where acl_order_strict puts it ahead of a backend
   };
   Kind kind = Kind::tables;
   std::uint8_t member = 0;  ///< the backend's number in the chain
@@ -44,6 +45,7 @@ struct JudgedTopic {
   AclAction action = AclAction::publish;
   std::string topic;
   TopicVerdict verdict{};
+  AclFlags flags{};
 };
 
 struct Rights {
@@ -51,12 +53,14 @@ struct Rights {
   /// a backend was queried to authenticate it, and may decide differently later
   bool reviewable = false;
   bool superuser = false;
-  bool stays_after = false;  ///< after `until` the client stays connected, without permissions
+  bool unchecked_will = false;  ///< of a superuser: acl_check_superuser_will is off
+  bool stays_after = false;     ///< after `until` the client stays connected, without permissions
   std::optional<WallMillis> until{};
   std::optional<std::string> mountpoint{};
   std::vector<AclLayer> layers{};            ///< acl_file is evaluated after them
   TimePoint fresh_until = TimePoint::max();  ///< of the fetched layers
   std::vector<JudgedTopic> topics{};         ///< for AdmissionRequest::topics
+  topic::Attributes attributes{};
 };
 
 }  // namespace meshmq::broker

@@ -12,6 +12,16 @@ std::string address_of(std::string_view peername) {
   return front::parse_address(peername.substr(0, peername.rfind(':'))).value_or(std::string());
 }
 
+AclIdentity::AclIdentity(const Channel& channel, std::string_view client_id, std::string_view username)
+    : address_(
+          address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername.view())),
+      client_{client_id,
+              username,
+              address_,
+              channel.peer ? channel.peer->cn : std::string_view(),
+              channel.zone->configured_zone(),
+              attributes_of(channel)} {}
+
 void Access::set(AccessPolicy policy) {
   policy_ = std::move(policy);
   ++generation_;
@@ -43,23 +53,23 @@ AclRulesPtr Access::find(const AclByName& rules, std::string_view name) {
 }
 
 bool Access::may_leave_will(const Channel& channel, std::string_view client_id, std::string_view username,
-                            std::string_view topic) {
+                            std::string_view topic, AclFlags flags) {
   if (!channel.zone->enable_acl) return !topic::is_system(topic);
   ++metrics_.client_check_acl;
-  const std::string address =
-      address_of(channel.session == nullptr ? channel.peer->name : channel.session->peername.view());
-  const AclClient client{client_id, username, address};
+  const AclIdentity who(channel, client_id, username);
   CachedAuthorization* cached_auth = authorization_of(channel);
-  if (cached_auth == nullptr) return count(make(*channel.zone, client)->may_publish(topic));
-  if (const auto said = verdict_on(*cached_auth, AclAction::publish, topic)) return count(*said);
-  return count(make(*channel.zone, client, cached_auth->rights, /*superuser=*/false)->may_publish(topic));
+  if (cached_auth == nullptr) return count(make(*channel.zone, who.client())->may_publish(topic, flags));
+  const Rights& rights = cached_auth->rights;
+  const auto said = verdict_on(*cached_auth, AclAction::publish, topic, flags);
+  if (said && !rights.unchecked_will) return count(*said);
+  return count(make(*channel.zone, who.client(), rights, rights.unchecked_will)->may_publish(topic, flags));
 }
 
-bool Access::may_inherit(Channel& channel, std::string_view filter) {
+bool Access::may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos) {
   CachedAuthorization* cached_auth = authorization_of(channel);
   const bool unanswered =
-      asks_per_topic(channel) && cached_auth->find(AclAction::subscribe, filter) == nullptr;
-  return !unanswered && would_subscribe(channel, filter);
+      asks_per_topic(channel) && cached_auth->find_nearest(AclAction::subscribe, filter, {qos}) == nullptr;
+  return !unanswered && would_subscribe(channel, filter, {qos});
 }
 
 ClientAclPtr Access::read_acl(Channel& channel) {
@@ -70,9 +80,8 @@ ClientAclPtr Access::read_acl(Channel& channel) {
 }
 
 void Access::renew(Channel& channel) {
-  const Session& session = *channel.session;
-  const std::string address = address_of(session.peername);
-  const AclClient client{session.client_id, session.username, address};
+  const AclIdentity who(channel);
+  const AclClient& client = who.client();
   const CachedAuthorization* cached_auth = authorization_of(channel);
   channel.acl = cached_auth == nullptr
                     ? make(*channel.zone, client)

@@ -19,6 +19,23 @@
 
 namespace meshmq::broker {
 
+/// A channel's client as rules see it. Borrows from the channel.
+class AclIdentity {
+ public:
+  explicit AclIdentity(const Channel& channel)
+      : AclIdentity(channel, channel.session->client_id, channel.session->username) {}
+  /// For a client that may not be connected yet.
+  AclIdentity(const Channel& channel, std::string_view client_id, std::string_view username);
+  AclIdentity(const AclIdentity&) = delete;
+  AclIdentity& operator=(const AclIdentity&) = delete;
+
+  const AclClient& client() const { return client_; }
+
+ private:
+  const std::string address_;
+  const AclClient client_;
+};
+
 /// Decides synchronously. Called for every PUBLISH, filter and will; costs one comparison if the outcome does
 /// not depend on the topic. Thread rule: belongs to its worker.
 class Access {
@@ -33,45 +50,46 @@ class Access {
   bool asks() const { return policy_.ask; }
 
   // --- checks for connected clients
-  bool may_publish(Channel& channel, std::string_view topic) {
+  bool may_publish(Channel& channel, std::string_view topic, AclFlags flags) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     ++metrics_.client_check_acl;
-    return count(would_publish(channel, topic));
+    return count(would_publish(channel, topic, flags));
   }
-  bool may_subscribe(Channel& channel, std::string_view filter) {
+  bool may_subscribe(Channel& channel, std::string_view filter, mqtt::QoS qos) {
     if (!channel.zone->enable_acl) return true;
     ++metrics_.client_check_acl;
-    return count(would_subscribe(channel, filter));
+    return count(would_subscribe(channel, filter, {qos}));
   }
   // --- the same for operators, without updating metrics
-  bool would_publish(Channel& channel, std::string_view topic) {
+  bool would_publish(Channel& channel, std::string_view topic, AclFlags flags) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     if (channel.auth) [[unlikely]] {
-      if (const auto said = overruled(channel, AclAction::publish, topic)) return *said;
+      if (const auto said = overruled(channel, AclAction::publish, topic, flags)) return *said;
     }
-    return acl_of(channel).may_publish(topic);
+    return acl_of(channel).may_publish(topic, flags);
   }
-  bool would_subscribe(Channel& channel, std::string_view filter) {
+  bool would_subscribe(Channel& channel, std::string_view filter, AclFlags flags) {
     if (!channel.zone->enable_acl) return true;
-    return overruled(channel, AclAction::subscribe, filter).value_or(acl_of(channel).may_subscribe(filter));
+    return overruled(channel, AclAction::subscribe, filter, flags)
+        .value_or(acl_of(channel).may_subscribe(filter, flags));
   }
   /// For what a session holds from an earlier client: a topic that a backend was not queried about is denied.
-  bool may_inherit(Channel& channel, std::string_view filter);
+  bool may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos);
   /// The rules that decide what the client may receive; null if its token has expired.
   ClientAclPtr read_acl(Channel& channel);
   struct Explanation {
     bool allowed = false;
     std::string why;  ///< the deciding backend, query and row; empty: no backend is involved
   };
-  Explanation explain(Channel& channel, AclAction action, std::string_view topic, Now now);
+  Explanation explain(Channel& channel, AclAction action, std::string_view topic, AclFlags flags, Now now);
   /// Also works for a client that is not connected yet.
   bool may_leave_will(const Channel& channel, std::string_view client_id, std::string_view username,
-                      std::string_view topic);
+                      std::string_view topic, AclFlags flags);
 
   // --- backends that are queried per topic
   /// Whether a rule ahead of that backend already decides.
   bool decides_unasked(const CachedAuthorization& cached_auth, const AclClient& client, AclAction action,
-                       std::string_view topic) const;
+                       std::string_view topic, AclFlags flags) const;
   void learn(CachedAuthorization& cached_auth, const AclClient& client,
              std::vector<JudgedTopic> topics) const;
   void drop_outdated_topics(CachedAuthorization& cached_auth) const {
@@ -104,9 +122,10 @@ class Access {
   ClientAclPtr make(const Config& zone, const AclClient& client, const Rights& rights, bool superuser);
   void add_rules(const AclLayer& layer, const AclClient& client, std::vector<AclRulesPtr>& to) const;
   /// A decision that takes precedence over the client's ClientAcl.
-  static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic);
+  static std::optional<bool> overruled(const Channel& channel, AclAction action, std::string_view topic,
+                                       AclFlags flags);
   static std::optional<bool> verdict_on(CachedAuthorization& cached_auth, AclAction action,
-                                        std::string_view topic);
+                                        std::string_view topic, AclFlags flags);
   /// A key for the set of rules that match the client; empty if one of them has a placeholder.
   std::string share_key(const Config& zone, const AclClient& client) const;
 

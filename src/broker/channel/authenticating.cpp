@@ -82,25 +82,28 @@ AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::
       .dn = channel.peer->dn,
       .mountpoint = expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or("")};
   if (packet.password) request.password = std::string(*packet.password);
-  if (packet.will) request.topics.push_back({.topic = will_topic(*packet.will)});
+  if (packet.will)
+    request.topics.push_back(
+        {.topic = will_topic(*packet.will), .qos = packet.will->qos, .retain = packet.will->retain});
   for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
     const auto filter = topic::put_names(wanted.filter, {client_id, username});
     if (!filter) continue;
     const auto shared = topic::parse_shared(*filter);
-    request.topics.push_back({.subscribe = true, .topic = shared ? std::string(shared->filter) : *filter});
+    request.topics.push_back(
+        {.subscribe = true, .topic = shared ? std::string(shared->filter) : *filter, .qos = wanted.qos});
   }
   return request;
 }
 
 void Authenticating::ask_about_session(Channel& channel, const mqtt::Connect& packet,
                                        std::string_view client_id, std::string_view mountpoint,
-                                       std::span<const std::string> filters) {
+                                       std::vector<TopicUse> filters) {
   AdmissionRequest request = request_of(channel, packet, client_id);
   request.purpose = AdmissionPurpose::topics;
   request.method.clear();
   request.mountpoint = mountpoint;
-  request.topics.clear();
-  for (const std::string& filter : filters) request.topics.push_back({.subscribe = true, .topic = filter});
+  request.topics = std::move(filters);
+  request.attributes = authorization_of(channel)->rights.attributes;
   channel.auth->asked_about_session = true;
   channel.state = ChannelState::waiting;
   ask(channel, std::move(request));
@@ -116,10 +119,12 @@ void Authenticating::complete_authorization(Channel& channel, const mqtt::Connec
   CachedAuthorization& cached_auth = *channel.auth->cached_auth;
   cached_auth.zone = channel.peer->zone;
   if (packet.password && cached_auth.rights.reviewable) cached_auth.password = std::string(*packet.password);
-  if (packet.will) cached_auth.will_topic = will_topic(*packet.will);
+  if (packet.will) {
+    cached_auth.will_topic = will_topic(*packet.will);
+    cached_auth.will_flags = {packet.will->qos, packet.will->retain};
+  }
   cached_auth.rights.topics = std::vector<JudgedTopic>();
-  const std::string address = address_of(channel.peer->name);
-  world_.access.learn(cached_auth, {client_id, packet.username.value_or(""), address},
+  world_.access.learn(cached_auth, AclIdentity(channel, client_id, packet.username.value_or("")).client(),
                       channel.auth->admission->rights->topics);
 }
 

@@ -1,9 +1,9 @@
 #pragma once
 // Authentication of clients by the control thread, with as many AUTH packets as needed.
 
-#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "broker/channel/closing.hpp"
 #include "broker/channel/world.hpp"
@@ -25,7 +25,7 @@ class Authenticating {
   /// Asks the backends whether an authenticated client may have these subscriptions. The channel waits, and
   /// the verdicts are added to its admission.
   void ask_about_session(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
-                         std::string_view mountpoint, std::span<const std::string> filters);
+                         std::string_view mountpoint, std::vector<TopicUse> filters);
   /// Called once the client is connected.
   static void admitted(Channel& channel);
   /// [MQTT5 3.15]

@@ -46,13 +46,14 @@ bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Deco
   if (awaits_acl(channel, action, now)) return true;
   if (cached_auth->rights.superuser || !cached_auth->asks_about_topics()) return false;
   if (publishes) {
-    const std::string_view topic = topic_of(channel, decoder.publish(), now);
-    return !topic.empty() && awaits_topics(channel, action, {&topic, 1}, now);
+    const mqtt::Publish& packet = decoder.publish();
+    const Use use{topic_of(channel, packet, now), {packet.qos, packet.retain}};
+    return !use.first.empty() && awaits_topics(channel, action, {&use, 1}, now);
   }
-  std::vector<std::string_view> filters;
+  std::vector<Use> filters;
   for (const mqtt::Subscription& wanted : std::get_if<mqtt::Subscribe>(&decoder.packet())->subscriptions) {
     const auto shared = topic::parse_shared(wanted.filter);
-    filters.push_back(shared ? shared->filter : wanted.filter);
+    filters.emplace_back(shared ? shared->filter : wanted.filter, AclFlags{wanted.qos});
   }
   std::sort(filters.begin(), filters.end());
   return awaits_topics(channel, action, filters, now);
@@ -87,15 +88,14 @@ bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
 }
 
 /// `topics` are sorted.
-bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics,
-                                Now now) {
+bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<const Use> topics, Now now) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
   world_.access.drop_outdated_topics(cached_auth);
   const CachedAuthorization::LookupResult heard =
       std::exchange(cached_auth.heard, CachedAuthorization::LookupResult::nothing);
   std::vector<TopicUse> open;
-  for (const std::string_view topic : topics) {
-    CachedAuthorization::KnownTopic* known = cached_auth.find(action, topic);
+  for (const auto& [topic, flags] : topics) {
+    CachedAuthorization::KnownTopic* known = cached_auth.find(action, {topic, flags});
     // An uncacheable response is still valid for the packet that has waited for it.
     if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::LookupResult::answer))
       continue;
@@ -103,16 +103,17 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
         !is_too_old(known->verdict.fresh_until, now)) {
       known->ask_at = now.mono + ask_again_after;
     } else {
-      open.push_back({action == AclAction::subscribe, std::string(topic)});
+      open.push_back({action == AclAction::subscribe, std::string(topic),
+                      flags.qos.value_or(mqtt::QoS::at_most_once), flags.retain});
     }
   }
   if (open.empty()) return false;
   make_room(cached_auth.topics(action), topics);
-  const std::string address = address_of(channel.session->peername);
-  const AclClient client{channel.session->client_id, channel.session->username, address};
+  const AclIdentity who(channel);
   std::erase_if(open, [&](const TopicUse& use) {
-    if (!world_.access.decides_unasked(cached_auth, client, action, use.topic)) return false;
-    cached_auth.topics(action)[use.topic] = {{}, TimePoint::max()};
+    const AclFlags flags{use.qos, use.retain};
+    if (!world_.access.decides_unasked(cached_auth, who.client(), action, use.topic, flags)) return false;
+    cached_auth.topics(action)[{use.topic, flags}] = {{}, TimePoint::max()};
     return true;
   });
   if (open.empty()) return false;
@@ -126,10 +127,9 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
 }
 
 /// Entries evicted here remain in the node's cache.
-void Authorizing::make_room(CachedAuthorization::Topics& known,
-                            std::span<const std::string_view> needed) const {
+void Authorizing::make_room(CachedAuthorization::Topics& known, std::span<const Use> needed) const {
   for (auto next = known.begin(); next != known.end() && known.size() >= world_.config.acl_cache_max;) {
-    const bool stays = std::binary_search(needed.begin(), needed.end(), std::string_view(next->first));
+    const bool stays = std::binary_search(needed.begin(), needed.end(), Use(next->first));
     next = stays ? std::next(next) : known.erase(next);
   }
 }
@@ -147,7 +147,8 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
                            .zone = cached_auth.zone,
                            .purpose = purpose,
                            .port = channel.listener_port,
-                           .topics = std::move(topics)};
+                           .topics = std::move(topics),
+                           .attributes = cached_auth.rights.attributes};
   if (channel.peer) {
     request.cn = channel.peer->cn;
     request.dn = channel.peer->dn;
@@ -165,7 +166,10 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
 void Authorizing::ask_for_rights(Channel& channel) {
   const CachedAuthorization& cached_auth = *authorization_of(channel);
   std::vector<TopicUse> topics;
-  if (channel.session->will) topics.push_back({.topic = cached_auth.will_topic});
+  if (channel.session->will)
+    topics.push_back({.topic = cached_auth.will_topic,
+                      .qos = cached_auth.will_flags.qos.value_or(mqtt::QoS::at_most_once),
+                      .retain = cached_auth.will_flags.retain});
   ask(channel, cached_auth.forgotten.value_or(AdmissionPurpose::rules), std::move(topics));
 }
 
@@ -231,10 +235,7 @@ void Authorizing::answered(AdmissionToken token, const Admission& admission, Now
 }
 
 void Authorizing::learn(Channel& channel, std::vector<JudgedTopic> topics) const {
-  const Session& session = *channel.session;
-  const std::string address = address_of(session.peername);
-  world_.access.learn(*authorization_of(channel), {session.client_id, session.username, address},
-                      std::move(topics));
+  world_.access.learn(*authorization_of(channel), AclIdentity(channel).client(), std::move(topics));
 }
 
 void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const Rights& rights, Now now) {
@@ -262,8 +263,8 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
   learn(channel, rights.topics);
   channel.acl = {};
   Session& session = *channel.session;
-  if (!session.will ||
-      world_.access.may_leave_will(channel, session.client_id, session.username, cached_auth.will_topic))
+  if (!session.will || world_.access.may_leave_will(channel, session.client_id, session.username,
+                                                    cached_auth.will_topic, cached_auth.will_flags))
     return;
   world_.log.about(about(session), LogLevel::info,
                    "client '{}' ({}) is no longer authorized to publish to '{}': its will is dropped",

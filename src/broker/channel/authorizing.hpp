@@ -41,10 +41,11 @@ class Authorizing {
   static AdmissionToken token_for(const Channel& channel);
   Channel* channel_of(AdmissionToken token) const;
   bool awaits_acl(Channel& channel, AclAction action, Now now);
-  bool awaits_topics(Channel& channel, AclAction action, std::span<const std::string_view> topics, Now now);
+  using Use = CachedAuthorization::TopicKey<std::string_view>;
+  bool awaits_topics(Channel& channel, AclAction action, std::span<const Use> topics, Now now);
   /// The topic that PublishChecks will authorize; empty if an earlier check rejects the packet.
   std::string_view topic_of(const Channel& channel, const mqtt::Publish& packet, Now now) const;
-  void make_room(CachedAuthorization::Topics& known, std::span<const std::string_view> needed) const;
+  void make_room(CachedAuthorization::Topics& known, std::span<const Use> needed) const;
   bool is_too_old(TimePoint fresh_until, Now now) const;
   void ask(Channel& channel, AdmissionPurpose purpose, std::vector<TopicUse> topics);
   void ask_for_rights(Channel& channel);

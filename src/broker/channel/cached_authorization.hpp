@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "broker/acl/rights.hpp"
 #include "broker/contract/admission.hpp"
@@ -20,12 +20,19 @@ struct CachedAuthorization {
     TopicVerdict verdict;
     TimePoint ask_at;  ///< later than TopicVerdict::fresh_until while the backend is failing
   };
-  using Topics = std::map<std::string, KnownTopic, std::less<>>;
+  template <class Text>
+  using TopicKey = std::pair<Text, AclFlags>;
+  struct KeyOrder {
+    using is_transparent = void;
+    bool operator()(TopicKey<std::string_view> a, TopicKey<std::string_view> b) const { return a < b; }
+  };
+  using Topics = std::map<TopicKey<std::string>, KnownTopic, KeyOrder>;
   enum class LookupResult : std::uint8_t { nothing, answer, failure };
 
   Rights rights;
   std::optional<std::string> password{};  ///< for AdmissionPurpose::review
   std::string will_topic{};               ///< as the ACL sees it; empty: no will
+  AclFlags will_flags{};
   Topics published{};
   Topics subscribed{};
   TimePoint retry_at{};                 ///< rules are not fetched before then
@@ -39,9 +46,16 @@ struct CachedAuthorization {
   bool expired = false;
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }
-  KnownTopic* find(AclAction action, std::string_view topic) {
-    const auto found = topics(action).find(topic);
+  KnownTopic* find(AclAction action, TopicKey<std::string_view> key) {
+    const auto found = topics(action).find(key);
     return found == topics(action).end() ? nullptr : &found->second;
+  }
+  /// Falls back to a verdict for other flags, because the QoS of a session's subscription may be lower than
+  /// the one that was requested.
+  KnownTopic* find_nearest(AclAction action, std::string_view topic, AclFlags flags) {
+    if (KnownTopic* exact = find(action, {topic, flags})) return exact;
+    const auto found = topics(action).lower_bound(TopicKey<std::string_view>{topic, {}});
+    return found == topics(action).end() || found->first.first != topic ? nullptr : &found->second;
   }
   void forget_topics() {
     published.clear();

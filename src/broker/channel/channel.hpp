@@ -88,6 +88,11 @@ inline CachedAuthorization* authorization_of(const Channel& channel) {
   return channel.auth ? channel.auth->cached_auth.get() : nullptr;
 }
 
+inline topic::AttributesView attributes_of(const Channel& channel) {
+  const CachedAuthorization* cached_auth = authorization_of(channel);
+  return cached_auth == nullptr ? topic::AttributesView() : cached_auth->rights.attributes;
+}
+
 /// Whether a backend must be queried for each topic that the client uses (auth.http.acl_req).
 inline bool asks_per_topic(const Channel& channel) {
   const CachedAuthorization* cached_auth = authorization_of(channel);

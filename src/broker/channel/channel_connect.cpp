@@ -100,12 +100,12 @@ bool Connecting::awaits_session_acl(Channel& channel, const mqtt::Connect& packe
   const std::string_view username = packet.username.value_or("");
   if (resumption_of(world_, channel, client_id, username) != Resumption::reauthorize) return false;
   const std::string mountpoint = mountpoint_of(channel, client_id, username);
-  const std::vector<std::string> filters = acl_filters_of(*world_.sessions.find(client_id), mountpoint);
+  std::vector<TopicUse> filters = acl_filters_of(*world_.sessions.find(client_id), mountpoint);
   if (filters.empty()) return false;
   // The backend may be slow: the session is claimed again after its response.
   if (channel.claim.value != 0) world_.node.sessions.unclaim(std::exchange(channel.claim, {}));
   channel.claimed = false;
-  authenticating_.ask_about_session(channel, packet, client_id, mountpoint, filters);
+  authenticating_.ask_about_session(channel, packet, client_id, mountpoint, std::move(filters));
   return true;
 }
 
@@ -272,7 +272,9 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
   const std::string_view topic = end_of(packet.will->topic);
   // keep_will() omits it: mosquitto's bridges could not connect otherwise.
   if (topic::is_system(topic) || !channel.zone->acl_deny_will_disconnect) return true;
-  if (world_.access.may_leave_will(channel, client_id, username, topic)) return true;
+  if (world_.access.may_leave_will(channel, client_id, username, topic,
+                                   {packet.will->qos, packet.will->retain}))
+    return true;
   refuse(channel,
          {ReasonCode::not_authorized, "not authorized to publish to the will topic",
           CloseReason::not_authorized},
@@ -424,7 +426,8 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   const std::string_view end = end_of(topic);
   const std::string_view checked = topic::is_system(end) ? end : end_of(will.topic);
   if ((topic::is_system(checked) || !channel.zone->acl_deny_will_disconnect) &&
-      !world_.access.may_leave_will(channel, session.client_id, session.username, checked)) {
+      !world_.access.may_leave_will(channel, session.client_id, session.username, checked,
+                                    {will.qos, will.retain})) {
     world_.log.about(about(session, topic), LogLevel::info,
                      "client '{}' ({}) is not authorized to publish to '{}': connected without its will",
                      session.client_id, channel.peer->name, topic);

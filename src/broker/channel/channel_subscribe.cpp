@@ -137,13 +137,13 @@ std::string_view Subscribing::real_filter(const Session& session, std::string_vi
 }
 
 bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet) {
-  return std::any_of(packet.subscriptions.begin(), packet.subscriptions.end(),
-                     [&](const mqtt::Subscription& wanted) {
-                       const auto shared = topic::parse_shared(wanted.filter);
-                       if (!shared && filters_deliveries(*channel.session)) return false;
-                       const std::string_view filter = shared ? shared->filter : wanted.filter;
-                       return topic::is_valid_filter(filter) && !world_.access.may_subscribe(channel, filter);
-                     });
+  return std::any_of(
+      packet.subscriptions.begin(), packet.subscriptions.end(), [&](const mqtt::Subscription& wanted) {
+        const auto shared = topic::parse_shared(wanted.filter);
+        if (!shared && filters_deliveries(*channel.session)) return false;
+        const std::string_view filter = shared ? shared->filter : wanted.filter;
+        return topic::is_valid_filter(filter) && !world_.access.may_subscribe(channel, filter, wanted.qos);
+      });
 }
 
 void Subscribing::count_refusals(const std::vector<ReasonCode>& codes) {
@@ -194,7 +194,7 @@ Verdict Subscribing::check_available(const Channel& channel, const mqtt::Subscri
   return std::nullopt;
 }
 
-ReasonCode Subscribing::check(const Session& session, std::string_view filter, bool shared,
+ReasonCode Subscribing::check(const Session& session, std::string_view filter, mqtt::QoS qos, bool shared,
                               Pending& pending) {
   const Config& config = *session.zone;
   if (!topic::is_valid_filter(filter)) return ReasonCode::topic_filter_invalid;
@@ -208,7 +208,7 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, b
   }
   // A group's message goes to one member only, so filtering it there would take it from the others.
   if (!shared && filters_deliveries(session)) return ReasonCode::success;
-  if (!world_.access.may_subscribe(*world_.channels.find(session.conn), filter)) {
+  if (!world_.access.may_subscribe(*world_.channels.find(session.conn), filter, qos)) {
     world_.log.about(about(session, filter), LogLevel::info,
                      "client '{}' ({}) is not authorized to subscribe to '{}'", session.client_id,
                      session.peername, filter);
@@ -221,7 +221,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
                                   std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                                   std::vector<SubscribeFilter>& filters) {
   if (topic::is_shared(wanted.filter)) return join(session, wanted, subscription_id, pending, filters);
-  const ReasonCode refusal = check(session, wanted.filter, /*shared=*/false, pending);
+  const ReasonCode refusal = check(session, wanted.filter, wanted.qos, /*shared=*/false, pending);
   if (refusal != ReasonCode::success) return refusal;
   const std::string_view filter = real_filter(session, wanted.filter);
   if (filter.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;
@@ -257,7 +257,7 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
     pending.text = "exclusive subscriptions are disabled by mqtt.exclusive_subscription";
     return ReasonCode::topic_filter_invalid;
   }
-  const ReasonCode refusal = check(session, shared->filter, /*shared=*/true, pending);
+  const ReasonCode refusal = check(session, shared->filter, wanted.qos, /*shared=*/true, pending);
   if (refusal != ReasonCode::success) return refusal;
   std::string name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
   if (name.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;

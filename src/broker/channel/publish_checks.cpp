@@ -87,8 +87,9 @@ inline bool PublishChecks::is_delayed_well(Way& way) const {
 
 inline bool PublishChecks::may_publish(const Way& way, std::string_view topic) {
   Channel& channel = *way.publisher.channel;
-  return way.listener == nullptr ? world_.access.may_publish(channel, topic)
-                                 : world_.access.would_publish(channel, topic);
+  return way.listener == nullptr
+             ? world_.access.may_publish(channel, topic, {way.header.qos, way.header.retain})
+             : world_.access.would_publish(channel, topic, {way.header.qos, way.header.retain});
 }
 
 inline bool PublishChecks::is_allowed(Way& way) {
@@ -106,7 +107,8 @@ inline bool PublishChecks::is_allowed(Way& way) {
 
 bool PublishChecks::explain_access(const Way& way) {
   const auto [allowed, why] =
-      world_.access.explain(*way.publisher.channel, AclAction::publish, way.target.topic, way.now);
+      world_.access.explain(*way.publisher.channel, AclAction::publish, way.target.topic,
+                            {way.header.qos, way.header.retain}, way.now);
   (*way.listener)("access", allowed,
                   fmt::format("'{}' {} publish to '{}' ({})", way.publisher.names.client_id,
                               allowed ? "may" : "may not", way.target.topic,

@@ -44,19 +44,20 @@ std::string_view without_group(std::string_view filter) {
 }
 
 /// As they are stored: mounted, shared ones with their group.
-std::vector<std::string> stored_filters(const Session& session) {
-  std::vector<std::string> filters;
+std::vector<std::pair<std::string, mqtt::QoS>> stored_filters(const Session& session) {
+  std::vector<std::pair<std::string, mqtt::QoS>> filters;
   for (const SubscriptionRef& ref : session.subscriptions)
-    filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
+    filters.emplace_back(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options.qos());
   if (!session.shared) return filters;
-  for (const SharedRef& ref : *session.shared) filters.emplace_back(ref.group->name->text());
+  for (const SharedRef& ref : *session.shared)
+    filters.emplace_back(ref.group->name->text(), ref.group->members[ref.index].options.qos());
   return filters;
 }
 
 bool all_below(const Session& session, std::string_view mountpoint) {
   if (mountpoint.empty()) return true;
-  return std::ranges::all_of(stored_filters(session), [&](const std::string& filter) {
-    return is_below_mountpoint(filter, mountpoint);
+  return std::ranges::all_of(stored_filters(session), [&](const auto& stored) {
+    return is_below_mountpoint(stored.first, mountpoint);
   });
 }
 
@@ -72,10 +73,10 @@ bool has_other_mountpoint(const Session& session, const Channel& channel, std::s
 }
 
 /// `topic` is a mounted topic or filter.
-bool acl_allows_reading(World& world, const Session& session, std::string_view topic) {
+bool acl_allows_reading(World& world, const Session& session, std::string_view topic, mqtt::QoS qos) {
   const std::string_view mountpoint = last_mountpoint(session);
   return session.online && topic.starts_with(mountpoint) &&
-         world.access.may_inherit(*world.channels.find(session.conn), topic.substr(mountpoint.size()));
+         world.access.may_inherit(*world.channels.find(session.conn), topic.substr(mountpoint.size()), qos);
 }
 
 void revoke_subscription(World& world, Session& session, const std::string& filter) {
@@ -157,23 +158,23 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
                                                                          : Resumption::recheck;
 }
 
-std::vector<std::string> acl_filters_of(const Session& session, std::string_view mountpoint) {
-  std::vector<std::string> filters;
-  for (const std::string& filter : stored_filters(session)) {
+std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint) {
+  std::vector<TopicUse> filters;
+  for (const auto& [filter, qos] : stored_filters(session)) {
     if (is_below_mountpoint(filter, mountpoint))
-      filters.emplace_back(without_group(filter).substr(mountpoint.size()));
+      filters.push_back({true, std::string(without_group(filter).substr(mountpoint.size())), qos});
   }
   return filters;
 }
 
-bool may_inherit_subscription(World& world, const Session& session, std::string_view filter) {
+bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos) {
   if (session.online && filters_deliveries(session) && !topic::is_shared(filter))
     return filter.starts_with(last_mountpoint(session));
-  return acl_allows_reading(world, session, without_group(filter));
+  return acl_allows_reading(world, session, without_group(filter), qos);
 }
 
 bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing) {
-  if (acl_allows_reading(world, session, outgoing.message->topic())) return true;
+  if (acl_allows_reading(world, session, outgoing.message->topic(), outgoing.qos)) return true;
   if (outgoing.group) return world.groups.contains(session, outgoing.group->text());
   Outgoing copy = outgoing;
   return world.dispatcher.reconsider(session, copy);
@@ -183,8 +184,8 @@ void reauthorize(World& world, Channel& channel, Resumption resumption, Now now)
   Session& session = *channel.session;
   if (resumption == Resumption::keep) return authorize_queue(world, session, now);
   std::size_t revoked = 0;
-  for (const std::string& filter : stored_filters(session)) {
-    if (may_inherit_subscription(world, session, filter)) continue;
+  for (const auto& [filter, qos] : stored_filters(session)) {
+    if (may_inherit_subscription(world, session, filter, qos)) continue;
     revoke_subscription(world, session, filter);
     ++revoked;
   }

@@ -26,7 +26,7 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
                          std::string_view username);
 
 /// The session's filters as ACL rules see them: without group and mountpoint.
-std::vector<std::string> acl_filters_of(const Session& session, std::string_view mountpoint);
+std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mountpoint);
 
 /// Removes from the channel's session what its client may not have. Called before anything is sent to it.
 void reauthorize(World& world, Channel& channel, Resumption resumption, Now now);
@@ -38,7 +38,7 @@ void authorize_queue(World& world, Session& session, Now now);
 
 /// Whether `session` may take over a subscription or a message from a session of another identity. Without a
 /// connected client there are no rights to check, and only what it has subscribed to itself is allowed.
-bool may_inherit_subscription(World& world, const Session& session, std::string_view filter);
+bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos);
 bool may_inherit_message(World& world, Session& session, const Outgoing& outgoing);
 
 /// Whether the subscription, shared or not, lies below the mountpoint.

@@ -88,7 +88,8 @@ class Subscribing {
   void count_refusals(const std::vector<mqtt::ReasonCode>& codes);
   void trace(const Session& session, const mqtt::Subscribe& packet,
              const std::vector<mqtt::ReasonCode>& codes) const;
-  mqtt::ReasonCode check(const Session& session, std::string_view filter, bool shared, Pending& pending);
+  mqtt::ReasonCode check(const Session& session, std::string_view filter, mqtt::QoS qos, bool shared,
+                         Pending& pending);
   bool at_limit(const Session& session) const;
   mqtt::ReasonCode refuse_more(const Session& session, Pending& pending);
   /// The options of a subscription, including those that MQTT 3 clients cannot specify.

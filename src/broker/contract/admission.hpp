@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "mqtt/reason_code.hpp"
+#include "mqtt/types.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -24,6 +26,8 @@ enum class AdmissionPurpose : std::uint8_t {
 struct TopicUse {
   bool subscribe = false;
   std::string topic;
+  mqtt::QoS qos = mqtt::QoS::at_most_once;
+  bool retain = false;
 };
 
 /// A client's identity and credentials. Owns its strings, because it is sent to another thread.
@@ -44,6 +48,7 @@ struct AdmissionRequest {
   std::string dn{};
   std::string mountpoint{};
   std::vector<TopicUse> topics{};  ///< at CONNECT: the will and automatic subscriptions
+  topic::Attributes attributes{};  ///< of a client that has been accepted
 };
 
 struct Admission {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/time.hpp"
@@ -97,6 +98,10 @@ struct Config {
   Paging paging = {};            ///< node
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
 
+  /// `${zone}`. A listener with its own limits or mountpoint has a copy of its zone, named `ZONE of KEY`.
+  std::string_view configured_zone() const {
+    return std::string_view(zone_name).substr(0, zone_name.find(' '));
+  }
   /// Zone 0 if there is no such zone.
   const Config& zone(std::size_t index) const {
     return index == 0 || index > more_zones.size() ? *this : more_zones[index - 1];

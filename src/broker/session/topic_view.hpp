@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/session/outgoing_aliases.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -37,7 +38,8 @@ struct TopicView {
 /// Substitutes the client's names (topic/placeholders.hpp). Fails if a name would make the result a filter or
 /// a system topic.
 std::optional<std::string> expand_mountpoint(std::string_view pattern, std::string_view client_id,
-                                             std::string_view username);
+                                             std::string_view username,
+                                             topic::AttributesView attributes = {});
 
 /// The topic or filter below the mountpoint; as it is if there is none, else in `storage`.
 std::string_view mounted(const TopicView* view, std::string_view topic, std::string& storage);

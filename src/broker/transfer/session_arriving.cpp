@@ -111,7 +111,7 @@ bool SessionTransfer::strip_if_other_identity(Session& session, Incoming& incomi
                     std::none_of(of_other.begin(), of_other.end(), is_outside);
   if (same || !session.zone->reauthorize_sessions) return false;
   std::erase_if(of_other, [&](const SavedSubscription& one) {
-    return !may_inherit_subscription(world_, session, one.filter);
+    return !may_inherit_subscription(world_, session, one.filter, one.options.qos());
   });
   const auto denied = [&](const Outgoing& outgoing) {
     return !may_inherit_message(world_, session, outgoing);

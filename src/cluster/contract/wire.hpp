@@ -37,8 +37,10 @@ inline constexpr std::uint64_t feature_attributes = 8;
 inline constexpr std::uint64_t feature_backlog = 32;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.
 inline constexpr std::uint64_t feature_profile = 64;
-inline constexpr std::uint64_t features =
-    feature_profile | feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies;
+/// ACL lists, and bans by regular expression or network.
+inline constexpr std::uint64_t feature_acl_lists = 256;
+inline constexpr std::uint64_t features = feature_acl_lists | feature_profile | feature_backlog |
+                                          feature_attributes | feature_heard | feature_kept | feature_copies;
 
 /// The first frame from each side.
 struct Hello {

@@ -11,7 +11,12 @@
 namespace meshmq::config {
 
 struct Access {
-  std::string acl_file;  ///< empty: the default rules
+  std::string acl_file;                           ///< empty: the default rules
+  std::string users_file;                         ///< auth.mnesia.bootstrap_file
+  bool users_file_has_hashes = false;             ///< auth.mnesia.bootstrap_type
+  std::string api_keys_file;                      ///< management.bootstrap_apps_file
+  std::string bans_file;                          ///< banned.bootstrap_file
+  std::map<std::string, std::string> attributes;  ///< client_attrs.*: expressions by name
   bool ignores_unsupported_emqx_settings = false;
   /// Keys of backends (backend_schema.cpp) that are set or have a default, by their whole names.
   std::map<std::string, Value, std::less<>> backends;

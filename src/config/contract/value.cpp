@@ -77,8 +77,8 @@ bool valid_node_name(std::string_view text) {
 /// At most so long that topics below it still have room.
 bool valid_mountpoint(std::string_view text) {
   return text.size() <= 1024 && text.find_first_of("+#") == std::string_view::npos &&
-         topic::unknown_placeholder(text).empty() && !text.starts_with("$share/") &&
-         !text.starts_with("$queue/");
+         topic::unknown_placeholder(text, topic::mountpoint_letters).empty() &&
+         !text.starts_with("$share/") && !text.starts_with("$queue/");
 }
 
 bool valid_filter(std::string_view text) {
@@ -225,11 +225,11 @@ Result<Value> parse_value(Type type, std::string_view text, Range range, std::st
   if (value) return *std::move(value);
   if (type == Type::rewrite_rule)
     return fail(Errc::invalid_argument, topic::RewriteRule::parse(text).error().message);
-  const std::string_view unknown = topic::unknown_placeholder(text);
+  const std::string_view letters = type == Type::mountpoint ? topic::mountpoint_letters : topic::name_letters;
+  const std::string_view unknown = topic::unknown_placeholder(text, letters);
   if (!unknown.empty() && (type == Type::mountpoint || type == Type::topic_filter)) {
-    return fail(Errc::invalid_argument,
-                fmt::format("only the placeholders {}, not {}",
-                            topic::describe_placeholders(topic::name_letters), unknown));
+    return fail(Errc::invalid_argument, fmt::format("only the placeholders {}, not {}",
+                                                    topic::describe_placeholders(letters), unknown));
   }
   return fail(Errc::invalid_argument, describe_type(type, range, words));
 }

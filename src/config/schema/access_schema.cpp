@@ -44,6 +44,21 @@ void chain_order(Target& t, const Value& v) {
   t.zone->*Field = parse_chain_order(v.text);
 }
 
+template <auto Field>
+void built_in(Target& t, const Value& v) {
+  assign(t.config.node.access.*Field, v);
+}
+
+void user_lookup(Target& t, const Value& v) {
+  using enum node::AccessSettings::Lookup;
+  t.config.node.access.lookup = v.text == "username" ? username : v.text == "clientid" ? client_id : both;
+}
+void bootstrap_type(Target& t, const Value& v) {
+  t.config.access.users_file_has_hashes = v.text == "hash";
+}
+void client_attribute(Target& t, const Value& v) {
+  t.config.access.attributes.insert_or_assign(std::string(name_in("client_attrs.*", t.key)), v.text);
+}
 void allow_anonymous(Target& t, const Value& v) {
   t.zone->allow_anonymous = v.text == "true";
   t.zone->quick_deny = v.text == "false_quick_deny";
@@ -70,6 +85,7 @@ void unsupported_emqx_settings(Target& t, const Value& v) {
 
 using B = broker::Config;
 using N = node::Config;
+using Stored = node::AccessSettings;
 using H = sasl::PasswordHashing;
 using U = node::ConfiguredUser;
 using Cached = node::AuthCacheSettings;
@@ -125,7 +141,8 @@ constexpr Key access_table[] = {
      {},
      "refuse ignore"},
     {"acl_file", Type::text, at_once, "",
-     "ACL file, in EMQ X or mosquitto format; if unset, the rules of the bundled etc/acl.conf apply",
+     "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the rules of the "
+     "bundled etc/acl.conf apply",
      access<&Access::acl_file>},
     {"auth.user.*.username", Type::text, at_once, "",
      "Username of a static user, who authenticates with auth.user.*.password", user<&U::name>},
@@ -144,6 +161,48 @@ constexpr Key access_table[] = {
      hashing<&H::scheme>,
      {},
      sasl::password_schemes},
+    {"auth.mnesia.lookup",
+     Type::word,
+     at_once,
+     "both",
+     "Whether built-in users are looked up by username, by client ID or by both",
+     user_lookup,
+     {},
+     "both username clientid"},
+    {"auth.mnesia.require_password", Type::flag, at_once, "off",
+     "Make the built-in database refuse every client without a password, instead of passing unknown ones on",
+     built_in<&Stored::require_password>},
+    {"auth.mnesia.import_hash", Type::text, at_once, "salt,sha256",
+     "Format of the password hashes in imported user files, written like auth.pgsql.password_hash",
+     built_in<&Stored::import_hash>},
+    {"auth.mnesia.bulk_threshold",
+     Type::integer,
+     at_once,
+     "500",
+     "An import with more plain-text passwords than this stores them as salted SHA-256, because Argon2id "
+     "would take minutes",
+     built_in<&Stored::bulk_threshold>,
+     {0, UINT32_MAX}},
+    {"auth.mnesia.bootstrap_file", Type::text, restart, "",
+     "CSV or JSON file with users that are added at each start; existing users are not changed",
+     access<&Access::users_file>},
+    {"auth.mnesia.bootstrap_type",
+     Type::word,
+     restart,
+     "plain",
+     "Whether auth.mnesia.bootstrap_file contains passwords, or hashes in the format auth.mnesia.import_hash",
+     bootstrap_type,
+     {},
+     "plain hash"},
+    {"banned.bootstrap_file", Type::text, restart, "", "CSV file with bans that are added at each start",
+     access<&Access::bans_file>},
+    {"management.bootstrap_apps_file", Type::text, restart, "",
+     "File with API keys that are written at each start, one `id:secret` or `id:secret:role` per line",
+     access<&Access::api_keys_file>},
+    {"client_attrs.*", Type::text, restart, "",
+     "Expression that computes this client attribute before authentication, such as `nth(1, tokens(clientid, "
+     "'-'))`",
+     client_attribute},
     {"auth.argon2.memory",
      Type::bytes,
      at_once,
@@ -184,8 +243,21 @@ constexpr Key access_table[] = {
      "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend",
      chain_order<&B::auth_order>},
     {"acl_order", Type::text, new_clients, "none",
-     "ACL backends to query first; `-http` excludes a backend. acl_file is always evaluated last",
+     "ACL backends to query first; `-http` excludes a backend. acl_file is evaluated last, unless "
+     "acl_order_strict is on",
      chain_order<&B::acl_order>},
+    {"acl_order_strict", Type::flag, new_clients, "off",
+     "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`",
+     built_in<&Stored::strict_acl_order>},
+    {"acl_check_superuser_will", Type::flag, new_clients, "on", "Apply the ACL to the will of a superuser",
+     built_in<&Stored::check_superuser_will>},
+    {"acl_list_max_rules",
+     Type::integer,
+     at_once,
+     "1000",
+     "Maximum number of rules in one ACL list of the built-in database",
+     built_in<&Stored::acl_list_rules_max>,
+     {1, 100'000}},
     {"auth.cache.ttl", Type::duration_or_integer, at_once, "1m",
      "How long a successful authentication result from a backend is cached; 0: no caching",
      answer_cache<&Cached::ttl>, up_to_a_year},

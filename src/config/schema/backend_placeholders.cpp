@@ -14,15 +14,26 @@ namespace {
 struct TemplateKey {
   std::string_view key;
   std::string_view letters;
+  std::string_view short_letters = letters;
 };
+constexpr std::string_view of_requests = "ucaPCdprmAtoqRznex";
+constexpr std::string_view of_clients = "ucaCdzex";
 constexpr TemplateKey template_keys[] = {
-    {"auth.http.*.params", "ucaPCdprmAt"}, {"auth.http.*.url", ""},
-    {"auth.http.*.headers.*", ""},         {"auth.jwt.verify_claims.*", "uc"},
-    {"auth.*.auth_query", "ucaCd"},        {"auth.*.super_query", "ucaCd"},
-    {"auth.*.acl_query", "ucaCd"},         {"auth.redis.auth_cmd", "ucCd"},
-    {"auth.redis.super_cmd", "ucCd"},      {"auth.redis.acl_cmd", "ucCd"},
-    {"auth.mongo.*.selector", "ucCd"},     {"auth.mongo.*.selector.*", "ucCd"},
-    {"auth.ldap.custom_base_dn", "u"},     {"auth.ldap.filters.*.*", "u"},
+    {"auth.http.*.params", of_requests},
+    {"auth.http.*.url", of_requests, ""},
+    {"auth.http.*.headers.*", of_requests, ""},
+    {"auth.http.*.body", of_requests, ""},
+    {"auth.jwt.verify_claims.*", of_clients, "uc"},
+    {"auth.*.auth_query", of_clients},
+    {"auth.*.super_query", of_clients},
+    {"auth.*.acl_query", of_clients},
+    {"auth.redis.auth_cmd", of_clients, "ucCd"},
+    {"auth.redis.super_cmd", of_clients, "ucCd"},
+    {"auth.redis.acl_cmd", of_clients, "ucCd"},
+    {"auth.mongo.*.selector", of_clients, "ucCd"},
+    {"auth.mongo.*.selector.*", of_clients, "ucCd"},
+    {"auth.ldap.custom_base_dn", "u"},
+    {"auth.ldap.filters.*.*", "u"},
 };
 
 void erase_ldap_variables(std::string& value) {
@@ -39,11 +50,11 @@ std::string backend_placeholder_error(std::string_view key, std::string value) {
                                  [&](const TemplateKey& one) { return matches(one.key, key); });
   if (row == std::end(template_keys)) return {};
   if (key.starts_with("auth.ldap.")) erase_ldap_variables(value);
-  const std::string_view unknown = topic::unknown_placeholder(value, row->letters, "/=,&: ");
+  const std::string_view unknown =
+      topic::unknown_placeholder(value, row->letters, "/=,&: ", row->short_letters);
   if (unknown.empty()) return {};
-  if (row->letters.empty()) return fmt::format("{} is not substituted here; use the key `params`", unknown);
   return fmt::format("unknown placeholder {}; this key supports {}", unknown,
-                     topic::describe_placeholders(row->letters));
+                     topic::describe_placeholders(row->letters, row->short_letters));
 }
 
 }  // namespace meshmq::config

@@ -41,6 +41,10 @@ constexpr Key database_table[] = {
                  "Require TLS for connections to the database", {}, "on off true false"),
     database_key("auth.{pgsql,mysql,ldap,mongo}.exact_names", Type::flag, "on",
                  "Reject a login whose name differs from the stored one, such as in case or trailing spaces"),
+    database_key("auth.{pgsql,mysql,redis,mongo}.result_format", Type::word, "positional",
+                 "How query results are read. positional: as in EMQ X 4; named: by column name, and the "
+                 "first matching ACL rule decides",
+                 {}, "positional named"),
     database_key("auth.pgsql.ssl.tls_versions", Type::text, "",
                  "TLS versions for connections to the database; if unset, tlsv1.3,tlsv1.2"),
     database_key("auth.{pgsql,mysql,redis,mongo.auth_query}.password_hash", Type::text, "",

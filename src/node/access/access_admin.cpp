@@ -57,6 +57,7 @@ void AccessAdmin::handle(const ClientFlapping& m, Now now) {
 }
 
 void AccessAdmin::write_rows(Now now) {
+  tables_.restore_displaced_users(now);
   send_acl();
   for (AccessRevoked& whom : tables_.take_revoked(now)) {
     for (const ConfiguredUser& user : config_.users) {
@@ -65,7 +66,12 @@ void AccessAdmin::write_rows(Now now) {
     }
     tell_workers(ports_, config_.workers, whom);
   }
-  const bool ask = tables_.anybody() || !config_.users.empty() || chain_.has_backends();
+  const auto has_early_file = [](const broker::Config& zone) {
+    return is_after_file(zone.acl_order, built_in_member);
+  };
+  const bool ask = tables_.anybody() || !config_.users.empty() || chain_.has_backends() ||
+                   chain_.sets_attributes() || config_.access.require_password ||
+                   (config_.access.strict_acl_order && config_.broker.in_any_zone(has_early_file));
   policy_changed_ = policy_changed_ || ask != policy_.ask;
   if (!std::exchange(policy_changed_, false)) return;
   policy_.ask = ask;

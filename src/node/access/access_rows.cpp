@@ -1,14 +1,20 @@
 #include "node/access/access_rows.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "base/bytes.hpp"
 #include "front/peer_address.hpp"
+#include "node/access/text_pattern.hpp"
 
 namespace meshmq::node {
 
 namespace {
+
+constexpr std::uint8_t user_is_superuser = 1;
+constexpr std::uint8_t user_from_bootstrap = 2;
 
 WallMillis read_time(ByteReader& r) {
   return static_cast<WallMillis>(r.u64());
@@ -52,6 +58,12 @@ std::string_view to_string(SubjectKind kind) {
       return "username";
     case SubjectKind::peerhost:
       return "peerhost";
+    case SubjectKind::client_id_pattern:
+      return "clientid_re";
+    case SubjectKind::username_pattern:
+      return "username_re";
+    case SubjectKind::network:
+      return "peerhost_net";
   }
   return "unknown";
 }
@@ -66,13 +78,47 @@ std::optional<Subject> Subject::of_peerhost(std::string_view host) {
   return Subject{SubjectKind::peerhost, std::move(text)};
 }
 
+Result<Subject> Subject::of_ban(std::string_view as, std::string_view who) {
+  using enum SubjectKind;
+  for (const SubjectKind kind :
+       {client_id, username, peerhost, client_id_pattern, username_pattern, network}) {
+    if (as != to_string(kind)) continue;
+    if (who.empty() || who.size() > 0xFFFF)
+      return fail(Errc::invalid_argument, "who must be 1 to 65535 bytes long");
+    const auto subject = kind == peerhost ? of_peerhost(who) : Subject{kind, std::string(who)};
+    if (!subject) return fail(Errc::invalid_argument, "with peerhost, who must be an IP address");
+    if (!subject->is_pattern()) return *subject;
+    return subject->pattern().map([&](const broker::AclWho&) { return *subject; });
+  }
+  return fail(Errc::invalid_argument,
+              "as must be clientid, username, peerhost, clientid_re, username_re or peerhost_net");
+}
+
+Result<broker::AclWho> Subject::pattern() const {
+  using Kind = broker::AclWho::Kind;
+  if (kind == SubjectKind::network) {
+    const auto range = front::AddressRange::parse(name);
+    if (!range)
+      return fail(Errc::invalid_argument, "with peerhost_net, who must be a network such as 10.0.0.0/8");
+    return broker::AclWho{.kind = Kind::address, .range = *range};
+  }
+  const auto made = make_text_pattern(name);
+  if (!made)
+    return fail(Errc::invalid_argument,
+                fmt::format("who is not a valid regular expression: {}", made.error().message));
+  return broker::AclWho{
+      .kind = kind == SubjectKind::client_id_pattern ? Kind::client_id_pattern : Kind::username_pattern,
+      .pattern = *made};
+}
+
 std::string Subject::key() const {
   std::string result(1, static_cast<char>(kind));
   return result += name;
 }
 
 std::optional<Subject> Subject::from_key(std::string_view key) {
-  if (key.empty() || static_cast<unsigned char>(key[0]) > 3) return std::nullopt;
+  if (key.empty() || static_cast<unsigned char>(key[0]) > static_cast<unsigned char>(SubjectKind::network))
+    return std::nullopt;
   return Subject{static_cast<SubjectKind>(key[0]), std::string(key.substr(1))};
 }
 
@@ -81,6 +127,9 @@ std::string UserRow::encode() const {
   ByteWriter w(bytes);
   write_time(w, created_at);
   w.bytes16(hash);
+  if (superuser || from_bootstrap)
+    w.u8(static_cast<std::uint8_t>((superuser ? user_is_superuser : 0) |
+                                   (from_bootstrap ? user_from_bootstrap : 0)));
   return bytes;
 }
 
@@ -90,6 +139,10 @@ std::optional<UserRow> UserRow::decode(std::string_view bytes) {
   row.created_at = read_time(r);
   row.hash = r.bytes16();
   if (!r.ok()) return std::nullopt;
+  const std::string_view rest = r.rest();
+  const auto flags = static_cast<std::uint8_t>(rest.empty() ? 0 : rest.front());
+  row.superuser = (flags & user_is_superuser) != 0;
+  row.from_bootstrap = (flags & user_from_bootstrap) != 0;
   return row;
 }
 
@@ -146,6 +199,41 @@ std::optional<AclKey> acl_from_key(std::string_view key) {
   result.topic = r.rest();
   if (!r.ok() || kind > 2) return std::nullopt;
   return result;
+}
+
+std::string AclListRow::encode() const {
+  std::string bytes;
+  ByteWriter w(bytes);
+  w.u32(static_cast<std::uint32_t>(rules.size()));
+  for (const broker::AclRule& rule : rules) {
+    w.u8(rule.allow ? 1 : 0);
+    w.u8(static_cast<std::uint8_t>(rule.action));
+    w.u8(rule.qos);
+    w.u8(!rule.retain ? 0 : *rule.retain ? 2 : 1);
+    w.u8(rule.topics.front().exact ? 1 : 0);
+    w.bytes16(rule.topics.front().filter);
+  }
+  return bytes;
+}
+
+std::optional<AclListRow> AclListRow::decode(std::string_view bytes) {
+  ByteReader r(bytes);
+  AclListRow row;
+  for (std::uint32_t left = r.u32(); left > 0; --left) {
+    broker::AclRule& rule = row.rules.emplace_back();
+    rule.allow = r.u8() == 1;
+    const std::uint8_t action = r.u8();
+    rule.qos = r.u8();
+    const std::uint8_t retain = r.u8();
+    const std::uint8_t exact = r.u8();
+    rule.topics.push_back({std::string(r.bytes16()), exact == 1});
+    if (!r.ok() || action < 1 || action > 3 || rule.qos > broker::every_qos || retain > 2 || exact > 1)
+      return std::nullopt;
+    rule.action = static_cast<broker::AclAction>(action);
+    if (retain != 0) rule.retain = retain == 2;
+  }
+  if (!r.ok()) return std::nullopt;
+  return row;
 }
 
 std::string BanRow::encode() const {

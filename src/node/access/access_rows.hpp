@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/result.hpp"
 #include "base/time.hpp"
 #include "broker/acl/acl_rule.hpp"
 #include "sasl/scram.hpp"
@@ -19,8 +20,12 @@ enum class SubjectKind : std::uint8_t {
   client_id = 1,
   username = 2,
   peerhost = 3,  ///< bans only; an address as text
+  // --- bans only, and unknown to version 0.1
+  client_id_pattern = 4,
+  username_pattern = 5,
+  network = 6,
 };
-/// "clientid", "username", "peerhost", "_all"
+/// "clientid", "username", "peerhost", "_all", "clientid_re", "username_re", "peerhost_net"
 std::string_view to_string(SubjectKind kind);
 
 struct Subject {
@@ -29,6 +34,11 @@ struct Subject {
 
   /// nullopt if `host` is not an IP address.
   static std::optional<Subject> of_peerhost(std::string_view host);
+  /// `as` is the name of a kind. Fails with what was expected.
+  static Result<Subject> of_ban(std::string_view as, std::string_view who);
+  bool is_pattern() const { return kind >= SubjectKind::client_id_pattern; }
+  /// The clients that a pattern matches; fails if it is invalid.
+  Result<broker::AclWho> pattern() const;
   std::string key() const;
   static std::optional<Subject> from_key(std::string_view key);
   friend auto operator<=>(const Subject&, const Subject&) = default;
@@ -38,6 +48,8 @@ struct Subject {
 struct UserRow {
   WallMillis created_at = 0;
   std::string hash{};  ///< in the format of src/sasl
+  bool superuser = false;
+  bool from_bootstrap = false;  ///< written from auth.mnesia.bootstrap_file, and not changed since
 
   std::string encode() const;
   static std::optional<UserRow> decode(std::string_view bytes);
@@ -73,6 +85,14 @@ struct AclKey {
   std::string topic;
 };
 std::optional<AclKey> acl_from_key(std::string_view key);
+
+/// The ordered rules of one subject, each with one topic. Key: Subject::key().
+struct AclListRow {
+  broker::AclRules rules{};
+
+  std::string encode() const;
+  static std::optional<AclListRow> decode(std::string_view bytes);
+};
 
 /// A ban. Key: Subject::key().
 struct BanRow {

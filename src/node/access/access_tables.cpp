@@ -10,6 +10,13 @@ namespace meshmq::node {
 
 namespace {
 
+/// Version 0.1 cannot read ACL lists, and must not skip a deny rule in one. So such a list comes with a
+/// single rule on this topic, which 0.1 takes to deny everything and later versions ignore.
+constexpr std::string_view list_guard_topic = "#/acl-list";
+constexpr AclRow list_guard{.created_at = INT64_MAX};
+
+const AclListRow unreadable_list{{{.topics = {{"#"}}}}};
+
 bool newer(const std::pair<AclKey, AclRow>& a, const std::pair<AclKey, AclRow>& b) {
   if (a.second.created_at != b.second.created_at) return a.second.created_at > b.second.created_at;
   return std::tie(a.first.subject, a.first.topic, a.second.action) <
@@ -22,12 +29,17 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
   shared.add(SharedTable::users, users_);
   shared.add(SharedTable::scram_users, scram_users_);
   shared.add(SharedTable::acl, rules_);
+  shared.add(SharedTable::acl_lists, lists_);
   shared.add(SharedTable::bans, bans_);
   rules_.on_change = [this](std::string_view key, std::string_view value) { acl_changed(key, value); };
-  bans_.on_change = [this](std::string_view key, std::string_view value) {
-    auto subject = value.empty() ? std::nullopt : Subject::from_key(key);
-    if (subject) new_bans_.insert(std::move(*subject));
+  lists_.on_change = [this](std::string_view key, std::string_view) {
+    const auto subject = Subject::from_key(key);
+    if (!subject || subject->kind > SubjectKind::username) return;
+    changed_acl_.insert(*subject);
+    if (const auto it = subjects_.find(*subject); it != subjects_.end()) it->second.asked.reset();
   };
+  bans_.on_change = [this](std::string_view key, std::string_view value) { ban_changed(key, value); };
+  users_.on_replace = [this](auto key, auto before, auto after) { user_replaced(key, before, after); };
   users_.on_change = [this](std::string_view key, std::string_view value) {
     auto subject = value.empty() ? Subject::from_key(key) : std::nullopt;
     if (subject) lost_users_.insert(std::move(*subject));
@@ -44,6 +56,15 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
   bans_.put_forward = [](std::string_view value, WallMillis by) {
     return put_seconds_forward(put_seconds_forward(value, 0, by), 8, by);
   };
+}
+
+std::string AccessTables::outdated_member(bool or_unknown) const {
+  const cluster::Cluster& nodes = writer_.cluster();
+  for (const std::string& member : nodes.membership().others()) {
+    if ((or_unknown || nodes.running(member)) && !nodes.has_feature(member, cluster::wire::feature_acl_lists))
+      return member;
+  }
+  return {};
 }
 
 // ---------------------------------------------------------------- users
@@ -69,6 +90,21 @@ std::vector<std::pair<std::string, UserRow>> AccessTables::users(SubjectKind kin
     if (subject && subject->kind == kind) result.emplace_back(std::move(subject->name), std::move(row));
   });
   return result;
+}
+
+void AccessTables::user_replaced(std::string_view key, std::string_view before, std::string_view after) {
+  const auto subject = Subject::from_key(key);
+  const auto was = UserRow::decode(before);
+  const UserRow is = UserRow::decode(after).value_or(UserRow{});
+  if (!subject || !was) return;
+  if (was->superuser && !is.superuser) demoted_users_.insert(*subject);
+  if (is.from_bootstrap && !was->from_bootstrap) displaced_users_.insert_or_assign(*subject, *was);
+}
+
+void AccessTables::restore_displaced_users(Now now) {
+  for (const auto& [subject, row] : std::exchange(displaced_users_, {})) {
+    if (user(subject).value_or(UserRow{}).from_bootstrap) put_user(subject, row, now);
+  }
 }
 
 std::optional<ScramRow> AccessTables::scram_user(sasl::Digest digest, std::string_view username) const {
@@ -117,14 +153,18 @@ std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
         .insert(subject.name);
   };
   for (const Subject& subject : std::exchange(new_bans_, {})) {
-    if (ban(subject, now)) add(banned, subject);
+    if (!ban(subject, now)) continue;
+    subject.is_pattern() ? banned.patterns.push_back(ban_patterns_.at(subject)) : add(banned, subject);
   }
   for (const Subject& subject : std::exchange(lost_users_, {})) {
     if (!knows_user(subject)) add(strangers, subject);
   }
+  for (const Subject& subject : std::exchange(demoted_users_, {})) {
+    if (!user(subject).value_or(UserRow{}).superuser) add(strangers, subject);
+  }
   std::vector<AccessRevoked> result;
   for (AccessRevoked* whom : {&banned, &strangers}) {
-    if (whom->client_ids.size() + whom->usernames.size() + whom->hosts.size() > 0)
+    if (whom->client_ids.size() + whom->usernames.size() + whom->hosts.size() + whom->patterns.size() > 0)
       result.push_back(std::move(*whom));
   }
   return result;
@@ -148,7 +188,7 @@ bool AccessTables::remove_acl_rule(const Subject& subject, std::string_view topi
 
 void AccessTables::acl_changed(std::string_view key, std::string_view value) {
   auto rule = acl_from_key(key);
-  if (!rule) return;
+  if (!rule || rule->topic == list_guard_topic) return;
   changed_acl_.insert(rule->subject);
   SubjectAcl& rules = subjects_[rule->subject];
   rules.asked.reset();
@@ -160,9 +200,49 @@ void AccessTables::acl_changed(std::string_view key, std::string_view value) {
   if (rules.by_topic.empty()) subjects_.erase(rule->subject);
 }
 
+std::optional<broker::AclRules> AccessTables::acl_list(const Subject& subject) const {
+  auto row = find_row(lists_, subject.key(), unreadable_list);
+  return row ? std::optional(std::move(row->rules)) : std::nullopt;
+}
+
+void AccessTables::put_acl_list(const Subject& subject, const broker::AclRules& list, Now now) {
+  AclListRow row;
+  for (const broker::AclRule& rule : list) {
+    for (const broker::AclTopic& where : rule.everywhere ? std::vector<broker::AclTopic>{{"#"}} : rule.topics)
+      row.rules.push_back({.allow = rule.allow,
+                           .action = rule.action,
+                           .topics = {where},
+                           .qos = rule.qos,
+                           .retain = rule.retain});
+  }
+  const bool denies = !std::ranges::all_of(row.rules, &broker::AclRule::allow);
+  if (denies) put_acl_rule(subject, list_guard_topic, list_guard, now);
+  writer_.write(SharedTable::acl_lists, lists_, subject.key(), row.encode(), now);
+  if (!denies) remove_acl_rule(subject, list_guard_topic, now);
+}
+
+bool AccessTables::remove_acl_list(const Subject& subject, Now now) {
+  const bool exists = lists_.find(subject.key()) != nullptr;
+  if (exists) writer_.write(SharedTable::acl_lists, lists_, subject.key(), {}, now);
+  remove_acl_rule(subject, list_guard_topic, now);
+  return exists;
+}
+
+std::vector<std::pair<std::string, broker::AclRules>> AccessTables::acl_lists(SubjectKind kind) const {
+  std::vector<std::pair<std::string, broker::AclRules>> result;
+  lists_.for_each_live([&](std::string_view key, std::string_view value) {
+    auto subject = Subject::from_key(key);
+    if (subject && subject->kind == kind)
+      result.emplace_back(std::move(subject->name),
+                          AclListRow::decode(value).value_or(unreadable_list).rules);
+  });
+  return result;
+}
+
 broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
   const auto it = subjects_.find(subject);
-  if (it == subjects_.end()) return nullptr;
+  const broker::AclRules list = acl_list(subject).value_or(broker::AclRules());
+  if (it == subjects_.end()) return list.empty() ? nullptr : std::make_shared<const broker::AclRules>(list);
   SubjectAcl& rules = it->second;
   if (rules.asked) return rules.asked;
   std::vector<std::pair<AclKey, AclRow>> sorted;
@@ -175,6 +255,7 @@ broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
     made->push_back(
         {.allow = row.allow, .action = row.action, .topics = {broker::AclTopic::from_text(key.topic)}});
   }
+  made->insert(made->end(), list.begin(), list.end());
   return rules.asked = std::move(made);
 }
 
@@ -197,6 +278,26 @@ std::optional<BanRow> AccessTables::ban(const Subject& subject, Now now) const {
                       BanRow{.by = "a later version", .reason = "this version cannot read the ban"});
   if (row && row->over(now.wall)) row.reset();
   return row;
+}
+
+void AccessTables::ban_changed(std::string_view key, std::string_view value) {
+  const auto subject = Subject::from_key(key);
+  if (!subject) return;
+  if (value.empty()) {
+    ban_patterns_.erase(*subject);
+    return;
+  }
+  new_bans_.insert(*subject);
+  // A pattern that only a later version can read matches everybody.
+  if (subject->is_pattern())
+    ban_patterns_.try_emplace(*subject, subject->pattern().value_or(broker::AclWho{}));
+}
+
+std::optional<Subject> AccessTables::banned_pattern(const broker::AclClient& client, Now now) const {
+  for (const auto& [subject, who] : ban_patterns_) {
+    if (who.means(client) && ban(subject, now)) return subject;
+  }
+  return std::nullopt;
 }
 
 void AccessTables::put_ban(const Subject& subject, const BanRow& row, Now now) {

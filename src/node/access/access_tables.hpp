@@ -35,6 +35,9 @@ class AccessTables {
   bool remove_user(const Subject& subject, Now now);
   /// Sorted by name.
   std::vector<std::pair<std::string, UserRow>> users(SubjectKind kind) const;
+  /// A node that read its bootstrap file before it joined has rows that are newer than the changes of
+  /// operators. This writes those changes again.
+  void restore_displaced_users(Now now);
 
   // --- SCRAM users
   std::optional<ScramRow> scram_user(sasl::Digest digest, std::string_view username) const;
@@ -51,7 +54,13 @@ class AccessTables {
   bool remove_acl_rule(const Subject& subject, std::string_view topic, Now now);
   /// The newest first.
   std::vector<std::pair<AclKey, AclRow>> rules(SubjectKind kind) const;
-  /// The rules in evaluation order; nullptr if there are none.
+  std::optional<broker::AclRules> acl_list(const Subject& subject) const;
+  /// A rule with several topics becomes several rules.
+  void put_acl_list(const Subject& subject, const broker::AclRules& list, Now now);
+  bool remove_acl_list(const Subject& subject, Now now);
+  /// Sorted by name.
+  std::vector<std::pair<std::string, broker::AclRules>> acl_lists(SubjectKind kind) const;
+  /// The single rules, newest first, and then the list; nullptr if there are none.
   broker::AclRulesPtr acl_of(const Subject& subject);
 
   // --- bans
@@ -59,16 +68,23 @@ class AccessTables {
   void put_ban(const Subject& subject, const BanRow& row, Now now);
   bool remove_ban(const Subject& subject, Now now);
   std::vector<std::pair<Subject, BanRow>> bans(Now now) const;
+  /// A ban by regular expression or network that matches the client.
+  std::optional<Subject> banned_pattern(const broker::AclClient& client, Now now) const;
 
+  /// A member that does not know ACL lists and ban patterns; empty if there is none. `or_unknown`: also a
+  /// stopped one whose version this node has not seen.
+  std::string outdated_member(bool or_unknown) const;
   /// Whether CONNECT needs a lookup at all.
   bool anybody() const { return users_.size() + scram_users_.size() + bans_.size() != 0; }
   /// The subjects whose rules have changed since the last call.
   std::set<Subject> take_changed_acl() { return std::exchange(changed_acl_, {}); }
-  /// The subjects that lost access since the last call: new bans and deleted users.
+  /// The subjects that lost access since the last call: new bans, deleted users and former superusers.
   std::vector<AccessRevoked> take_revoked(Now now);
 
  private:
   void acl_changed(std::string_view key, std::string_view value);
+  void ban_changed(std::string_view key, std::string_view value);
+  void user_replaced(std::string_view key, std::string_view before, std::string_view after);
   /// Whether the subject is a password or SCRAM user.
   bool knows_user(const Subject& subject) const;
 
@@ -76,13 +92,17 @@ class AccessTables {
   LwwRows users_;
   LwwRows scram_users_;
   LwwRows rules_;
+  LwwRows lists_;
   LwwRows bans_;
-  /// One subject's rules by topic, and their evaluation order once it has been requested.
+  /// One subject's single rules by topic, and all its rules in order once they have been requested.
   struct SubjectAcl {
     std::map<std::string, AclRows> by_topic;
     broker::AclRulesPtr asked;
   };
   std::map<Subject, SubjectAcl> subjects_;
+  std::map<Subject, broker::AclWho> ban_patterns_;
+  std::map<Subject, UserRow> displaced_users_;
+  std::set<Subject> demoted_users_;
   std::set<Subject> changed_acl_;
   std::set<Subject> new_bans_;
   std::set<Subject> lost_users_;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "broker/channel/access.hpp"
 #include "node/access/revocation.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/digest.hpp"
@@ -49,10 +50,12 @@ void Admissions::handle(AdmitRequest& m, Now now) {
 // ---------------------------------------------------------------- bans
 
 std::optional<Admission> Admissions::banned(const AdmissionRequest& request, Now now) const {
+  const std::string address = broker::address_of(request.peername);
   const Subject subjects[] = {
       {SubjectKind::client_id, request.client_id},
       {SubjectKind::username, request.username},
-      Subject::of_peerhost(host_of(request.peername)).value_or(Subject{SubjectKind::peerhost, {}})};
+      Subject::of_peerhost(host_of(request.peername)).value_or(Subject{SubjectKind::peerhost, {}}),
+      tables_.banned_pattern({request.client_id, request.username, address}, now).value_or(Subject{})};
   for (const Subject& subject : subjects) {
     if (subject.name.empty()) continue;
     const auto ban = tables_.ban(subject, now);

@@ -4,6 +4,8 @@
 
 #include "base/bytes.hpp"
 #include "node/tables/decoded_rows.hpp"
+#include "sasl/password_hash.hpp"
+#include "sasl/same_secret.hpp"
 
 namespace meshmq::node {
 
@@ -35,6 +37,10 @@ std::string_view to_string(Role role) {
   return role == Role::administrator ? "administrator" : "viewer";
 }
 
+bool Application::accepts(std::string_view given) const {
+  return hashed ? sasl::password_fits(secret, given) : sasl::same_secret(given, secret);
+}
+
 std::string Application::encode() const {
   std::string bytes;
   ByteWriter w(bytes);
@@ -43,6 +49,7 @@ std::string Application::encode() const {
   w.bytes16(secret);
   w.bytes16(name);
   w.bytes16(description);
+  if (hashed) w.u8(1);
   return bytes;
 }
 
@@ -55,6 +62,7 @@ std::optional<Application> Application::decode(std::string_view bytes) {
   row.name = r.bytes16();
   row.description = r.bytes16();
   if (!r.ok()) return std::nullopt;
+  row.hashed = r.rest().starts_with('\1');
   return row;
 }
 

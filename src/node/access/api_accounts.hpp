@@ -22,6 +22,7 @@ enum class Role : std::uint8_t {
 std::string_view to_string(Role role);
 
 /// An API key. The secret is stored in plain text, because operators can read it back, as in EMQ X.
+/// Only an imported key may have a hash instead.
 struct Application {
   std::string secret{};
   std::string name{};
@@ -29,7 +30,9 @@ struct Application {
   bool enabled = true;
   std::int64_t expires_s = 0;  ///< seconds since 1970; 0: never
   Role role = Role::administrator;
+  bool hashed = false;  ///< `secret` is a fast hash in the format of src/sasl
 
+  bool accepts(std::string_view given) const;
   bool usable(WallMillis now) const { return enabled && (expires_s == 0 || expires_s * 1000 > now); }
   std::string encode() const;
   static std::optional<Application> decode(std::string_view bytes);

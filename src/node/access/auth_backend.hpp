@@ -47,6 +47,10 @@ struct AuthQuestion {
   std::uint16_t port = 0;  ///< of the listener
   broker::AclAction action = broker::AclAction::publish;
   std::string topic{};
+  broker::AclFlags flags{};
+  std::string peer_port{};
+  std::string zone{};
+  topic::Attributes attributes{};
   // --- for the chain itself
   TimePoint since{};  ///< of the client's first request, so that its later ones keep their place in the queue
   bool uncached = false;
@@ -73,6 +77,7 @@ struct AuthAnswer {
   std::optional<WallMillis> until{};  ///< when the client's rights expire
   bool stays_after = false;           ///< of `until`: the client stays connected, without rights
   std::optional<Duration> keep{};     ///< how long it may be cached; not set: auth.cache.* applies
+  topic::Attributes attributes{};     ///< of connect
   // --- set by the chain
   broker::AnswerOriginPtr origin{};
   TimePoint fresh_until{};
@@ -107,6 +112,9 @@ struct AuthAnswer {
   }
 };
 
+/// Computes the attributes that a client has before it is authenticated (client_attrs.*).
+using InitialAttributes = std::function<topic::Attributes(const AuthQuestion&)>;
+
 /// Responds to authentication and ACL requests. Thread rule: the control thread, so no call may block.
 class AuthSource {
  public:
@@ -140,7 +148,8 @@ struct AuthTraits {
   /// Whether the backend is queried for a client that lacks a placeholder's value. If not, that client is
   /// unknown.
   bool takes_missing_values = false;
-  std::string secrets = "P";  ///< placeholders whose values are hidden from operators
+  bool needs_password = false;  ///< a client without one is refused without a query
+  std::string secrets = "P";    ///< placeholders whose values are hidden from operators
 };
 
 /// An external source. The chain provides the queue, timeout, cache, coalescing and circuit breaker.

@@ -34,6 +34,8 @@ class AuthChain {
   /// Starts `backend`. If the configured order does not list it, it is queried last.
   void add(std::unique_ptr<AuthBackend> backend, OnError on_error = OnError::deny);
   void set_offload(AuthOffload offload);
+  void set_initial_attributes(InitialAttributes compute) { context_.initial_attributes = std::move(compute); }
+  bool sets_attributes() const { return context_.initial_attributes != nullptr; }
   std::deque<AuthMember>& members() { return members_; }
   bool has_backends() const { return members_.size() > 1; }
 

@@ -39,5 +39,7 @@ struct AuthMember {
 
 /// Members that `order` names come first; `-name` leaves one out.
 std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order);
+/// Whether `order` names both acl_file and, after it, the member.
+bool is_after_file(const std::vector<std::string>& order, std::string_view member);
 
 }  // namespace meshmq::node

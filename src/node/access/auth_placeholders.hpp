@@ -10,6 +10,14 @@
 
 namespace meshmq::node {
 
+/// One letter stands for every attribute, so a cache key covers them all.
+inline std::string all_attributes(const AuthQuestion& question) {
+  std::string text;
+  for (const auto& [name, value] : question.attributes)
+    text.append(name).append("(").append(std::to_string(value.size())).append(")=").append(value).append(" ");
+  return text;
+}
+
 /// The value of `%<letter>`; nullopt if the client has none, or the letter is unknown.
 inline std::optional<std::string> placeholder_value(char letter, const AuthQuestion& question) {
   const auto given = [](const std::string& text) {
@@ -40,9 +48,32 @@ inline std::optional<std::string> placeholder_value(char letter, const AuthQuest
       return question.action == broker::AclAction::subscribe ? "1" : "2";
     case 't':
       return of_topic ? given(question.topic) : std::nullopt;
+    case 'o':
+      if (!of_topic) return std::nullopt;
+      return question.action == broker::AclAction::subscribe ? "subscribe" : "publish";
+    case 'q':
+      if (!of_topic || !question.flags.qos) return std::nullopt;
+      return std::to_string(static_cast<int>(*question.flags.qos));
+    case 'R':
+      if (!of_topic) return std::nullopt;
+      return question.flags.retain ? "true" : "false";
+    case 'z':
+      return given(question.zone);
+    case 'n':
+      return "MQTT";
+    case 'e':
+      return given(question.peer_port);
+    case topic::attribute_letter:
+      return all_attributes(question);
     default:
       return std::nullopt;
   }
+}
+
+inline std::optional<std::string> placeholder_value(const topic::Token& token, const AuthQuestion& question) {
+  if (token.letter != topic::attribute_letter) return placeholder_value(token.letter, question);
+  const std::string_view value = topic::attribute_value(question.attributes, token.attribute());
+  return value.empty() ? std::nullopt : std::optional(std::string(value));
 }
 
 /// The letter if all of `text` is one placeholder of `letters`, in either form.
@@ -62,7 +93,7 @@ inline std::string placeholders_in(std::string_view text, std::string_view lette
   return found;
 }
 
-/// `text` with each placeholder replaced by `value_of(letter)`, in one pass and without escaping; nullopt if
+/// `text` with each placeholder replaced by `value_of(token)`, in one pass and without escaping; nullopt if
 /// that returns nullopt. See topic::take_token() for the two sets of letters.
 template <class ValueOf>
 std::optional<std::string> replace_placeholders(std::string_view text, std::string_view letters,
@@ -71,18 +102,24 @@ std::optional<std::string> replace_placeholders(std::string_view text, std::stri
   while (!text.empty()) {
     const topic::Token token = topic::take_token(text, letters, short_letters);
     const bool is_text = letters.find(token.letter) == std::string_view::npos;
-    const std::optional<std::string> value = is_text ? std::string(token.text) : value_of(token.letter);
+    const std::optional<std::string> value = is_text ? std::string(token.text) : value_of(token);
     if (!value) return std::nullopt;
     filled += *value;
   }
   return filled;
 }
 
-/// `text` with the client's values; nullopt if it lacks one.
-inline std::optional<std::string> fill_placeholders(std::string_view text, std::string_view letters,
-                                                    const AuthQuestion& question) {
-  return replace_placeholders(text, letters, letters,
-                              [&](char letter) { return placeholder_value(letter, question); });
+/// The placeholders that describe a client, apart from its password.
+inline constexpr std::string_view client_letters = "ucaCdzex";
+
+/// `text` with the client's values. A missing one becomes `missing`; if that is not set, so is the result.
+inline std::optional<std::string> fill_placeholders(std::string_view text, std::string_view short_letters,
+                                                    const AuthQuestion& question,
+                                                    const std::optional<std::string>& missing = {}) {
+  return replace_placeholders(text, client_letters, short_letters, [&](const topic::Token& token) {
+    const auto value = placeholder_value(token, question);
+    return value ? value : missing;
+  });
 }
 
 }  // namespace meshmq::node

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/session/topic_view.hpp"
 #include "node/access/revocation.hpp"
 
 namespace meshmq::node {
@@ -27,12 +28,20 @@ AuthQuestion question_of(const broker::AdmissionRequest& request) {
           .cn = request.cn,
           .dn = request.dn,
           .mountpoint = request.mountpoint,
-          .port = request.port};
+          .port = request.port,
+          .peer_port = request.peername.starts_with("unix:")
+                           ? ""
+                           : request.peername.substr(request.peername.rfind(':') + 1),
+          .attributes = request.attributes};
 }
 
 /// A full queue is not a backend failure: with on_error = ignore, a flood must not bypass the backend.
 bool is_busy(const AuthAnswer& answer) {
   return answer.says == Says::deny && answer.reason == ReasonCode::server_busy;
+}
+
+bool authenticates(AdmissionPurpose purpose) {
+  return purpose == AdmissionPurpose::connect || purpose == AdmissionPurpose::review;
 }
 
 bool is_ignored(const AuthMember& member, const AuthAnswer& answer) {
@@ -53,6 +62,10 @@ std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::ve
   return chosen;
 }
 
+bool is_after_file(const std::vector<std::string>& order, std::string_view member) {
+  return std::find(std::find(order.begin(), order.end(), "file"), order.end(), member) != order.end();
+}
+
 AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, AuthSource* hashes, Plan plan)
     : context_(context),
       members_(all),
@@ -60,7 +73,10 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
       plan_(std::move(plan)),
       question_(question_of(plan_.request)) {
   question_.since = context.now.mono;
+  question_.zone = zone().configured_zone();
   const AdmissionPurpose purpose = plan_.request.purpose;
+  if (authenticates(purpose) && context.initial_attributes)
+    question_.attributes = context.initial_attributes(question_);
   if (purpose == AdmissionPurpose::topics) {
     plan_topics(members(zone().acl_order));
   } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
@@ -92,6 +108,7 @@ const AuthQuestion& AuthWalk::question() {
   if (step.about == About::topic) {
     question_.action = rights_.topics[step.index].action;
     question_.topic = rights_.topics[step.index].topic;
+    question_.flags = rights_.topics[step.index].flags;
   }
   return question_;
 }
@@ -169,6 +186,10 @@ void AuthWalk::accept(AuthMember& member) {
              .stays_after = answer.stays_after,
              .until = answer.until,
              .mountpoint = answer.mountpoint};
+  for (const auto& attribute : answer.attributes) {
+    std::erase_if(question_.attributes, [&](const auto& own) { return own.first == attribute.first; });
+    question_.attributes.push_back(attribute);
+  }
   if (answer.mountpoint) question_.mountpoint = *answer.mountpoint;
   if (answer.superuser || !member.is_asked(About::superuser) || !zone().enable_acl) return plan_acl();
   steps_.push_back({About::superuser, &member, member.gate.get()});
@@ -186,27 +207,60 @@ void AuthWalk::decide_unknown() {
 
 // ---------------------------------------------------------------- authorization
 
+bool AuthWalk::mount() {
+  const std::string& pattern = zone().mountpoint;
+  if (rights_.mountpoint || question_.attributes.empty() ||
+      !topic::uses_placeholder(pattern, topic::attribute_letter))
+    return true;
+  const topic::ClientNames names{question_.client_id, question_.username};
+  rights_.mountpoint =
+      broker::expand_mountpoint(pattern, names.client_id, names.username, question_.attributes);
+  if (rights_.mountpoint &&
+      (zone().mountpoint_allow_slash || !topic::names_add_levels(pattern, names, question_.attributes))) {
+    question_.mountpoint = *rights_.mountpoint;
+    return true;
+  }
+  outcome_.admission = {.reason = ReasonCode::not_authorized,
+                        .why = "a client attribute is not valid in zone.*.mountpoint"};
+  return false;
+}
+
 void AuthWalk::plan_acl() {
-  // A superuser's will is checked like any other.
-  const bool needs_acl = zone().enable_acl && (!rights_.superuser || !plan_.request.topics.empty());
-  if (!needs_acl) return rights_.layers.push_back({});
+  if (authenticates(plan_.request.purpose) && !mount()) return;
+  const AccessSettings& settings = context_.config.access;
+  rights_.unchecked_will = rights_.superuser && !settings.check_superuser_will;
+  const bool checks_topics = !rights_.unchecked_will && !plan_.request.topics.empty();
+  if (!zone().enable_acl || (rights_.superuser && !checks_topics)) return rights_.layers.push_back({});
   const std::vector<AuthMember*> order = members(zone().acl_order);
+  const auto add_given = [&](const AuthMember& member) {
+    if (member.name == outcome_.member && outcome_.answer.rules)
+      rights_.layers.push_back(
+          {AclLayer::Kind::given, member.number, outcome_.answer.rules, outcome_.answer.origin});
+  };
+  if (settings.strict_acl_order) std::ranges::for_each(members_, add_given);
+  bool file_is_open = settings.strict_acl_order;
   for (AuthMember* member : order) {
-    if (!member->gate) rights_.layers.push_back({});
-    if (member->name == outcome_.member && outcome_.answer.rules)
-      rights_.layers.push_back(
-          {AclLayer::Kind::given, member->number, outcome_.answer.rules, outcome_.answer.origin});
-    if (member->is_asked(About::rules)) {
-      steps_.push_back({About::rules, member, member->gate.get(), rights_.layers.size()});
-      rights_.layers.push_back({AclLayer::Kind::fetched, member->number});
+    if (file_is_open && is_after_file(zone().acl_order, member->name)) {
+      rights_.layers.push_back({AclLayer::Kind::file});
+      file_is_open = false;
     }
-    if (member->is_asked(About::topic)) {
-      rights_.layers.push_back(
-          {AclLayer::Kind::asked, member->number, nullptr,
-           std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member->name, {}})});
-    }
+    if (!settings.strict_acl_order) add_given(*member);
+    plan_layers(*member);
   }
   plan_topics(order);
+}
+
+void AuthWalk::plan_layers(AuthMember& member) {
+  if (!member.gate) rights_.layers.push_back({});
+  if (member.is_asked(About::rules)) {
+    steps_.push_back({About::rules, &member, member.gate.get(), rights_.layers.size()});
+    rights_.layers.push_back({AclLayer::Kind::fetched, member.number});
+  }
+  if (member.is_asked(About::topic)) {
+    rights_.layers.push_back(
+        {AclLayer::Kind::asked, member.number, nullptr,
+         std::make_shared<const broker::AnswerOrigin>(broker::AnswerOrigin{member.name, {}})});
+  }
 }
 
 void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
@@ -217,7 +271,8 @@ void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
     }
     rights_.topics.push_back({use.subscribe ? broker::AclAction::subscribe : broker::AclAction::publish,
                               use.topic,
-                              {.fresh_until = TimePoint::max()}});
+                              {.fresh_until = TimePoint::max()},
+                              {use.qos, use.retain}});
   }
 }
 
@@ -279,7 +334,9 @@ AuthOutcome AuthWalk::finish() {
                                                                 [](const AclLayer& layer) {
                                                                   return layer.kind != AclLayer::Kind::tables;
                                                                 });
-  const bool is_wanted = backends_speak || plan_.request.purpose != AdmissionPurpose::connect;
+  rights_.attributes = std::move(question_.attributes);
+  const bool is_wanted = backends_speak || rights_.superuser || !rights_.attributes.empty() ||
+                         plan_.request.purpose != AdmissionPurpose::connect;
   if (is_wanted && outcome_.admission.reason == ReasonCode::success)
     outcome_.admission.rights = std::make_shared<const broker::Rights>(std::move(rights_));
   return std::move(outcome_);

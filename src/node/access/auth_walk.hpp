@@ -60,7 +60,10 @@ class AuthWalk {
   void count(const Step& step, AuthAnswer::Says says) const;
   void accept(AuthMember& member);
   void decide_unknown();
+  /// Puts the attributes into the mountpoint of the zone. False: the client is refused.
+  bool mount();
   void plan_acl();
+  void plan_layers(AuthMember& member);
   void plan_topics(const std::vector<AuthMember*>& order);
   void refuse(const AuthMember& member, const AuthAnswer& answer);
 

@@ -23,6 +23,8 @@ const std::string& user_asked_about(const AuthQuestion& question) {
 }  // namespace
 
 std::optional<AuthAnswer> BackendGate::ask(AuthQuestionId id, const AuthQuestion& question) {
+  if (traits_.needs_password && question.about == About::connect && !question.password)
+    return AuthAnswer::deny(mqtt::ReasonCode::bad_user_name_or_password, "no password provided");
   const auto key = key_of(question);
   if (!key) return AuthAnswer::unknown("the client lacks a value that the query requires");
   const AuthAnswer* kept = cache_.find(*key, context_.now.mono);
@@ -190,7 +192,7 @@ std::string BackendGate::describe(const AuthQuestion& question) const {
   for (const char letter : asked.placeholders) {
     const auto value = placeholder_value(letter, question);
     if (!value || traits_.secrets.find(letter) != std::string::npos) continue;
-    text += fmt::format("{} %{} = '{:.100}'", std::exchange(joint, ","), letter, *value);
+    text += fmt::format("{} {} = '{:.100}'", std::exchange(joint, ","), topic::shortest_form(letter), *value);
   }
   // Redaction for viewers hides only the rest of a line (rest/server/redaction.hpp).
   std::ranges::replace(text, '\n', ' ');

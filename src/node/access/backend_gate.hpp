@@ -25,6 +25,7 @@ struct GateContext {
   std::uint64_t last_id = 0;
   /// Deferred results. The chain takes them after the gate has returned.
   std::deque<std::pair<AuthQuestionId, AuthAnswer>> answers{};
+  InitialAttributes initial_attributes{};
 };
 
 struct GateStats {

@@ -17,14 +17,17 @@ AuthAnswer bad_password(bool brought_one) {
                           brought_one ? "wrong password" : "no password provided");
 }
 
-std::vector<std::string> stored_hashes(const AccessTables& tables, const AuthQuestion& question) {
-  std::vector<std::string> hashes;
-  for (const Subject& subject : {Subject{SubjectKind::client_id, question.client_id},
-                                 Subject{SubjectKind::username, question.username}}) {
-    if (subject.name.empty()) continue;
-    if (auto user = tables.user(subject)) hashes.push_back(std::move(user->hash));
-  }
-  return hashes;
+std::vector<UserRow> stored_users(const Config& config, const AccessTables& tables,
+                                  const AuthQuestion& question) {
+  using Lookup = AccessSettings::Lookup;
+  std::vector<UserRow> users;
+  const auto add = [&](SubjectKind kind, const std::string& name) {
+    if (name.empty()) return;
+    if (auto user = tables.user({kind, name})) users.push_back(*std::move(user));
+  };
+  if (config.access.lookup != Lookup::username) add(SubjectKind::client_id, question.client_id);
+  if (config.access.lookup != Lookup::client_id) add(SubjectKind::username, question.username);
+  return users;
 }
 
 }  // namespace
@@ -42,18 +45,21 @@ std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AuthQuestio
     if (question.password && sasl::same_secret(*question.password, user.password)) return AuthAnswer::allow();
     known = true;
   }
-  if (!known || !stored_hashes(tables_, question).empty()) return AuthAnswer::unknown();
+  if (!known || !stored_users(config_, tables_, question).empty()) return AuthAnswer::unknown();
   return bad_password(question.password.has_value());
 }
 
 std::optional<AuthAnswer> StoredUsers::ask(AuthQuestionId id, const AuthQuestion& question) {
-  std::vector<std::string> hashes = stored_hashes(tables_, question);
-  if (hashes.empty()) return AuthAnswer::unknown();
+  const std::vector<UserRow> users = stored_users(config_, tables_, question);
+  if (users.empty() && (question.password || !config_.access.require_password)) return AuthAnswer::unknown();
   if (!question.password) return bad_password(/*brought_one=*/false);
   const PasswordCheckId check(id.value);
   const std::string from = share_of_address(question.address);
   const std::string& who = question.username.empty() ? question.client_id : question.username;
-  checks_[check] = {from, who};
+  // The password of either row is accepted, so a superuser's name alone must not be enough.
+  checks_[check] = {from, who, std::ranges::all_of(users, &UserRow::superuser)};
+  std::vector<std::string> hashes(users.size());
+  std::ranges::transform(users, hashes.begin(), &UserRow::hash);
   waiting_.add(
       {.id = check, .from = from, .name = who, .password = *question.password, .hashes = std::move(hashes)});
   check_next();
@@ -87,8 +93,9 @@ void StoredUsers::password_checked(PasswordCheckId id, bool fits) {
   --under_way_;
   if (const auto check = checks_.extract(id)) {
     waiting_.remember(check.mapped().from, check.mapped().name, fits);
-    chain_.answered(AuthQuestionId(id.value),
-                    fits ? AuthAnswer::allow() : bad_password(/*brought_one=*/true));
+    AuthAnswer answer = fits ? AuthAnswer::allow() : bad_password(/*brought_one=*/true);
+    answer.superuser = fits && check.mapped().superuser;
+    chain_.answered(AuthQuestionId(id.value), std::move(answer));
   }
   check_next();
 }

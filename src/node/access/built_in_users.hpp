@@ -44,6 +44,7 @@ class StoredUsers final : public AuthSource {
   struct Check {
     std::string from;  ///< as in PasswordQueue::Job
     std::string name;
+    bool superuser = false;
   };
   /// Threads get only enough checks to keep them busy, so that the queue decides the order.
   void check_next();

@@ -33,6 +33,17 @@ struct AuthCacheSettings {
   Duration acl_ttl = std::chrono::minutes(1);       ///< acl_cache_ttl
 };
 
+struct AccessSettings {
+  enum class Lookup : std::uint8_t { both, username, client_id };
+  Lookup lookup = Lookup::both;             ///< auth.mnesia.lookup
+  bool require_password = false;            ///< auth.mnesia.require_password
+  std::string import_hash = "salt,sha256";  ///< auth.mnesia.import_hash
+  std::size_t bulk_threshold = 500;         ///< auth.mnesia.bulk_threshold
+  std::size_t acl_list_rules_max = 1000;    ///< acl_list_max_rules
+  bool strict_acl_order = false;            ///< acl_order_strict
+  bool check_superuser_will = true;         ///< acl_check_superuser_will
+};
+
 /// Derived from a cookie: hides a number from nodes that lack that cookie.
 struct CookieMask {
   std::uint64_t id = 0;
@@ -94,6 +105,7 @@ struct Config {
   Duration auth_timeout = std::chrono::seconds(10);  ///< auth.timeout: per client
   std::uint32_t scram_iterations = 4096;             ///< auth.scram.iterations
   AuthCacheSettings auth_cache;
+  AccessSettings access;
 };
 
 }  // namespace meshmq::node

@@ -301,6 +301,7 @@ struct AccessRevoked {
   Names client_ids{};
   Names usernames{};
   Names hosts{};
+  std::vector<broker::AclWho> patterns{};
 };
 struct AnswersForgotten {
   broker::Forgetting what;

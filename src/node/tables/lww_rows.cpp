@@ -27,6 +27,7 @@ bool LwwRows::apply(std::string_view key, cluster::RowStamp stamp, std::string_v
   } else {
     count(*it);
     if (it->second.value.empty()) marks_.remove(it->second.stamp, it->first);
+    if (on_replace && !it->second.value.empty() && !value.empty()) on_replace(key, it->second.value, value);
   }
   it->second = {stamp, std::string(value)};
   count(*it);

@@ -21,6 +21,9 @@ class LwwRows final : public cluster::SharedRows {
   /// Called for every changed row. The value is empty if the row was deleted.
   std::function<void(std::string_view key, std::string_view value)> on_change;
 
+  /// Called before one value is replaced with another; neither is empty.
+  std::function<void(std::string_view key, std::string_view before, std::string_view after)> on_replace;
+
   /// Whether a row has expired. Every node then drops it, without a tombstone.
   std::function<bool(std::string_view value, WallMillis now)> is_over;
 

@@ -35,6 +35,7 @@ class SharedWriter {
     replicate(table, key, written, value);
     if (table != SharedTable::delayed) ++written_;
   }
+  const cluster::Cluster& cluster() const { return cluster_; }
   /// The number of write() calls for rows other than messages.
   std::uint64_t written() const { return written_; }
 

@@ -202,7 +202,7 @@ void ApiServer::failed(const Call& call, std::string_view who) {
 std::optional<node::Role> ApiServer::role_of(const Credential& credential, Now now) {
   const auto application = admin::application_of(context_, credential.id);
   const bool fits = application && application->usable(now.wall) && !application->secret.empty() &&
-                    sasl::same_secret(credential.secret, application->secret);
+                    application->accepts(credential.secret);
   return fits ? std::optional(application->role) : std::nullopt;
 }
 

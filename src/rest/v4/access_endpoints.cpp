@@ -1,10 +1,10 @@
 // Bans, and clients that are known: tables that every node has.
 
+#include "admin/context/client_access.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
-#include "sasl/password_hash.hpp"
 
 namespace meshmq::rest {
 
@@ -18,15 +18,6 @@ using node::SubjectKind;
 
 /// EMQ X: as long as that unless it is said.
 constexpr std::int64_t ban_seconds = 300;
-
-std::optional<Subject> subject_of(std::string_view as, const std::string& who) {
-  if (who.empty()) return std::nullopt;
-  if (as == "peerhost") return Subject::of_peerhost(who);
-  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username}) {
-    if (as == to_string(kind)) return Subject{kind, who};
-  }
-  return std::nullopt;
-}
 
 Json ban_row(const Subject& subject, const BanRow& row) {
   return Json::object({{"as", to_string(subject.kind)},
@@ -55,19 +46,18 @@ void add_ban(ApiServer& api, const Call& call) {
   row.at_s = body.integer("at", now_s, 0, INT64_MAX / 1000);
   row.until_s = body.integer("until", now_s + ban_seconds, 0, INT64_MAX / 1000);
   if (row.by.empty()) row.by = "user";
-  const auto subject = subject_of(as, who);
-  if (!subject)
-    body.fail(Code::bad_parameter,
-              "as must be clientid, username or peerhost; with peerhost, who must be an IP address");
+  const auto subject = Subject::of_ban(as, who);
+  if (!subject) body.fail(Code::bad_parameter, subject.error().message);
   if (!body.good()) return call.fail(body.code(), body.problem());
-  api.context().control.access().tables().put_ban(*subject, row, call.now);
+  if (const auto stored = admin::put_ban(api.context(), *subject, row, call.now); !stored)
+    return call.fail(Code::bad_parameter, stored.error().message);
   call.ok(ban_row(*subject, row));
 }
 
 /// As EMQ X: what is not there is deleted already.
 void delete_ban(ApiServer& api, const Call& call) {
-  const auto subject = subject_of(call.get("as"), std::string(call.get("who")));
-  if (!subject) return call.fail(Code::bad_parameter, "as must be clientid, username or peerhost");
+  const auto subject = Subject::of_ban(call.get("as"), call.get("who"));
+  if (!subject) return call.fail(Code::bad_parameter, subject.error().message);
   api.context().control.access().tables().remove_ban(*subject, call.now);
   call.ok();
 }
@@ -94,22 +84,14 @@ void show_user(ApiServer& api, const Call& call) {
   call.ok(name_row(kind, name));
 }
 
-/// The hash is made where it holds up nobody.
-void put_user(ApiServer& api, const Call& call, const Subject& subject, const std::string& password,
-              bool update) {
-  node::AccessAdmin& access = api.context().control.access();
-  const auto hash = std::make_shared<std::string>();
-  const auto work = [hash, hashing = access.config().password_hashing, password, salt = access.salt()] {
-    *hash = sasl::hash_password(hashing, password, salt);
-  };
-  api.context().host.offload(work, [&access, call, subject, update, hash] {
-    const auto known = access.tables().user(subject);
-    if (known && !update) return call.fail(Code::user_exists, "existed");
-    if (!known && update) return call.fail(Code::no_user, "noexisted");
-    access.tables().put_user(
-        subject, {.created_at = known ? known->created_at : call.now.wall, .hash = std::move(*hash)},
-        call.now);
-    call.ok();
+void change_user(ApiServer& api, const Call& call, const Subject& subject, const admin::UserChange& change) {
+  admin::put_user(api.context(), subject, change, call.now, [call](const Result<node::UserRow>& user) {
+    if (user) return call.ok();
+    const Errc code = user.error().code;
+    call.fail(code == Errc::already_exists ? Code::user_exists
+              : code == Errc::not_found    ? Code::no_user
+                                           : Code::bad_parameter,
+              user.error().message);
   });
 }
 
@@ -118,9 +100,8 @@ void add_user(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string name = body.needed(to_string(kind));
   const std::string password = body.needed("password");
-  if (name.size() > 0xFFFF) body.fail(Code::bad_parameter, "the name must be at most 65535 bytes long");
   if (!body.good()) return call.fail(body.code(), body.problem());
-  put_user(api, call, {kind, name}, password, false);
+  change_user(api, call, {kind, name}, {.password = password, .add = true});
 }
 
 template <SubjectKind kind>
@@ -128,7 +109,7 @@ void update_user(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string password = body.needed("password");
   if (!body.good()) return call.fail(body.code(), body.problem());
-  put_user(api, call, {kind, std::string(call.get(to_string(kind)))}, password, true);
+  change_user(api, call, {kind, std::string(call.get(to_string(kind)))}, {.password = password});
 }
 
 template <SubjectKind kind>

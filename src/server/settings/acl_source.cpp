@@ -7,8 +7,9 @@
 namespace meshmq::server {
 
 access::AclFile read_acl(const std::string& path) {
-  return path.empty() ? access::parse_acl(access::default_acl(), "default rules")
-                      : access::read_acl_file(path);
+  if (path.empty()) return access::parse_acl(access::default_acl(), "default rules");
+  return access::is_acl_path(path) ? access::read_acl_file(path)
+                                   : access::parse_acl(path == "none" ? "" : path, "acl_file");
 }
 
 std::string unreachable_nomatch(const std::string& path, const broker::AclRules& rules,
@@ -18,8 +19,8 @@ std::string unreachable_nomatch(const std::string& path, const broker::AclRules&
   });
   const auto denies = [](const broker::Config& zone) { return zone.enable_acl && !zone.acl_nomatch_allow; };
   if (path.empty() || last == rules.end() || !last->allow || !zones.in_any_zone(denies)) return {};
-  return "acl_nomatch = deny has no effect, because {allow, all} in " + path +
-         " matches everything. Remove that rule.";
+  return "acl_nomatch = deny has no effect, because {allow, all} in " +
+         (access::is_acl_path(path) ? path : "acl_file") + " matches everything. Remove that rule.";
 }
 
 Result<std::size_t> AclSource::load() {

@@ -12,6 +12,7 @@
 #include "net/tls/dist_tls.hpp"
 #include "sasl/digest.hpp"
 #include "server/settings/acl_source.hpp"
+#include "server/settings/bootstrap_files.hpp"
 #include "server/settings/cgroup.hpp"
 #include "server/settings/listener_setup.hpp"
 
@@ -74,6 +75,8 @@ void check_files(config::Loaded& loaded) {
   }
   for (std::string& error : access::backend_errors(loaded.config.access))
     loaded.errors.push_back(std::move(error));
+  if (auto files = read_bootstrap_files(loaded.config, loaded.warnings); !files)
+    loaded.errors.push_back(std::move(files.error().message));
   const std::string& acl_file = loaded.config.access.acl_file;
   const access::AclFile acl = read_acl(acl_file);
   loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());

@@ -36,6 +36,7 @@
 #include "server/settings/listener_setup.hpp"
 #include "server/wiring/auth_backends.hpp"
 #include "server/wiring/await_orders.hpp"
+#include "server/wiring/bootstrap.hpp"
 #include "server/wiring/call_audit.hpp"
 #include "server/wiring/control_shell.hpp"
 #include "server/wiring/control_ticker.hpp"
@@ -261,6 +262,7 @@ Result<void> NodeProcess::Impl::start() {
   shell_.end_turn_soon();
   // Sessions that were on disk are there, and the routes of all, before a client can come.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
+  if (auto done = bootstrap(io_, config_, *context_, shell_, log_, stopping_); !done) return done;
   if (stopping_) return {};
   if (auto started = start_listeners(); !started) return started;
   if (auto written = write_ports(); !written) return written;

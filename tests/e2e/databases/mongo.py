@@ -26,6 +26,16 @@ DOCUMENTS = {
         {"username": "ann", "publish": ["up/%u"], "subscribe": ["down/#"]},
         {"username": "$all", "pubsub": ["room"]},
     ],
+    "accounts": [
+        {"username": name, "digest": hashlib.sha256(b"naclpw").hexdigest(), "salt": "nacl", "is_superuser": flag}
+        for name, flag in (("van", False), ("chief", 1), ("broken", False))
+    ],
+    "grants": [
+        {"username": "van", "permission": "deny", "action": "publish", "topic": "vans/van/route"},
+        {"username": "van", "permission": "allow", "action": "all", "topics": ["a", "vans/${username}/#"],
+         "qos": [0, 1], "retain": False},
+        {"username": "broken", "permission": "deny", "action": "write", "topics": ["a"]},
+    ],
 }
 
 

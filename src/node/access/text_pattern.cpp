@@ -1,8 +1,8 @@
-#include "access/text_pattern.hpp"
+#include "node/access/text_pattern.hpp"
 
 #include <re2/re2.h>
 
-namespace meshmq::access {
+namespace meshmq::node {
 
 namespace {
 
@@ -26,4 +26,4 @@ Result<std::shared_ptr<const broker::TextPattern>> make_text_pattern(const std::
   return pattern;
 }
 
-}  // namespace meshmq::access
+}  // namespace meshmq::node

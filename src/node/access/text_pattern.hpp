@@ -7,10 +7,10 @@
 #include "base/result.hpp"
 #include "broker/acl/acl_rule.hpp"
 
-namespace meshmq::access {
+namespace meshmq::node {
 
 /// Matches anywhere in a text unless it is anchored. RE2's syntax, that of Perl without back references and
 /// look-around: the time for a match is linear, whatever clients call themselves. Fails with what is wrong.
 Result<std::shared_ptr<const broker::TextPattern>> make_text_pattern(const std::string& expression);
 
-}  // namespace meshmq::access
+}  // namespace meshmq::node

@@ -1,0 +1,133 @@
+#include "admin/data/bootstrap.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstdio>
+#include <optional>
+
+#include "admin/context/accounts.hpp"
+#include "admin/context/client_access.hpp"
+#include "base/csv.hpp"
+#include "base/text.hpp"
+#include "node/access/access_admin.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+tl::unexpected<Error> wrong_line(std::size_t line, std::string_view what) {
+  return fail(Errc::malformed, fmt::format("line {}: {}", line, what));
+}
+
+/// RFC 3339, as Unix time.
+std::optional<std::int64_t> seconds_of_date(const std::string& text) {
+  int year = 0;
+  unsigned month = 0;
+  unsigned day = 0;
+  unsigned time[5] = {};  // hour, minute, second, and hour and minute of the offset
+  int end = 0;
+  if (std::sscanf(text.c_str(), "%4d-%2u-%2u%*1[T ]%2u:%2u:%2u%n", &year, &month, &day, &time[0], &time[1],
+                  &time[2], &end) != 6)
+    return std::nullopt;
+  const std::string offset = text.substr(
+      std::min(text.find_first_not_of(".0123456789", static_cast<std::size_t>(end)), text.size()));
+  const bool has_offset =
+      offset.size() == 6 && std::sscanf(offset.c_str(), "%*1[+-]%2u:%2u", &time[3], &time[4]) == 2;
+  const std::chrono::year_month_day date{std::chrono::year(year), std::chrono::month(month),
+                                         std::chrono::day(day)};
+  if (!date.ok() || (!has_offset && offset != "Z") || time[0] > 23 || time[1] > 59 || time[2] > 60)
+    return std::nullopt;
+  const std::int64_t ahead = (std::int64_t{time[3]} * 60 + time[4]) * (offset.front() == '-' ? -60 : 60);
+  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
+  return ((days * 24 + time[0]) * 60 + time[1]) * 60 + time[2] - ahead;
+}
+
+/// 0 if there is no time.
+std::optional<std::int64_t> ban_time(std::string_view text) {
+  if (text.empty() || text == "infinity") return 0;
+  std::int64_t seconds = -1;
+  if (std::from_chars(text.begin(), text.end(), seconds).ptr != text.end())
+    return seconds_of_date(std::string(text));
+  return seconds >= 0 && seconds <= INT64_MAX / 2000 ? std::optional(seconds) : std::nullopt;
+}
+
+Result<void> write_api_key(Context& context, const std::string& id, const node::Application& wanted,
+                           Now now) {
+  node::Application key = context.control.access().accounts().application(id).value_or(
+      node::Application{.name = id, .description = "management.bootstrap_apps_file"});
+  if (!key.hashed && key.secret == wanted.secret && key.role == wanted.role) return {};
+  key.secret = wanted.secret;
+  key.hashed = false;
+  key.role = wanted.role;
+  return store_application(context, id, key, now);
+}
+
+}  // namespace
+
+Result<Bootstrap::ApiKeys> read_api_keys(std::string_view bytes) {
+  const std::string text = plain_text(bytes);
+  Bootstrap::ApiKeys keys;
+  std::size_t number = 0;
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::size_t end = std::min(rest.find('\n'), rest.size());
+    const std::string_view line = trim(rest.substr(0, end));
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+    ++number;
+    if (line.empty() || line.front() == '#') continue;
+    const std::size_t first = line.find(':');
+    if (first == std::string_view::npos || line.size() > 0xFFFF)
+      return wrong_line(number, "expected id:secret or id:secret:role");
+    const std::size_t second = line.find(':', first + 1);
+    const std::string_view id = trim(line.substr(0, first));
+    const std::string_view secret = trim(line.substr(first + 1, second - first - 1));
+    if (id.empty() || secret.empty()) return wrong_line(number, "the ID and the secret must not be empty");
+    const auto role =
+        parse_role(second == std::string_view::npos ? "administrator" : trim(line.substr(second + 1)));
+    if (!role) return wrong_line(number, role.error().message);
+    keys.emplace_back(id, node::Application{.secret = std::string(secret), .role = *role});
+  }
+  return keys;
+}
+
+Result<Bootstrap::Bans> read_bans(std::string_view bytes) {
+  const auto table = read_csv(bytes);
+  if (!table) return tl::unexpected(table.error());
+  if (!table->columns.empty() && (!table->has("as") || !table->has("who")))
+    return fail(Errc::malformed, "the first row must name the columns, such as as,who,by,reason,at,until");
+  Bootstrap::Bans bans;
+  for (const CsvRow& row : table->rows) {
+    const auto subject = node::Subject::of_ban(table->cell(row, "as"), table->cell(row, "who"));
+    if (!subject) return wrong_line(row.line, subject.error().message);
+    const auto at = ban_time(table->cell(row, "at"));
+    const auto until = ban_time(table->cell(row, "until"));
+    if (!at || !until)
+      return wrong_line(row.line, "at and until must be Unix time in seconds, or like 2030-01-31T12:00:00Z");
+    const std::string_view by = table->cell(row, "by");
+    const std::string_view reason = table->cell(row, "reason");
+    if (std::max(by.size(), reason.size()) > 0xFFFF)
+      return wrong_line(row.line, "by or reason is longer than 65535 bytes");
+    bans.emplace_back(*subject, node::BanRow{std::string(by.empty() ? "banned.bootstrap_file" : by),
+                                             std::string(reason), *at, *until});
+  }
+  return bans;
+}
+
+void apply_bootstrap(Context& context, Bootstrap files, Now now, UsersImported done) {
+  node::AccessTables& tables = context.control.access().tables();
+  for (auto& [subject, row] : files.bans) {
+    if (row.at_s == 0) row.at_s = now.wall / 1000;
+    // Not put_ban(): a member that is down must not keep this node from starting.
+    if (!row.over(now.wall) && !tables.ban(subject, now)) tables.put_ban(subject, row, now);
+  }
+  for (const auto& [id, key] : files.api_keys) {
+    if (const auto written = write_api_key(context, id, key, now); !written)
+      return done(tl::unexpected(written.error()));
+  }
+  store_users(context, std::move(files.users),
+              {.kind = user_kind(context), .hashed = files.hashed, .bootstrap = true}, now, std::move(done));
+}
+
+}  // namespace meshmq::admin
