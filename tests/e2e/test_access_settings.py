@@ -2,6 +2,7 @@
 
 import json
 import os
+import pathlib
 import re
 import resource
 import shutil
@@ -334,6 +335,19 @@ class LargeFiles(SettingsTest):
         self.assert_refused("exceeds the limit of 32 MB", "--set", f"acl_file={path}")
         listener = ("--set", "listener.ssl.a=127.0.0.1:0", "--set", f"listener.ssl.a.psk_file={path}")
         self.assert_refused("exceeds the limit of 64 MB", *listener)
+
+    def test_a_password_file_is_refused_without_being_parsed(self):
+        line = f"user:$6${'A' * 16}${'A' * 86}==\r\n"
+        path = self.write("passwd", line * ((70 << 20) // len(line)))
+        node = self.scene.node().start()
+
+        def user_seconds():
+            ticks = pathlib.Path(f"/proc/{node.process.pid}/stat").read_text().split()[13]
+            return int(ticks) / os.sysconf("SC_CLK_TCK")
+
+        before = user_seconds()
+        self.assertIn("exceeds the limit of 64 MB", node.ctl("data", "import", path, code=1).out)
+        self.assertLess(user_seconds() - before, 0.5)
 
 
 if __name__ == "__main__":

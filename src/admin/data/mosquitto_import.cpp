@@ -40,8 +40,11 @@ PasswordLine next_line(std::string_view& text, std::size_t& number) {
   return {};
 }
 
-/// The first hash tells. Quotes and odd blanks around it are for checked_text() to name or to take away.
-bool is_password_file(std::string_view text) {
+/// Decided by the first hash, so that a file of any size is recognized at once. Quotes and unusual blanks
+/// around the hash are left for checked_text() to report or remove.
+bool is_password_file(std::string_view file) {
+  const std::string beginning = plain_text(file.substr(0, std::size_t{1024} * 1024));
+  std::string_view text = beginning;
   std::size_t number = 0;
   PasswordLine first = next_line(text, number);
   const auto is_foreign = [](unsigned char c) { return c <= ' ' || c == '"' || c > '~'; };
@@ -91,13 +94,12 @@ Result<ImportReport> import_retained(Context& context, std::string_view file, No
 }  // namespace
 
 bool is_of_mosquitto(std::string_view file) {
-  return is_mosquitto_database(file) || is_password_file(plain_text(file));
+  return is_mosquitto_database(file) || is_password_file(file);
 }
 
 std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::string_view file, Now now) {
   if (is_mosquitto_database(file)) return import_retained(context, file, now);
-  const std::string text = plain_text(file);
-  if (!is_password_file(text)) return std::nullopt;
+  if (!is_password_file(file)) return std::nullopt;
   constexpr std::size_t megabytes_max = 64;
   if (file.size() > megabytes_max * 1024 * 1024)
     return fail(

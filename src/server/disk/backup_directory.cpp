@@ -7,10 +7,10 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <iterator>
 #include <system_error>
 
 #include "admin/data/mosquitto_import.hpp"
-#include "base/read_all.hpp"
 #include "server/disk/data_dir.hpp"
 
 namespace meshmq::server {
@@ -71,7 +71,8 @@ Result<std::string> BackupDirectory::read_limited(const std::filesystem::path& p
   }
   errno = 0;
   std::ifstream file(path, std::ios::binary);
-  std::string content = read_all(file);
+  std::string content(size, '\0');
+  content.resize(static_cast<std::size_t>(file.read(content.data(), std::ssize(content)).gcount()));
   if (!file.is_open() || file.bad())
     return fail(Errc::io, fmt::format("cannot read {}: {}", path.string(), std::strerror(errno)));
   return content;
