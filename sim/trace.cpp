@@ -23,7 +23,7 @@ std::string description_of([[maybe_unused]] const Message& m) {
 }
 
 std::string description_of(const node::PlacementChanged& m) {
-  return fmt::format("unsure [{}] missing [{}] woken [{}] keepers [{}]{}",
+  return fmt::format("stale routes [{}] missing [{}] promoted [{}] replica nodes [{}]{}",
                      fmt::join(m.now->stale_routes, " "), fmt::join(m.now->missing, " "),
                      fmt::join(m.now->promoted, " "), fmt::join(m.now->replica_nodes, " "),
                      m.now->complete ? " complete" : "");

@@ -16,16 +16,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.node }} misses members of its cluster"
-          description: "{{ $value }} members do not run. `meshmq_ctl cluster status` names them."
+          summary: "{{ $labels.node }} cannot reach all members of its cluster"
+          description: "{{ $value }} members are down. `meshmq_ctl cluster status` lists them."
       - alert: MeshmqClusterSplit
         expr: meshmq_cluster_partitions > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The cluster is split, as {{ $labels.node }} sees it"
-          description: "Every side goes on serving; they heal when they meet. `meshmq_ctl cluster status` shows the views."
+          summary: "{{ $labels.node }} reports a network partition"
+          description: "All sides keep serving, and merge when they reconnect. `meshmq_ctl cluster status` shows the views."
       - alert: MeshmqMemberMissing
         expr: meshmq_cluster_nodes_missing > 0
         for: 1m
@@ -33,7 +33,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} reports nodes that vanished without leaving the cluster"
-          description: "{{ $value }} nodes have crashed or are cut off. Restart them, or remove them with `meshmq_ctl cluster force-leave`."
+          description: "{{ $value }} nodes have crashed or are unreachable. Restart them, or remove them with `meshmq_ctl cluster force-leave`."
       - alert: MeshmqNotReady
         expr: meshmq_ready == 0
         for: 15m
@@ -77,16 +77,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The disk of {{ $labels.node }} refuses writes"
-          description: "What is not written is lost if the node ends. Its log says why."
+          summary: "Disk writes fail on {{ $labels.node }}"
+          description: "Unwritten data is lost if the node stops. The node's log has the cause."
       - alert: MeshmqStoreBehind
         expr: meshmq_store_waiting_rows > 100000
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The disk of {{ $labels.node }} is behind"
-          description: "{{ $value }} changed rows wait for it."
+          summary: "Disk writes are lagging on {{ $labels.node }}"
+          description: "{{ $value }} changed rows are waiting to be written."
       - alert: MeshmqListenerNearlyFull
         expr: meshmq_listener_connections / meshmq_listener_connections_limit > 0.9
         for: 5m
@@ -110,7 +110,7 @@ groups:
           severity: warning
         annotations:
           summary: "Sessions on {{ $labels.node }} lose messages"
-          description: "{{ $value | humanize }} a second are dropped because queues are full (zone.*.max_mqueue_len)."
+          description: "{{ $value | humanize }} messages per second are dropped because queues are full (zone.*.max_mqueue_len)."
       - alert: MeshmqForwardsDropped
         expr: rate(meshmq_messages_forward_dropped_total[5m]) > 0
         for: 5m
@@ -118,7 +118,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.node }} drops messages for other nodes"
-          description: "{{ $value | humanize }} a second; a node is away for longer than cluster.forward_keep allows, or its link is full."
+          description: "{{ $value | humanize }} messages per second: a node is unreachable for longer than cluster.forward_keep allows, or its link is full."
       - alert: MeshmqLogins
         expr: rate(meshmq_client_auth_failure_total[5m]) > 10
         for: 5m
@@ -126,23 +126,23 @@ groups:
           severity: warning
         annotations:
           summary: "Many clients are refused on {{ $labels.node }}"
-          description: "{{ $value | humanize }} a second give wrong credentials."
+          description: "{{ $value | humanize }} clients per second fail authentication."
       - alert: MeshmqSlow
         expr: histogram_quantile(0.99, sum by (node, le) (rate(meshmq_publish_to_deliver_seconds_bucket[5m]))) > 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "Messages wait on {{ $labels.node }}"
-          description: "One of a hundred deliveries begins later than {{ $value | humanizeDuration }} after its publish; `meshmq_ctl slow_subs list` may name who is slow."
+          summary: "Delivery latency is high on {{ $labels.node }}"
+          description: "The 99th percentile from publish to delivery is {{ $value | humanizeDuration }}. `meshmq_ctl slow_subs list` shows slow subscribers."
       - alert: MeshmqLoopStalls
         expr: histogram_quantile(0.99, sum by (node, le) (rate(meshmq_loop_turn_seconds_bucket[5m]))) > 0.2
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "Loops of {{ $labels.node }} stall"
-          description: "Turns take up to {{ $value | humanizeDuration }}, in which nobody else of that worker is served."
+          summary: "An event loop of {{ $labels.node }} is stalling"
+          description: "Iterations take up to {{ $value | humanizeDuration }}, during which the worker's other clients wait."
       - alert: MeshmqAlarm
         expr: meshmq_alarms_active > 0
         for: 5m
@@ -150,4 +150,4 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} has an alarm"
-          description: "`meshmq_ctl alarms list activated` says what it is."
+          description: "`meshmq_ctl alarms list activated` shows which."

@@ -16,7 +16,7 @@ void use_own_lookups() {
   }
 }
 
-/// Whom the system trusts stands in another place on each, and OpenSSL knows only Debian's.
+/// Each distribution keeps its trusted CAs in another place, and OpenSSL knows only Debian's.
 void find_authorities() {
   if (::access("/usr/lib/ssl/certs", R_OK) == 0 || std::getenv("SSL_CERT_DIR") != nullptr) return;
   for (const char* bundle : {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt",
