@@ -115,7 +115,7 @@ class Taking {
     take_psk();
     for (const std::string& zone : zones_to_shut_) shut_zone(zone);
     for (const std::string& listener : listeners_to_shut_)
-      result_.taken.push_back({listener + ".access.0", "deny all", "shut"});
+      result_.taken.push_back({listener + ".access.0", "deny all", "a restriction that MeshMQ cannot apply"});
     std::stable_partition(result_.left_out.begin(), result_.left_out.end(),
                           [](const LeftOut& one) { return one.why != nothing_here; });
     return std::move(result_);
