@@ -1,5 +1,5 @@
 #pragma once
-// A rule's SQL statement, parsed, and the evaluator that runs it.
+// A rule's SQL statement, parsed, and the evaluator that runs it. rule/language implements both.
 
 #include <functional>
 #include <map>
