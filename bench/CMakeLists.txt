@@ -51,6 +51,6 @@ endif()
 
 find_package(benchmark QUIET)
 if(benchmark_FOUND AND NOT MESHMQ_SANITIZE)
-  add_executable(meshmq_microbench micro/topic_bench.cpp micro/codec_bench.cpp)
-  target_link_libraries(meshmq_microbench PRIVATE meshmq_topic meshmq_mqtt benchmark::benchmark_main)
+  add_executable(meshmq_microbench micro/topic_bench.cpp micro/codec_bench.cpp micro/rule_bench.cpp)
+  target_link_libraries(meshmq_microbench PRIVATE meshmq_topic meshmq_mqtt meshmq_rule benchmark::benchmark_main)
 endif()

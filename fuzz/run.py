@@ -18,7 +18,9 @@ import subprocess
 import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
-NAMES = "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config".split()
+NAMES = (
+    "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config rule_sql"
+).split()
 INPUT_BYTES_MAX = 4096
 # Where long inputs only cost time.
 SHORTER = {"config": 500, "session": 1000}

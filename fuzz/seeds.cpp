@@ -128,6 +128,25 @@ void add_hocon(Seeds& seeds) {
   seeds.add("hocon", "sql = \"\"\"~\n  SELECT *\n    FROM t~\"\"\"\n");
 }
 
+void add_rule_sql(Seeds& seeds) {
+  const std::string payload = R"({"a":[1,-2.5e3,{"b":"{\"k\":null}"}],"s":"\u00e4/${v}","topic":"t/a"})";
+  for (const char* statement : {
+           "SELECT *, payload.a[-1].b.k AS v.w[0], payload.a[1..2] FROM \"t/#\", \"$events/#\" WHERE qos IN "
+           "(0)",
+           "FOREACH payload.a AS e DO CASE WHEN e > 1 THEN e div 2 ELSE -[1..3] END v INCASE NOT e = 1 FROM "
+           "'t'",
+           "SELECT regex_replace(payload.s, '(.)/', '\\1&') + pad(upper(topic), 9, 'both') AS v FROM \"#\"",
+           "SELECT subbits(gunzip(gzip(payload)), 3, 32, 'float'), term_decode(term_encode(flags)) FROM "
+           "\"#\"",
+           "SELECT sprintf('~5.2f ~p', 1.5, split(topic, '/')), map_put('a.b', 1, payload) FROM \"#\"",
+           "SELECT rfc3339_to_unix_ts(format_date('second', 60, '%Y-%m-%dT%H:%M:%S%:z', 9)) FROM \"#\"",
+           "SELECT kv_store_put(1, map(payload)), kv_store_get(1) FROM \"#\" WHERE topic =~ '+/a' OR 1 <> 2",
+       }) {
+    for (const char dialect : {'0', '1'})
+      seeds.add("rule_sql", std::string(1, dialect).append(statement).append(1, '\0').append(payload));
+  }
+}
+
 void add_config(Seeds& seeds) {
   seeds.add("config", "node.name = meshmq@127.0.0.1\nnode.cookie = secret\nnode.workers = 2\n");
   seeds.add("config", "listener.tcp.external = 0.0.0.0:1883\nlistener.tcp.external.max_connections = 10\n");
@@ -155,6 +174,7 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_hocon(seeds);
   meshmq::fuzz::add_config(seeds);
   meshmq::fuzz::add_jwt(seeds);
+  meshmq::fuzz::add_rule_sql(seeds);
   meshmq::fuzz::add_durable_seeds(seeds);
   meshmq::fuzz::add_wire_seeds(seeds);
   return 0;

@@ -15,7 +15,7 @@
 namespace meshmq::rule {
 namespace {
 
-constexpr std::size_t mqtt_string_bytes_max = 65535;
+constexpr std::size_t property_bytes_max = 65535;
 
 /// Both dialects have the same params in the same order, some under other names.
 enum RepublishParam : std::size_t {
@@ -81,7 +81,7 @@ tl::unexpected<Error> bad_republish(std::string_view what, std::string_view text
 }
 
 bool is_mqtt_string(std::string_view text) {
-  return text.size() <= mqtt_string_bytes_max && mqtt::is_valid_utf8(text);
+  return text.size() <= property_bytes_max && mqtt::is_valid_utf8(text);
 }
 
 Result<void> check_target_topic(std::string_view name) {
@@ -123,7 +123,7 @@ bool add_mqtt_property(Republished& out, mqtt::PropertyId id, std::string_view t
     out.expiry_s = static_cast<std::uint32_t>(seconds);
     return true;
   }
-  const bool valid = id == mqtt::PropertyId::correlation_data ? text.size() <= mqtt_string_bytes_max
+  const bool valid = id == mqtt::PropertyId::correlation_data ? text.size() <= property_bytes_max
                      : id == mqtt::PropertyId::response_topic ? topic::is_valid_name(text)
                                                               : is_mqtt_string(text);
   if (valid) mqtt::append_string_property(out.properties, id, text);
