@@ -29,7 +29,7 @@ export const zhRefusals: Record<string, string> = {
   "{name} must be a positive integer": "{name} 必须是不小于 1 的整数",
   "{name} is not a valid regular expression: {value}": "{name} 不是正则表达式：{value}",
   "payload is not valid {encoding}": "载荷不是 {encoding} 编码",
-  "the name must be at most 65535 bytes long": "名称过长",
+  "the name must be 1 to 65535 bytes long": "名称长度须为 1 到 65535 字节",
   "clientid must be at most 65535 bytes long": "客户端 ID 过长",
   bad_topic: "主题无效",
   not_found: "不存在",
@@ -71,9 +71,9 @@ export const zhRefusals: Record<string, string> = {
   "tags or password is missing": "缺少备注或密码",
   "Cannot delete {name}": "不能删除 {name}",
   "the ID must be 1 to 65535 bytes long": "ID 的长度应为 1 到 65535 字节",
-  "as must be clientid, username or peerhost": "类型必须是客户端 ID、用户名或地址",
-  "as must be clientid, username or peerhost; with peerhost, who must be an IP address":
-    "类型必须是客户端 ID、用户名或地址，且地址须有效",
+  "as must be clientid, username, peerhost, clientid_re, username_re or peerhost_net":
+    "类型必须是客户端 ID、用户名、地址、正则表达式或网段",
+  "with peerhost, who must be an IP address": "必须是有效的 IP 地址",
 
   // --- the cluster
   "Failed to join the cluster: {text}": "加入集群失败：{text}",

@@ -367,8 +367,8 @@ export const zhSettings: Record<string, string> = {
     "其他用户恢复会话时重新授权；挂载点不同时丢弃该会话",
   "Accept a slash in a client ID or username that is substituted into the mountpoint":
     "允许代入挂载点的客户端 ID 或用户名包含斜杠",
-  "ACL file, in EMQ X or mosquitto format; if unset, the rules of the bundled etc/acl.conf apply":
-    "访问控制规则文件，也可使用 mosquitto 的格式；未设置：使用自带的 etc/acl.conf 中的规则",
+  "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the rules of the bundled etc/acl.conf apply":
+    "访问控制规则文件，也可使用 mosquitto 的格式；或直接写规则，或写 `none`。未设置：使用自带的 etc/acl.conf 中的规则",
   "Username of a static user, who authenticates with auth.user.*.password":
     "使用 auth.user.*.password 接入的客户端的用户名",
   "What happens while the backend is unavailable. deny: clients are refused and can retry; ignore: the next backend in the chain is queried":
@@ -414,8 +414,40 @@ export const zhSettings: Record<string, string> = {
     "到服务的连接数，每个连接同时只处理一个请求",
   "Authentication backends to query first, such as `jwt, mnesia`; `-http` excludes a backend":
     "认证时优先询问的后端，例如 `jwt, mnesia`；`-http` 表示排除该后端",
-  "ACL backends to query first; `-http` excludes a backend. acl_file is always evaluated last":
-    "规则优先生效的后端；`-http` 表示排除该后端。acl_file 始终排在最后",
+  "ACL backends to query first; `-http` excludes a backend. acl_file is evaluated last, unless acl_order_strict is on":
+    "规则优先生效的后端；`-http` 表示排除该后端。除非启用 acl_order_strict，acl_file 排在最后",
+  "Whether built-in users are looked up by username, by client ID or by both":
+    "按用户名、客户端 ID 还是两者查找内置用户",
+  "Make the built-in database refuse every client without a password, instead of passing unknown ones on":
+    "内置数据库拒绝所有未提供密码的客户端，而不是将未知客户端交给下一个后端",
+  "Format of the password hashes in imported user files, written like auth.pgsql.password_hash":
+    "导入的用户文件中密码哈希的格式，写法同 auth.pgsql.password_hash",
+  "An import with more plain-text passwords than this stores them as salted SHA-256, because Argon2id would take minutes":
+    "一次导入的明文密码超过此数量时，以加盐 SHA-256 存储，因为 Argon2id 需要数分钟",
+  "CSV or JSON file with users that are added at each start; existing users are not changed":
+    "每次启动时添加其中用户的 CSV 或 JSON 文件；已有用户保持不变",
+  "Whether auth.mnesia.bootstrap_file contains passwords, or hashes in the format auth.mnesia.import_hash":
+    "auth.mnesia.bootstrap_file 中是明文密码，还是 auth.mnesia.import_hash 格式的哈希",
+  "CSV file with bans that are added at each start": "每次启动时添加其中封禁记录的 CSV 文件",
+  "File with API keys that are written at each start, one `id:secret` or `id:secret:role` per line":
+    "每次启动时写入其中 API 密钥的文件，每行一个 `id:secret` 或 `id:secret:role`",
+  "Expression that computes this client attribute before authentication, such as `nth(1, tokens(clientid, '-'))`":
+    "在认证之前计算该客户端属性的表达式，例如 `nth(1, tokens(clientid, '-'))`",
+  "Evaluate rules that came with the login first, and acl_file where acl_order lists `file`":
+    "先匹配登录时返回的规则，并在 acl_order 中 `file` 所在的位置匹配 acl_file",
+  "Apply the ACL to the will of a superuser": "对超级用户的遗嘱消息也应用 ACL",
+  "Maximum number of rules in one ACL list of the built-in database": "内置数据库中一个 ACL 列表的最大规则数",
+  "Decode auth.jwt.secret from Base64": "对 auth.jwt.secret 进行 Base64 解码",
+  "What happens to a JWT with an invalid signature. deny: the client is refused; ignore: the next backend in the chain is queried":
+    "JWT 签名无效时的处理方式。deny：拒绝客户端；ignore：查询认证链中的下一个后端",
+  "Honor the JWT claims `is_superuser` and `client_attrs`":
+    "采用 JWT 中的 `is_superuser` 和 `client_attrs` 声明",
+  "JSON object with placeholders that this request sends instead of its `params`":
+    "该请求发送的带占位符的 JSON 对象，取代其 `params`",
+  "How the HTTP backend allows. status: by status 200; result: only by status 204, or 200 with the result `allow`":
+    "HTTP 后端表示允许的方式。status：状态码 200；result：仅限状态码 204，或状态码 200 且 result 为 `allow`",
+  "How query results are read. positional: as in EMQ X 4; named: by column name, and the first matching ACL rule decides":
+    "查询结果的读取方式。positional：同 EMQ X 4；named：按列名读取，且由第一条匹配的 ACL 规则决定",
   "How long a successful authentication result from a backend is cached; 0: no caching":
     "后端对已知客户端的应答的缓存时长；0：不缓存",
   "How long a backend's result for an unknown or rejected client is cached":

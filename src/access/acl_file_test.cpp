@@ -91,7 +91,8 @@ TEST(AclFile, SaysOfEveryMistakeWhereItIsAndWhatWasExpected) {
             "acl.conf:1: expected {allow | deny, all} or {allow | deny, Who, publish | subscribe | pubsub, "
             "[Topic]}, not allow\n");
   EXPECT_EQ(error_of("{allow, {usr, \"a\"}, publish, [\"a\"]}."),
-            "acl.conf:1: expected all, {user, _}, {client, _}, {ipaddr, _}, {ipaddrs, [_]}, {'and', [_]} or "
+            "acl.conf:1: expected all, {user, _}, {client, _}, {ipaddr, _}, {client_attr, _, _}, "
+            "{ipaddrs, [_]}, {'and', [_]} or "
             "{'or', [_]}, not {usr,\"a\"}\n");
   EXPECT_EQ(error_of("{allow, {user, joe}, publish, [\"a\"]}."),
             "acl.conf:1: expected a name as text, all or {re, _}, not joe\n");

@@ -3,6 +3,7 @@
 #include <boost/asio/io_context.hpp>
 #include <vector>
 
+#include "access/client_attributes.hpp"
 #include "access/database_backend.hpp"
 
 namespace meshmq::access {
@@ -26,6 +27,8 @@ std::vector<std::string> backend_errors(const config::Access& options) {
     const auto backend = kind.make({never_run, {options, kind.name}, nullptr, Logger()});
     if (!backend) errors.push_back(backend.error().message);
   }
+  if (const auto made = make_initial_attributes(options.attributes); !made)
+    errors.push_back(made.error().message);
   return errors;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/backends.hpp"
+#include "access/client_attributes.hpp"
 #include "net/io/clock.hpp"
 #include "node/access/access_admin.hpp"
 #include "server/wiring/control_shell.hpp"
@@ -24,7 +25,12 @@ inline Result<void> add_auth_backends(boost::asio::io_context& io, const config:
     const auto said = std::make_shared<node::AuthAnswer>();
     pool.run([said, work = std::move(work)] { *said = work(); }, [said, id, answer] { answer(id, *said); });
   };
-  shell.event([&](node::Control& control) { control.access().chain().set_offload(offload); });
+  const auto attributes = access::make_initial_attributes(options.attributes);
+  if (!attributes) return tl::unexpected<Error>(attributes.error());
+  shell.event([&](node::Control& control) {
+    control.access().chain().set_offload(offload);
+    control.access().chain().set_initial_attributes(*attributes);
+  });
   for (const access::BackendKind& kind : access::backend_kinds()) {
     const access::BackendSettings settings(options, kind.name);
     auto backend = kind.make({io, settings, answer, log});
