@@ -2,6 +2,31 @@
 // text again, other words in braces are names and numbers. `tidy.dashboard_texts` holds this beside the schema.
 
 export const zhSettings: Record<string, string> = {
+  "Do not run rules for messages under $SYS": "不对 $SYS 下的消息执行规则",
+  "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`":
+    "同时将此事件以 JSON 发布到 $events/<event>：off、on，或带 QoS 的 on，例如 `on, qos1`",
+  "SQL statement of the rule": "规则的 SQL 语句",
+  "SQL dialect: that of EMQ X 4.3 (if unset) or of EMQX 5": "SQL 方言：EMQ X 4.3（默认）或 EMQX 5",
+  "Whether the remaining actions run after one has failed; continue if unset":
+    "某个动作失败后是否继续执行其余动作；默认为 continue",
+  "Name of the rule's action with this number": "规则中此编号动作的名称",
+  "A parameter or a fallback of this action": "此动作的参数或备选动作",
+  "Enable this definition; on if unset": "启用此定义；默认为 on",
+  "Description of this definition": "此定义的描述",
+  "Type of this resource or shared action": "此资源或共享动作的类型",
+  "A parameter of this resource or shared action": "此资源或共享动作的参数",
+  "URL that the webhook posts events to": "Webhook 发送事件的 URL",
+  "A header of the webhook's requests": "Webhook 请求的一个请求头",
+  "Encoding of the payload in the webhook's requests": "Webhook 请求中消息内容的编码",
+  "Maximum number of concurrent webhook requests from each node": "每个节点的 Webhook 最大并发请求数",
+  "CA certificates for the webhook's server": "用于验证 Webhook 服务器的 CA 证书",
+  "Client certificate of the webhook": "Webhook 的客户端证书",
+  "Private key of the webhook's client certificate": "Webhook 客户端证书的私钥",
+  "Verify the certificate of the webhook's server": "验证 Webhook 服务器的证书",
+  "Name that the certificate of the webhook's server must have, or disable":
+    "Webhook 服务器证书必须包含的名称，或 disable",
+  "An event that the webhook posts, with an optional topic filter; the value is JSON":
+    "Webhook 发送的事件，可带主题过滤器；值为 JSON",
   "Node name, as name@host; other nodes connect to the host part": "节点名。其他节点通过 @ 后面的主机访问它",
   "Shared secret that authenticates the nodes of a cluster; it is never sent over the network":
     "集群所有节点共用的密钥；只做校验，从不发送",

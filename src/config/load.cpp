@@ -8,6 +8,7 @@
 #include <set>
 
 #include "config/anonymous.hpp"
+#include "config/rules/collector.hpp"
 #include "config/schema/backend_placeholders.hpp"
 #include "config/schema/chain_order.hpp"
 #include "config/schema/schema.hpp"
@@ -71,6 +72,7 @@ class Loader {
     make_listener_zones();
     name_zones();
     make_modules();
+    make_rules();
     read_api_server(environment);
     take_users();
     check_others();
@@ -218,6 +220,18 @@ class Loader {
     }
   }
 
+  void make_rules() {
+    // Their patterns overlap, and the first that fits counts.
+    for (const auto& [name, setting] : settings_) {
+      const Key* key = used_.contains(name) ? nullptr : find_key(name);
+      if (key != nullptr && key->apply == rule_setting) apply(*key, name, Target{result_.config});
+    }
+    RuleCollector collector(settings_, result_.errors, result_.warnings);
+    collect_definitions(collector);
+    collect_emqx_plugins(collector);
+    result_.config.rules = collector.finish();
+  }
+
   /// auth.user.<n>.*, auth.client.<n>.*
   void apply_to_users(const Key& key) {
     for (const auto& [name, setting] : settings_) {
@@ -254,7 +268,7 @@ class Loader {
           if (key.key.starts_with(listener_pattern(listener.kind))) apply_to(key, listener);
         }
       } else if (key.key.find('*') != std::string_view::npos) {
-        apply_to_modules(key);
+        if (key.apply != rule_setting) apply_to_modules(key);
       } else {
         Target target{result_.config};
         target.https = https_listener_of(result_.config.management, key.key);
@@ -336,6 +350,7 @@ class Loader {
   void warn_of_quotes() {
     for (const auto& [key, setting] : settings_) {
       const std::string_view value = setting.value;
+      if (is_definition_key(key)) continue;
       if ((value.size() > 1 && value.starts_with('"') && value.ends_with('"')) ||
           (value.starts_with("\xE2\x80\x9C") && value.ends_with("\xE2\x80\x9D")))
         result_.warnings.push_back(

@@ -93,6 +93,7 @@ constexpr ForeignKey foreign_table[] = {
     {"management.listener.{http,https}.backlog", R::not_here},
     {"management.listener.{http,https}.send_timeout", R::not_here},
     {"management.listener.{http,https}.send_timeout_close", R::not_here},
+    {"web.hook.enable_pipelining", R::not_here, "false"},
     {"telemetry.**", R::not_here},
     {"prometheus.push.gateway.server", R::not_yet},
     {"prometheus.interval", R::not_yet},

@@ -78,8 +78,13 @@ std::span<const Key> listener_keys();
 std::span<const Key> websocket_keys();
 std::span<const Key> discovery_keys();
 std::span<const Key> module_keys();
-/// The loader only checks their types: read_rules() turns them into definitions.
 std::span<const Key> rule_keys();
+/// The Key::apply of keys that a RuleCollector turns into definitions. It does nothing.
+void rule_setting(Target& t, const Value& v);
+/// Whether the key is below `rule`, `resource` or `action`.
+inline bool is_definition_key(std::string_view key) {
+  return key.starts_with("rule.") || key.starts_with("resource.") || key.starts_with("action.");
+}
 std::span<const Key> monitoring_keys();
 std::span<const Key> observation_keys();
 std::span<const Key> management_keys();

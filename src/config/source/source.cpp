@@ -12,6 +12,7 @@
 #include <functional>
 #include <iterator>
 #include <memory>
+#include <optional>
 
 #include "base/edit_distance.hpp"
 #include "base/read_all.hpp"
@@ -43,7 +44,7 @@ std::string canonical_key(std::string_view written) {
 bool valid_key(std::string_view key) {
   if (key.empty() || key.front() == '.' || key.back() == '.' || key.find("..") != std::string_view::npos)
     return false;
-  const std::string_view more = key.starts_with(claim_prefix) ? ":/%@~" : "";
+  const std::string_view more = key.starts_with(claim_prefix) ? ":/%@~" : is_definition_key(key) ? ":%" : "";
   return std::all_of(key.begin(), key.end(), [more](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
            c == '-' || c == '.' || more.find(c) != std::string_view::npos;
@@ -83,6 +84,22 @@ std::string_view without_comment(std::string_view line) {
   return line;
 }
 
+constexpr std::string_view block_quotes = R"(""")";
+
+/// Takes the lines up to one that is `delimiter` off the text. Nothing if there is none.
+std::optional<std::string> take_block(std::string_view& text, std::string_view delimiter,
+                                      std::size_t& number) {
+  std::string block;
+  while (!text.empty()) {
+    ++number;
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    if (trim(line) == delimiter) return block.substr(0, block.rfind('\n'));
+    block.append(line).push_back('\n');
+  }
+  return std::nullopt;
+}
+
 /// Whether the line is one that another file takes the place of; `origin` is its own place.
 using Include = std::function<bool(std::string_view line, const std::string& origin, Source& source)>;
 
@@ -111,7 +128,14 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
           fmt::format("{}: {} has no value; comment the line out with # to use the default", origin, key));
       continue;
     }
-    source.settings.push_back({key, std::string(canonical_spelling(key, value)), origin});
+    if (!is_definition_key(key) || !value.starts_with(block_quotes) ||
+        value.find_first_not_of('"') != value.npos) {
+      source.settings.push_back({key, std::string(canonical_spelling(key, value)), origin});
+    } else if (auto block = take_block(text, value, number)) {
+      source.settings.push_back({key, *std::move(block), origin});
+    } else {
+      source.errors.push_back(fmt::format("{}: {}: the closing line {} is missing", origin, key, value));
+    }
   }
 }
 
@@ -156,7 +180,7 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
   source.files.push_back(path);
   const auto text = checked_text(*bytes, path, '#');
   if (!text) return tl::unexpected<Error>(text.error());
-  if (has_blocks(*text))
+  if (has_blocks(std::string_view(*text).substr(0, text->find(block_quotes))))
     return fail(
         Errc::malformed,
         path + ": this is an EMQX 5 configuration file, which uses different keys: see docs/migrate/emqx.md");
@@ -189,6 +213,11 @@ std::string_view trim(std::string_view text) {
 }
 
 std::string format_line(std::string_view key, std::string_view value) {
+  if (is_definition_key(key) && (value.find('\n') != value.npos || trim(value) != value)) {
+    std::string delimiter(block_quotes);
+    while (value.find(delimiter) != value.npos) delimiter += '"';
+    return fmt::format("{0} = {1}\n{2}\n{1}\n", key, delimiter, value);
+  }
   return fmt::format("{} {} {}\n", key, without_comment(value) == value ? "=" : ":=", value);
 }
 

@@ -95,16 +95,16 @@ TEST_F(TranslationTest, FilesThatEmqxIncludesAreBesideIt) {
 
 TEST_F(TranslationTest, FilesOfPluginsCountIfTheseAreLoaded) {
   files["data/loaded_plugins"] =
-      "{emqx_dashboard, true}.\n{emqx_retainer,false}.\n{emqx_recon, true}.\nemqx_web_hook.\n";
+      "{emqx_dashboard, true}.\n{emqx_retainer,false}.\n{emqx_recon, true}.\nemqx_lua_hook.\n";
   files["etc/plugins/emqx_dashboard.conf"] = "dashboard.listener.http = 18080\n";
   files["etc/plugins/emqx_retainer.conf"] = "retainer.max_payload_size = 2MB\n";
-  files["etc/plugins/emqx_web_hook.conf"] = "web.hook.url = http://h\n";
+  files["etc/plugins/emqx_lua_hook.conf"] = "lua_hook.url = http://h\n";
   const std::string conf = "plugins.etc_dir = etc/plugins/\n";
   const auto got = emqx(conf + "plugins.loaded_file = data/loaded_plugins\n");
   EXPECT_EQ(got.text, "dashboard.listener.http = 18080\n" + silence);
   ASSERT_EQ(got.notes.size(), 3U);
   EXPECT_EQ(got.notes[0],
-            "etc/plugins/emqx_web_hook.conf:1: web.hook.url = http://h belongs to the plugin emqx_web_hook, "
+            "etc/plugins/emqx_lua_hook.conf:1: lua_hook.url = http://h belongs to the plugin emqx_lua_hook, "
             "which is not supported");
   EXPECT_EQ(got.errors, Lines());
   EXPECT_EQ(got.dangers, Lines());

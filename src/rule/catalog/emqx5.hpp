@@ -5,6 +5,7 @@
 // A connector is a resource and an action a shared action, both with the id `type:name`. A source is a
 // subscription of its connector's resource. A bridge is all of these with one id.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,8 +41,8 @@ std::string object_id(std::string_view type, std::string_view name);
 std::string egress_rule_id(std::string_view id);
 std::string ingress_rule_id(std::string_view id);
 
-/// Translates one object, without checking the result. A source yields a changed copy of `connector`, the
-/// resource that it names (nullptr: there is none); a connector keeps the sources of the one that it replaces.
+/// Translates one object, without checking the result. A source yields a changed copy of `connector`, which
+/// it names; a connector keeps the sources of `connector`, which it replaces. nullptr: there is none.
 Result<Emqx5Translation> translate(Section section, std::string_view id, const Value& object,
                                    const Resource* connector);
 Result<Rule> translate_rule(const Value& object, Rule base);

@@ -15,8 +15,8 @@ namespace meshmq::rule {
 
 /// Converts the members of `given` to their types and adds the defaults. Durations become milliseconds and
 /// sizes bytes; a file is a path or {"filename", "file"}. Forms send every value as a text, so those are
-/// converted, and an empty one means "not set" unless the param is free text. Errors begin with `<name>: ` and
-/// never repeat a value.
+/// converted, and an empty one means "not set" unless the param is free text. Errors begin with `<name>: `
+/// and never repeat a value.
 Result<Value> resolve_params(const Value& given, std::span<const Param> params);
 
 /// The params of the type, followed by those of its queue (SinkOptions).

@@ -1,0 +1,81 @@
+// Keys that define rules, resources and shared actions, and those of EMQ X's rule engine and webhook plugins.
+
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
+
+namespace meshmq::config {
+
+namespace {
+
+constexpr Key rule_table[] = {
+    {"rule_engine.events.*", Type::text, at_once, "",
+     "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`",
+     rule_setting},
+    {"rule.*.sql", Type::text, at_once, "", "SQL statement of the rule", rule_setting},
+    {"rule.*.dialect",
+     Type::word,
+     at_once,
+     "",
+     "SQL dialect: that of EMQ X 4.3 (if unset) or of EMQX 5",
+     rule_setting,
+     {},
+     "4 5"},
+    {"rule.*.on_action_failed",
+     Type::word,
+     at_once,
+     "",
+     "Whether the remaining actions run after one has failed; continue if unset",
+     rule_setting,
+     {},
+     "continue stop"},
+    {"rule.*.action.*", Type::text, at_once, "", "Name of the rule's action with this number", rule_setting},
+    {"rule.*.action.*.**", Type::text, at_once, "", "A parameter or a fallback of this action", rule_setting},
+    {"{rule,resource,action}.*.enable", Type::flag, at_once, "", "Enable this definition; on if unset",
+     rule_setting},
+    {"{rule,resource,action}.*.description", Type::text, at_once, "", "Description of this definition",
+     rule_setting},
+    {"{resource,action}.*.type", Type::text, at_once, "", "Type of this resource or shared action",
+     rule_setting},
+    {"{resource,action}.*.**", Type::text, at_once, "", "A parameter of this resource or shared action",
+     rule_setting},
+
+    {"web.hook.url", Type::text, at_once, "http://127.0.0.1:80", "URL that the webhook posts events to",
+     rule_setting},
+    {"web.hook.headers.*", Type::text, at_once, "", "A header of the webhook's requests", rule_setting},
+    {"web.hook.body.encoding_of_payload_field",
+     Type::word,
+     at_once,
+     "plain",
+     "Encoding of the payload in the webhook's requests",
+     rule_setting,
+     {},
+     "plain base64 base62"},
+    {"web.hook.pool_size",
+     Type::integer,
+     at_once,
+     "32",
+     "Maximum number of concurrent webhook requests from each node",
+     rule_setting,
+     {1, 1024}},
+    {"web.hook.ssl.cacertfile", Type::text, at_once, "", "CA certificates for the webhook's server",
+     rule_setting},
+    {"web.hook.ssl.certfile", Type::text, at_once, "", "Client certificate of the webhook", rule_setting},
+    {"web.hook.ssl.keyfile", Type::text, at_once, "", "Private key of the webhook's client certificate",
+     rule_setting},
+    {"web.hook.ssl.verify", Type::boolean, at_once, "false", "Verify the certificate of the webhook's server",
+     rule_setting},
+    {"web.hook.ssl.server_name_indication", Type::text, at_once, "",
+     "Name that the certificate of the webhook's server must have, or disable", rule_setting},
+    {"web.hook.rule.*.*.*", Type::text, at_once, "",
+     "An event that the webhook posts, with an optional topic filter; the value is JSON", rule_setting},
+};
+
+}  // namespace
+
+void rule_setting(Target&, const Value&) {}
+
+std::span<const Key> rule_keys() {
+  return rule_table;
+}
+
+}  // namespace meshmq::config
