@@ -109,6 +109,12 @@ Value trimmed(const Call& c, bool left, bool right) {
   return Value::borrow(text.substr(0, right ? end : text.size()).substr(left ? begin : 0));
 }
 
+/// Each character beyond ASCII costs a search through the table of case pairs.
+Value in_case(const Call& c, bool upper) {
+  const std::string_view text = c.text(0);
+  return c.work.spend(text.size() - count_characters(text)) ? c.work.text(change_case(text, upper)) : Value();
+}
+
 Value reversed(const Call& c) {
   std::string_view rest = c.text(0);
   std::string text(rest.size(), '\0');
@@ -192,8 +198,8 @@ Value sql_values(const Call& c) {
 }
 
 constexpr Function string_table[] = {
-    {"lower", "s", [](const Call& c) { return c.work.text(change_case(c.text(0), false)); }},
-    {"upper", "s", [](const Call& c) { return c.work.text(change_case(c.text(0), true)); }},
+    {"lower", "s", [](const Call& c) { return in_case(c, false); }},
+    {"upper", "s", [](const Call& c) { return in_case(c, true); }},
     {"trim", "s|s", [](const Call& c) { return trimmed(c, true, true); }},
     {"ltrim", "s|s", [](const Call& c) { return trimmed(c, true, false); }},
     {"rtrim", "s|s", [](const Call& c) { return trimmed(c, false, true); }},

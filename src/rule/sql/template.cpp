@@ -5,6 +5,7 @@
 
 #include "rule/sql/decimals.hpp"
 #include "rule/sql/json.hpp"
+#include "rule/sql/json_reader.hpp"
 #include "rule/sql/limits.hpp"
 #include "rule/sql/scan.hpp"
 
@@ -39,10 +40,11 @@ std::optional<std::vector<std::string>> placeholder_path(std::string_view inside
 Value follow_path(const Value& value, std::span<const std::string> path) {
   if (path.empty()) return value.view();
   if (!value.is_text()) return follow_path(value[path[0]], path.subspan(1));
-  const auto decoded = parse_json(value.text());
-  if (!decoded || !decoded->is_object()) return {};
-  const Value found = follow_path(*decoded, path);
-  return Value(found);  // a copy, because `decoded` ends here
+  Arena arena;
+  Value decoded;
+  if (!JsonReader(arena).read(value.text(), decoded, limits::steps) || !decoded.is_object()) return {};
+  const Value found = follow_path(decoded, path);
+  return Value(found);  // a copy, because the arena ends here
 }
 
 }  // namespace
