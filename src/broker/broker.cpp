@@ -7,6 +7,7 @@
 #include "broker/channel/receiving.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
+#include "broker/lanes.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::broker {
@@ -34,6 +35,7 @@ struct Broker::Parts {
   Connecting connecting{world, subscribing, life, closing, authenticating, presence, timekeeping};
   SessionTransfer transfer{world, life, closing, subscribing};
   Clients clients{world, life, closing, subscribing};
+  Lanes lanes{world, life};
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
@@ -123,6 +125,9 @@ Authorizing& Broker::authorizing() {
 Clients& Broker::clients() {
   return parts_->clients;
 }
+Lanes& Broker::lanes() {
+  return parts_->lanes;
+}
 Observation& Broker::observation() {
   return parts_->world.observation;
 }
@@ -156,11 +161,12 @@ void Broker::work(Now now) {
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);
   parts_->life.work();
+  if (parts_->world.observation.events.has_outputs()) parts_->publishing.emit_events(now);
 }
 
 bool Broker::has_work() const {
   return parts_->life.has_work() || parts_->world.delivery.overload().any() ||
-         parts_->world.journal.has_due_waiters();
+         parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs();
 }
 
 void Broker::tick(Now now) {
@@ -168,6 +174,7 @@ void Broker::tick(Now now) {
   parts_->authorizing.tick(now);
   parts_->world.flapping.tick(now.mono);
   parts_->pacing.tick(now);
+  parts_->publishing.release_held(now);
   parts_->life.tick(now);
   parts_->transfer.tick(now);
   parts_->world.journal.tick(now);

@@ -30,6 +30,7 @@ class Clients;
 class Connecting;
 class Dispatcher;
 class Explaining;
+class Lanes;
 class Observation;
 class Pacing;
 class Publishing;
@@ -83,6 +84,7 @@ class Broker {
   Access& access();             ///< ACL checks
   Authorizing& authorizing();   ///< backend responses about connected clients
   Clients& clients();           ///< client lists and operator actions
+  Lanes& lanes();               ///< the queues of sinks
   Observation& observation();   ///< traces, topic metrics, latencies
   Explaining explaining();      ///< whether and why a message would reach a client
   const Metrics& metrics() const;

@@ -49,8 +49,10 @@ ClientInfo describe(const World& world, const Session& session) {
 std::vector<ClientInfo> Clients::list(std::string_view client_id) const {
   std::vector<ClientInfo> result;
   if (client_id.empty()) {
-    for (const Session* session : world_.sessions.sorted()) result.push_back(describe(world_, *session));
-  } else if (const Session* session = world_.sessions.find(client_id)) {
+    for (const Session* session : world_.sessions.sorted()) {
+      if (!is_lane(session->client_id)) result.push_back(describe(world_, *session));
+    }
+  } else if (const Session* session = world_.sessions.find(client_id); session && !is_lane(client_id)) {
     result.push_back(describe(world_, *session));
   }
   return result;
@@ -59,6 +61,7 @@ std::vector<ClientInfo> Clients::list(std::string_view client_id) const {
 std::vector<SubscriptionInfo> Clients::subscriptions() const {
   std::vector<SubscriptionInfo> result;
   for (const Session* session : world_.sessions.sorted()) {
+    if (is_lane(session->client_id)) continue;
     const std::size_t first = result.size();
     for (const SubscriptionRef& ref : session->subscriptions) {
       result.push_back({session->client_id.str(), std::string(SubscriptionTable::filter_of(*ref.list)),
@@ -75,8 +78,9 @@ std::vector<SubscriptionInfo> Clients::subscriptions() const {
 }
 
 Stats Clients::stats() const {
-  return {world_.connected_count, world_.sessions.size(), world_.subscriptions.size() + world_.groups.size(),
-          world_.groups.size()};
+  const std::size_t lanes = world_.sessions.lanes().size();
+  return {world_.connected_count, world_.sessions.size() - lanes,
+          world_.subscriptions.size() - lanes + world_.groups.size(), world_.groups.size()};
 }
 
 bool Clients::has_session(std::string_view client_id) const {
@@ -90,7 +94,7 @@ Channel* Clients::connected(std::string_view client_id) {
 
 bool Clients::kick(std::string_view client_id, Now now) {
   Session* session = world_.sessions.find(client_id);
-  if (session == nullptr) return false;
+  if (session == nullptr || is_lane(client_id)) return false;
   if (session->online) {
     Channel& channel = *world_.channels.find(session->conn);
     closing_.close(channel, CloseReason::kicked, ReasonCode::administrative_action, now);
@@ -112,7 +116,11 @@ bool Clients::subscribe(std::string_view client_id, std::string_view filter, mqt
 std::optional<ReasonCode> Clients::unsubscribe(std::string_view client_id, std::string_view filter) {
   Channel* channel = connected(client_id);
   if (channel == nullptr) return std::nullopt;
-  return subscribing_.unsubscribe_for(*channel, filter);
+  const ReasonCode code = subscribing_.unsubscribe_for(*channel, filter);
+  if (code == ReasonCode::success)
+    world_.observation.events.raise(*channel->session,
+                                    {.kind = mqtt::EventKind::session_unsubscribed, .topic = filter});
+  return code;
 }
 
 void Clients::review(std::string_view client_id, const Review& judge, Now now) {

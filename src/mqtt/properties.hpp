@@ -126,6 +126,8 @@ class UserProperties {
   Iterator begin() const { return Iterator(all_.begin()); }
   std::default_sentinel_t end() const { return {}; }
   bool empty() const { return begin() == end(); }
+  /// All the properties of the packet, also those of other kinds.
+  std::string_view encoded() const { return all_.bytes(); }
 
  private:
   PropertyList all_;

@@ -49,6 +49,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), alarms, log, now),
+      integration({config, ports, cluster, tables, writer, sessions.moves().directory(), store_limit, alarms,
+                   log, [this] { return opening.ready(); },
+                   [this] { return clean_stop.begun() || evacuation.refuses_clients(); }}),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     cluster.observe(stamp);

@@ -20,6 +20,7 @@
 #include "node/discovery_driver.hpp"
 #include "node/eviction_alarm.hpp"
 #include "node/forwarding/first_meetings.hpp"
+#include "node/integration/integration_part.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
 #include "node/opening.hpp"
@@ -60,15 +61,15 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit, opening,
-                    access, admissions, settings, watches, sessions, subscribes, flush_barriers, calls,
-                    queries, wills, evacuation, discovery, disk, quarantine, submissions, messages,
-                    operator_writes, quotas, evictions, upkeep);
+    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit,
+                    integration, opening, access, admissions, settings, watches, sessions, subscribes,
+                    flush_barriers, calls, queries, wills, evacuation, discovery, disk, quarantine,
+                    submissions, messages, operator_writes, quotas, evictions, upkeep);
   }
 
   ManagedParts managed() {
-    return {access,          alarms,   calls,       evacuation, listing, messages,
-            operator_writes, settings, submissions, watches,    profiles};
+    return {access,          alarms,   calls,       evacuation, listing,  messages,
+            operator_writes, settings, submissions, watches,    profiles, integration.managed()};
   }
   ControlStats stats() const;
 
@@ -118,6 +119,7 @@ struct ControlParts {
   Opening opening;
   CleanStop clean_stop;
   Upkeep upkeep;
+  IntegrationPart integration;
 
   PartList list;
 };

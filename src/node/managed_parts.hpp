@@ -14,6 +14,8 @@
 
 namespace meshmq::node {
 
+class Integration;
+
 struct ManagedParts {
   AccessAdmin& access;
   Alarms& alarms;
@@ -26,6 +28,7 @@ struct ManagedParts {
   Submissions& submissions;
   Watches& watches;
   Profiles& profiles;
+  Integration& integration;
 };
 
 }  // namespace meshmq::node

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -67,7 +68,7 @@ FirstRoutes RouteListing::first_routes(std::size_t count, std::string_view part)
   FirstRoutes result;
   std::vector<RouteView> first;
   const auto take = [&](const RouteView& route) {
-    if (route.first.find(part) == std::string_view::npos) return;
+    if (route.first.find(part) == std::string_view::npos || broker::is_lane(route.first)) return;
     ++result.total;
     first.push_back(route);
     if (first.size() / 2 > count) keep_first(first, count);
@@ -104,7 +105,7 @@ std::vector<Route> RouteListing::away() const {
   std::vector<Route> result;
   routes_.for_each([&](std::string_view filter, const cluster::SlotSet& slots) {
     slots.for_each([&](cluster::Slot slot) {
-      if (!live_node(slot).empty()) return;
+      if (!live_node(slot).empty() || broker::is_lane(filter)) return;
       result.push_back({std::string(filter), std::string(cluster_.node_of(slot))});
     });
   });

@@ -10,6 +10,7 @@
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/exclusive/worker_exclusive.hpp"
+#include "node/integration/worker_integration.hpp"
 #include "node/quotas/worker_quotas.hpp"
 #include "node/retained/worker_retained.hpp"
 #include "node/sessions/worker_sessions.hpp"
@@ -39,6 +40,7 @@ struct Worker::Parts {
       : config(node),
         context{self, config, ports, broker, log},
         routing(context, incarnation, routes, hash_mix(seed, 1)),
+        integration(context, routing.now(), hash_mix(seed, 2)),
         broker(broker_config(config), self, output, {routing, retained, access, sessions, wills, exclusive},
                log, seed) {}
 
@@ -52,6 +54,7 @@ struct Worker::Parts {
   Config config;
   const WorkerContext context;
   WorkerRouting routing;
+  WorkerIntegration integration;
   WorkerRetained retained{context};
   WorkerAccess access{context};
   WorkerSessions sessions{context};
@@ -80,11 +83,14 @@ void Worker::handle(ToWorker message, Now now) {
   Parts& p = *parts_;
   p.routing.set_now(now);
   // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
-  if (p.sessions.frozen() && std::holds_alternative<PublishRequest>(message)) return;
+  if (p.sessions.frozen() && (std::holds_alternative<PublishRequest>(message) ||
+                              std::holds_alternative<ToWorkerIntegration>(message)))
+    return;
   std::visit(
       [&](auto& m) {
         hand_out(m, now,
-                 std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.quotas, p.reports));
+                 std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.quotas, p.reports,
+                          p.integration));
       },
       message);
 }
@@ -144,6 +150,7 @@ void Worker::end_of_turn(Now now) {
   parts_->routing.set_now(now);
   parts_->routing.end_of_turn();
   parts_->quotas.end_of_turn(now);
+  if (!parts_->sessions.frozen()) parts_->integration.end_of_turn(now);
   parts_->sessions.end_of_turn(now);
   if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled()) parts_->sessions.say_goodbye();
 }
@@ -154,6 +161,7 @@ void Worker::tick(Now now) {
   parts_->routing.tick();
   parts_->sessions.tick(now);
   parts_->broker.tick(now);
+  parts_->integration.tick(now);
 }
 
 }  // namespace meshmq::node

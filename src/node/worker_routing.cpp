@@ -67,9 +67,13 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
 }
 
 bool WorkerRouting::may_route(std::string_view topic) {
+  return has_route(topic) || handoff_.has_unmet();
+}
+
+bool WorkerRouting::has_route(std::string_view topic) {
   clear_match();
   routes_.peek(topic, match_);
-  return !match_.slots.empty() || !match_.away.empty() || match_.has_groups() || handoff_.has_unmet();
+  return !match_.slots.empty() || !match_.away.empty() || match_.has_groups();
 }
 
 bool WorkerRouting::awaits_journal(broker::PublishToken token) {

@@ -32,6 +32,9 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
                             bool stored) override;
   void allow_delayed_ack(broker::PublishToken token) override { patient_ = token.value; }
   bool may_route(std::string_view topic) override;
+  bool has_route(std::string_view topic) override;
+  void hold(broker::PublishToken token) override { waits_.wait_for_sessions(token.value, now_); }
+  void release(broker::PublishToken token) override { waits_.committed(token.value); }
   bool lacks_room_for_hints(std::string_view topic) override;
   bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
@@ -61,6 +64,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
   void set_now(Now now) { now_ = now; }
+  const Now& now() const { return now_; }
   void deliver(std::span<const Envelope> envelopes);
   void link_frame(LinkId link, std::string_view frame);
   void uncongested();

@@ -152,6 +152,7 @@ void WorkerRouting::handle(const PlacementChanged& m, Now now) {
       shared_.hints().restore(hint, now);
   }
   shared_.placement_changed(hint_replay_.sessions_are_missing());
+  shared_.set_sessions_may_return(hint_replay_.sessions_may_return());
   handoff_.save_for_stale_routes(stale_before);
   if (!too_early_) handoff_.tick(now);
 }

@@ -60,6 +60,7 @@ constexpr Connecting::Refusal Connecting::no_memory{
 
 void Connecting::handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now) {
   connect(channel, packet, bytes, now);
+  handled_ = nullptr;
   if (channel.state == ChannelState::connected) timekeeping_.watch(channel, now);
 }
 
@@ -68,6 +69,7 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
   channel.problem_information = packet.version == Version::v5 && packet.request_problem_information;
   const bool nameless = packet.client_id.empty();
   identify(channel, packet);
+  handled_ = &packet;
   handled_id_ = packet.client_id;
   const Refusal refusal = check(*channel.zone, packet);
   if (refusal.reason != ReasonCode::success) return refuse(channel, refusal, packet.version, now);
@@ -138,6 +140,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
   }
   Authenticating::admitted(channel);
   world_.sender.connack(channel, connack);
+  if (world_.observation.watching()) raise_connected(channel);
   if (present) world_.delivery.resume(session, now);
   if (!world_.config.auto_subscriptions.empty()) subscribing_.subscribe_automatically(channel);
   if (world_.config.presence) presence_.connected(channel, now);
@@ -236,6 +239,13 @@ void Connecting::refuse(Channel& channel, const Refusal& refusal, Version versio
   ++world_.metrics.packets_connect_received;
   world_.observation.tracing.write(LogLevel::info, {handled_id_, channel.peer->name, {}},
                                    "CONNECT refused: {} ({})", refusal.text, mqtt::to_string(refusal.reason));
+  if (world_.observation.watching() && handled_ != nullptr) {
+    const std::string_view reason = mqtt::to_string(refusal.reason);
+    raise(mqtt::EventKind::client_connect, channel, {});
+    if (refusal.close == CloseReason::not_authorized)
+      raise(mqtt::EventKind::client_check_authn_complete, channel, reason);
+    raise(mqtt::EventKind::client_connack, channel, reason);
+  }
   // [MQTT-3.2.2-6] of 3.1.1
   const bool can_say = version == Version::v5 || mqtt::has_connack_return_code(refusal.reason);
   if (can_say) world_.sender.connack_refusal(channel, refusal.reason, version, refusal.text);
@@ -245,6 +255,37 @@ void Connecting::refuse(Channel& channel, const Refusal& refusal, Version versio
                      handled_id_, channel.peer->name, refusal.text, mqtt::to_string(refusal.reason));
   }
   closing_.close(channel, refusal.close, refusal.reason, now, refusal.text);
+}
+
+void Connecting::raise(mqtt::EventKind kind, const Channel& channel, std::string_view reason,
+                       bool superuser) {
+  const mqtt::Connect& packet = *handled_;
+  mqtt::EventClient client{.client_id = packet.client_id,
+                           .username = packet.username.value_or(""),
+                           .version = packet.version,
+                           .keepalive_s = packet.keep_alive_s,
+                           .expiry_s = packet.session_expiry_s,
+                           .clean_start = packet.clean_start,
+                           .bridge = packet.bridge};
+  if (channel.session != nullptr) client = event_client(*channel.session);
+  if (channel.session == nullptr) client.peername = channel.peer->name;
+  client.listener_port = channel.listener_port;
+  client.attributes = attributes_of(channel);
+  world_.observation.events.raise({.kind = kind,
+                                   .client = client,
+                                   .reason = reason,
+                                   .superuser = superuser,
+                                   .properties = packet.user_properties.encoded()});
+}
+
+/// A CONNECT is handled again after each wait, so all its events are raised with the outcome.
+void Connecting::raise_connected(const Channel& channel) {
+  const CachedAuthorization* authorization = authorization_of(channel);
+  raise(mqtt::EventKind::client_connect, channel, {});
+  raise(mqtt::EventKind::client_check_authn_complete, channel, "success",
+        authorization != nullptr && authorization->rights.superuser);
+  raise(mqtt::EventKind::client_connack, channel, "success");
+  raise(mqtt::EventKind::client_connected, channel, {});
 }
 
 void Connecting::trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const {

@@ -67,7 +67,7 @@ RouteResult Publishing::route_inbound_qos2(const InboundQos2Record& qos2_record,
   mqtt::MessageParts parts = qos2_record.message->parts();
   parts.created_at = now.wall;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
-  return enter(message, qos2_record.due, token, now);
+  return enter(message, qos2_record.due, token, {world_.sessions.find(message->publisher())}, now);
 }
 
 void Publishing::end_inbound_qos2(PublishToken token, Session* publisher) {

@@ -66,8 +66,15 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const PublishTarget target = rules_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                                              {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
-  if (acknowledged && (full_queues_ || hints_near_limit_)) [[unlikely]] {
-    const PublishRefusal why = storage_refusal(target);
+  if (acknowledged && may_refuse()) [[unlikely]] {
+    const PublishRefusal why = storage_refusal(target,
+                                               {.payload = packet.payload,
+                                                .properties = packet.properties,
+                                                .publisher = session.client_id,
+                                                .qos = packet.qos,
+                                                .retain = packet.retain,
+                                                .created_at = now.wall},
+                                               &session);
     if (why != PublishRefusal::none) return refuse_for_store(channel, packet, why);
   }
   const bool qos2_record = packet.qos == QoS::exactly_once && session.journal;
@@ -91,7 +98,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     return std::nullopt;
   }
   if (acknowledged && is_patient(channel, now)) world_.node.router.allow_delayed_ack(token);
-  const RouteResult result = enter(message, target.due, token, now);
+  const RouteResult result = enter(message, target.due, token, {&session}, now);
   pause_if_congested(channel, result);
   if (acknowledged) {
     // [MQTT5 3.4.2.1]
@@ -135,7 +142,7 @@ void Publishing::handle_pubrel(Channel& channel, const mqtt::Ack& packet) {
                     known ? ReasonCode::success : ReasonCode::packet_identifier_not_found);
 }
 
-RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken token, Now now) {
+RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken token, Entry entry, Now now) {
   Metrics& metrics = world_.metrics;
   ++metrics.messages_publish;
   bool stored = false;
@@ -146,11 +153,13 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
     if (silent) return {.matched = true};
     if (!message->payload().empty()) ++metrics.messages_retained;
   }
-  const RouteResult result = distribute(message, token, stored, now);
+  RouteResult result = distribute(message, token, stored, now);
+  if (world_.observation.events.wants(mqtt::EventKind::message_publish) && !entry.seen_by_rules) [[unlikely]]
+    apply_rules(*message, entry.publisher, token, result, now);
   if (!result.matched) {
     ++metrics.messages_dropped;
     ++metrics.messages_dropped_no_subscribers;
-    if (world_.observation.watching()) note_dropped(*message);
+    if (world_.observation.watching()) note_dropped(*message, entry.publisher);
   }
   return result;
 }
@@ -158,6 +167,7 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
 void Publishing::note_received(const Session& session, const mqtt::Message& message,
                                const mqtt::Publish& packet) {
   Observation& observation = world_.observation;
+  observation.events.authorized(session, "publish", message.topic(), true);
   observation.topics.in(message.topic(), message.qos());
   observation.tracing.write(LogLevel::debug, about(session, message.topic()),
                             "PUBLISH received: qos={}, retain={}, dup={}, packet_id={}, {} bytes",
@@ -165,14 +175,23 @@ void Publishing::note_received(const Session& session, const mqtt::Message& mess
                             packet.payload.size());
 }
 
-void Publishing::note_dropped(const mqtt::Message& message) {
+void Publishing::note_dropped(const mqtt::Message& message, const Session* publisher) {
+  world_.observation.events.raise(
+      {.kind = mqtt::EventKind::message_dropped,
+       .client = publisher ? event_client(*publisher) : mqtt::EventClient{.client_id = message.publisher()},
+       .message = &message,
+       .qos = message.qos(),
+       .reason = "no_subscribers"});
   world_.observation.topics.dropped(message.topic());
   world_.observation.tracing.write(LogLevel::info, {message.publisher(), {}, message.topic()},
                                    "PUBLISH dropped: no subscribers");
 }
 
 void Publishing::publish_system(const mqtt::MessagePtr& message, Now now) {
-  (void)distribute(message->with_id(world_.next_message_id()), {}, false, now);
+  const mqtt::MessagePtr numbered = message->with_id(world_.next_message_id());
+  RouteResult result = distribute(numbered, {}, false, now);
+  if (world_.observation.events.wants(mqtt::EventKind::message_publish))
+    apply_rules(*numbered, nullptr, {}, result, now);
 }
 
 RouteResult Publishing::distribute(const mqtt::MessagePtr& message, PublishToken token, bool stored,
@@ -311,6 +330,7 @@ Verdict Publishing::refuse(Channel& channel, const mqtt::Publish& packet, std::s
 Verdict Publishing::forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic) {
   ++world_.metrics.packets_publish_auth_error;
   const Session& session = *channel.session;
+  world_.observation.events.authorized(session, "publish", topic, false);
   world_.log.about(about(session, topic), LogLevel::info,
                    "client '{}' ({}) is not authorized to publish to '{}'", session.client_id,
                    session.peername, topic);

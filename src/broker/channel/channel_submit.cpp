@@ -16,7 +16,7 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   const bool acknowledged = parts.qos != mqtt::QoS::at_most_once;
   // A will cannot be sent again, and there is only one for each connection.
   if (acknowledged && origin != Origin::will) {
-    if (const PublishRefusal why = storage_refusal(target); why != PublishRefusal::none) {
+    if (const PublishRefusal why = storage_refusal(target, parts, nullptr); why != PublishRefusal::none) {
       ++world_.metrics.session_store_refused;
       return done(why);
     }
@@ -27,7 +27,8 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   parts.id = world_.next_message_id();
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
-  if (enter(message, target.due, token, now).settled) return done(PublishRefusal::none);
+  const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;
+  if (enter(message, target.due, token, {publisher}, now).settled) return done(PublishRefusal::none);
   tokens_.add({});
   submitted_.emplace(token, Submitted{origin, std::move(done)});
   if (origin == Origin::will) record_until_settled({0, message, target.due}, token);

@@ -33,6 +33,29 @@ ReasonCode granted(const Session& session, const mqtt::Subscription& wanted) {
   return static_cast<ReasonCode>(mqtt::min_qos(wanted.qos, session.zone->qos_max));
 }
 
+void raise_subscription(Events& events, mqtt::EventKind kind, const Session& session,
+                        const mqtt::Subscription& wanted, std::string_view properties = {}) {
+  if (!events.wants(kind)) return;
+  events.raise(session, {.kind = kind,
+                         .topic = wanted.filter,
+                         .qos = wanted.qos,
+                         .no_local = wanted.no_local,
+                         .retain_as_published = wanted.retain_as_published,
+                         .retain_handling = static_cast<std::uint8_t>(wanted.retain_handling),
+                         .properties = properties});
+}
+
+/// `properties`: of the SUBSCRIBE, if there was one.
+void raise_subscribed(Events& events, const Session& session, mqtt::Subscription wanted, ReasonCode code,
+                      std::string_view properties = {}) {
+  raise_subscription(events, mqtt::EventKind::client_subscribe, session, wanted, properties);
+  if (!is_error(code) || code == ReasonCode::not_authorized)
+    events.authorized(session, "subscribe", wanted.filter, !is_error(code));
+  if (is_error(code)) return;
+  wanted.qos = static_cast<mqtt::QoS>(code);
+  raise_subscription(events, mqtt::EventKind::session_subscribed, session, wanted, properties);
+}
+
 }  // namespace
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
@@ -49,6 +72,9 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
   std::vector<SubscribeFilter> filters;
   for (const mqtt::Subscription& wanted : packet.subscriptions) {
     pending.codes.push_back(subscribe(session, wanted, packet.subscription_id, token, pending, filters));
+    if (world_.observation.watching())
+      raise_subscribed(world_.observation.events, session, wanted, pending.codes.back(),
+                       packet.user_properties.encoded());
   }
   count_refusals(pending.codes);
   if (world_.observation.tracing.on()) trace(session, packet, pending.codes);
@@ -80,6 +106,7 @@ void Subscribing::subscribe_automatically(Channel& channel) {
         subscription.retain_handling = wanted.retain_handling;
       }
       code = subscribe(session, subscription, 0, token, pending, filters);
+      raise_subscribed(world_.observation.events, session, subscription, code);
     }
     if (!is_error(code)) continue;
     world_.log.about(about(session, wanted.filter), LogLevel::info,
@@ -94,6 +121,7 @@ void Subscribing::subscribe_for(Channel& channel, const mqtt::Subscription& want
   Pending pending{channel.conn, channel.generation, {}, {}, {}};
   std::vector<SubscribeFilter> filters;
   const ReasonCode code = subscribe(*channel.session, wanted, 0, token, pending, filters);
+  raise_subscribed(world_.observation.events, *channel.session, wanted, code);
   if (pending.claims) {
     // The outcome is known only when the claim is settled.
     pending.outcome = std::move(outcome);
@@ -385,7 +413,13 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {
   std::vector<ReasonCode> codes;
   routes_changed_ = false;
   for (const std::string_view filter : packet.filters) {
+    Events& events = world_.observation.events;
+    const std::string_view properties = packet.user_properties.encoded();
+    raise_subscription(events, mqtt::EventKind::client_unsubscribe, *channel.session, {filter}, properties);
     codes.push_back(unsubscribe_for(channel, filter));
+    if (codes.back() == ReasonCode::success)
+      raise_subscription(events, mqtt::EventKind::session_unsubscribed, *channel.session, {filter},
+                         properties);
     world_.observation.tracing.write(LogLevel::info, about(*channel.session, filter),
                                      "UNSUBSCRIBE: filter='{}': {}", filter, to_string(codes.back()));
   }

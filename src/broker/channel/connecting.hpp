@@ -72,6 +72,9 @@ class Connecting {
   bool admit(Channel& channel, const mqtt::Connect& packet, std::string_view client_id,
              std::string_view bytes, Now now);
   void refuse(Channel& channel, const Refusal& refusal, mqtt::Version version, Now now);
+  /// For rules: an event of a client that has no session yet.
+  void raise(mqtt::EventKind kind, const Channel& channel, std::string_view reason, bool superuser = false);
+  void raise_connected(const Channel& channel);
   void trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const;
   WorkerIndex home_of(std::string_view client_id) const;
   /// [MQTT-3.1.3-6] An id whose home worker is this one, so that the session can be resumed here.
@@ -106,7 +109,8 @@ class Connecting {
   Presence& presence_;
   Timekeeping& timekeeping_;
   std::uint64_t id_key_;
-  std::string_view handled_id_;  ///< client id of the CONNECT being handled
+  const mqtt::Connect* handled_ = nullptr;  ///< the CONNECT being handled, if it could be decoded
+  std::string_view handled_id_;             ///< its client id
   /// The channel of a token; nullptr if it is gone.
   Channel* take_waiting(SessionToken token);
   struct Waiting {

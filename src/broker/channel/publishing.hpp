@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +16,7 @@
 #include "broker/channel/publish_checks.hpp"
 #include "broker/channel/world.hpp"
 #include "broker/contract/origin.hpp"
+#include "broker/contract/rule_port.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/packet.hpp"
 #include "topic/topic_table.hpp"
@@ -40,6 +42,14 @@ class Publishing {
   using Completion = std::function<void(PublishRefusal)>;
   /// Publishes a message that no PUBLISH packet carries. `done` may be called before this returns.
   void submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now);
+  /// Publishes what rules have made of a message that came from a sink. Unless it is `acknowledged`, nothing
+  /// is awaited or refused.
+  void submit(const RuleOutputs& outputs, bool acknowledged, Completion done, Now now);
+  std::uint64_t next_message_id() { return world_.next_message_id(); }
+  /// Publishes what rules have made of events.
+  void emit_events(Now now);
+  /// Routes the records whose lanes exist by now.
+  void release_held(Now now);
   /// Response to an unsettled Router::route(): every node that needs the message has it, or the wait has
   /// timed out.
   void settled(PublishToken token);
@@ -69,14 +79,19 @@ class Publishing {
   static std::uint16_t receive_maximum(const Config& config);
 
  private:
+  /// What rules need to know besides the message.
+  struct Entry {
+    const Session* publisher = nullptr;  ///< nullptr: not a client of this worker
+    bool seen_by_rules = false;
+  };
   /// The single entry point for messages. `due`: the message is delayed until then. Without a token, nothing
   /// waits for the outcome.
   RouteResult enter(const mqtt::MessagePtr& message, const std::optional<WallMillis>& due, PublishToken token,
-                    Now now) {
-    return due ? delay(message, *due, token) : publish(message, token, now);
+                    Entry entry, Now now) {
+    return due ? delay(message, *due, token) : publish(message, token, entry, now);
   }
-  /// In order: the retained store, the rest of the node, this worker's own subscribers.
-  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Now now);
+  /// In order: the retained store, the rest of the node, this worker's own subscribers, the rules.
+  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Entry entry, Now now);
   RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token);
   /// Determines the topic, with or without an alias.
   static Verdict resolve_alias(Channel& channel, const mqtt::Publish& packet, std::string_view& topic);
@@ -90,7 +105,7 @@ class Publishing {
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
   /// For traces and topic metrics.
   void note_received(const Session& session, const mqtt::Message& message, const mqtt::Publish& packet);
-  void note_dropped(const mqtt::Message& message);
+  void note_dropped(const mqtt::Message& message, const Session* publisher);
   /// Refuses through the acknowledgement, if the QoS has one.
   void refuse(Channel& channel, const mqtt::Publish& packet, mqtt::ReasonCode reason);
   struct Owed {
@@ -123,6 +138,25 @@ class Publishing {
   PublishRefusal storage_refusal(const PublishTarget& target) const;
   Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
 
+  /// Whether some queue or buffer is at its bound.
+  bool may_refuse() const { return full_queues_ || hints_near_limit_ || held_bytes_ != 0; }
+
+  // --- channel_rules.cpp
+  struct HeldRecord {
+    mqtt::MessagePtr record;
+    PublishToken token;
+  };
+  void apply_rules(const mqtt::Message& message, const Session* publisher, PublishToken token,
+                   RouteResult& result, Now now);
+  RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now);
+  RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, Now now);
+  RouteResult enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now);
+  PublishRefusal lane_refusal(std::string_view lane) const;
+  PublishRefusal storage_refusal(const RuleOutputs& outputs) const;
+  /// Includes what the rules would make of the message.
+  PublishRefusal storage_refusal(const PublishTarget& target, mqtt::MessageParts parts,
+                                 const Session* publisher) const;
+
   // --- channel_submit.cpp
   struct Submitted {
     Origin origin;
@@ -143,6 +177,9 @@ class Publishing {
   std::unique_ptr<topic::TopicTable<int>> full_queues_;
   bool hints_near_limit_ = false;
   std::unordered_map<PublishToken, Submitted> submitted_;
+  RuleOutputs outputs_;                                               ///< scratch
+  std::map<std::string, std::vector<HeldRecord>, std::less<>> held_;  ///< by lane
+  std::size_t held_bytes_ = 0;
   std::vector<PausedPublisher> paused_;
   std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
   std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< inbound QoS 2 records by id, until resumed

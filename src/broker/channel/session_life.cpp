@@ -119,6 +119,10 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
     world_.journal.change_head(session);
   }
   if (fate == WillFate::discard) drop_will(session);
+  if (world_.observation.watching())
+    world_.observation.events.raise(session, {.kind = mqtt::EventKind::client_disconnected,
+                                              .client = {.listener_port = channel.listener_port},
+                                              .reason = channel.end});
   if (world_.config.presence) presence_.disconnected(session, channel, now);
   if (session.expiry_s == 0) {
     end(session, if_over, now);
@@ -146,6 +150,9 @@ void SessionLife::leave_queue(Session& session, Now now) {
 void SessionLife::end(Session& session, SessionEnd how, Now now) {
   world_.node.sessions.remove(session.client_id);
   MESHMQ_ASSERT(!session.online, "a session in use does not end");
+  if (how == SessionEnd::terminated && world_.observation.watching())
+    world_.observation.events.raise(session, {.kind = mqtt::EventKind::session_terminated,
+                                              .reason = session.expiry_s == 0 ? "normal" : "expired"});
   world_.journal.abandon_paged(session, 0);
   close_journal(session);
   const bool done = unsubscribe_some(session);

@@ -42,7 +42,7 @@ struct World {
         node(ports),
         log(logger),
         random(seed),
-        observation(logger, config.slow_subscribers),
+        observation(logger, config.slow_subscribers, &sessions),
         sessions(random.next()),
         subscriptions(random.next()),
         access(metrics),

@@ -112,6 +112,11 @@ class Router {
   /// Whether route() may find a subscriber for this topic; if not, the broker need not build a system
   /// message.
   virtual bool may_route(std::string_view /*topic*/) { return true; }
+  /// Whether a subscriber of this topic is known, on a reachable node or not.
+  virtual bool has_route(std::string_view /*topic*/) { return true; }
+  /// The token is not settled until release() is called as often as hold().
+  virtual void hold(PublishToken) {}
+  virtual void release(PublishToken) {}
   /// Whether a QoS 1 or 2 message would have to be stored for an unreachable node beyond the limit.
   virtual bool lacks_room_for_hints(std::string_view /*topic*/) { return false; }
   /// Called after route() with a token, once this worker's own sessions have the message. True: it is not on

@@ -14,6 +14,7 @@ enum class PublishRefusal : std::uint8_t {
   session_store,
   session_store_max,
   hints_full,
+  sink_backlog,
   invalid_delay,
   client_quota,
   overall_quota
@@ -37,6 +38,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "a subscriber's queue has reached the disk limit (node.session_store_max)";
     case PublishRefusal::hints_full:
       return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
+    case PublishRefusal::sink_backlog:
+      return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max";
     case PublishRefusal::invalid_delay:
       return "the topic of a delayed message must be $delayed/<seconds>/<topic>";
     case PublishRefusal::client_quota:

@@ -190,9 +190,12 @@ class Delivery {
     expired,
     not_authorized
   };
-  void count_drop(Session& session, std::string_view topic, Drop why);
+  /// EMQ X's word for it.
+  static std::string_view name_of(Drop why);
+  /// `message` is nullptr if it is paged out.
+  void count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Drop why);
   void drop(Session& session, const mqtt::Message& message, Drop why) {
-    count_drop(session, message.topic(), why);
+    count_drop(session, message.topic(), &message, why);
   }
   void drop(Session& session, const Outgoing& outgoing, Drop why) {
     journal_.drop(session, outgoing);

@@ -71,6 +71,7 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
   const mqtt::QoS qos = outgoing.qos;
   const WallMillis earliest_expiry = queue.earliest_expiry();
   journal_.enqueue(session, std::move(outgoing), priority);
+  sessions_.note_fed(session);
   if (zone.queue_messages_max != 0 && queue.size(priority) > zone.queue_messages_max)
     drop_evicted(session, queue.evict(priority), Drop::queue_full, now);
   if (queue.bytes() > queue_bytes_max(session)) evict_bytes(session, bytes, qos, now);
@@ -117,7 +118,7 @@ void Delivery::sweep(Session& session, Now now) {
   const std::vector<Removed> expired = queue.take_expired(now.wall, paged_max);
   for (const Removed& removed : expired) {
     journal_.discard(session, removed, true);
-    count_drop(session, removed.entry.topic, Drop::expired);
+    count_drop(session, removed.entry.topic, removed.message.get(), Drop::expired);
   }
   // What is left of a large number continues with the next tick.
   queue.set_sweep_at(queue.earliest_expiry() <= now.wall ? now.mono + Duration(1) : next_sweep(queue, now));
@@ -129,7 +130,7 @@ void Delivery::drop_evicted(Session& session, const Removed& removed, Drop why, 
   const bool expired = removed.entry.expires_at <= now.wall;
   const bool acknowledged = !expired && removed.entry.qos != mqtt::QoS::at_most_once;
   journal_.discard(session, removed, !acknowledged);
-  count_drop(session, removed.entry.topic, expired ? Drop::expired : why);
+  count_drop(session, removed.entry.topic, removed.message.get(), expired ? Drop::expired : why);
   if (!acknowledged) return;
   const bool by_bytes = why == Drop::queue_bytes;
   count_evicted(session, 1,
@@ -144,7 +145,7 @@ void Delivery::count_evicted(const Session& session, std::uint64_t count, std::s
   evictions_.count += count;
 }
 
-void Delivery::count_drop(Session& session, std::string_view topic, Drop why) {
+void Delivery::count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Drop why) {
   ++session.dropped_count;
   ++metrics_.delivery_dropped;
   std::string_view text;
@@ -180,7 +181,17 @@ void Delivery::count_drop(Session& session, std::string_view topic, Drop why) {
       text = "expired in the queue";
       break;
   }
-  if (observation_.watching()) observation_.lost(session, topic, text);
+  if (!observation_.watching()) return;
+  observation_.lost(session, topic, text);
+  if (message != nullptr)
+    observation_.raise(mqtt::EventKind::delivery_dropped, session, *message, message->qos(), name_of(why));
+}
+
+std::string_view Delivery::name_of(Drop why) {
+  if (why == Drop::too_large) return "too_large";
+  if (why == Drop::qos0) return "qos0_msg";
+  if (why == Drop::expired) return "expired";
+  return why == Drop::not_authorized ? "not_authorized" : "queue_full";
 }
 
 }  // namespace meshmq::broker

@@ -92,6 +92,8 @@ bool Dispatcher::is_publisher(const mqtt::Message& message, const Subscriber& su
   if (message.publisher() != subscriber.session->client_id) return false;
   ++metrics_.delivery_dropped;
   ++metrics_.delivery_dropped_no_local;
+  observation_.raise(mqtt::EventKind::delivery_dropped, *subscriber.session, message, message.qos(),
+                     "no_local");
   return true;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/contract/lane_name.hpp"
 #include "broker/journal/session_journal.hpp"
 
 namespace meshmq::broker {
@@ -25,6 +26,11 @@ struct PageBuilder {
     return !full();
   }
 };
+
+/// The consumer of a lane reads all the time, so what it is about to take stays in memory.
+PageSize front_of(const Session& session, const Paging& paging) {
+  return is_lane(session.client_id) ? paging.bulk : paging.front;
+}
 
 /// Restores the order of JournalState::open after rows were appended at `from`.
 void sort_open(Ring<MessageRow>& open, std::size_t from) {
@@ -57,7 +63,7 @@ bool SessionJournal::pages_out(const Session& session, std::uint16_t priority) c
   if (state.pinned) return false;
   // A connected client slows its publishers instead, unless it is still reading a backlog.
   if (session.online && !queue.has_paged()) return queue.resident_bytes() >= config_.paging.online_bytes;
-  return config_.paging.front.reached_by(queue.resident_size(), queue.resident_bytes());
+  return front_of(session, config_.paging).reached_by(queue.resident_size(), queue.resident_bytes());
 }
 
 void SessionJournal::enqueue_durable(Session& session, Outgoing&& outgoing, std::uint16_t priority) {
@@ -73,7 +79,7 @@ void SessionJournal::enqueue_durable(Session& session, Outgoing&& outgoing, std:
 void SessionJournal::page_out(Session& session) {
   if (!session.journal || !session.queue || session.journal->pinned || session.journal->staged) return;
   JournalState& state = *session.journal;
-  const PageSize front = state.stream ? PageSize{} : config_.paging.front;
+  const PageSize front = state.stream ? PageSize{} : front_of(session, config_.paging);
   if (!front.reached_by(session.queue->resident_size(), session.queue->resident_bytes())) return;
   std::vector<RowNumber> rows;
   session.queue->page_out(front, [&](const Outgoing& outgoing) {

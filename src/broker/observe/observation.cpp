@@ -1,9 +1,12 @@
 #include "broker/observe/observation.hpp"
 
+#include "broker/session/session_registry.hpp"
+
 namespace meshmq::broker {
 
 void Observation::sent(const Session& session, const mqtt::Message& message, mqtt::QoS qos, Now now) {
   if (topics.any()) topics.out(message.topic(), qos);
+  raise(mqtt::EventKind::message_delivered, session, message, qos);
   if (tracing.on()) {
     tracing.write(LogLevel::debug, about(session, message.topic()),
                   "PUBLISH sent: qos={}, retain={}, {} bytes, published by '{}'", static_cast<int>(qos),
@@ -32,9 +35,20 @@ void Observation::acknowledged(const Session& session, const mqtt::Message& mess
     tracing.write(LogLevel::debug, about(session, message.topic()), "PUBLISH acknowledged after {} ms",
                   (now.mono - sent_at).count());
   }
+  raise(mqtt::EventKind::message_acked, session, message, message.qos());
   const SlowKind kind = slow.settings().kind;
   if (kind == SlowKind::whole) note_late(session, message, now.wall - message.created_at(), now);
   if (kind == SlowKind::response) note_late(session, message, (now.mono - sent_at).count(), now);
+}
+
+void Observation::raise(mqtt::EventKind kind, const Session& session, const mqtt::Message& message,
+                        mqtt::QoS qos, std::string_view reason) {
+  if (!events.wants(kind)) return;
+  // A message does not carry its publisher's username, so it is known only on the publisher's own worker.
+  const Session* publisher = sessions_ == nullptr ? nullptr : sessions_->find(message.publisher());
+  const std::string_view username = publisher == nullptr ? std::string_view() : publisher->username.view();
+  events.raise(session,
+               {.kind = kind, .message = &message, .from_username = username, .qos = qos, .reason = reason});
 }
 
 void Observation::note_late(const Session& session, const mqtt::Message& message, std::int64_t latency_ms,

@@ -1,5 +1,5 @@
 #pragma once
-// Observation of individual deliveries: traces, topic metrics, slow subscribers, latencies.
+// Observation of individual deliveries: traces, topic metrics, slow subscribers, latencies, events for rules.
 
 #include <cstdint>
 #include <limits>
@@ -9,20 +9,24 @@
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "broker/contract/slow_subscribers.hpp"
+#include "broker/observe/events.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
 #include "mqtt/message.hpp"
 
 namespace meshmq::broker {
 
+class SessionRegistry;
+
 /// Hot path: a delivery costs one comparison while nothing is observed and nothing is late. Thread rule: one
 /// owner.
 class Observation {
  public:
-  Observation(Logger log, const SlowSettings& slow_settings)
-      : tracing(log), slow(slow_settings), slow_after_(late_after(slow_settings)) {}
+  Observation(Logger log, const SlowSettings& slow_settings, const SessionRegistry* sessions = nullptr)
+      : tracing(log), slow(slow_settings), sessions_(sessions), slow_after_(late_after(slow_settings)) {}
 
   Tracing tracing;
+  Events events;
   TopicMetrics topics;
   SlowSubscribers slow;
   /// From publish to sending, for clients that were connected throughout.
@@ -31,7 +35,11 @@ class Observation {
   void watch(TracesPtr traces, const std::vector<std::string>& watched_topics) {
     tracing.set(std::move(traces));
     topics.set(watched_topics);
-    watching_ = tracing.on() || topics.any();
+    update();
+  }
+  void set_rules(RulePort* rules, mqtt::EventMask wanted) {
+    events.set(rules, wanted);
+    update();
   }
   bool watching() const { return watching_; }
   void reconfigure(const SlowSettings& slow_settings) {
@@ -51,6 +59,10 @@ class Observation {
   /// On PUBACK or PUBREC. Hot path like sent(), but calls looks_at() itself.
   void acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at, Now now);
 
+  /// An event of a message on its way to this session.
+  void raise(mqtt::EventKind kind, const Session& session, const mqtt::Message& message, mqtt::QoS qos,
+             std::string_view reason = {});
+
   /// For many clients at once; messages published before a client connected must not be included.
   void count(const mqtt::Message& message, std::uint64_t sent_count, Now now) {
     if (sent_count != 0) delivery.add_ms(now.wall - message.created_at(), sent_count);
@@ -61,11 +73,13 @@ class Observation {
   }
 
  private:
+  void update() { watching_ = tracing.on() || topics.any() || events.any(); }
   static std::int64_t late_after(const SlowSettings& settings) {
     return settings.on ? settings.threshold.count() : std::numeric_limits<std::int64_t>::max();
   }
   void note_late(const Session& session, const mqtt::Message& message, std::int64_t latency_ms, Now now);
 
+  const SessionRegistry* sessions_;
   std::int64_t slow_after_;
   bool watching_ = false;
 };

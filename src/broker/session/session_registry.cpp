@@ -20,22 +20,18 @@ Session* SessionRegistry::find(std::string_view client_id) const {
 Session& SessionRegistry::create(std::string_view client_id, WallMillis now) {
   auto session = std::make_unique<Session>();
   session->client_id = client_id;
-  session->serial = next_serial_++;
   session->created_at = now;
-  const bool is_new = by_id_.insert(session.get()).second;
-  MESHMQ_ASSERT(is_new, "one session per client id");
-  return *session.release();
+  return adopt(std::move(session));
 }
 
 void SessionRegistry::destroy(Session& session) {
-  unschedule(session);
-  by_id_.erase(&session);
-  delete &session;
+  extract(session).reset();
 }
 
 std::unique_ptr<Session> SessionRegistry::extract(Session& session) {
   unschedule(session);
   by_id_.erase(&session);
+  if (is_lane(session.client_id)) lanes_.erase(session.client_id.str());
   return std::unique_ptr<Session>(&session);
 }
 
@@ -43,6 +39,10 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   session->serial = next_serial_++;
   const bool is_new = by_id_.insert(session.get()).second;
   MESHMQ_ASSERT(is_new, "one session per client id");
+  if (is_lane(session->client_id)) {
+    lanes_.insert(session->client_id.str());
+    lanes_changed_ = true;
+  }
   return *session.release();
 }
 

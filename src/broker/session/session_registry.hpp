@@ -4,14 +4,18 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
+#include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/hash.hpp"
 #include "base/time.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -48,6 +52,12 @@ class SessionRegistry {
   /// In the order of client ids.
   std::vector<const Session*> sorted() const;
 
+  /// The ids of the sessions that are lanes of sinks.
+  const std::set<std::string, std::less<>>& lanes() const { return lanes_; }
+  /// The session has more messages to take, which matters if it is a lane.
+  void note_fed(const Session& session) { lanes_changed_ = lanes_changed_ || is_lane(session.client_id); }
+  bool take_lanes_changed() { return std::exchange(lanes_changed_, false); }
+
  private:
   struct IdHash {
     using is_transparent = void;
@@ -68,6 +78,8 @@ class SessionRegistry {
   boost::unordered_flat_set<Session*, IdHash, IdEqual> by_id_;
   std::map<std::pair<TimePoint, std::uint64_t>, Session*> deadlines_;
   std::uint64_t next_serial_ = 1;
+  std::set<std::string, std::less<>> lanes_;
+  bool lanes_changed_ = false;
 };
 
 }  // namespace meshmq::broker

@@ -55,10 +55,12 @@ SessionTransfer::Unwanted SessionTransfer::strip_if_same_session(Session& sessio
 void SessionTransfer::follow(const JournalHint& late, Now now) {
   const bool for_all = late.for_residents && late.node == world_.config.node_name;
   world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
-    const bool meant =
-        (for_all && session.journal) || (session.arrival && session.arrival->former_owners.was_at(late.node));
+    // A lane that was created again stands in for the one that was lost.
+    const bool succeeds = is_lane(session.client_id) && late.message->created_at() < session.created_at;
+    const bool meant = succeeds || (for_all && session.journal) ||
+                       (session.arrival && session.arrival->former_owners.was_at(late.node));
     if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
-    if (late.message->created_at() < session.created_at - transit_max_ms) return;
+    if (!succeeds && late.message->created_at() < session.created_at - transit_max_ms) return;
     if (session.arrival && session.arrival->seen.contains(downgraded_id(*late.message))) return;
     if (session.moving == Moving::leaving) {
       world_.node.sessions.relay(session.client_id, outgoing);

@@ -130,6 +130,7 @@ void SessionTransfer::page_in(const QueuePage& page, Now now) {
     if (result.lost != 0)
       world_.log.error("{} queued messages of client '{}' are missing from the disk", result.lost,
                        page.client_id);
+    world_.sessions.note_fed(*session);
     if (session->online) authorize_queue(world_, *session, now);
     session->online ? world_.delivery.pump(*session, now) : world_.journal.page_out(*session);
   }

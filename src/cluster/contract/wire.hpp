@@ -37,10 +37,13 @@ inline constexpr std::uint64_t feature_attributes = 8;
 inline constexpr std::uint64_t feature_backlog = 32;
 /// Nodes exchange their profiles: settings that should agree, and the seed of client keys.
 inline constexpr std::uint64_t feature_profile = 64;
+/// The node runs rules, and the consumers of lanes.
+inline constexpr std::uint64_t feature_rules = 128;
 /// ACL lists, and bans by regular expression or network.
 inline constexpr std::uint64_t feature_acl_lists = 256;
-inline constexpr std::uint64_t features = feature_acl_lists | feature_profile | feature_backlog |
-                                          feature_attributes | feature_heard | feature_kept | feature_copies;
+inline constexpr std::uint64_t features = feature_acl_lists | feature_rules | feature_profile |
+                                          feature_backlog | feature_attributes | feature_heard |
+                                          feature_kept | feature_copies;
 
 /// The first frame from each side.
 struct Hello {

@@ -32,6 +32,7 @@ bool Alarms::activate(std::string_view name, Json details, std::string_view mess
   active_.emplace(name, alarm);
   if (settings_.log) log_.warning("Alarm {} is activated, {}", name, message);
   if (settings_.publish) say("activate", alarm, now);
+  if (on_change) on_change(alarm);
   return true;
 }
 
@@ -45,6 +46,7 @@ bool Alarms::deactivate(std::string_view name, Now now) {
   // As in EMQ X, the deactivation message omits the details; only the history has them.
   if (settings_.publish)
     say("deactivate", {alarm.name, "no_details", alarm.name, alarm.activated_at, alarm.deactivated_at}, now);
+  if (on_change) on_change(alarm);
   over_.push_back(std::move(alarm));
   if (settings_.size_limit != 0 && over_.size() > settings_.size_limit) over_.pop_front();
   return true;

@@ -49,6 +49,9 @@ class Alarms {
   Alarms(std::string node, const AlarmSettings& settings, Logger log, Publish publish)
       : node_(std::move(node)), settings_(settings), log_(log), publish_(std::move(publish)) {}
 
+  /// Called when an alarm has been activated or deactivated.
+  std::function<void(const Alarm&)> on_change;
+
   void reconfigure(const AlarmSettings& settings) { settings_ = settings; }
 
   /// False: the alarm was already active, and nothing is logged or published.

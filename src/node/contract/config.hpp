@@ -3,6 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -12,6 +15,10 @@
 #include "node/contract/alarms.hpp"
 #include "node/contract/watch_limits.hpp"
 #include "sasl/password_hash.hpp"
+
+namespace meshmq::rule {
+class KvStore;
+}
 
 namespace meshmq::node {
 
@@ -48,6 +55,13 @@ struct AccessSettings {
 struct CookieMask {
   std::uint64_t id = 0;
   std::uint64_t bits = 0;
+};
+
+struct RuleSettings {
+  bool ignore_sys = true;  ///< rule_engine.ignore_sys_message
+  /// For the kv_store functions; it must be safe for all workers. nullptr: each worker has its own.
+  std::shared_ptr<rule::KvStore> store{};
+  std::map<std::string, std::string, std::less<>> variables{};  ///< the EMQXVAR_ variables, for getenv()
 };
 
 struct Config {
@@ -97,6 +111,7 @@ struct Config {
   std::size_t session_copies_min = 0;   ///< cluster.session_copies_min
   std::uint64_t session_store_max = 0;  ///< node.session_store_max, in bytes; 0 = no limit
 
+  RuleSettings rules;
   WatchLimits watches;  ///< trace.*, module.topic_metrics.*
 
   std::vector<ConfiguredUser> users;

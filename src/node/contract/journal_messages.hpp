@@ -153,6 +153,7 @@ struct SessionPlacement {
   std::vector<std::string> promoted{};      ///< nodes whose sessions run elsewhere
   std::vector<cluster::Slot> replay_targets{};  ///< running nodes that support hint replay
   std::vector<std::string> replica_nodes{};     ///< that hold this node's replicas
+  std::vector<std::string> cleaned{};           ///< autocleaned nodes that may return with their sessions
   bool restored_in_doubt = false;               ///< the sessions from this node's disk may have failed over
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;

@@ -35,6 +35,8 @@
 namespace meshmq::node {
 
 struct Config;
+struct IntegrationCommand;
+struct IntegrationReport;
 
 using broker::Token;
 using broker::WorkerIndex;
@@ -226,6 +228,10 @@ struct QuotaUsed {
   WorkerIndex worker;
   std::shared_ptr<const broker::QuotaUse> use;
 };
+/// See node/integration/messages.hpp.
+struct ToControlIntegration {
+  std::shared_ptr<IntegrationReport> report;
+};
 using ToControl =
     std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
                  RetainRequest, DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
@@ -234,7 +240,7 @@ using ToControl =
                  SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway,
                  ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
                  WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-                 BacklogPageRead, BacklogStaged, MessagesEvicted, QuotaUsed>;
+                 BacklogPageRead, BacklogStaged, MessagesEvicted, QuotaUsed, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 128);
 
@@ -424,16 +430,18 @@ struct SessionRestore {
 };
 /// All sessions have been sent.
 struct RestoreEnd {};
-using ToWorker =
-    std::variant<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone,
-                 MembersChanged, ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged,
-                 AccessRevoked, AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway,
-                 ClaimDone, SessionKnown, SessionExport, SessionImport, SessionRelayed, SessionCaughtUp,
-                 SessionArrivalOver, SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions,
-                 SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed, RoutesRestored,
-                 ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
-                 SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited,
-                 DiscardRestored, AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged,
-                 ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, QuotaUsed>;
+struct ToWorkerIntegration {
+  std::shared_ptr<const IntegrationCommand> command;
+};
+using ToWorker = std::variant<
+    SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
+    ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked, AnswersForgotten,
+    Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
+    SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack,
+    SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed,
+    RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
+    SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored,
+    AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog,
+    DiscardBacklog, CancelBacklogStream, FullQueues, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

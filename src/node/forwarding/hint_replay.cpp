@@ -1,6 +1,7 @@
 #include "node/forwarding/hint_replay.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "broker/journal/session_journal.hpp"
 #include "broker/transfer/session_transfer.hpp"
@@ -50,10 +51,18 @@ bool HintReplay::keep(const std::string& node, const mqtt::MessagePtr& message) 
 void HintReplay::erase_first(Box& box) {
   const broker::JournalHint& first = box.hints.front();
   worker_.broker.journal().erase(broker::RowKind::hint, first.row);
+  if (is_among(first.node, placement_->cleaned)) park(first);
   box.ids.erase(first.message->id());
   box.bytes -= first.message->footprint();
   box.offered -= box.offered == 0 ? 0 : 1;
   box.hints.pop_front();
+}
+
+/// The node's link has ended with its membership, so only a replay can still reach its sessions.
+void HintReplay::park(broker::JournalHint hint) {
+  hint.for_residents = true;
+  hint.row = worker_.broker.journal().write(broker::RowKind::hint, hint_value(hint));
+  parked_[hint.node].push_back(std::move(hint));
 }
 
 void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
@@ -61,6 +70,11 @@ void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement
   placed_ = true;
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;
+  for (auto& [node, hints] : parked_) {
+    if (is_among(node, placement_->cleaned)) continue;
+    for (broker::JournalHint& hint : std::exchange(hints, {})) add(std::move(hint));
+  }
+  std::erase_if(parked_, [](const auto& item) { return item.second.empty(); });
 }
 
 bool HintReplay::all_have_committed() const {

@@ -33,6 +33,7 @@ class HintReplay {
   bool any_durable() const { return placement_->any_durable; }
   /// Durable sessions may exist that run on no reachable node.
   bool sessions_are_missing() const { return placement_->any_durable && !placement_->complete; }
+  bool sessions_may_return() const { return placement_->any_durable && !placement_->cleaned.empty(); }
   /// Hints may be the only way for messages to reach the durable sessions of this node.
   bool is_guaranteed(const std::string& node) const;
   HintRetention retention() const { return {placement_->any_durable, placement_->promoted}; }
@@ -74,6 +75,7 @@ class HintReplay {
   };
 
   void erase_first(Box& box);
+  void park(broker::JournalHint hint);
   void offer(Box& box, Now now);
   bool all_have_committed() const;
 
@@ -83,6 +85,8 @@ class HintReplay {
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
   std::map<std::string, Box> boxes_;
+  /// For the sessions that are still on an autocleaned node, until it returns or is removed.
+  std::map<std::string, std::vector<broker::JournalHint>> parked_;
   std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;
   WallMillis stragglers_before_ = 0;

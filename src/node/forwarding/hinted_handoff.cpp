@@ -3,13 +3,15 @@
 #include <algorithm>
 
 #include "broker/journal/session_journal.hpp"
+#include "broker/lanes.hpp"
 #include "node/contract/envelope_wire.hpp"
 
 namespace meshmq::node {
 
 bool HintedHandoff::enabled() const {
+  const auto is_durable = [](const broker::Config& zone) { return zone.durable_sessions; };
   return worker_.broker.journal().begun() &&
-         worker_.config.broker.in_any_zone([](const broker::Config& zone) { return zone.durable_sessions; });
+         (worker_.config.broker.in_any_zone(is_durable) || worker_.broker.lanes().in_use());
 }
 
 broker::RowNumber HintedHandoff::write(const std::string& node, const mqtt::Message& message) {

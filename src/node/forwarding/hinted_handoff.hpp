@@ -26,7 +26,7 @@ class HintedHandoff {
   HintedHandoff(const WorkerContext& worker, ForwardLinks& links, HintReplay& late)
       : worker_(worker), links_(links), hint_replay_(late) {}
 
-  /// The node has a journal, and a zone with durable sessions.
+  /// The node has a journal, and a zone with durable sessions or a sink.
   bool enabled() const;
   void restore(std::vector<broker::JournalHint> envelopes, Now now);
   void set_unmet(std::vector<std::string> nodes) { unmet_ = std::move(nodes); }

@@ -23,7 +23,7 @@ class PublishWaits {
     if (nodes == 0 && !retained) return false;
     PendingPublish& pending = pending_for(token, now);
     pending.confirmations += nodes + (retained ? 1 : 0);
-    pending.retaining = retained;
+    pending.retaining = pending.retaining || retained;
     return true;
   }
   void add_nodes(Token token, std::uint32_t nodes);

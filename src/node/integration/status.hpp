@@ -14,6 +14,13 @@ struct ActionCounters {
   std::uint64_t taken = 0;
   std::uint64_t success = 0;  ///< of a sink's action: the destination has the record
   std::uint64_t failed = 0;
+
+  ActionCounters& operator+=(const ActionCounters& more) {
+    taken += more.taken;
+    success += more.success;
+    failed += more.failed;
+    return *this;
+  }
 };
 
 /// EMQ X's `matched` is the sum of the first three, and its `failed` that of `exception` and `no_result`.

@@ -43,6 +43,8 @@ void SessionReplication::locate_absent(const std::string& node, SessionPlacement
   const bool has_replica =
       replica_reports_.any_replica([&](const ReplicaInfo& replica) { return replica.primary == node; });
   const bool is_member = context_.cluster.membership().is_member(node);
+  if (!has_replica && context_.cluster.membership().is_cleaned(node) && !replica_reports_.is_promoted(node))
+    found.cleaned.push_back(node);
   if (!has_replica && !is_member) return;
   const bool promoted =
       !has_replica && replica_reports_.is_promoted(node) && !context_.cluster.seen_by_others(node);

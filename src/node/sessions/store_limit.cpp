@@ -17,7 +17,7 @@ void StoreLimit::write_rows(Now now) {
   journal_.set_warning(level_ == Level::room ? ""
                                              : "queues have reached 90 % of node.session_store_max: "
                                                "publishes to the longest queues are rejected");
-  if (level_ == Level::room) return set_filters(config_.name, {});
+  if (level_ == Level::room) return set_own_filters({});
   measuring_ = level_ == Level::nearly_full;
   ask_workers(measuring_ ? SIZE_MAX : 0);
 }
@@ -36,13 +36,24 @@ void StoreLimit::handle(LongQueuesListed& m, Now) {
   if (std::exchange(measuring_, false)) return ask_workers(listed_.longest_bytes / 2);
   std::sort(filters.begin(), filters.end());
   filters.erase(std::unique(filters.begin(), filters.end()), filters.end());
-  set_filters(config_.name, std::move(filters));
+  set_own_filters(std::move(filters));
+}
+
+void StoreLimit::set_full_lanes(std::vector<std::string> lanes) {
+  full_lanes_ = std::move(lanes);
+  set_own_filters(long_queues_);
+}
+
+void StoreLimit::set_own_filters(std::vector<std::string> of_queues) {
+  long_queues_ = of_queues;
+  of_queues.insert(of_queues.end(), full_lanes_.begin(), full_lanes_.end());
+  set_filters(config_.name, std::move(of_queues));
 }
 
 void StoreLimit::set_filters(const std::string& node, std::vector<std::string> filters) {
   if (filters_[node] == filters) return;
   filters_[node] = std::move(filters);
-  FullQueues full{{}, !filters_[config_.name].empty()};
+  FullQueues full{{}, !long_queues_.empty()};
   for (const auto& [name, of_node] : filters_) std::ranges::copy(of_node, std::back_inserter(full.filters));
   tell_workers(ports_, config_.workers, full);
   if (node != config_.name) return;
@@ -68,7 +79,7 @@ void StoreLimit::frame(const std::string& node, std::string_view bytes, Now) {
 
 void StoreLimit::peer(const PeerEvent& event, Now) {
   if (std::holds_alternative<PeerWent>(event.what)) set_filters(event.node, {});
-  if (std::holds_alternative<PeerCame>(event.what) && level_ != Level::room) tell(event.node);
+  if (std::holds_alternative<PeerCame>(event.what) && !filters_[config_.name].empty()) tell(event.node);
 }
 
 }  // namespace meshmq::node

@@ -16,6 +16,8 @@ class StoreLimit final : public ControlPart {
   StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal)
       : config_(config), ports_(ports), cluster_(cluster), journal_(journal) {}
 
+  /// The lanes on this node that have reached the bound of their sink. They are broadcast as filters too.
+  void set_full_lanes(std::vector<std::string> lanes);
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -28,6 +30,7 @@ class StoreLimit final : public ControlPart {
   Level level() const;
   void ask_workers(std::size_t bytes_min);
   void set_filters(const std::string& node, std::vector<std::string> filters);
+  void set_own_filters(std::vector<std::string> of_queues);
   void tell(const std::string& node);
 
   const Config& config_;
@@ -39,6 +42,8 @@ class StoreLimit final : public ControlPart {
   std::size_t unanswered_ = 0;
   bool measuring_ = false;  ///< the workers are asked for the longest queue, not yet for filters
   broker::LongQueues listed_;
+  std::vector<std::string> long_queues_;
+  std::vector<std::string> full_lanes_;
   std::map<std::string, std::vector<std::string>> filters_;  ///< by node
 };
 

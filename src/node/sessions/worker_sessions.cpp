@@ -8,6 +8,7 @@
 #include "broker/channel/connecting.hpp"
 #include "broker/clients.hpp"
 #include "broker/journal/journal_replay.hpp"
+#include "broker/lanes.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
@@ -64,6 +65,7 @@ void WorkerSessions::handle(const MembersChanged& m, Now) {
 }
 
 void WorkerSessions::handle(const ClaimDone& m, Now now) {
+  if (worker_.broker.lanes().claim_done(broker::SessionToken(m.token), m.superseded, now)) return;
   worker_.broker.connecting().claim_done(broker::SessionToken(m.token), m.superseded, m.left_behind, now);
 }
 

@@ -147,6 +147,7 @@ void SharedRouting::retry(const std::string& group, std::deque<GroupHints::Hint>
       continue;
     }
     if (sessions_are_missing_ || now.mono < std::max(hints.front().since, missing_at_) + lifetime) return;
+    if (sessions_may_return_ && hints.front().since <= missing_at_) return;
     hints_.erase(hints.front());
     ++dropped_;
   }

@@ -71,6 +71,8 @@ class SharedRouting {
     routes_changed_ = true;
     sessions_are_missing_ = sessions_are_missing;
   }
+  /// An autocleaned node may return with durable members, so what was stored while it was missing stays.
+  void set_sessions_may_return(bool may_return) { sessions_may_return_ = may_return; }
   /// Matches the hints for unknown routes again. `all_known`: for the last time.
   void replay_unmatched(bool all_known, Now now);
 
@@ -93,6 +95,7 @@ class SharedRouting {
   cluster::RouteMatch group_match_;        ///< scratch
   GroupHints hints_;
   bool routes_changed_ = false;
+  bool sessions_may_return_ = false;
   bool sessions_are_missing_ = false;
   TimePoint missing_at_{};  ///< when durable sessions were last missing
   std::uint64_t dropped_ = 0;

@@ -1,0 +1,34 @@
+#pragma once
+// The names of lanes: the durable sessions that hold the backlog of a sink.
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace meshmq::broker {
+
+/// A lane's name is both its client id and its only topic. No client can use it, because of the NUL
+/// [MQTT-1.5.4-2].
+inline constexpr std::string_view lane_prefix{"$\0sink/", 7};
+
+constexpr bool is_lane(std::string_view name) {
+  return name.starts_with(lane_prefix);
+}
+
+/// `resource` must not contain a wildcard.
+inline void write_lane_name(std::string& out, std::string_view resource, std::uint16_t index) {
+  out.assign(lane_prefix).append(resource).append("/").append(std::to_string(index));
+}
+
+constexpr std::string_view resource_of_lane(std::string_view lane) {
+  return lane.substr(lane_prefix.size(), lane.rfind('/') - lane_prefix.size());
+}
+
+constexpr std::uint16_t index_of_lane(std::string_view lane) {
+  std::uint16_t index = 0;
+  for (const char digit : lane.substr(lane.rfind('/') + 1))
+    index = static_cast<std::uint16_t>(index * 10 + (digit - '0'));
+  return index;
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,129 @@
+#include "broker/lanes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/channel/session_life.hpp"
+#include "broker/channel/world.hpp"
+
+namespace meshmq::broker {
+
+/// No limits: a full sink refuses its publishers, and never evicts.
+const Config& Lanes::zone(bool down) {
+  return world_.zones.resolve({.name = "$sink", .queue_store_qos0 = !down, .durable_sessions = true});
+}
+
+void Lanes::open(const std::string& lane, Now now) {
+  const bool is_claimed =
+      std::ranges::any_of(claims_, [&](const auto& claim) { return claim.second == lane; });
+  if (is_claimed || world_.sessions.find(lane) != nullptr) return;
+  const SessionToken token(++last_token_.value);
+  if (world_.node.sessions.claim(token, lane, false)) return create(lane, token, now);
+  claims_[token] = lane;
+}
+
+bool Lanes::claim_done(SessionToken token, bool superseded, Now now) {
+  const auto claim = claims_.extract(token);
+  if (!claim) return false;
+  if (superseded) return true;
+  if (world_.sessions.find(claim.mapped()) == nullptr) {
+    create(claim.mapped(), token, now);
+  } else {
+    (void)world_.node.sessions.add(token, claim.mapped(), false);
+  }
+  return true;
+}
+
+void Lanes::create(const std::string& lane, SessionToken token, Now now) {
+  Session& session = world_.sessions.create(lane, now.wall);
+  session.zone = &zone(false);
+  session.version = mqtt::Version::v5;
+  session.clean_start = false;
+  session.expiry_s = expiry_never;
+  session.detached_at = now.mono;
+  session.disconnected_at = now.wall;
+  session.subscribed_at = world_.dispatcher.recent().end();
+  const SubscriptionOptions options{0, static_cast<std::uint32_t>(mqtt::QoS::at_least_once), 0, 0};
+  const SubscribeToken routed = world_.next_subscribe_token();
+  (void)world_.subscriptions.subscribe(session, lane, options, routed);
+  world_.subscriptions.find(lane)->route_known(routed);
+  (void)world_.node.sessions.add(token, lane, false);
+  life_.update_journal(session);
+  // Other nodes may store hints for the lane only once a replica has it.
+  const auto announce = [this, lane, routed](Now) {
+    if (world_.subscriptions.find(lane) != nullptr)
+      world_.node.router.subscribe(routed, {{lane, true, false}});
+  };
+  session.journal ? world_.journal.wait(announce) : announce(now);
+}
+
+void Lanes::discard(std::string_view lane, Now now) {
+  if (Session* session = world_.sessions.find(lane)) life_.end(*session, SessionEnd::terminated, now);
+}
+
+std::vector<std::string> Lanes::names() {
+  const auto& all = world_.sessions.lanes();
+  return {all.begin(), all.end()};
+}
+
+bool Lanes::take_changed() {
+  return world_.sessions.take_lanes_changed();
+}
+
+std::optional<Lanes::Backlog> Lanes::backlog(std::string_view lane) const {
+  const Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return std::nullopt;
+  if (!session->has_waiting()) return Backlog{session->inflight.size()};
+  const Outgoing* next = session->queue->peek();
+  return Backlog{session->inflight.size() + session->queue->size(), session->queue->bytes(),
+                 next == nullptr ? 0 : next->message->created_at()};
+}
+
+void Lanes::set_down(std::string_view lane, bool down) {
+  Session* session = world_.sessions.find(lane);
+  if (session != nullptr && session->zone->queue_store_qos0 == down) session->zone = &zone(down);
+}
+
+std::vector<mqtt::MessagePtr> Lanes::take(std::string_view lane, PageSize size, Now now) {
+  std::vector<mqtt::MessagePtr> records;
+  Session* session = world_.sessions.find(lane);
+  // A queue that is being copied or merged must stay as it is.
+  if (session == nullptr || (session->journal && (session->journal->stream || session->journal->pinned)))
+    return records;
+  if (!session->inflight.empty()) {
+    for (const InflightEntry* entry : session->inflight.in_order())
+      records.push_back(entry->outgoing.message);
+    return records;
+  }
+  if (!session->has_waiting()) return records;
+  session->inflight.set_window(batch_max);
+  size.messages = std::min(size.messages, batch_max);
+  for (std::size_t bytes = 0; session->queue->peek() != nullptr && !size.reached_by(records.size(), bytes);) {
+    Outgoing next = session->queue->pop();
+    bytes += next.message->footprint();
+    records.push_back(next.message);
+    if (next.qos == mqtt::QoS::at_most_once) {
+      world_.journal.acknowledge(*session, next);
+    } else {
+      world_.journal.send(*session, session->inflight.add(std::move(next), now.mono));
+    }
+  }
+  if (session->has_paged()) world_.journal.read_ahead(*session);
+  return records;
+}
+
+void Lanes::finish(std::string_view lane, std::span<const mqtt::MessagePtr> records) {
+  Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return;
+  // The lane may have left and returned since, with other records in flight.
+  auto record = records.begin();
+  for (InflightEntry* entry : session->inflight.in_order()) {
+    const std::uint64_t id = entry->outgoing.message->id();
+    record = std::find_if(record, records.end(), [&](const auto& one) { return one->id() == id; });
+    if (record == records.end()) return;
+    world_.journal.acknowledge(*session, entry->outgoing);
+    session->inflight.remove(*entry);
+  }
+}
+
+}  // namespace meshmq::broker

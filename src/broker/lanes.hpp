@@ -1,0 +1,75 @@
+#pragma once
+// The consumer's side of lanes: durable sessions that a sink reads instead of a client.
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/time.hpp"
+#include "broker/contract/config.hpp"
+#include "broker/contract/paging.hpp"
+#include "broker/contract/ports.hpp"
+#include "mqtt/message.hpp"
+
+namespace meshmq::broker {
+
+class SessionLife;
+struct Session;
+struct World;
+
+/// A lane is always offline, so it is journaled, paged, replicated and moved like any other session, and no
+/// publisher ever waits for its consumer. The batch that is being written is its in-flight window. Thread rule:
+/// one owner.
+class Lanes {
+ public:
+  static constexpr std::size_t batch_max = 10'000;
+
+  struct Backlog {
+    std::size_t records = 0;  ///< including those in flight
+    std::size_t bytes = 0;    ///< of the queue alone
+    WallMillis next_at = 0;   ///< when the first record of the queue was made; 0: unknown
+  };
+
+  Lanes(World& world, SessionLife& life) : world_(world), life_(life) {}
+
+  /// Whether the cluster has a sink. Its lanes are durable even if no zone is.
+  bool in_use() const { return in_use_; }
+  void set_in_use(bool used) { in_use_ = used; }
+
+  /// Creates the lane, unless the cluster has it: then it moves here, as for a client's CONNECT.
+  void open(const std::string& lane, Now now);
+  /// Response to SessionPort::claim(). False: the token is not a lane's.
+  bool claim_done(SessionToken token, bool superseded, Now now);
+  /// Ends the lane and erases its records.
+  void discard(std::string_view lane, Now now);
+
+  /// The lanes on this worker, sorted.
+  std::vector<std::string> names();
+  /// Whether a lane has arrived or received records since the last call.
+  bool take_changed();
+  std::optional<Backlog> backlog(std::string_view lane) const;
+  /// While a sink is down, its lanes do not queue QoS 0 records.
+  void set_down(std::string_view lane, bool down);
+
+  /// The next batch: the records that are still in flight or, if there are none, the front of the queue.
+  std::vector<mqtt::MessagePtr> take(std::string_view lane, PageSize size, Now now);
+  /// Erases the records of a batch.
+  void finish(std::string_view lane, std::span<const mqtt::MessagePtr> records);
+
+ private:
+  void create(const std::string& lane, SessionToken token, Now now);
+  const Config& zone(bool down);
+
+  World& world_;
+  SessionLife& life_;
+  bool in_use_ = false;
+  std::map<SessionToken, std::string> claims_;
+  /// The upper half of the tokens; Connecting uses the lower.
+  SessionToken last_token_{Token{1} << 63};
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,30 @@
+#pragma once
+// Integration as a part of the control thread.
+
+#include <memory>
+
+#include "node/contract/control_part.hpp"
+#include "node/integration/integration.hpp"
+#include "node/integration/integration_context.hpp"
+
+namespace meshmq::node {
+
+/// Thread rule: one owner.
+class IntegrationPart final : public ControlPart {
+ public:
+  explicit IntegrationPart(const IntegrationContext& context);
+  ~IntegrationPart() override;
+
+  Integration& managed();
+  void handle(ToControlIntegration& m, Now now);
+  void tick(Now now) override;
+  void write_rows(Now now) override;
+  /// Rows of other nodes have just been applied, and their writer waits for them to be in effect.
+  bool answer_waiting(Now now) override;
+
+ private:
+  class Implementation;
+  std::unique_ptr<Implementation> implementation_;
+};
+
+}  // namespace meshmq::node

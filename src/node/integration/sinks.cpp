@@ -1,0 +1,277 @@
+#include "node/integration/sinks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+
+#include "base/hash.hpp"
+#include "broker/contract/home_worker.hpp"
+#include "broker/contract/lane_name.hpp"
+#include "node/sessions/session_directory.hpp"
+#include "node/sessions/store_limit.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+/// Any node creates a lane that is missing for this long, in case the first choice does not.
+constexpr Duration creation_wait = std::chrono::seconds(2);
+/// An empty lane outlives its resource by this, for records that are still on their way.
+constexpr Duration unused_lifetime = std::chrono::seconds(60);
+/// A single failed write or reconnect raises no alarm.
+constexpr Duration failure_grace = std::chrono::seconds(1);
+
+ToWorkerIntegration wrapped(IntegrationCommand command) {
+  return {std::make_shared<const IntegrationCommand>(std::move(command))};
+}
+
+}  // namespace
+
+void tell_worker(ControlPorts& ports, WorkerIndex worker, IntegrationCommand command) {
+  ports.to_worker(worker, wrapped(std::move(command)));
+}
+
+void tell_all_workers(const IntegrationContext& context, IntegrationCommand command) {
+  tell_workers(context.ports, context.config.workers, wrapped(std::move(command)));
+}
+
+Sinks::Sinks(const IntegrationContext& context, const DefinitionTable& definitions, RuleMeters& meters)
+    : context_(context), definitions_(definitions), shared_{meters, context.log, {}} {
+  shared_.answer = [this](LaneBatchDone done) {
+    const std::string lane = done.lane;
+    tell_lane(lane, {std::move(done)});
+  };
+}
+
+void Sinks::tell_lane(const std::string& lane, IntegrationCommand command) {
+  tell_worker(context_.ports, broker::home_worker(lane, context_.config.workers), std::move(command));
+}
+
+SinkWriter* Sinks::find(std::string_view resource) {
+  const auto it = writers_.find(resource);
+  return it == writers_.end() ? nullptr : &it->second;
+}
+
+SinkWriter& Sinks::writer(std::string_view resource) {
+  if (SinkWriter* found = find(resource)) return *found;
+  return writers_.try_emplace(std::string(resource), shared_, std::string(resource)).first->second;
+}
+
+// ---------------------------------------------------------------- the lanes on this node
+
+void Sinks::handle(LanesListed& m, Now now) {
+  std::vector<std::string> names;
+  for (LaneState& state : m.lanes) {
+    names.push_back(state.lane);
+    lanes_[names.back()] = std::move(state);
+  }
+  std::vector<std::string>& before = lanes_of_[m.worker];
+  if (names == before) return;
+  for (const std::string& lane : before) {
+    if (std::ranges::binary_search(names, lane)) continue;
+    lanes_.erase(lane);
+    writer(broker::resource_of_lane(lane)).give_up(lane);
+  }
+  before = std::move(names);
+  update(now);
+}
+
+void Sinks::update(Now now) {
+  active_ = shared_.port != nullptr && context_.is_ready();
+  std::set<std::string_view> here;
+  for (const auto& [lane, state] : lanes_) here.insert(broker::resource_of_lane(lane));
+  for (const std::string_view id : here) (void)writer(id);
+  for (const auto& [id, options] : definitions_.sinks()) (void)writer(id);
+  for (auto& [id, one] : writers_) {
+    const rule::Resource* resource =
+        definitions_.sinks().contains(id) ? &definitions_.catalog().resources.at(id) : nullptr;
+    one.run(active_ && here.contains(id) && resource != nullptr && resource->enabled ? resource : nullptr,
+            now);
+  }
+  std::erase_if(writers_, [&](const auto& item) {
+    return item.second.is_idle() && !here.contains(item.first) && !definitions_.sinks().contains(item.first);
+  });
+  send_plans(true);
+}
+
+std::vector<std::string> Sinks::failing() const {
+  std::vector<std::string> ids;
+  for (const auto& [id, one] : writers_) {
+    if (one.is_failing()) ids.push_back(id);
+  }
+  return ids;
+}
+
+void Sinks::send_plans(bool always) {
+  std::vector<std::string> ids = failing();
+  if (!always && ids == told_failing_) return;
+  told_failing_ = std::move(ids);
+  SinksChanged changed;
+  for (const auto& [id, options] : definitions_.sinks()) {
+    const SinkWriter& one = writer(id);
+    changed.plans[id] = {options, one.is_running(), one.is_failing()};
+  }
+  tell_all_workers(context_, {std::move(changed)});
+}
+
+void Sinks::handle(LaneBatch& m, Now) {
+  SinkWriter& one = writer(broker::resource_of_lane(m.lane));
+  one.write(std::move(m));
+}
+
+void Sinks::written(SinkWriteId id, rule::BatchResult result, Now now) {
+  const auto write = shared_.writes.extract(id);
+  if (!write) return;
+  SinkWriter& one = writer(broker::resource_of_lane(write.mapped()));
+  const bool was_failing = one.is_failing();
+  one.written(write.mapped(), std::move(result), now);
+  if (one.is_failing() != was_failing) send_plans(false);
+}
+
+void Sinks::set_connected(std::string_view resource, bool connected, std::string error, Now now) {
+  SinkWriter* one = find(resource);
+  if (one == nullptr || !one->is_running()) return;
+  one->set_connected(connected, std::move(error), now);
+  send_plans(false);
+}
+
+void Sinks::discard_backlog(std::string_view resource) {
+  for (const auto& [lane, state] : lanes_) {
+    if (broker::resource_of_lane(lane) != resource) continue;
+    context_.log.warning("sink '{}': an operator has discarded {} records", resource, state.records);
+    tell_lane(lane, {DiscardLane{lane}});
+    writer(resource).give_up(lane);
+  }
+}
+
+std::vector<SinkStatus> Sinks::statuses(Now now) const {
+  std::map<std::string_view, SinkStatus> all;
+  for (const auto& [id, one] : writers_) {
+    SinkStatus& status = all[id] = one.status();
+    if (!definitions_.sinks().contains(id)) {
+      status.state = SinkState::undefined;
+    } else if (!definitions_.catalog().resources.at(id).enabled) {
+      status.state = SinkState::stopped;
+    }
+  }
+  for (const auto& [lane, state] : lanes_) {
+    SinkStatus& status = all[broker::resource_of_lane(lane)];
+    ++status.lanes;
+    status.backlog += state.records;
+    status.backlog_bytes += state.bytes;
+    status.full = status.full || full_.contains(lane);
+    if (state.oldest_at != 0) status.oldest = std::max(status.oldest, Duration(now.wall - state.oldest_at));
+  }
+  std::vector<SinkStatus> result;
+  for (auto& [id, status] : all) {
+    if (status.state != SinkState::undefined || status.backlog != 0) result.push_back(std::move(status));
+  }
+  return result;
+}
+
+// ---------------------------------------------------------------- time
+
+void Sinks::tick(Now now) {
+  if (writers_.empty() && alarms_.empty()) return;
+  if (active_ != (shared_.port != nullptr && context_.is_ready())) update(now);
+  for (auto& [id, one] : writers_) one.tick(now);
+  send_plans(false);
+  limit_backlogs();
+  if (!active_) return;
+  if (!context_.is_leaving()) create_missing_lanes(now);
+  end_unused_lanes(now);
+  update_alarms(now);
+}
+
+void Sinks::create_missing_lanes(Now now) {
+  std::map<std::string, TimePoint> missing;
+  std::string lane;
+  for (const auto& [id, options] : definitions_.sinks()) {
+    for (std::uint16_t index = 0; index < options.lanes; ++index) {
+      broker::write_lane_name(lane, id, index);
+      if (!context_.directory.holders(lane).empty()) continue;
+      const auto known = missing_since_.find(lane);
+      const TimePoint since = missing[lane] = known == missing_since_.end() ? now.mono : known->second;
+      if (is_first_choice_for(lane) || since + creation_wait <= now.mono) tell_lane(lane, {OpenLane{lane}});
+    }
+  }
+  missing_since_ = std::move(missing);
+}
+
+/// Spreads the lanes of a resource evenly over the running nodes.
+bool Sinks::is_first_choice_for(const std::string& lane) const {
+  std::vector<std::string> nodes = context_.cluster.lasting();
+  std::erase_if(nodes, [this](const std::string& node) {
+    return !context_.cluster.has_feature(node, cluster::wire::feature_rules);
+  });
+  nodes.push_back(context_.config.name);
+  std::ranges::sort(nodes);
+  const std::size_t first = hash_bytes(broker::resource_of_lane(lane)) % nodes.size();
+  return nodes[(first + broker::index_of_lane(lane)) % nodes.size()] == context_.config.name;
+}
+
+/// A lane with records stays, whatever has become of its resource: the definition may come back.
+void Sinks::end_unused_lanes(Now now) {
+  std::map<std::string, TimePoint> unused;
+  for (const auto& [lane, state] : lanes_) {
+    if (state.records != 0 || definitions_.catalog().resources.contains(broker::resource_of_lane(lane)))
+      continue;
+    const auto known = unused_since_.find(lane);
+    const TimePoint since = unused[lane] = known == unused_since_.end() ? now.mono : known->second;
+    if (since + unused_lifetime <= now.mono && context_.cluster.everybody_runs())
+      tell_lane(lane, {DiscardLane{lane, true}});
+  }
+  unused_since_ = std::move(unused);
+}
+
+/// Each lane has an equal share of the bound, and accepts records again below nine tenths of it.
+void Sinks::limit_backlogs() {
+  std::set<std::string> full;
+  for (const auto& [lane, state] : lanes_) {
+    const auto sink = definitions_.sinks().find(broker::resource_of_lane(lane));
+    if (sink == definitions_.sinks().end()) continue;
+    const std::uint64_t share = sink->second.backlog_bytes_max / sink->second.lanes;
+    if (state.bytes > (full_.contains(lane) ? share / 10 * 9 : share)) full.insert(lane);
+  }
+  if (full == full_) return;
+  full_ = std::move(full);
+  context_.store_limit.set_full_lanes({full_.begin(), full_.end()});
+}
+
+void Sinks::update_alarms(Now now) {
+  std::set<std::string> raised;
+  const auto raise = [&](const std::string& name, const std::string& text) {
+    context_.alarms.set(name, text, now);
+    raised.insert(name);
+  };
+  std::map<std::string, TimePoint, std::less<>> failing_since;
+  for (const SinkStatus& status : statuses(now)) {
+    const auto sink = definitions_.sinks().find(status.id);
+    const std::string backlog = fmt::format("sink/{}/backlog", status.id);
+    if (sink == definitions_.sinks().end()) {
+      raise(backlog,
+            fmt::format("{} records wait for resource {}, which is not defined", status.backlog, status.id));
+    } else if (status.full || status.oldest >= sink->second.alarm_after) {
+      raise(backlog,
+            fmt::format("{} records wait for sink {}, the oldest for {} s{}", status.backlog, status.id,
+                        status.oldest.count() / 1000,
+                        status.full ? "; max_backlog_bytes is reached, so publishers are refused" : ""));
+    }
+    if (status.state != SinkState::failing) continue;
+    const auto known = failing_since_.find(status.id);
+    const TimePoint since = failing_since[status.id] =
+        known == failing_since_.end() ? now.mono : known->second;
+    if (since + failure_grace > now.mono) continue;
+    raise(fmt::format("resource/{}/{}/down", definitions_.catalog().resources.at(status.id).type, status.id),
+          fmt::format("sink {} cannot be written: {}", status.id, status.last_error));
+  }
+  failing_since_ = std::move(failing_since);
+  for (const std::string& name : std::exchange(alarms_, raised)) {
+    if (!raised.contains(name)) context_.alarms.deactivate(name, now);
+  }
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,67 @@
+#pragma once
+// The sinks of one node: creates their lanes, runs those that are here, and bounds their backlogs.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/integration/definition_table.hpp"
+#include "node/integration/integration_context.hpp"
+#include "node/integration/sink_writer.hpp"
+
+namespace meshmq::node {
+
+void tell_worker(ControlPorts& ports, WorkerIndex worker, IntegrationCommand command);
+void tell_all_workers(const IntegrationContext& context, IntegrationCommand command);
+
+/// The node that has a lane writes its records. There is no election: lanes fail over and move as sessions do,
+/// and a node creates one only if the session directory has none. Thread rule: one owner.
+class Sinks {
+ public:
+  Sinks(const IntegrationContext& context, const DefinitionTable& definitions, RuleMeters& meters);
+
+  void handle(LanesListed& m, Now now);
+  void handle(LaneBatch& m, Now now);
+  /// Starts and stops writers, and tells the workers, after resources or lanes have changed.
+  void update(Now now);
+  void tick(Now now);
+
+  void set_port(SinkPort& port) { shared_.port = &port; }
+  void written(SinkWriteId id, rule::BatchResult result, Now now);
+  void set_connected(std::string_view resource, bool connected, std::string error, Now now);
+  /// nullptr: it is not defined, and has no lane here.
+  SinkWriter* find(std::string_view resource);
+  std::vector<SinkStatus> statuses(Now now) const;
+  void discard_backlog(std::string_view resource);
+
+ private:
+  SinkWriter& writer(std::string_view resource);
+  void tell_lane(const std::string& lane, IntegrationCommand command);
+  void send_plans(bool always);
+  std::vector<std::string> failing() const;
+  void create_missing_lanes(Now now);
+  bool is_first_choice_for(const std::string& lane) const;
+  void end_unused_lanes(Now now);
+  void limit_backlogs();
+  void update_alarms(Now now);
+
+  const IntegrationContext context_;
+  const DefinitionTable& definitions_;
+  SinkContext shared_;
+  std::map<std::string, SinkWriter, std::less<>> writers_;  ///< by resource
+  std::map<WorkerIndex, std::vector<std::string>> lanes_of_;
+  std::map<std::string, LaneState> lanes_;
+  std::map<std::string, TimePoint> missing_since_;
+  std::map<std::string, TimePoint> unused_since_;
+  std::set<std::string> full_;  ///< lanes
+  std::vector<std::string> told_failing_;
+  std::map<std::string, TimePoint, std::less<>> failing_since_;
+  std::set<std::string> alarms_;
+  bool active_ = false;
+};
+
+}  // namespace meshmq::node

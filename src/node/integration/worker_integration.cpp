@@ -1,0 +1,89 @@
+#include "node/integration/worker_integration.hpp"
+
+#include <utility>
+#include <variant>
+
+#include "broker/channel/publishing.hpp"
+#include "broker/lanes.hpp"
+#include "broker/observe/observation.hpp"
+#include "node/contract/hand_out.hpp"
+#include "node/integration/worker_lanes.hpp"
+#include "node/integration/worker_rules.hpp"
+
+namespace meshmq::node {
+
+struct WorkerIntegration::Parts {
+  Parts(const WorkerContext& context, const Now& now, std::uint64_t seed)
+      : worker(context), rules(context.config, now, context.log, seed), lanes(context, rules) {}
+
+  void handle(const RulesChanged& m, Now) {
+    rules.change(m);
+    worker.broker.observation().set_rules(&rules, rules.wanted_events());
+  }
+  void handle(const AlarmChanged& m, Now) {
+    worker.broker.observation().events.raise({.kind = m.kind, .name = m.name, .text = m.text});
+  }
+  void handle(const Received& m, Now now);
+
+  const WorkerContext worker;
+  WorkerRules rules;
+  WorkerLanes lanes;
+  ReceivedDone received;
+};
+
+void WorkerIntegration::Parts::handle(const Received& m, Now now) {
+  broker::Publishing& publishing = worker.broker.publishing();
+  const std::string publisher = "$bridge/" + m.resource;
+  mqtt::MessageParts parts = m.message->parts();
+  parts.publisher = publisher;
+  parts.created_at = now.wall;
+  parts.id = publishing.next_message_id();
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  broker::RuleOutputs outputs;
+  if (m.source.empty()) outputs.push_back(message);
+  const auto kind = m.source.empty() ? mqtt::EventKind::message_publish : mqtt::EventKind::source_message;
+  // A source feeds rules only, and they may well answer through the same resource.
+  const std::string_view from = m.source.empty() ? std::string_view(m.resource) : std::string_view();
+  (void)rules.evaluate({.kind = kind,
+                        .client = {.client_id = publisher},
+                        .message = message.get(),
+                        .qos = parts.qos,
+                        .name = m.source},
+                       from, outputs);
+  const auto done = [this, token = m.token](broker::PublishRefusal refusal) {
+    received.committed.emplace_back(token, refusal == broker::PublishRefusal::none);
+  };
+  publishing.submit(outputs, parts.qos != mqtt::QoS::at_most_once, done, now);
+}
+
+WorkerIntegration::WorkerIntegration(const WorkerContext& worker, const Now& now, std::uint64_t seed)
+    : worker_(worker), now_(now), seed_(seed) {}
+WorkerIntegration::~WorkerIntegration() = default;
+
+WorkerIntegration::Parts& WorkerIntegration::parts() {
+  if (!parts_) parts_ = std::make_unique<Parts>(worker_, now_, seed_);
+  return *parts_;
+}
+
+void WorkerIntegration::handle(const ToWorkerIntegration& m, Now now) {
+  Parts& p = parts();
+  std::visit([&](const auto& command) { hand_out(command, now, std::tie(p, p.lanes)); }, m.command->what);
+}
+
+void WorkerIntegration::handle(const ShutDown&, Now) {
+  if (parts_) parts_->lanes.stop();
+}
+
+void WorkerIntegration::send_batches(Now now) {
+  parts_->lanes.end_of_turn(now);
+  if (!parts_->received.committed.empty()) report(worker_.ports, {std::exchange(parts_->received, {})});
+}
+
+void WorkerIntegration::tick(Now now) {
+  if (!parts_ && !worker_.broker.lanes().take_changed()) return;
+  parts().lanes.tick(now);
+  RulesCounted counted = parts_->rules.take_counts();
+  if (!counted.rules.empty() || !counted.dropped.empty()) report(worker_.ports, {std::move(counted)});
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,225 @@
+// The part of WorkerRules that evaluates statements and runs actions.
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/hash.hpp"
+#include "broker/contract/lane_name.hpp"
+#include "node/integration/worker_rules.hpp"
+#include "rule/sql/json.hpp"
+#include "topic/delayed_topic.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+using ActionKind = rule::CompiledAction::Kind;
+
+/// The same for each evaluation of the same message, so that sessions and sinks can detect a repetition.
+/// Consecutive messages get consecutive ids.
+std::uint64_t derived_id(std::uint64_t parent, std::string_view name, std::uint64_t index) {
+  const std::uint64_t id = parent + hash_bytes(name, index);
+  return id == 0 ? 1 : id;
+}
+
+const rule::CompiledAction* find_action(const std::vector<rule::CompiledAction>& actions,
+                                        std::string_view id) {
+  for (const rule::CompiledAction& action : actions) {
+    if (action.id == id) return &action;
+    if (const rule::CompiledAction* fallback = find_action(action.fallbacks, id)) return fallback;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+void WorkerRules::begin(std::string_view from_resource, broker::RuleOutputs& outputs) {
+  outputs_ = &outputs;
+  from_resource_ = from_resource;
+  output_count_ = output_bytes_ = 0;
+}
+
+bool WorkerRules::evaluate(const mqtt::Event& event, std::string_view from_resource,
+                           broker::RuleOutputs& outputs) {
+  select(event);
+  if (selected_.empty()) return false;
+  begin(from_resource, outputs);
+  Step step{.event = &event, .key = event.client.client_id};
+  const bool is_message =
+      event.kind == mqtt::EventKind::message_publish || event.kind == mqtt::EventKind::source_message;
+  step.id = is_message ? event.message->id() : random_.next();
+  if (event.message != nullptr && !event_republishers_.empty()) {
+    const auto root = event_republishers_.find(event.message->publisher());
+    if (root != event_republishers_.end()) step.event_root = *root;
+  }
+  const bool passed = run_rules(step);
+  run_republished(step.key);
+  return passed;
+}
+
+void WorkerRules::predict(const mqtt::Event& event, broker::RuleOutputs& outputs) {
+  predicting_ = true;
+  (void)evaluate(event, {}, outputs);
+  predicting_ = false;
+}
+
+bool WorkerRules::run_fallbacks(const rule::Record& record, std::string_view resource,
+                                broker::RuleOutputs& outputs) {
+  const auto found = rules_.find(record.rule_id);
+  if (found == rules_.end() || record.columns.empty()) return false;
+  const rule::CompiledAction* action = find_action(found->second.rule->actions, record.action_id);
+  const Result<rule::Value> columns = rule::parse_json(record.columns);
+  if (action == nullptr || !columns) return false;
+  begin(resource, outputs);
+  const Step step{.id = record.id, .key = record.key};
+  bool handled = false;
+  for (const rule::CompiledAction& fallback : action->fallbacks) {
+    if (run_action(found->second, fallback, {*columns, nullptr, record.id, config_.name}, step))
+      handled = true;
+  }
+  run_republished(step.key);
+  return handled;
+}
+
+bool WorkerRules::run_rules(const Step& step) {
+  bool passed = false;
+  for (Active* active : selected_) {
+    if (run_rule(*active, step)) passed = true;
+  }
+  return passed;
+}
+
+/// `key`: records keep the lane of the client that caused them, so they stay in its order.
+void WorkerRules::run_republished(std::string_view key) {
+  // The list grows meanwhile.
+  for (std::size_t next = 0; next != pending_.size();) {
+    const Pending pending = pending_[next++];
+    const mqtt::Message& message = *pending.message;
+    const mqtt::Event event{
+        .client = {.client_id = message.publisher()}, .message = &message, .qos = message.qos()};
+    select(event);
+    (void)run_rules({&event, message.id(), key, pending.hops, pending.made_by, pending.event_root});
+  }
+  pending_.clear();
+}
+
+bool WorkerRules::run_rule(Active& active, const Step& step) {
+  const rule::CompiledRule& compiled = *active.rule;
+  const rule::Value nothing;
+  rule::Evaluator::Results results = std::span(&nothing, 1);
+  if (!active.forwards || !compiled.statement->selects_all()) {
+    // A prediction must not change the node's store; the evaluator's own takes its writes.
+    rule::KvStore* const store = predicting_ ? nullptr : config_.rules.store.get();
+    results = evaluator_.run(*compiled.statement, *step.event,
+                             {config_.name, compiled.id, now_, &random_, store, &config_.rules.variables});
+  }
+  RuleCounters& counted = counts(active);
+  if (!results) counted.last_error = results.error().message;
+  ++(!results ? counted.exception : results->empty() ? counted.no_result : counted.passed);
+  if (!results || results->empty()) return false;
+  std::uint64_t index = 0;
+  for (const rule::Value& columns : *results) {
+    for (const rule::CompiledAction& action : compiled.actions) {
+      const rule::ActionInput input{columns, step.event, derived_id(step.id, compiled.id, ++index),
+                                    config_.name};
+      if (!run_action(active, action, input, step) && compiled.stop_on_failure) break;
+    }
+  }
+  return true;
+}
+
+// ---------------------------------------------------------------- actions
+
+bool WorkerRules::run_action(Active& active, const rule::CompiledAction& action,
+                             const rule::ActionInput& input, const Step& step) {
+  if (action.kind == ActionKind::sink && action.resource == from_resource_) return true;
+  const Result<void> done = perform(active, action, input, step);
+  ActionCounters& counted = counts(active, action);
+  ++counted.taken;
+  // A sink's record is counted when the destination has answered.
+  if (done && action.kind != ActionKind::sink) ++counted.success;
+  if (done) return true;
+  ++counted.failed;
+  counts(active).last_error = fmt::format("action {}: {}", action.id, done.error().message);
+  std::uint64_t index = 0;
+  for (const rule::CompiledAction& fallback : action.fallbacks) {
+    const std::uint64_t id = derived_id(input.id, fallback.id, ++index);
+    (void)run_action(active, fallback, {input.columns, input.event, id, input.node}, step);
+  }
+  return false;
+}
+
+Result<void> WorkerRules::perform(const Active& active, const rule::CompiledAction& action,
+                                  const rule::ActionInput& input, const Step& step) {
+  if (action.kind == ActionKind::sink) return enqueue(active, action, input, step);
+  if (action.kind == ActionKind::republish) return republish(action, input, step);
+  // The default log level shows it.
+  if (action.kind == ActionKind::console && !predicting_)
+    log_.warning("rule '{}': {}", active.rule->id, rule::to_json(input.columns));
+  return {};
+}
+
+Result<void> WorkerRules::enqueue(const Active& active, const rule::CompiledAction& action,
+                                  const rule::ActionInput& input, const Step& step) {
+  payload_.clear();
+  columns_.clear();
+  if (!action.fallbacks.empty()) columns_ = rule::to_json(input.columns);
+  rule::RecordWriter writer(payload_, active.rule->id, action.id, columns_);
+  const Result<mqtt::QoS> qos = action.format->render(input, writer);
+  if (!qos) return tl::unexpected<Error>(qos.error());
+  broker::write_lane_name(lane_, action.resource,
+                          static_cast<std::uint16_t>(hash_bytes(step.key) % action.lanes));
+  return add_output(mqtt::Message::make({.topic = lane_,
+                                         .payload = payload_,
+                                         .publisher = step.key,
+                                         .qos = mqtt::min_qos(*qos, mqtt::QoS::at_least_once),
+                                         .created_at = now_.wall,
+                                         .id = input.id}));
+}
+
+Result<void> WorkerRules::republish(const rule::CompiledAction& action, const rule::ActionInput& input,
+                                    const Step& step) {
+  const mqtt::Event* const event = step.event;
+  const bool of_event = event != nullptr && event->kind != mqtt::EventKind::message_publish &&
+                        event->kind != mqtt::EventKind::source_message;
+  if (step.made_by == action.id) return fail(Errc::refused, "an action does not republish its own message");
+  // Deliveries happen on other workers and nodes, where hops cannot be counted.
+  if (of_event && !step.event_root.empty())
+    return fail(Errc::refused, "an event of a message that an event caused is not republished");
+  if (step.hops == hops_max)
+    return fail(Errc::limit_exceeded,
+                fmt::format("a message is republished at most {} times in a row", hops_max));
+  if (Result<void> rendered = action.republish->render(input, republished_); !rendered) return rendered;
+  const bool was_delayed = step.hops == 0 && event != nullptr && event->message != nullptr &&
+                           republishers_.contains(event->message->publisher());
+  if (was_delayed && topic::is_delayed(republished_.topic))
+    return fail(Errc::refused, "a message that a rule has delayed is not delayed again");
+  const std::string_view root = of_event ? std::string_view(action.id) : step.event_root;
+  mqtt::MessagePtr message = mqtt::Message::make({.topic = republished_.topic,
+                                                  .payload = republished_.payload,
+                                                  .properties = republished_.properties,
+                                                  .publisher = root.empty() ? action.id : root,
+                                                  .qos = republished_.qos,
+                                                  .retain = republished_.retain,
+                                                  .expiry_s = republished_.expiry_s,
+                                                  .created_at = now_.wall,
+                                                  .id = input.id});
+  if (Result<void> added = add_output(message); !added) return added;
+  if (!republished_.direct && !topic::is_delayed(republished_.topic))
+    pending_.push_back({std::move(message), step.hops + 1, action.id, root});
+  return {};
+}
+
+Result<void> WorkerRules::add_output(mqtt::MessagePtr message) {
+  if (output_count_ == outputs_max || output_bytes_ + message->footprint() > output_bytes_max) {
+    return fail(Errc::limit_exceeded, fmt::format("one message causes at most {} results, of {} MB together",
+                                                  outputs_max, output_bytes_max >> 20));
+  }
+  ++output_count_;
+  output_bytes_ += message->footprint();
+  outputs_->push_back(std::move(message));
+  return {};
+}
+
+}  // namespace meshmq::node
