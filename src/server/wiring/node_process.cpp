@@ -49,6 +49,7 @@
 #include "server/wiring/process_host.hpp"
 #include "server/wiring/remote_calls.hpp"
 #include "server/wiring/service_manager.hpp"
+#include "server/wiring/sink_wiring.hpp"
 #include "server/wiring/statsd_push.hpp"
 #include "server/wiring/status_line.hpp"
 #include "server/wiring/system_load.hpp"
@@ -204,6 +205,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::unique_ptr<admin::SysTopics> sys_topics_;
   std::unique_ptr<admin::OsMonitor> os_monitor_;
   std::unique_ptr<RemoteCalls> remote_calls_;
+  SinkWiring sinks_{io_, shell_, config_.node.name, log_};
   Management management_{io_, config_, log_};
   ServiceManager service_{io_, [this] { return turns(); }};
   ConfKeeper conf_;
@@ -301,6 +303,8 @@ Result<void> NodeProcess::Impl::start_control() {
   control_ = std::make_unique<node::Control>(config_.node, former_.membership_image(), incarnation_, routes_,
                                              shell_, log_, unpredictable(), now);
   shell_.attach(*control_);
+  control_->managed().integration.set_sink_port(sinks_.service());
+  host_.attach(sinks_.service());
   drift_.attach(control_->profiles());
   host_.client_certificates().watch(conf_.running());
   acl_.attach(control_->access());
@@ -563,6 +567,7 @@ void NodeProcess::Impl::stop_threads() {
   host_.stop_listeners();
   management_.stop();
   statsd_.stop();
+  sinks_.service().stop();
   mesh_.stop();
   pool_.stop();
   for (const auto& worker : workers_) worker->stop();

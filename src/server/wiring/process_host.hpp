@@ -25,6 +25,7 @@
 #include "server/wiring/management.hpp"
 #include "server/wiring/system_load.hpp"
 #include "server/wiring/work_pool.hpp"
+#include "sinks/service.hpp"
 
 namespace meshmq::server {
 
@@ -44,6 +45,8 @@ class ProcessHost final : public admin::Host {
   ClientCertificates& client_certificates() { return client_certificates_; }
   /// The listeners of the management API, shown and stopped with the others; it must outlive them.
   void attach(Management& management) { management_ = &management; }
+  /// Runs the tests of resources.
+  void attach(sinks::Service& service) { sinks_ = &service; }
   /// Limits that may change while a listener runs.
   void reconfigure(const std::vector<config::Listener>& listeners);
   void stop_listeners();
@@ -67,6 +70,9 @@ class ProcessHost final : public admin::Host {
   Result<std::size_t> reload_acl() override { return acl_.load(); }
   void offload(std::function<void()> work, std::function<void()> done) override {
     pool_.run(std::move(work), std::move(done));
+  }
+  void test_resource(const rule::Resource& resource, std::function<void(Result<void>)> done) override {
+    sinks_->test(resource, std::move(done));
   }
   admin::RuntimeInfo runtime() const override;
   admin::SystemLoad system_load() const override { return read_system_load(); }
@@ -102,6 +108,7 @@ class ProcessHost final : public admin::Host {
   std::shared_ptr<net::DistTls> dist_tls_;
   ClientCertificates client_certificates_;
   Management* management_ = nullptr;
+  sinks::Service* sinks_ = nullptr;
   bool stopping_ = false;
 };
 
