@@ -96,6 +96,7 @@ class Control {
   /// Requests to other nodes, and answers to theirs.
   PeerCalls& calls() { return managed_.calls; }
   Evacuation& evacuation() { return managed_.evacuation; }
+  Integration& integration() { return managed_.integration; }
   const RouteListing& listing() const { return managed_.listing; }
   RetainedAndDelayed& messages() { return managed_.messages; }
   OperatorWrites& operator_writes() { return managed_.operator_writes; }

@@ -303,7 +303,7 @@ Result<void> NodeProcess::Impl::start_control() {
   control_ = std::make_unique<node::Control>(config_.node, former_.membership_image(), incarnation_, routes_,
                                              shell_, log_, unpredictable(), now);
   shell_.attach(*control_);
-  control_->managed().integration.set_sink_port(sinks_.service());
+  control_->integration().set_sink_port(sinks_.service());
   host_.attach(sinks_.service());
   drift_.attach(control_->profiles());
   host_.client_certificates().watch(conf_.running());

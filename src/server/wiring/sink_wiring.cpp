@@ -14,26 +14,25 @@ SinkWiring::SinkWiring(boost::asio::io_context& io, ControlShell& shell, const s
     : shell_(shell), service_(io, *this, node_name, log, net::give_way_to_workers) {}
 
 void SinkWiring::written(node::SinkWriteId id, rule::BatchResult result) {
-  shell_.event(
-      [&](node::Control& c) { c.managed().integration.written(id, std::move(result), net::read_clock()); });
+  shell_.event([&](node::Control& c) { c.integration().written(id, std::move(result), net::read_clock()); });
 }
 
 void SinkWiring::set_connected(const std::string& resource, bool connected, const std::string& error) {
   shell_.event([&](node::Control& c) {
-    c.managed().integration.set_connected(resource, connected, error, net::read_clock());
+    c.integration().set_connected(resource, connected, error, net::read_clock());
   });
 }
 
 void SinkWiring::receive(const std::string& resource, const std::string& source,
                          const mqtt::MessagePtr& message, std::function<void(bool)> done) {
   shell_.event([&](node::Control& c) {
-    c.managed().integration.receive(resource, source, message, std::move(done), net::read_clock());
+    c.integration().receive(resource, source, message, std::move(done), net::read_clock());
   });
 }
 
 void SinkWiring::publish(const std::string& /*resource*/, const mqtt::MessagePtr& message) {
   shell_.event([&](node::Control& c) {
-    c.managed().submissions.submit(
+    c.submissions().submit(
         message, broker::Origin::will, [](broker::PublishRefusal, Now) {}, net::read_clock());
   });
 }
