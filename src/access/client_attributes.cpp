@@ -24,7 +24,7 @@ rule::Value client_variables(const node::AuthQuestion& client) {
                               {"cert_subject", client.dn}});
 }
 
-/// The evaluator would take an unknown variable for a missing value, and the attribute would silently be unset.
+/// The evaluator would take an unknown variable for a missing value, and silently set no attribute.
 std::string unknown_variable(std::string expression) {
   static const RE2 quoted(R"('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")");
   static const RE2 word(R"(\b([A-Za-z_]\w*)\s*(\(?))");

@@ -107,7 +107,7 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
 
 /// The node has another working directory. A bare name means a file in its backup directory.
 void make_import_path_absolute(std::vector<std::string>& words) {
-  if (words.size() < 3 || words[0] != "data" || words[1] != "import") return;
+  if (words.size() < 3 || words[1] != "import") return;
   std::error_code error;
   if (words[2].find('/') != std::string::npos && std::filesystem::exists(words[2], error))
     words[2] = std::filesystem::absolute(words[2], error).string();

@@ -1,5 +1,6 @@
 """The built-in database and the ACL file: bootstrap files, imported hashes, superusers, ACL lists, QoS and retain."""
 
+import base64
 import hashlib
 import itertools
 import json
@@ -141,6 +142,26 @@ class Bootstrap(WithFiles):
         node = self.node({"auth.mnesia.bootstrap_file": users})
         self.assertEqual([connack(node, "u2999", word) for word in ("p2999", "p1")], [OK, BAD_PASSWORD])
         node.wait_log("3000 passwords are more than auth.mnesia.bulk_threshold")
+
+    def test_a_running_node_imports_all_users_or_none(self):
+        node = self.with_users("ann")
+        wrong = self.file("user_id,password\nbob,pw\n,pw", "more.csv")
+        self.assertIn("line 3: user_id", str(node.ctl("user", "import", wrong, code=1)))
+        self.assertEqual(connack(node, "bob"), DENIED)
+        more = self.file("user_id,password\nbob,pw\nann,new", "more.csv")
+        self.assertEqual(node.ctl("user", "import", more).lines, ["1 added, 0 replaced, 1 skipped because they exist"])
+        self.assertEqual([connack(node, name) for name in ("ann", "bob")], [OK, OK])
+        node.ctl("user", "import", more, "overwrite")
+        self.assertEqual(connack(node, "ann", "new"), OK)
+
+    def test_an_imported_api_key_may_have_a_hash_for_its_secret(self):
+        parts = (base64.b64encode(part).decode() for part in (b"nacl", hashlib.sha256(b"naclsecret").digest()))
+        stored = "$".join(["sha256", *parts])
+        node = self.node({"dashboard.listener.http": "127.0.0.1:0"})
+        export = {"product": "meshmq", "apps": [{"id": "app", "secret_hash": stored, "status": True}]}
+        node.ctl("data", "import", self.file(json.dumps(export), "export.json"))
+        self.assertEqual([Api(node, "app", word).raw("GET", "/api/v4/nodes").status for word in ("secret", stored)],
+                         [200, 401])
 
     def test_api_keys_are_overwritten_and_bans_are_added(self):
         keys = self.file("app:first\r\nreader:second:viewer\r\n", "keys")

@@ -251,7 +251,13 @@ void list_bans(Context& context, const Call& call) {
 }
 
 Result<Subject> banned_subject(const Call& call) {
-  return Subject::of_ban(call.words[1], call.words[2]);
+  auto subject = Subject::of_ban(call.words[1], call.words[2]);
+  if (subject) return subject;
+  // The usage has other names for the two fields than the API.
+  std::string& why = subject.error().message;
+  if (why.starts_with("as ")) why.replace(0, 2, "<As>");
+  if (const std::size_t at = why.find("who "); at != std::string::npos) why.replace(at, 3, "<Who>");
+  return subject;
 }
 
 void add_ban(Context& context, const Call& call) {

@@ -5,10 +5,13 @@
 #include <charconv>
 #include <memory>
 #include <optional>
+#include <span>
 
 #include "admin/commands/command.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
+#include "admin/data/backup.hpp"
+#include "admin/data/user_import.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/saslprep.hpp"
@@ -26,6 +29,7 @@ constexpr UsageLine user_usage[] = {
     {"user add <Username> <Password>", "Add username auth rule"},
     {"user update <Username> <NewPassword>", "Update username auth rule"},
     {"user del <Username>", "Delete username auth rule"},
+    {"user import <File> [hash] [overwrite]", "Import usernames from a .csv or .json file on the node"},
     {"user superuser <Username> on|off", "Exempt a username from the ACL, or end that"},
     {"user list superusers", "List the usernames that are superusers"},
 };
@@ -34,6 +38,7 @@ constexpr UsageLine clientid_usage[] = {
     {"clientid add <ClientId> <Password>", "Add clientid auth rule"},
     {"clientid update <ClientId> <NewPassword>", "Update clientid auth rule"},
     {"clientid del <ClientId>", "Delete clientid auth rule"},
+    {"clientid import <File> [hash] [overwrite]", "Import client IDs from a .csv or .json file on the node"},
     {"clientid superuser <ClientId> on|off", "Exempt a client ID from the ACL, or end that"},
     {"clientid list superusers", "List the client IDs that are superusers"},
 };
@@ -68,6 +73,29 @@ void change_user(Context& context, const Call& call, SubjectKind kind, const Use
   });
 }
 
+/// `import <File> [hash] [overwrite]`
+bool import_user_file(Context& context, const Call& call, SubjectKind kind) {
+  UserImport how{.kind = kind};
+  for (const std::string& word : std::span(call.words).subspan(2)) {
+    if (word != "hash" && word != "overwrite") return false;
+    (word == "hash" ? how.hashed : how.overwrite) = true;
+  }
+  const auto done = [call](const Result<UserImportReport>& report) {
+    if (!report) return call.refuse("Error: no users were imported: " + report.error().message);
+    call.answer(
+        fmt::format("{} added, {} replaced, {} skipped because they exist\n{}{}", report->added,
+                    report->replaced, report->skipped, report->remark, report->remark.empty() ? "" : "\n"),
+        Json::object({{"added", report->added},
+                      {"replaced", report->replaced},
+                      {"skipped", report->skipped},
+                      {"remark", report->remark}}));
+  };
+  const auto bytes = context.backups != nullptr ? context.backups->read_path(call.words[1])
+                                                : fail(Errc::unsupported, "this node cannot read files");
+  bytes ? import_users(context, *bytes, how, call.now, done) : done(tl::unexpected(bytes.error()));
+  return true;
+}
+
 bool run_users(Context& context, const Call& call, SubjectKind kind) {
   if (call.is("list", 0) || (call.is("list", 1) && call.words[1] == "superusers")) {
     list_users(context, call, kind, call.words.size() == 2);
@@ -75,6 +103,8 @@ bool run_users(Context& context, const Call& call, SubjectKind kind) {
     change_user(context, call, kind, {.password = call.words[2], .add = call.words[0] == "add"});
   } else if (call.is("superuser", 2) && (call.words[2] == "on" || call.words[2] == "off")) {
     change_user(context, call, kind, {.superuser = call.words[2] == "on"});
+  } else if (call.words.size() > 1 && call.words[0] == "import") {
+    return import_user_file(context, call, kind);
   } else if (call.is("del", 1)) {
     // Deleting is idempotent, as in EMQ X, but a mistyped name must not look like a revoked login.
     const bool existed = context.control.access().tables().remove_user({kind, call.words[1]}, call.now);

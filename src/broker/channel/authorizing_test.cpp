@@ -87,10 +87,10 @@ TEST_F(Authorized, AClientThatStaysAfterItsTokenMayDoNothing) {
 TEST_F(Authorized, AnAliasIsAskedAboutByItsTopic) {
   auto& a = admit({.layers = {{}, {AclLayer::Kind::asked, 1}}});
   a.sends(mqtt::Publish{.topic = "t", .topic_alias = 1});
-  answer({.topics = {{AclAction::publish, "t", {true, h.now.mono}}}});
+  answer({.topics = {{AclAction::publish, "t", {true, h.now.mono}, {mqtt::QoS::at_most_once}}}});
   a.sends(mqtt::Publish{.topic_alias = 1});
   EXPECT_EQ(h.router.admissions.at(0).second.topics.at(0).topic, "t");
-  answer({.topics = {{AclAction::publish, "t", {false, h.now.mono}}}});
+  answer({.topics = {{AclAction::publish, "t", {false, h.now.mono}, {mqtt::QoS::at_most_once}}}});
   EXPECT_EQ(h.metrics().messages_publish, 1U);
   EXPECT_EQ(h.metrics().packets_publish_auth_error, 1U);
 }

@@ -51,10 +51,11 @@ Result<std::string> BackupDirectory::read(const std::string& name) const {
 Result<std::string> BackupDirectory::read_path(const std::string& path) const {
   const std::filesystem::path whole = path_ / path;
   auto content = read_limited(whole);
-  if (content && whole.extension() != ".json" && !admin::is_of_mosquitto(*content)) {
-    return fail(
-        Errc::malformed,
-        whole.string() + " is not an export file (.json), a mosquitto.db or a mosquitto password file");
+  if (content && whole.extension() != ".json" && whole.extension() != ".csv" &&
+      !admin::is_of_mosquitto(*content)) {
+    return fail(Errc::malformed, whole.string() +
+                                     " is not an export file (.json), a file of users (.csv), a mosquitto.db "
+                                     "or a mosquitto password file");
   }
   return content;
 }
