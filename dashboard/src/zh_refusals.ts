@@ -18,6 +18,8 @@ export const zhCodes: Record<number, string> = {
 };
 
 export const zhRefusals: Record<string, string> = {
+  "SQL Not Match": "SQL 不匹配",
+  "Not Found": "未找到",
   // --- requests
   "Bad Request: {why}": "请求无效：{why}",
   "the body must be a JSON object": "请求正文必须是 JSON 对象",

@@ -143,6 +143,14 @@ groups:
         annotations:
           summary: "An event loop of {{ $labels.node }} is stalling"
           description: "Iterations take up to {{ $value | humanizeDuration }}, during which the worker's other clients wait."
+      - alert: MeshmqSinkStalled
+        expr: meshmq_sink_oldest_record_age_seconds > 300 or (meshmq_sink_backlog_records > 0 and meshmq_sink_failing == 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Records wait for the sink {{ $labels.sink }} on {{ $labels.node }}"
+          description: "`meshmq_ctl sinks show {{ $labels.sink }}` has the backlog and the last error. Publishers are refused once it reaches max_backlog_bytes."
       - alert: MeshmqAlarm
         expr: meshmq_alarms_active > 0
         for: 5m

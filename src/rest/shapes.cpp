@@ -6,6 +6,7 @@
 #include "broker/contract/traffic.hpp"
 #include "rest/contract/schema.hpp"
 #include "rest/openapi/chain_shapes.hpp"
+#include "rest/openapi/rule_shapes.hpp"
 
 namespace meshmq::rest {
 
@@ -83,14 +84,14 @@ constexpr Field delivery_explanation[] = {
     {"verdict", "string", "Summary of the outcome"},
 };
 constexpr Field explain_delivery[] = {
-    {"clientid", "string", "The receiving client"},
+    {"clientid", "string", "The receiving client; without one, only rules and sinks are explained", true},
     {"topic", "string", "Topic of the message"},
     {"qos", "integer", "0, 1 or 2", true},
     {"node", "string", "Node where the message is published; default: this node", true},
     {"publisher", "string", "Client ID of the publisher, whose ACL is checked", true},
 };
 constexpr Field explain_step[] = {
-    {"step", "string", "What was checked: topic, access, route, session, subscription, queue..."},
+    {"step", "string", "What was checked: topic, access, rule, sink, route, session, subscription, queue..."},
     {"node", "string", "Node that made the check"},
     {"ok", "boolean", "false if the message is dropped at this step"},
     {"text", "string", "Human-readable result, naming the relevant configuration key"},
@@ -432,6 +433,8 @@ constexpr Shape table[] = {
     {"AccessOpinion", "One backend's result for a client", access_opinion},
     {"AccessTrial", "The result of a login test", access_trial},
     {"AccessZone", "The order of backends in a zone", access_zone},
+    {"ActionMetrics", "The counters of an action on one node", rule_shapes::action_metrics},
+    {"ActionType", "An action that rules can have", rule_shapes::action_type},
     {"Administrator", "A dashboard user", administrator},
     {"AdministratorChange", "The fields to update", administrator_change},
     {"Alarm", "An alarm", alarm},
@@ -440,6 +443,7 @@ constexpr Shape table[] = {
     {"ApplicationChange", "The fields to update", application_change},
     {"AuditEntry", "An audit log entry", audit_entry},
     {"Ban", "A ban", ban},
+    {"Bilingual", "A text in English and Chinese", rule_shapes::bilingual},
     {"Broker", "Version and uptime of a node", broker},
     {"Client", "A connected client, or an offline client with a session", client},
     {"ClientId", "A client ID in the built-in database", client_id},
@@ -452,6 +456,7 @@ constexpr Shape table[] = {
     {"DataImport", "The result of an import", data_import},
     {"DelayedMessage", "A delayed message", delayed_message},
     {"DeliveryExplanation", "Whether a client would receive a message, and why", delivery_explanation},
+    {"Discarded", "The result of discarding a backlog", rule_shapes::discarded},
     {"Discovery", "The state of node discovery", discovery},
     {"Endpoint", "An API endpoint", endpoint},
     {"ExplainDelivery", "A hypothetical message to explain", explain_delivery},
@@ -488,10 +493,22 @@ constexpr Shape table[] = {
     {"PasswordChange", "The old password and the new one", password_change},
     {"Publish", "A message to publish", publish},
     {"Rate", "The rate of an evacuation or rebalancing", rate},
+    {"Resource", "A destination of rules", rule_shapes::resource},
+    {"ResourceRequest", "A resource to create, change or test", rule_shapes::resource_request},
+    {"ResourceStatus", "The status of a resource", rule_shapes::resource_status},
+    {"ResourceType", "A type of resource", rule_shapes::resource_type},
     {"RetainedMessage", "A retained message", retained_message},
     {"Route", "A topic filter and a node with subscribers to it", route},
+    {"Rule", "A rule", rule_shapes::rule},
+    {"RuleAction", "An action of a rule", rule_shapes::action},
+    {"RuleActionRequest", "An action of a rule to create or change", rule_shapes::action_request},
+    {"RuleEvent", "An event that rules can read", rule_shapes::event},
+    {"RuleMetrics", "The counters of a rule on one node", rule_shapes::rule_metrics},
+    {"RuleRequest", "A rule to create, change or test", rule_shapes::rule_request},
     {"Secret", "A secret", secret},
     {"Shedding", "The progress of an evacuation or rebalancing", shedding},
+    {"Sink", "The state and backlog of a resource, over all nodes", rule_shapes::sink},
+    {"SinkNode", "The state and backlog of a resource on one node", rule_shapes::sink_node},
     {"SlowSubscription", "A slow subscriber", slow_subscription},
     {"StoppedNode", "A stopped member", stopped_node},
     {"Subscribe", "Subscriptions to add for a client", subscribe},

@@ -10,6 +10,13 @@ import jsonschema
 
 from harness import PATIENCE, Failed
 
+# test_rules.py calls these, and test_rest.py all others.
+RULE_OPERATIONS = set(
+    """list_rules create_rule show_rule update_rule delete_rule reset_metrics list_actions show_action list_events
+    list_resources create_resource show_resource update_resource start_resource delete_resource get_resource_status
+    list_resource_types show_resource_type list_resources_by_type list_sinks show_sink discard_backlog""".split()
+)
+
 
 class Answer:
     def __init__(self, status, headers, body):

@@ -162,6 +162,15 @@ class Alerts(SceneTest):
 
         self.expect(node, "MeshmqQueuesOverflow", during=publish)
 
+    @causes("MeshmqSinkStalled")
+    def test_a_sink_is_down(self):
+        settings = {"resource.api.type": "web_hook", "resource.api.url": "http://127.0.0.1:1"}
+        settings["rule.r.sql"] = 'SELECT * FROM "t"'
+        node = self.node(**settings, **{"rule.r.action.1": "data_to_webserver", "rule.r.action.1.resource": "api"})
+        self.assertNotIn("MeshmqSinkStalled", self.firing(node.start()))
+        node.client("publisher").publish("t", "x", qos=1)
+        self.expect(node, "MeshmqSinkStalled")
+
     @causes("MeshmqLogins")
     def test_clients_have_wrong_passwords(self):
         node = self.node(**{"auth.user.1.username": "ann", "auth.user.1.password": "right"}).start()

@@ -40,6 +40,9 @@ class Tutorials(SceneTest):
     def test_mutual_tls(self):
         self.follow_alone("docs/secure/mutual-tls.md")
 
+    def test_rules(self):
+        self.follow_alone("docs/integrate/rules.md")
+
     def test_backup_and_restore(self):
         self.follow_alone("docs/operate/backup.md")
 

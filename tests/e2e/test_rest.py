@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from harness import SceneTest, eventually, eventually_equal, main
-from rest_api import Api
+from rest_api import RULE_OPERATIONS, Api
 
 SETTINGS = {"dashboard.listener.http": "0", "prometheus.emqx_names": "off"}
 # Members of a client in EMQ X 4.3.5.
@@ -59,7 +59,7 @@ class RestApi(SceneTest):
         described = {
             operation["operationId"] for methods in api.document["paths"].values() for operation in methods.values()
         }
-        self.assertEqual(described - api.called, set())
+        self.assertEqual(described - api.called, RULE_OPERATIONS)
 
     def exported_data(self, api):
         made = api.data("export_data")

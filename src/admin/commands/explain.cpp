@@ -8,6 +8,7 @@
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/explain_steps.hpp"
 #include "admin/context/row.hpp"
+#include "admin/rules/explain_rules.hpp"
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::admin {
@@ -69,6 +70,17 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
     if (!steps) return done_(tl::unexpected<Error>(steps.error()));
     if (!add(request_.from, *steps)) return finish();
     if (!steps->empty() && steps->back().step == "topic") topic_ = steps->back().text;
+    explain_rules(context_, topic_, now_,
+                  [self = shared_from_this()](const Steps& rules) { self->ruled(rules); });
+  }
+
+  void ruled(const Steps& steps) {
+    add(request_.from, steps);
+    if (request_.client_id.empty()) {
+      const auto rules = std::ranges::count(steps, "rule", &broker::ExplainStep::step);
+      explanation_.verdict = fmt::format("{} rules read this topic", rules);
+      return finish();
+    }
     const std::vector<std::string> nodes = context_.control.status().running_nodes;
     missing_ = nodes.size();
     for (const std::string& node : nodes) {

@@ -14,7 +14,7 @@
 namespace meshmq::admin {
 
 struct ExplainRequest {
-  std::string client_id{};
+  std::string client_id{};  ///< empty: only rules and sinks are explained
   std::string topic{};
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   std::string from{};       ///< node where it is published; empty: this one

@@ -52,7 +52,9 @@ constexpr Part plugin_parts[] = {
     {"emqx_management", "Management API and commands", How::value, "management.listener.http"},
     {"emqx_prometheus", "Prometheus metrics", How::always, ""},
     {"emqx_retainer", "Retained messages", How::always, ""},
+    {"emqx_rule_engine", "Rule engine", How::always, ""},
     {"emqx_sasl", "Enhanced authentication", How::always, ""},
+    {"emqx_web_hook", "Webhook", How::rules, "web.hook.rule."},
 };
 
 bool is_active(const Part& part, const std::vector<ConfigEntry>& entries) {

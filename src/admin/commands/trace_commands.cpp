@@ -27,6 +27,7 @@ constexpr UsageLine trace_usage[] = {
     {"trace log <Name>", "Print this node's log of a trace"},
     {"trace delete <Name>", "Delete a trace and its files on all nodes"},
     {"trace explain <ClientId> <Topic>", "Explain whether a client would receive a message, and why"},
+    {"trace explain --rules <Topic>", "Explain only which rules read a topic, and the state of their sinks"},
     {"trace explain ... --qos <QoS> --from <Node> --publisher <ClientId>",
      "Explain for a given QoS, source node and publisher"},
 };
@@ -141,7 +142,7 @@ bool run_explain(Context& context, const Call& call) {
                          .publisher = take_option(words, "--publisher")};
   const bool good_qos = qos.empty() || qos == "0" || qos == "1" || qos == "2";
   if (words.size() != 3 || !good_qos) return false;
-  request.client_id = words[1];
+  if (words[1] != "--rules") request.client_id = words[1];
   request.topic = words[2];
   if (!qos.empty()) request.qos = static_cast<mqtt::QoS>(qos[0] - '0');
   explain(context, request, call.now, [call](const Result<Explanation>& explanation) {

@@ -4,6 +4,9 @@
 #include <array>
 #include <utility>
 
+#include "rule/catalog/secrets.hpp"
+#include "rule/sql/json.hpp"
+
 namespace meshmq::admin {
 
 namespace {
@@ -37,6 +40,16 @@ std::string without_password(std::string word) {
   const std::size_t colon = at == std::string::npos ? at : word.find(':', scheme + 3);
   if (colon < at) word.replace(colon + 1, at - colon - 1, "***");
   return word;
+}
+
+/// A word of `rules` or `resources` that may be JSON with a config or params.
+std::string without_param_secrets(const std::string& word) {
+  const std::size_t begin = word.starts_with("--") ? word.find('=') + 1 : 0;
+  const std::size_t first = word.find_first_not_of(" \t\r\n", begin);
+  if (first == std::string::npos || (word[first] != '{' && word[first] != '[')) return word;
+  const auto value = rule::parse_json(std::string_view(word).substr(begin));
+  return word.substr(0, begin) +
+         (value ? rule::to_json(rule::without_secrets(*value, rule::Hide::all)) : "***");
 }
 
 }  // namespace
@@ -78,6 +91,10 @@ std::string without_secrets(const std::vector<std::string>& words) {
   for (std::size_t i = 0; i < words.size() - (messages ? 1 : 0); ++i) {
     const bool hidden = (passwords && i >= shown) || is_secret_pair(words[i]);
     if (i > 0) text += ' ';
+    if (words[0] == "rules" || words[0] == "resources") {
+      text += without_param_secrets(words[i]);
+      continue;
+    }
     text += !hidden                                   ? without_password(words[i])
             : words[i].find('=') == std::string::npos ? std::string("***")
                                                       : words[i].substr(0, words[i].find('=') + 1) + "***";

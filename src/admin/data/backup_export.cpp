@@ -9,6 +9,7 @@
 #include "admin/context/acl_json.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
+#include "admin/data/rule_data.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 
@@ -169,6 +170,9 @@ std::string export_data(Context& context, Now now) {
                        {"acl_mnesia", rules(context)},
                        {"acl_lists", acl_lists(context)},
                        {"retained", retained_messages(context)},
+                       {"resources", export_definitions(context, rule::DefinitionKind::resource)},
+                       {"shared_actions", export_definitions(context, rule::DefinitionKind::action)},
+                       {"rules", export_definitions(context, rule::DefinitionKind::rule)},
                        {"settings", settings(context)}})
       .text();
 }

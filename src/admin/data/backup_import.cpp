@@ -16,6 +16,7 @@
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/retained_import.hpp"
+#include "admin/data/rule_data.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
@@ -68,7 +69,8 @@ class Import {
     section(document, "acl_lists", [this](const ImportRow& row) { return acl_list(row); });
     take_superusers();
     section(document, "retained", [this](const ImportRow& row) { return retained(row); });
-    for (const char* name : {"rules", "resources", "schemas", "modules", "configs", "confs"}) {
+    import_definitions(context_, document, now_, report_);
+    for (const char* name : {"schemas", "modules", "configs", "confs"}) {
       const json::value* rows = document.if_contains(name);
       const auto* list = rows == nullptr ? nullptr : rows->if_array();
       if (list != nullptr && !list->empty())

@@ -165,7 +165,7 @@ TEST_F(BackupTest, EmqxDocumentIsRead) {
   ASSERT_EQ(report->notes.size(), 3U);
   EXPECT_NE(report->notes[0].find("auth_mnesia, row 3"), std::string::npos) << report->notes[0];
   EXPECT_NE(report->notes[1].find("acl_mnesia, row 2"), std::string::npos) << report->notes[1];
-  EXPECT_NE(report->notes[2].find("rules: 1 rows"), std::string::npos) << report->notes[2];
+  EXPECT_NE(report->notes[2].find("rules, rule:1: skipped"), std::string::npos) << report->notes[2];
   EXPECT_TRUE(sasl::password_fits(tables().user({SubjectKind::username, "ann"})->hash, "one"));
   EXPECT_FALSE(sasl::password_fits(tables().user({SubjectKind::username, "ann"})->hash, "two"));
   EXPECT_TRUE(sasl::password_fits(tables().user({SubjectKind::client_id, "bob"})->hash, "two"));
@@ -250,7 +250,7 @@ TEST_F(BackupTest, WhatIsLeftOutDecidesTheExitStatus) {
       [{"type":"all","topic":"a","action":"pub","access":"deny"}]})"));
   const Answer part = run({"data", "import", "part.json"});
   EXPECT_EQ(part.outcome, Outcome::refused);
-  EXPECT_NE(part.text.find("rules: 1 rows"), std::string::npos) << part.text;
+  EXPECT_NE(part.text.find("rules, rule:1: skipped"), std::string::npos) << part.text;
   EXPECT_NE(part.text.find("acl_mnesia: 1"), std::string::npos) << part.text;
 }
 

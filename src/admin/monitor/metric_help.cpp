@@ -148,6 +148,7 @@ std::string family_help(std::string_view name) {
 
 std::string counter_help(std::string_view name) {
   std::string text(help_in(counter_texts, name));
+  if (name.starts_with("webhook.")) text = "Events of this kind that were queued for the webhook";
   if (text.empty()) text = family_help(name);
   return text.empty() ? std::string(name) : text + "; counted since the node started";
 }

@@ -1,7 +1,12 @@
 #include "admin/monitor/metrics.hpp"
 
+#include <algorithm>
+#include <map>
+
 #include "admin/monitor/backend_metrics.hpp"
+#include "admin/rules/figures.hpp"
 #include "node/access/access_admin.hpp"
+#include "rule/catalog/web_hook_event.hpp"
 
 namespace meshmq::admin {
 
@@ -112,6 +117,19 @@ constexpr Named table[] = {
     {"subscriptions.exclusive.lost", &M::subscriptions_exclusive_lost},
 };
 
+/// `webhook.<action>`, for the events that web.hook.rule.* names.
+void add_web_hook_counters(const node::Integration& integration, Counters& counters) {
+  constexpr std::string_view prefix = rule::web_hook_rule_prefix;
+  const auto& rules = integration.catalog().rules;
+  std::map<std::string, std::uint64_t> sums;
+  for (auto it = rules.lower_bound(prefix); it != rules.end() && it->first.starts_with(prefix); ++it) {
+    std::string action = it->first.substr(prefix.size(), it->first.rfind('.') - prefix.size());
+    std::ranges::replace(action, '.', '_');
+    sums["webhook." + action] += integration.counters(it->first).passed;
+  }
+  counters.insert(counters.end(), sums.begin(), sums.end());
+}
+
 }  // namespace
 
 Counters metrics_of(const std::vector<node::QueryReply>& replies) {
@@ -131,6 +149,7 @@ Counters metrics_of(Context& context, const std::vector<node::QueryReply>& repli
     for (const auto& [name, value] : counters_of(member))
       counters.emplace_back("auth." + member.name + "." + name, value);
   }
+  add_web_hook_counters(integration_of(context), counters);
   return counters;
 }
 

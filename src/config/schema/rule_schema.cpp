@@ -7,7 +7,13 @@ namespace meshmq::config {
 
 namespace {
 
+void rules_ignore_sys(Target& t, const Value& v) {
+  assign(t.config.node.rules.ignore_sys, v);
+}
+
 constexpr Key rule_table[] = {
+    {"rule_engine.ignore_sys_message", Type::flag, at_once, "on", "Do not run rules for messages under $SYS",
+     rules_ignore_sys},
     {"rule_engine.events.*", Type::text, at_once, "",
      "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`",
      rule_setting},

@@ -15,7 +15,8 @@ constexpr auto route_groups = {
     about_endpoints,   node_endpoints,     client_endpoints,  subscription_endpoints, routing_endpoints,
     publish_endpoints, listener_endpoints, counter_endpoints, alarm_endpoints,        retained_endpoints,
     cluster_endpoints, access_endpoints,   chain_endpoints,   account_endpoints,      config_endpoints,
-    data_endpoints,    trace_endpoints,    watch_endpoints,   module_endpoints,       limit_endpoints};
+    data_endpoints,    trace_endpoints,    watch_endpoints,   module_endpoints,       limit_endpoints,
+    rule_endpoints,    resource_endpoints};
 
 /// Nothing if a `%` is not followed by two digits, or if it is no UTF-8: it may come back in an answer.
 std::optional<std::string> decode(std::string_view text, bool plus_is_blank) {
@@ -59,6 +60,7 @@ std::pair<unsigned, std::string_view> v5_error(Code code, unsigned status) {
   if (status == 403) return {403, "FORBIDDEN"};
   if (status == 503 || code == Code::badrpc) return {503, "SERVICE_UNAVAILABLE"};
   if (status == 404 || code == Code::not_found || code == Code::no_user) return {404, "NOT_FOUND"};
+  if (code == Code::wrong_password || code == Code::empty_password) return {401, "BAD_USERNAME_OR_PWD"};
   if (code == Code::not_online) return {404, "CLIENTID_NOT_FOUND"};
   if (code == Code::user_exists) return {409, "ALREADY_EXISTS"};
   return {400, "BAD_REQUEST"};

@@ -51,7 +51,7 @@ struct Endpoint {
   std::string_view help;
   void (*run)(ApiServer&, const Call&);
   std::string_view data = {};             ///< type of `data`; empty: none
-  std::span<const Parameter> query = {};  ///< of GET and DELETE
+  std::span<const Parameter> query = {};  ///< parameters in the URL
   std::string_view body = {};             ///< type of the request's body; empty: none
   Meta meta = Meta::nodes;
   Credentials credentials = Credentials::needed;
@@ -100,6 +100,7 @@ struct Call {
   Now now;
   http::Respond respond;
   bool v5 = false;
+  std::string_view body_text{};  ///< valid only until the handler returns
 
   /// Empty if it is not given.
   std::string_view get(std::string_view name) const {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -182,6 +183,57 @@ void add_listeners(Exposition& page, const Exposed& exposed) {
   }
 }
 
+void add_rules(Exposition& page, const Exposed& exposed) {
+  const auto of_rules = [&](std::string_view name, std::string_view help,
+                            std::uint64_t node::RuleCounters::*field) {
+    page.family(name, "counter", help);
+    for (const auto& [id, counters] : exposed.rules) page.sample(counters.*field, {{"rule", id}});
+  };
+  const auto of_actions = [&](std::string_view name, std::string_view help,
+                              std::uint64_t node::ActionCounters::*field) {
+    page.family(name, "counter", help);
+    for (const auto& [id, counters] : exposed.rules) {
+      std::uint64_t sum = 0;
+      for (const auto& action : counters.actions) sum += action.second.*field;
+      page.sample(sum, {{"rule", id}});
+    }
+  };
+  of_rules("meshmq_rule_passed_total", "Messages and events for which a rule gave a result",
+           &node::RuleCounters::passed);
+  of_rules("meshmq_rule_no_result_total", "Messages and events that a rule's conditions filtered out",
+           &node::RuleCounters::no_result);
+  of_rules("meshmq_rule_exception_total", "Messages and events for which a rule's statement failed",
+           &node::RuleCounters::exception);
+  of_actions("meshmq_rule_actions_success_total", "Actions of a rule that succeeded",
+             &node::ActionCounters::success);
+  of_actions("meshmq_rule_actions_failed_total", "Actions of a rule that failed",
+             &node::ActionCounters::failed);
+}
+
+void add_sinks(Exposition& page, const Exposed& exposed) {
+  using Sink = node::SinkStatus;
+  const auto add = [&](std::string_view name, std::string_view help, auto figure) {
+    page.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    for (const Sink& sink : exposed.sinks) page.sample(std::invoke(figure, sink), {{"sink", sink.id}});
+  };
+  add("meshmq_sink_failing", "1 while this node cannot reach or write to a sink, otherwise 0",
+      [](const Sink& sink) { return sink.state == node::SinkState::failing ? 1 : 0; });
+  add("meshmq_sink_full", "1 while a sink's backlog is at max_backlog_bytes, otherwise 0",
+      [](const Sink& sink) { return sink.full ? 1 : 0; });
+  add("meshmq_sink_backlog_records", "Records on this node that wait for a sink", &Sink::backlog);
+  add("meshmq_sink_backlog_bytes", "Size of the records on this node that wait for a sink",
+      &Sink::backlog_bytes);
+  add("meshmq_sink_oldest_record_age_seconds", "Age of the oldest record on this node that waits for a sink",
+      [](const Sink& sink) { return std::chrono::duration<double>(sink.oldest).count(); });
+  add("meshmq_sink_written_total", "Records that a sink has accepted", &Sink::written);
+  add("meshmq_sink_retried_total", "Failed attempts to write a record that are repeated", &Sink::retried);
+  add("meshmq_sink_rejected_total", "Records that a sink has refused for good", &Sink::rejected);
+  add("meshmq_sink_dropped_total", "Results of QoS 0 messages and events that found a sink's backlog full",
+      &Sink::dropped);
+  add("meshmq_sink_received_total", "Messages that a bridge has received from the remote broker",
+      &Sink::received);
+}
+
 void add_process(Exposition& page, const Exposed& exposed) {
   const admin::RuntimeInfo& runtime = exposed.runtime;
   page.family("meshmq_build_info", "gauge", "Always 1; the version is a label");
@@ -258,6 +310,8 @@ std::string exposition(const Exposed& exposed, PrometheusNames names) {
     add_cluster(page, exposed);
     add_health(page, exposed);
     add_listeners(page, exposed);
+    add_rules(page, exposed);
+    add_sinks(page, exposed);
     add_process(page, exposed);
     add_times(page, exposed);
   }

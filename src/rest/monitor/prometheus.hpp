@@ -3,12 +3,14 @@
 
 #include <cstddef>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "admin/context/formats.hpp"
 #include "admin/context/host.hpp"
 #include "base/time.hpp"
 #include "node/control.hpp"
+#include "node/integration/status.hpp"
 
 namespace meshmq::rest {
 
@@ -31,6 +33,8 @@ struct Exposed {
   bool partitioned = false;  ///< the alarm is active
   node::Profiles::Drift drift{};
   std::vector<admin::CertificateExpiry> certificates{};
+  std::vector<std::pair<std::string, node::RuleCounters>> rules{};  ///< by id
+  std::vector<node::SinkStatus> sinks{};
 };
 
 enum class PrometheusNames { own, emqx };

@@ -32,7 +32,7 @@ http::Response not_allowed(const std::string& methods) {
 /// Not 400 or 404, which clients of EMQX 5 take for "already exists" and "create it".
 http::Response api_v5_not_implemented() {
   return {.status = 501,
-          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve this route of /api/v5."})"};
+          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve this route. Use /api/v4."})"};
 }
 
 /// As minirest answers.
@@ -229,7 +229,8 @@ bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
 
 void ApiServer::run(const http::Request& request, Call call) {
   const admin::Audit::Acting acting(context_.audit, {call.who, call.peer});
-  if (changes_something(*call.endpoint)) audit_call(context_.audit, request, call);
+  const bool tests_sql = call.endpoint->name == "create_rule" && call.get("test") == "true";
+  if (changes_something(*call.endpoint) && !tests_sql) audit_call(context_.audit, request, call);
   if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
   if (!call.all_rights) {
     call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
@@ -241,6 +242,7 @@ void ApiServer::run(const http::Request& request, Call call) {
     auto body = parse_body(request.body);
     if (!body) return call.fail(Code::not_json, "Bad Request: " + body.error().message, 400);
     call.body = std::move(*body);
+    call.body_text = request.body;
   }
   const std::uint64_t count = context_.control.operator_writes().count();
   const std::string_view path = call.endpoint->path;

@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "rest/contract/number.hpp"
+#include "rule/catalog/secrets.hpp"
+#include "rule/sql/json.hpp"
 
 namespace meshmq::rest {
 
@@ -41,7 +43,14 @@ void hide(boost::json::value& value) {
 /// What was exported holds what passwords are checked with, by many names.
 std::string detail_of(const Endpoint& endpoint, std::string_view body) {
   if (endpoint.body == "ExportedData") return std::to_string(body.size()) + " bytes";
-  return body_without_secrets(body);
+  constexpr std::string_view with_params[] = {"/rules",   "/resources", "/connectors",
+                                              "/actions", "/sources",   "/bridges"};
+  if (std::ranges::none_of(with_params,
+                           [&](std::string_view path) { return endpoint.path.starts_with(path); }))
+    return body_without_secrets(body);
+  const auto value = rule::parse_json(body);
+  return value ? body_without_secrets(rule::to_json(rule::without_secrets(*value, rule::Hide::all)))
+               : std::string();
 }
 
 std::string text_of(const boost::json::object& object, std::string_view name) {

@@ -70,7 +70,9 @@ class Redactor {
 
 bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view value) {
   const bool of_backend = entry.key.starts_with("auth.") && entry.type == "string";
-  return !value.empty() && (of_backend || value.find("://") != std::string_view::npos);
+  const bool of_request =
+      entry.key.ends_with(".path") && (entry.key.starts_with("rule.") || entry.key.starts_with("action."));
+  return !value.empty() && (of_backend || of_request || value.find("://") != std::string_view::npos);
 }
 
 void redact(http::Response& response, const admin::Configuration* configuration) {

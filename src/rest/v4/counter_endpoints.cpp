@@ -1,6 +1,7 @@
 // Statistics and metrics: as JSON, and for Prometheus.
 
 #include "admin/monitor/metrics.hpp"
+#include "admin/rules/figures.hpp"
 #include "rest/monitor/prometheus.hpp"
 #include "rest/server/api_server.hpp"
 
@@ -45,6 +46,17 @@ node::WorkerTimes times_of(const std::vector<node::QueryReply>& replies) {
   return times;
 }
 
+/// Installations may have a rule for each device. Those that have matched nothing here are left out.
+std::vector<std::pair<std::string, node::RuleCounters>> active_rules(const node::Integration& integration) {
+  std::vector<std::pair<std::string, node::RuleCounters>> rules;
+  for (const auto& [id, definition] : integration.catalog().rules) {
+    node::RuleCounters counters = integration.counters(id);
+    if (counters.passed + counters.exception + counters.no_result > 0 || !counters.actions.empty())
+      rules.emplace_back(id, std::move(counters));
+  }
+  return rules;
+}
+
 void expose(ApiServer& api, const Call& call, PrometheusNames names) {
   admin::Context& context = api.context();
   context.query(node::QueryKind::stats, {}, call.now,
@@ -67,7 +79,9 @@ void expose(ApiServer& api, const Call& call, PrometheusNames names) {
                                        .ready = context.hindrance().empty(),
                                        .partitioned = context.control.alarms().is_active("partition"),
                                        .drift = context.control.profiles().drift(),
-                                       .certificates = context.host.certificates()},
+                                       .certificates = context.host.certificates(),
+                                       .rules = active_rules(admin::integration_of(context)),
+                                       .sinks = admin::integration_of(context).sinks(call.now)},
                                       names));
                 });
 }

@@ -164,7 +164,7 @@ void download(ApiServer& api, const Call& call) {
 
 void explain_delivery(ApiServer& api, const Call& call) {
   Body body(call.body.get());
-  admin::ExplainRequest request{.client_id = body.needed("clientid"),
+  admin::ExplainRequest request{.client_id = body.text("clientid"),
                                 .topic = body.needed("topic"),
                                 .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
                                 .from = body.text("node"),

@@ -3,6 +3,7 @@
 #include <sched.h>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "access/backends.hpp"
@@ -15,6 +16,7 @@
 #include "server/settings/bootstrap_files.hpp"
 #include "server/settings/cgroup.hpp"
 #include "server/settings/listener_setup.hpp"
+#include "server/settings/locked_kv_store.hpp"
 
 namespace meshmq::server {
 
@@ -56,6 +58,12 @@ void complete(config::Config& config) {
   node.client_key_seed = hash_bytes(mesh.previous_cookie.empty() ? mesh.cookie : mesh.previous_cookie);
   node.cookie_masks = {mask_of(mesh.cookie)};
   if (!mesh.previous_cookie.empty()) node.cookie_masks.push_back(mask_of(mesh.previous_cookie));
+  // Its contents outlive a reload of the configuration.
+  static const auto store = std::make_shared<LockedKvStore>();
+  node.rules.store = store;
+  for (auto& [name, value] : config::environment()) {
+    if (name.starts_with("EMQXVAR_")) node.rules.variables[name] = std::move(value);
+  }
 }
 
 void check_files(config::Loaded& loaded) {

@@ -28,6 +28,7 @@
 #include "net/routes/route_table.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "node/control.hpp"
+#include "node/integration/integration.hpp"
 #include "server/disk/backup_directory.hpp"
 #include "server/disk/membership_file.hpp"
 #include "server/disk/node_store.hpp"
@@ -312,6 +313,7 @@ Result<void> NodeProcess::Impl::start_control() {
   if (auto loaded = store_->load(*control_); !loaded) return loaded;
   former_.loaded(*control_);
   store_->begin(config_);
+  control_->integration().set_configured(config_.rules, now);
   context_ = std::make_unique<admin::Context>(config_.node.name, *control_, host_, now);
   context_->audit.configure(audit_settings(config_));
   commands_ = std::make_unique<admin::CommandTable>(*context_);
@@ -404,7 +406,10 @@ Result<void> NodeProcess::Impl::write_ports() const {
 
 void NodeProcess::Impl::reconfigure(const ConfKeeper::Applied& applied) {
   const config::Config& config = applied.config;
-  shell_.event([&](node::Control& control) { control.reconfigure(config.node); });
+  shell_.event([&](node::Control& control) {
+    control.reconfigure(config.node);
+    control.integration().set_configured(config.rules, net::read_clock());
+  });
   sys_topics_->reconfigure(sys_intervals(config));
   os_monitor_->reconfigure(os_monitor_settings(config));
   management_.reconfigure(config);

@@ -1,0 +1,168 @@
+// `resources` and `resource-types`, as in EMQ X 4.3, and `sinks`.
+
+#include "admin/commands/rule_options.hpp"
+#include "admin/context/row.hpp"
+#include "admin/rules/operations.hpp"
+#include "admin/rules/views.hpp"
+#include "rule/actions/registry.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+constexpr UsageLine resources_usage[] = {
+    {"resources list [-t <Type>]", "List the resources"},
+    {"resources show <ResourceId>", "Show a resource"},
+    {"resources create <Type> -c <Config>", "Create a resource; Config is a JSON object"},
+    {"resources create ... -i <ResourceId> -d <Description> -e <Enabled>",
+     "Set the ID, a description, true or false"},
+    {"resources test <Type> -c <Config>", "Connect to a destination without creating a resource"},
+    {"resources update <ResourceId> -c <Config>", "Replace a resource's config; also takes -d and -e"},
+    {"resources restart <ResourceId>", "Connect again now, on all nodes"},
+    {"resources delete <ResourceId> [--force]", "Delete a resource; --force also discards its backlog"},
+};
+constexpr UsageLine resource_types_usage[] = {
+    {"resource-types list", "List the types of resources"},
+    {"resource-types show <Type>", "Show a type; with --json, its parameters too"},
+};
+constexpr UsageLine sinks_usage[] = {
+    {"sinks list", "List the state and backlog of each resource, summed over all nodes"},
+    {"sinks show <ResourceId>", "Show them for each node"},
+    {"sinks discard <ResourceId>", "Erase the records that have not been delivered"},
+};
+
+constexpr RequestOption resource_options[] = {{"-i", "--id", "id"},
+                                              {"-t", "--type", "type"},
+                                              {"-c", "--config", "config", true},
+                                              {"-e", "--enabled", "enabled"},
+                                              {"-d", "--descr", "description"}};
+
+std::string resource_line(const rule::Value& row) {
+  return format_row("resource(id='{}', type='{}', config={}, status={}, description='{}')\n",
+                    row["id"].text(), row["type"].text(), rule::to_json(row["config"]),
+                    rule::to_json(row["status"]), row["description"].text());
+}
+
+std::string resource_type_line(const rule::Value& row) {
+  return format_row("resource_type(name='{}', provider='{}', title ='{}', description='{}')\n",
+                    row["name"].text(), row["provider"].text(), row["title"]["en"].text(),
+                    row["description"]["en"].text());
+}
+
+std::string sink_fields(const rule::Value& row) {
+  std::string text = format_row("state={}", row["state"].text());
+  for (const char* name : {"backlog", "backlog_bytes", "oldest_age_ms", "full", "written", "retried",
+                           "rejected", "dropped", "received"})
+    text += format_row(", {}={}", name, rule::to_json(row[name]));
+  return text + format_row(", last_error={})\n", row["last_error"].text());
+}
+
+std::string sink_line(const rule::Value& row) {
+  return format_row("Sink({}, type={}, ", row["id"].text(), row["type"].text()) + sink_fields(row);
+}
+
+std::string sink_lines(const rule::Value& row) {
+  std::string text = sink_line(row);
+  for (const rule::Value& node : row["nodes"].items())
+    text +=
+        format_row("  Node({}, lanes={}, ", node["node"].text(), node["lanes"].integer()) + sink_fields(node);
+  for (const rule::Value& id : row["rules"].items()) text += format_row("  Rule({})\n", id.text());
+  return text;
+}
+
+/// All resources, those of a type, or the one with an id.
+void print_resources(Context& context, const Call& call, const std::string& type, const std::string& only) {
+  gather_figures(context, {}, call.now, [&context, call, type, only](const NodeAnswers& figures) {
+    rule::Value rows = rule::Value::list();
+    for (const auto& [id, resource] : integration_of(context).catalog().resources) {
+      if ((!type.empty() && resource.type != type) || (!only.empty() && id != only)) continue;
+      rule::Value row = resource_view(context, resource, rule::Hide::nothing);
+      row.set("status", alive_by_node(sink_summary(id, figures)));
+      rows.push(std::move(row));
+    }
+    answer_rows(call, rows, resource_line, !only.empty(), figures.unanswered);
+  });
+}
+
+bool write_resource(Context& context, const Call& call, CommandRequest& request) {
+  const std::string& verb = call.words[0];
+  if (request.arguments.size() != 1 || (verb != "create" && verb != "test" && verb != "update")) return false;
+  if (verb != "update") request.members.set("type", request.arguments[0]);
+  if (!request.error.empty()) {
+    call.refuse("Error: " + request.error);
+  } else if (verb == "update") {
+    answer_outcome(call, update_resource(context, request.arguments[0], request.members, call.now),
+                   "Resource update successfully");
+  } else if (verb == "test") {
+    test_resource(context, request.members, [call](const Result<void>& outcome) {
+      answer_outcome(call, outcome, "Test creating resource successfully (dry-run)");
+    });
+  } else if (const auto id = create_resource(context, request.members, call.now)) {
+    call.answer("Resource " + *id + " created\n", Json::object({{"id", *id}}));
+  } else {
+    call.refuse("Error: " + id.error().message);
+  }
+  return true;
+}
+
+bool run_resources(Context& context, const Call& call) {
+  auto request = read_request(call, resource_options);
+  if (call.words.empty() || !request) return false;
+  const bool force = call.is("delete", 2) && call.words[2] == "--force";
+  if (call.words[0] == "list" && request->arguments.empty()) {
+    print_resources(context, call, std::string(request->members["type"].text()), {});
+  } else if (call.is("show", 1) && !call.words[1].empty()) {
+    print_resources(context, call, {}, call.words[1]);
+  } else if (call.is("restart", 1) && !integration_of(context).catalog().resources.contains(call.words[1])) {
+    call.refuse("Cannot find " + call.words[1]);
+  } else if (call.is("restart", 1)) {
+    ask_all_nodes(context, {"restart", call.words[1]}, call.now,
+                  [call](const NodeAnswers&) { answer_outcome(call, {}); });
+  } else if (force || call.is("delete", 1)) {
+    delete_resource(context, call.words[1], force, call.now, [call](const Result<void>& outcome) {
+      answer_outcome(call, !outcome && outcome.error().code == Errc::not_found ? Result<void>() : outcome);
+    });
+  } else {
+    return write_resource(context, call, *request);
+  }
+  return true;
+}
+
+bool run_resource_types(Context&, const Call& call) {
+  const bool single = call.is("show", 1);
+  if (!single && !call.is("list", 0)) return false;
+  rule::Value rows = rule::Value::list();
+  for (const rule::ResourceType& type : rule::resource_types()) {
+    if (!single || type.name == call.words[1]) rows.push(resource_type_view(type));
+  }
+  answer_rows(call, rows, resource_type_line, single);
+  return true;
+}
+
+bool run_sinks(Context& context, const Call& call) {
+  const bool single = (call.is("show", 1) || call.is("discard", 1)) && !call.words[1].empty();
+  if (!single && !call.is("list", 0)) return false;
+  show_sinks(
+      context, single ? call.words[1] : "", call.now,
+      [&context, call, single](const rule::Value& rows, const std::vector<std::string>& unanswered) {
+        if (call.words[0] != "discard" || rows.size() == 0)
+          return answer_rows(call, rows, single ? sink_lines : sink_line, single, unanswered);
+        discard_backlog(context, call.words[1], call.now, [call](const Result<std::int64_t>& count) {
+          if (!count) return call.refuse("Error: " + count.error().message);
+          call.answer(format_row("Discarded {} records\n", *count), Json::object({{"discarded", *count}}));
+        });
+      });
+  return true;
+}
+
+constexpr Command resource_command_rows[] = {{"resources", resources_usage, run_resources},
+                                             {"resource-types", resource_types_usage, run_resource_types},
+                                             {"sinks", sinks_usage, run_sinks}};
+
+}  // namespace
+
+std::span<const Command> resource_commands() {
+  return resource_command_rows;
+}
+
+}  // namespace meshmq::admin

@@ -1,0 +1,180 @@
+#include "admin/rules/figures.hpp"
+
+#include <algorithm>
+#include <memory>
+
+#include "rule/sql/json.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+std::string_view sink_state_name(node::SinkState state) {
+  switch (state) {
+    case node::SinkState::standby:
+      return "standby";
+    case node::SinkState::connecting:
+      return "connecting";
+    case node::SinkState::connected:
+      return "connected";
+    case node::SinkState::failing:
+      return "failing";
+    case node::SinkState::stopped:
+      return "stopped";
+    case node::SinkState::undefined:
+      return "undefined";
+  }
+  return {};
+}
+
+rule::Value sink_figures(const node::SinkStatus& sink) {
+  return rule::Value::object({{"id", sink.id},
+                              {"lanes", sink.lanes},
+                              {"state", sink_state_name(sink.state)},
+                              {"backlog", sink.backlog},
+                              {"backlog_bytes", sink.backlog_bytes},
+                              {"oldest_age_ms", sink.oldest.count()},
+                              {"full", sink.full},
+                              {"written", sink.written},
+                              {"retried", sink.retried},
+                              {"rejected", sink.rejected},
+                              {"dropped", sink.dropped},
+                              {"received", sink.received},
+                              {"last_error", sink.last_error},
+                              {"last_error_at", sink.last_error_at}});
+}
+
+rule::Value rule_figures(const node::RuleCounters& counters) {
+  rule::Value actions = rule::Value::object();
+  for (const auto& [id, action] : counters.actions)
+    actions.set(id, rule::Value::object(
+                        {{"taken", action.taken}, {"success", action.success}, {"failed", action.failed}}));
+  const std::uint64_t failed = counters.exception + counters.no_result;
+  return rule::Value::object({{"matched", counters.passed + failed},
+                              {"passed", counters.passed},
+                              {"failed", failed},
+                              {"exception", counters.exception},
+                              {"no_result", counters.no_result},
+                              {"speed", counters.speed},
+                              {"speed_max", counters.speed_max},
+                              {"speed_last5m", counters.speed_last5m},
+                              {"last_error", counters.last_error},
+                              {"actions", actions}});
+}
+
+void add_figures(rule::Value& answer, const node::Integration& integration, std::span<const std::string> ids,
+                 Now now) {
+  rule::Value rules = rule::Value::list();
+  for (const std::string& id : ids) rules.push(rule_figures(integration.counters(id)));
+  rule::Value sinks = rule::Value::list();
+  for (const node::SinkStatus& sink : integration.sinks(now)) sinks.push(sink_figures(sink));
+  answer.set("rules", std::move(rules));
+  answer.set("sinks", std::move(sinks));
+}
+
+std::uint64_t discard_here(node::Integration& integration, const std::string& id, Now now) {
+  const std::vector<node::SinkStatus> sinks = integration.sinks(now);
+  const auto sink = std::ranges::find(sinks, id, &node::SinkStatus::id);
+  integration.discard_backlog(id);
+  return sink == sinks.end() ? 0 : sink->backlog;
+}
+
+struct NodeSurvey {
+  NodesAnswered done;
+  std::size_t missing = 0;
+  NodeAnswers result{};
+
+  void take(const std::string& node, std::optional<rule::Value> answer) {
+    if (answer)
+      result.answers.push_back(*std::move(answer));
+    else
+      result.unanswered.push_back(node);
+    if (--missing != 0) return;
+    std::ranges::sort(result.answers, {}, [](const rule::Value& one) { return one["node"].text(); });
+    done(result);
+  }
+};
+
+std::optional<rule::Value> peer_answer(const Result<Answer>& answer) {
+  if (!answer || answer->outcome != Outcome::done) return std::nullopt;
+  auto value = rule::parse_json(answer->text);
+  return value ? std::optional(*std::move(value)) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<rule::Value> answer_locally(Context& context, std::span<const std::string> words, Now now) {
+  node::Integration& integration = integration_of(context);
+  rule::Value answer = rule::Value::object({{"node", context.name}});
+  const auto is = [&](std::string_view request) { return words.size() == 2 && words[0] == request; };
+  if (!words.empty() && words[0] == "figures") {
+    add_figures(answer, integration, words.subspan(1), now);
+  } else if (is("reset")) {
+    integration.reset_counters(words[1]);
+  } else if (is("restart")) {
+    integration.restart(words[1], now);
+  } else if (is("discard")) {
+    answer.set("discarded", discard_here(integration, words[1], now));
+  } else {
+    return std::nullopt;
+  }
+  return answer;
+}
+
+void ask_all_nodes(Context& context, const std::vector<std::string>& words, Now now, NodesAnswered done) {
+  std::vector<std::string> peers = context.control.status().running_nodes;
+  std::erase(peers, context.name);
+  const auto survey =
+      std::make_shared<NodeSurvey>(NodeSurvey{.done = std::move(done), .missing = peers.size() + 1});
+  RemoteCommand command{{"rules", "local"}, {.json = true}};
+  command.words.insert(command.words.end(), words.begin(), words.end());
+  for (const std::string& node : peers) {
+    context.ask_peer(node, command, now, [survey, node](const Result<Answer>& answer) {
+      survey->take(node, peer_answer(answer));
+    });
+  }
+  survey->take(context.name, answer_locally(context, words, now));
+}
+
+std::int64_t sum_of(std::span<const rule::Value> rows, std::string_view name) {
+  std::int64_t sum = 0;
+  for (const rule::Value& row : rows) sum += row[name].integer();
+  return sum;
+}
+
+rule::Value sink_summary(std::string_view id, const NodeAnswers& figures) {
+  rule::Value nodes = rule::Value::list();
+  for (const rule::Value& answer : figures.answers) {
+    for (const rule::Value& sink : answer["sinks"].items()) {
+      if (sink["id"].text() != id) continue;
+      rule::Value row = sink;
+      row.erase("id");
+      row.set("node", answer["node"]);
+      nodes.push(std::move(row));
+    }
+  }
+  rule::Value summary = sink_figures({.id = std::string(id)});
+  summary.erase("lanes");
+  for (const char* name :
+       {"backlog", "backlog_bytes", "written", "retried", "rejected", "dropped", "received"})
+    summary.set(name, sum_of(nodes.items(), name));
+  constexpr std::string_view worst_first[] = {"failing", "connecting", "connected", "stopped", "undefined"};
+  const auto rank = [&](const rule::Value& row) {
+    return std::ranges::find(worst_first, row["state"].text());
+  };
+  for (const rule::Value& row : nodes.items()) {
+    if (rank(row) < rank(summary)) summary.set("state", row["state"]);
+    if (row["full"].boolean()) summary.set("full", true);
+    if (row["oldest_age_ms"].integer() > summary["oldest_age_ms"].integer())
+      summary.set("oldest_age_ms", row["oldest_age_ms"]);
+    if (row["last_error"].text().empty() ||
+        row["last_error_at"].integer() < summary["last_error_at"].integer())
+      continue;
+    summary.set("last_error", row["last_error"]);
+    summary.set("last_error_at", row["last_error_at"]);
+  }
+  summary.set("nodes", std::move(nodes));
+  return summary;
+}
+
+}  // namespace meshmq::admin
