@@ -68,9 +68,10 @@ void Combined::check_disks(bool with_ids, Violations& found) {
   const auto persistent = std::ranges::count(plan_.clients, ClientPlan::Role::persistent, &ClientPlan::role);
   if (rows[RowKind::head] < static_cast<std::size_t>(persistent))
     found.emplace_back("a session is not on disk");
+  const std::size_t lanes = (plan_.sink ? 2 : 0) + (plan_.bridge ? 1 : 0);
   for (const auto& [kind, count] : rows) {
     if (kind >= RowKind::position || (kind == RowKind::dedup && !with_ids)) continue;
-    if (count > (kind <= RowKind::window ? clients_.size() : 0))
+    if (count > (kind <= RowKind::window ? clients_.size() + lanes : 0))
       found.push_back(fmt::format("{} rows of kind {} are on the disks", count, static_cast<int>(kind)));
   }
 }

@@ -19,6 +19,8 @@ Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
     config.name = named.name;
     config.broker.worker_count = config.workers = named.workers;
   }
+  if (plan_.sink) sink_ = ledger_.subscription("sink", "t/#", false);
+  if (plan_.bridge) bridge_ = ledger_.subscription("bridge", "t/#", false);
   for (const ClientPlan& client : plan_.clients) add_client(client);
 }
 

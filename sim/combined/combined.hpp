@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/combined/destinations.hpp"
 #include "sim/combined/ledger.hpp"
 #include "sim/combined/plan.hpp"
 #include "sim/device.hpp"
@@ -57,6 +58,9 @@ class Combined final : public Scenario {
   void expect_duplicates() { exact_ = false; }
   /// The client disconnects, and stays offline for this time.
   void take_offline(std::size_t client, Micros time);
+  void stop_publishing() { publishing_ = false; }
+  /// The destinations of sinks and bridges accept nothing for this time.
+  void take_sinks_down(Micros time);
   /// Clients of features come first, in the order of the features' list.
   const std::string& node_of(std::size_t client) const { return clients_[client].node; }
   const std::vector<std::string>& nodes() const { return names_; }
@@ -107,6 +111,11 @@ class Combined final : public Scenario {
   void remove(const std::string& node);
   bool all_are_replicated();
 
+  // --- sinks.cpp
+  void configure_rules(const std::shared_ptr<Process>& process);
+  rule::Outcome offered(const std::string& resource, std::string_view key, MessageId message);
+  void receive_from_bridge(MessageId message, const mqtt::MessagePtr& made);
+
   // --- checks.cpp
   static void add_counted(Process& process, CountedLosses& sum);
   void check_clients(Violations& found);
@@ -126,6 +135,11 @@ class Combined final : public Scenario {
   std::map<std::string, node::Config> configs_;
   std::deque<Client> clients_;
   Ledger ledger_;
+  std::map<std::string, std::unique_ptr<Destinations>> destinations_;  ///< by node
+  Ledger::Subscriptions sink_ = 0;
+  Ledger::Subscriptions bridge_ = 0;
+  std::map<std::string, MessageId> last_written_;  ///< by resource and client
+  Micros sinks_down_until_ = 0;
   CountedLosses counted_;  ///< by processes that have ended
   std::set<std::string> stopping_;
   bool exact_ = true;  ///< sessions are always found, and QoS 2 comes once

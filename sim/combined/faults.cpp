@@ -15,7 +15,7 @@ void Combined::start(const std::string& node) {
     config.broker.worker_count = config.workers = static_cast<std::uint16_t>(1 + random_.below(3));
   // The number of a zone depends on the listeners, which may have changed.
   if (random_.percent(50)) std::ranges::reverse(config.broker.more_zones);
-  launch(config, ++starts_);
+  configure_rules(launch(config, ++starts_));
 }
 
 void Combined::crash(const std::string& node) {

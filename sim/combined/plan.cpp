@@ -35,6 +35,16 @@ void shrink_hint_limits(Plan& plan, Random& random) {
   if (random.percent(50)) plan.config.forward_keep = std::chrono::seconds(6);
 }
 
+void add_sink(Plan& plan, Random&) {
+  plan.sink = true;
+  plan.clients.push_back({.filter = "rejected", .source = "t/#"});
+}
+
+void add_republishing(Plan& plan, Random&) {
+  plan.republishing = true;
+  plan.clients.push_back({.filter = "copy", .source = "t/1"});
+}
+
 /// A new feature is one more entry here.
 constexpr Feature all_features[] = {
     {"qos0", 40, nullptr,
@@ -69,6 +79,10 @@ constexpr Feature all_features[] = {
      nullptr},
     {"wandering", 60, [](Plan& p, Random&) { p.wandering = true; }, nullptr},
     {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
+    {"sink", 25, add_sink, nullptr},
+    {"republish", 15, add_republishing, nullptr},
+    {"bridge", 15, [](Plan& p, Random&) { p.bridge = true; },
+     [](Publication& p, Random& r) { p.through_bridge = r.percent(20); }},
 };
 
 FaultKind draw_faults(const std::string& wanted, Random& random) {

@@ -31,6 +31,8 @@ struct ClientPlan {
   Role role = Role::persistent;
   bool small_queue = false;  ///< is in the zone whose queues overflow
   bool persistent_will = false;
+  /// If rules feed its subscription: the filter of the messages from which they do.
+  std::string source{};
 };
 
 struct Publication {
@@ -40,6 +42,7 @@ struct Publication {
   std::uint32_t expiry_s = mqtt::no_message_expiry;
   std::uint32_t delay_s = 0;
   bool through_api = false;
+  bool through_bridge = false;
 };
 
 struct Plan;
@@ -59,8 +62,11 @@ struct Plan {
   std::size_t nodes = 1;
   node::Config config;  ///< of every node, but for its name and workers
   std::vector<ClientPlan> clients;
-  bool wandering = false;        ///< clients reconnect to any node
-  bool verifying = false;        ///< `cluster verify` runs all the time
+  bool wandering = false;  ///< clients reconnect to any node
+  bool verifying = false;  ///< `cluster verify` runs all the time
+  bool sink = false;       ///< a rule writes every message to a sink
+  bool bridge = false;
+  bool republishing = false;
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
 
   std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;

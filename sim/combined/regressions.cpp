@@ -136,6 +136,20 @@ void replay_long_after_failover(Combined& run) {
   run.wait(16_s);
 }
 
+void lose_node_while_sinks_are_down(Combined& run) {
+  run.take_sinks_down(20_s);
+  run.wait(2_s);
+  lose_subscribers_node(run);
+}
+
+/// Nothing is published once the node has been autocleaned, because it has no routes then.
+void isolate_beyond_autoclean(Combined& run) {
+  run.isolate(run.node_of(0), 330_s);
+  run.wait(12_s);
+  run.stop_publishing();
+  run.wait(320_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -153,6 +167,8 @@ std::vector<Regression> regressions() {
       {"connack_after_two_moves", {{"transient"}, "none", 3}, end_session_after_two_moves},
       {"hints_long_after_failover", {{"small_hints"}, "losses", 3}, replay_long_after_failover},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
+      {"sinks_on_lost_node", {{"sink", "bridge", "qos2"}, "losses", 3}, lose_node_while_sinks_are_down},
+      {"hints_after_autoclean", {{"shared"}, "losses", 3, 0}, isolate_beyond_autoclean},
   };
 }
 

@@ -35,6 +35,9 @@ void Combined::add_client(const ClientPlan& plan) {
       std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
   client.subscription =
       ledger_.subscription(topic::is_shared(plan.filter) ? plan.filter : id, plan.filter, plan.small_queue);
+  if (!plan.source.empty())
+    client.subscription =
+        plan.filter == "rejected" ? sink_ : ledger_.subscription("copies", plan.source, false);
   Device::Settings& settings = client.device->settings;
   settings.persistent = has_durable_session(plan);
   settings.clean_start = !settings.persistent && plan.role != ClientPlan::Role::transient;
@@ -115,7 +118,7 @@ void Combined::owe_will(Client& client) {
 }
 
 Ledger::Subscriptions Combined::existing_subscriptions() const {
-  Ledger::Subscriptions existing = 0;
+  Ledger::Subscriptions existing = sink_ | bridge_;
   for (const Client& client : clients_) {
     const bool promised = has_durable_session(client.plan) || plan_.faults == FaultKind::none;
     if (promised && client.device->subscribed()) existing |= client.subscription;
@@ -126,11 +129,20 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
 void Combined::publish(Client& client) {
   const Publication publication = plan_.next_publication(random_);
   const MessageId message = ledger_.add(publication);
-  ledger_.publish(message, existing_subscriptions(), scheduler.now_us());
+  const Ledger::Subscriptions origin = publication.through_bridge ? bridge_ : 0;
+  ledger_.publish(message, existing_subscriptions() & ~origin, scheduler.now_us());
   ++outcome_.published;
   const std::string topic = publication.delay_s == 0
                                 ? publication.topic
                                 : fmt::format("$delayed/{}/{}", publication.delay_s, publication.topic);
+  if (publication.through_bridge) {
+    const std::string payload = Device::payload_of(message);
+    return receive_from_bridge(message, mqtt::Message::make({.topic = topic,
+                                                             .payload = payload,
+                                                             .qos = publication.qos,
+                                                             .retain = publication.retain,
+                                                             .expiry_s = publication.expiry_s}));
+  }
   if (publication.through_api) return submit(message, topic);
   if (verbose_)
     note(fmt::format("{}@{} publishes {} to {} at QoS {}", client.device->id(), client.node, message, topic,
@@ -183,7 +195,7 @@ void Combined::received(const Client& client, MessageId message) {
   const Ledger::Entry& entry = ledger_.entries()[message];
   const Publication& publication = entry.publication;
   // A retained message is delivered again with every new subscription.
-  if (publication.retain) return;
+  if (publication.retain || !client.plan.source.empty()) return;
   const bool healthy = outcome_.faults == 0;
   const bool shared = topic::is_shared(client.plan.filter);
   const bool once =

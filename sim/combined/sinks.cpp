@@ -1,0 +1,62 @@
+// Rules, sinks and bridges in the combined mode. A sink is one more subscription in the ledger.
+
+#include <fmt/format.h>
+
+#include "node/integration/integration.hpp"
+#include "sim/combined/combined.hpp"
+
+namespace meshmq::sim {
+
+void Combined::configure_rules(const std::shared_ptr<Process>& process) {
+  const rule::Definitions definitions = definitions_of(plan_);
+  if (definitions.rules.empty()) return;
+  const Destinations::Listener listener{[this](const std::string& resource, std::string_view key,
+                                               MessageId message) { return offered(resource, key, message); },
+                                        [this] { return up_to(random_.percent(95) ? 20_ms : 1_s); }};
+  Destinations& port =
+      *(destinations_[process->name()] = std::make_unique<Destinations>(scheduler, process, listener));
+  process->with_control([&](node::Control& control, Now now) {
+    control.integration().set_sink_port(port);
+    control.integration().set_configured(definitions, now);
+  });
+}
+
+rule::Outcome Combined::offered(const std::string& resource, std::string_view key, MessageId message) {
+  if (!over_ && random_.percent(1)) take_sinks_down(up_to(5_s));
+  if (scheduler.now_us() < sinks_down_until_) return rule::Outcome::retry;
+  const bool is_bridge = resource == "bridge";
+  if (!is_bridge && message % 23 == 0) return rule::Outcome::rejected;
+  if (verbose_) note(fmt::format("{} receives {}", resource, message));
+  ++outcome_.delivered;
+  const Publication& publication = ledger_.entries()[message].publication;
+  if (is_bridge && publication.through_bridge && publication.delay_s == 0)
+    violated(fmt::format("the bridge sends {} back", message));
+  const bool first = ledger_.receive(message, is_bridge ? bridge_ : sink_);
+  // The order of one client's messages is defined within one QoS, and its will is not among them.
+  const bool is_ordered = publication.qos == mqtt::QoS::at_least_once && publication.delay_s == 0 &&
+                          key.starts_with('d') && outcome_.faults == 0 && !plan_.wandering;
+  if (first && is_ordered && std::exchange(last_written_[resource + std::string(key)], message) > message)
+    violated(fmt::format("{} receives {} out of order", resource, message));
+  return rule::Outcome::written;
+}
+
+void Combined::take_sinks_down(Micros time) {
+  note("the sinks are down");
+  sinks_down_until_ = std::max(sinks_down_until_, scheduler.now_us() + time);
+}
+
+/// The remote broker publishes, through the node that runs the bridge.
+void Combined::receive_from_bridge(MessageId message, const mqtt::MessagePtr& made) {
+  for (const auto& [node, port] : destinations_) {
+    const auto process = serving(node);
+    if (process == nullptr || !port->is_open("bridge")) continue;
+    const auto done = [this, message, qos = made->qos()](bool committed) {
+      if (committed && qos != mqtt::QoS::at_most_once) ledger_.acknowledge(message, scheduler.now_us());
+    };
+    return process->with_control([=](node::Control& control, Now now) {
+      control.integration().receive("bridge", {}, made, done, now);
+    });
+  }
+}
+
+}  // namespace meshmq::sim
