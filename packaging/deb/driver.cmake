@@ -2,10 +2,10 @@
 if(CPACK_DRIVER)
   list(TRANSFORM CPACK_INSTALL_CMAKE_PROJECTS REPLACE "^package$" ${CPACK_DRIVER})
   set(CPACK_PACKAGE_NAME meshmq-${CPACK_DRIVER})
-  set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "clustered MQTT broker (driver for auth.${CPACK_DRIVER})")
+  set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "clustered MQTT broker (${CPACK_DRIVER} driver)")
   set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
-      "With this driver MeshMQ looks up users and rules in the database that the
-keys auth.${CPACK_DRIVER}.* name.")
+      "MeshMQ loads this driver when an authentication backend or a sink needs it
+to reach a ${CPACK_DRIVER} server.")
   set(CPACK_DEBIAN_PACKAGE_DEPENDS "meshmq (= ${CPACK_PACKAGE_VERSION})")
   set(CPACK_DEBIAN_PACKAGE_SUGGESTS "")
   set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA "")

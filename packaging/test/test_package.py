@@ -108,6 +108,12 @@ def check_drivers(debian, package):
         debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/driver.deb", network=True)
         expect(debian.run_script(check, PATIENCE).returncode, 0, f"with meshmq-{driver} the check ends with")
         debian.run("dpkg", "--purge", f"meshmq-{driver}")
+    # Only a running sink loads Kafka's driver, so this checks that its libraries come with the package.
+    shutil.copy(driver_package(package, "kafka"), debian.root / "tmp/driver.deb")
+    debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/driver.deb", network=True)
+    libraries = debian.run_script("ldd /usr/lib/meshmq/kafka.so", PATIENCE).stdout
+    expect("librdkafka" in libraries and "not found" not in libraries, True, "kafka.so finds its libraries")
+    debian.run("dpkg", "--purge", "meshmq-kafka")
 
 
 def check_service(debian):
@@ -151,7 +157,7 @@ def main():
     parser.add_argument("--root")
     arguments = parser.parse_args()
     need_tools(TOOLS)
-    packages = [arguments.package, *(driver_package(arguments.package, driver) for driver in DRIVERS)]
+    packages = [arguments.package, *(driver_package(arguments.package, driver) for driver in [*DRIVERS, "kafka"])]
     lintian = subprocess.run(["lintian", "--fail-on", "error", *packages], capture_output=True, text=True, check=False)
     print(lintian.stdout + lintian.stderr)
     if lintian.returncode:
