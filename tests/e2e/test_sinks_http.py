@@ -27,8 +27,8 @@ class WebHook(SinkChecks, SceneTest):
 
     def test_values_stay_in_their_place(self):
         odd = 'a/../b?c#d "e"\r\nx-admin: yes'
-        action = {"method": "PUT", "path": "/${payload}", "headers": {"X-Of": "${payload}"}, "body": '{"v":"${payload}"}'}
-        self.sink(action, headers={"x-of": "replaced"})
+        action = {"method": "PUT", "path": "/${payload}", "headers": {"X-Of": "${payload}"}}
+        self.sink({**action, "body": '{"v":"${payload}"}'}, headers={"x-of": "replaced"})
         self.device.publish(GOOD, odd, qos=1)
         (request,) = eventually(self.server.accepted, "a request")
         self.assertEqual(request.method, "PUT")
@@ -76,7 +76,8 @@ class WebHook(SinkChecks, SceneTest):
         eventually_equal(lambda: len(self.server.stored()), 50, "the number of requests")
         self.assertEqual(max(counts), (3, 3))
         self.assertTrue(all(count == distinct for count, distinct in counts))
-        self.assertEqual(sorted(self.server.stored(), key=lambda body: body[0]), [body for name in "abcde" for body in numbered(name, 10)])
+        by_client = sorted(self.server.stored(), key=lambda body: body[0])
+        self.assertEqual(by_client, [body for name in "abcde" for body in numbered(name, 10)])
 
     def test_a_refused_batch_is_narrowed_to_the_bad_record(self):
         self.answer_with(lambda request: 422 if 13 in json.loads(request.body) else 200)
@@ -138,7 +139,8 @@ class InfluxDb(SinkChecks, SceneTest):
         web.start()
         self.addCleanup(web.stop)
         config = {**web.config, "bucket": "my data", "org": "a&b", "token": "s3cret"}
-        self.sink({"write_syntax": "m v=${level}i ${payload}", "precision": "s"}, database="", username="", password="", **config)
+        config |= {"database": "", "username": "", "password": ""}
+        self.sink({"write_syntax": "m v=${level}i ${payload}", "precision": "s"}, **config)
         self.device.publish(GOOD, "1700000000", qos=1)
         (request,) = eventually(lambda: [request for request in web.accepted() if request.body], "a write")
         self.assertEqual(request.path, "/api/v2/write?bucket=my%20data&org=a%26b")

@@ -18,7 +18,8 @@ class SqlChecks(SinkChecks):
         self.device.publish_all(GOOD, map(json.dumps, rows))
         self.wait_alarm(True)
         self.server.query("create table late (n int primary key, text text, flag boolean)")
-        self.wait_rows("select coalesce(text, 'none') from late where flag or flag is null order by n", ["it's", "none"])
+        query = "select coalesce(text, 'none') from late where flag or flag is null order by n"
+        self.wait_rows(query, ["it's", "none"])
         self.assertIn("uplicate", json.dumps(self.dead_letter()))
 
     def test_a_statement_with_a_syntax_error_does_not_block_the_sink(self):
