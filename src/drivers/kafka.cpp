@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include "db/driver.hpp"
 
@@ -67,12 +68,9 @@ class KafkaConnection final : public Connection {
   Result<void> ping() override {
     for (Duration limit{100}; network().time_left() > Duration(0);
          limit = std::min(limit * 2, Duration(1000))) {
-      const rd_kafka_metadata_t* metadata = nullptr;
-      const auto code =
-          rd_kafka_metadata(producer_.get(), 0, nullptr, &metadata, static_cast<int>(limit.count()));
-      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_metadata_destroy(metadata);
+      const bool answered = fetch_metadata(limit);
       auto events = take_events();
-      if (code == RD_KAFKA_RESP_ERR_NO_ERROR) return {};
+      if (answered) return {};
       if (!events) return events;
       // Waiting is how a driver learns that the node stops.
       static_cast<void>(network().within(Duration(1), [this] { return network().wait(signal_, POLLIN); }));
@@ -85,9 +83,12 @@ class KafkaConnection final : public Connection {
     static_cast<void>(take_events());
     last_error_.clear();
     outcome_ = {};
+    const std::size_t known_topics = topics_.size();
     for (Write& row : rows) {
       if (auto queued = produce(row); !queued) return queued;
     }
+    // By itself librdkafka looks up a new topic only once a second.
+    if (topics_.size() > known_topics) fetch_metadata(Duration(100));
     while (outstanding_ > 0) {
       if (!network().wait(signal_, POLLIN)) return timeout();
       if (auto events = take_events(); !events) return events;
@@ -128,6 +129,15 @@ class KafkaConnection final : public Connection {
     return all;
   }
 
+  /// Of the brokers, and of the topics in use.
+  bool fetch_metadata(Duration limit) {
+    const rd_kafka_metadata_t* metadata = nullptr;
+    const auto code =
+        rd_kafka_metadata(producer_.get(), 0, nullptr, &metadata, static_cast<int>(limit.count()));
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_metadata_destroy(metadata);
+    return code == RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
+
   Result<void> produce(Write& row) {
     if (row.values.size() < first_header || !is_topic_name(field_or(row, topic_field))) {
       row.reject("not a valid Kafka topic name");
@@ -161,7 +171,7 @@ class KafkaConnection final : public Connection {
       rd_kafka_header_add(headers.get(), name.data(), static_cast<ssize_t>(name.size()), value.data(),
                           static_cast<ssize_t>(value.size()));
     }
-    topic_ = field_or(row, topic_field);
+    if (topic_ != field_or(row, topic_field)) topics_.insert(topic_ = field_or(row, topic_field));
     const std::string_view key = field_or(row, key_field, row.key);
     const std::string_view value = field_or(row, value_field, "");
     const rd_kafka_resp_err_t code =
@@ -211,7 +221,8 @@ class KafkaConnection final : public Connection {
   const int signal_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   Owned<rd_kafka_t, rd_kafka_destroy> producer_;
   Owned<rd_kafka_queue_t, rd_kafka_queue_destroy> events_;
-  std::string topic_;
+  std::set<std::string> topics_;
+  std::string topic_;  ///< of the last row
   std::string last_error_;
   std::size_t outstanding_ = 0;
   Result<void> outcome_;  ///< of the current write

@@ -100,7 +100,7 @@ class Influx(database_servers.Server):
 
     def fill(self):
         self.query(f"create user meshmq with password '{SECRET}' with all privileges", login=())
-        self.query("create database mqtt")
+        self.query("create database mqtt with shard duration 5200w")  # a field has one type in each shard
         self.post("/write?db=mqtt", r"mx\ y v=1i")
 
     def clear(self):
