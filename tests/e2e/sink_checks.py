@@ -65,7 +65,7 @@ class SinkChecks:
         """After a failure, a record may arrive twice."""
         eventually_equal(lambda: list(dict.fromkeys(self.server.stored())), expected, "what has arrived")
 
-    def tested(self, **config):
+    def resource_test(self, **config):
         text = json.dumps({**self.server.config, **config})
         done = self.node.ctl("resources", "test", self.server.type, "-c", text, code=None)
         return "ok" if done.code == 0 else done.out + done.err

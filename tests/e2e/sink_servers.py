@@ -215,7 +215,7 @@ class Kafka(database_servers.Server):
         return self.consume("in-1", "%s<end>").split(b"<end>")[self.cleared : -1]
 
 
-def create_sink(node, server, action=None, sql=RULE, name="out", **config):
+def create_sink(node, server, /, action=None, sql=RULE, name="out", **config):
     """A resource and a rule, both with the id `name`."""
     node.ctl("resources", "create", server.type, "-i", name, "-c", json.dumps({**server.config, **config}))
     params = {"$resource": name, **(server.action["params"] if action is None else action)}

@@ -103,11 +103,11 @@ class WebHook(SinkChecks, SceneTest):
             "certfile": {"filename": "node.pem", "file": cert.read_text()},
             "keyfile": {"filename": "node.key", "file": key.read_text()},
         }
-        self.assertEqual(self.tested(**config), "ok")
+        self.assertEqual(self.resource_test(**config), "ok")
         other = str(Authority(self.scene.directory / "other").cert)
-        self.assertIn("certificate verify failed", self.tested(**{**config, "cacertfile": other}))
-        self.assertIn("certificate verify failed", self.tested(**{**config, "server_name_indication": "other"}))
-        self.assertIn("Connection refused", self.tested(url="http://127.0.0.1:1"))
+        self.assertIn("certificate verify failed", self.resource_test(**{**config, "cacertfile": other}))
+        self.assertIn("certificate verify failed", self.resource_test(**{**config, "server_name_indication": "other"}))
+        self.assertIn("Connection refused", self.resource_test(url="http://127.0.0.1:1"))
         self.assertEqual(self.server.requests, [])
         self.sink(**config)
         self.device.publish(GOOD, "secret", qos=1)
@@ -130,9 +130,9 @@ class InfluxDb(SinkChecks, SceneTest):
         eventually_equal(read, sorted([1, tag, "last"] for tag in tags), "the points")
 
     def test_a_resource_test_checks_the_login_and_the_database(self):
-        self.assertEqual(self.tested(), "ok")
-        self.assertIn("HTTP 401", self.tested(password="wrong"))
-        self.assertIn("database not found", self.tested(database="other"))
+        self.assertEqual(self.resource_test(), "ok")
+        self.assertIn("HTTP 401", self.resource_test(password="wrong"))
+        self.assertIn("database not found", self.resource_test(database="other"))
 
     def test_the_requests_of_version_2(self):
         web = servers.WebServer(self.host)

@@ -32,9 +32,9 @@ class SqlChecks(SinkChecks):
         files = {"cacertfile": self.authority.cert, "certfile": cert, "keyfile": key}
         config = {"ssl": True, "server_name_indication": "db.example.org"}
         config |= {name: {"filename": path.name, "file": path.read_text()} for name, path in files.items()}
-        self.assertEqual(self.tested(**config), "ok")
-        self.assertIn("certificate", self.tested(**{**config, "server_name_indication": "other"}))
-        self.assertIn("password", self.tested(password="wrong"))
+        self.assertEqual(self.resource_test(**config), "ok")
+        self.assertIn("certificate", self.resource_test(**{**config, "server_name_indication": "other"}))
+        self.assertIn("password", self.resource_test(password="wrong"))
         self.sink(**config)
         self.device.publish(GOOD, "secret", qos=1)
         self.wait_stored([b"secret"])

@@ -59,10 +59,10 @@ class Kafka(SinkChecks, SceneTest):
         self.assertIn("too large", json.dumps(self.dead_letter()))
 
     def test_a_resource_test_never_falls_back_to_plain_text(self):
-        self.assertEqual(self.tested(), "ok")
-        self.assertIn("Connection refused", self.tested(servers="127.0.0.1:1"))
-        self.assertRegex(self.tested(ssl=True, request_timeout="1s"), "SSL|timed out")
-        self.assertIn("SASL", self.tested(sasl_mechanism="scram_sha_256", username="ann", password="public"))
+        self.assertEqual(self.resource_test(), "ok")
+        self.assertIn("Connection refused", self.resource_test(servers="127.0.0.1:1"))
+        self.assertRegex(self.resource_test(ssl=True, request_timeout="1s"), "SSL|timed out")
+        self.assertIn("SASL", self.resource_test(sasl_mechanism="scram_sha_256", username="ann", password="public"))
 
 
 if __name__ == "__main__":
