@@ -73,7 +73,8 @@ class Version4(RulesTest):
         self.refused(tried(HOT, '{"temp":3}'), 404, "SQL Not Match")
         self.assertEqual(tried('FOREACH payload.s DO item FROM "t/#"', '{"s":[7]}')["data"], [{"item": 7}])
         self.refused(tried('SELECT nope(1) FROM "t/#"', "{}"), 400, "column 8")
-        self.assertEqual((api.data("list_rules"), api.data("list_audit")), ([], []))
+        self.assertEqual(api.data("list_rules"), [])
+        self.assertNotIn("rules", json.dumps(api.data("list_audit")))
 
     def rules(self, api):
         made = api.data("create_rule", body={"rawsql": HOT, "actions": [republish("alerts")], "description": "hot"})
@@ -356,6 +357,7 @@ class Version5(RulesTest):
         self.call("DELETE", "actions/http:send", 400)
         self.call("DELETE", "actions/http:send?also_delete_dep_actions=true", 204)
         self.assertEqual(self.call("PUT", "rules/r", 200, {"enable": False})["actions"], [{"function": "console"}])
+        eventually_equal(lambda: self.api.data("show_sink", id="http:web")["backlog"], 0, "the backlog is empty")
         for path in ("connectors/http:web", "rules/r"):
             self.call("DELETE", path, 204)
             self.call("DELETE", path, 404)

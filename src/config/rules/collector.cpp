@@ -60,11 +60,13 @@ void RuleCollector::add(const std::string& group, rule::Rule rule) {
   insert(group, std::move(id), std::move(rule), catalog_.rules);
 }
 
-/// Messages name the param at fault as `name: `. Without one, the group's first key stands for all.
+/// Messages name the param at fault as `name: ` or in quotes. Otherwise the first key is blamed.
 std::string RuleCollector::located(const std::string& group, std::string_view message) const {
   const std::vector<std::string> rests = below(group);
   const auto named = std::ranges::find_if(rests, [&](const std::string& rest) {
-    return message.find(rest.substr(rest.rfind('.') + 1) + ": ") != std::string_view::npos;
+    const std::string name = rest.substr(rest.rfind('.') + 1);
+    return message.find(name + ": ") != message.npos ||
+           message.find(fmt::format("\"{}\"", name)) != message.npos;
   });
   std::string key = group;
   if (named != rests.end()) key += "." + *named;

@@ -86,8 +86,11 @@ struct ActionCompiler {
     auto done = parse_object(action.params, "params").and_then([&](Value&& params) {
       return configure(action.name, params, out);
     });
-    if (!done)
-      return fail(done.error().code, fmt::format("action {}: {}", action.name, done.error().message));
+    if (!done) {
+      const std::string named = action.name + ": ";
+      const std::string& why = done.error().message;
+      return fail(done.error().code, fmt::format("action {}{}", why.starts_with(named) ? "" : named, why));
+    }
     out.id = action.id;
     return add_all(action.fallbacks, out.fallbacks);
   }

@@ -57,7 +57,9 @@ Value member_without_secrets(std::string_view name, const Value& value, Hide hid
 Result<Value> restore_member(std::string_view name, const Value& given, const Value& stored) {
   if (given.is_object() || given.is_list()) return with_stored_secrets(given, stored);
   if (given.text().find(hidden_value) == std::string_view::npos || given == stored) return given;
+  // The API also hides from viewers the hosts that the configuration names.
   const bool as_shown = given.text() == hidden_value ||
+                        (name == "url" && given.text().starts_with(hidden_value)) ||
                         given == member_without_secrets(name, stored, Hide::credentials) ||
                         given == member_without_secrets(name, stored, Hide::all);
   if (as_shown && !stored.is_missing()) return stored;
