@@ -66,6 +66,22 @@ export interface components {
             auth_order: string[];
             acl_order: string[];
         };
+        ActionMetrics: {
+            node: string;
+            taken: number;
+            success: number;
+            failed: number;
+        };
+        ActionType: {
+            name: string;
+            app: string;
+            category: string;
+            for: string;
+            types: string[];
+            params: unknown;
+            title: components["schemas"]["Bilingual"];
+            description: components["schemas"]["Bilingual"];
+        };
         Administrator: {
             username: string;
             tags: string;
@@ -120,6 +136,10 @@ export interface components {
             reason: string;
             at: number;
             until: number | string;
+        };
+        Bilingual: {
+            en: string;
+            zh: string;
         };
         Broker: {
             node: string;
@@ -236,6 +256,9 @@ export interface components {
             steps: components["schemas"]["ExplainStep"][];
             verdict: string;
         };
+        Discarded: {
+            discarded: number;
+        };
         Discovery: {
             provider: string;
             asked_at: number;
@@ -252,7 +275,7 @@ export interface components {
             descr: string;
         };
         ExplainDelivery: {
-            clientid: string;
+            clientid?: string;
             topic: string;
             qos?: number;
             node?: string;
@@ -450,6 +473,33 @@ export interface components {
         Rate: {
             rate?: number;
         };
+        Resource: {
+            id: string;
+            type: string;
+            config: unknown;
+            description: string;
+            enabled: boolean;
+            created_at: number;
+            configured: boolean;
+            status?: unknown;
+        };
+        ResourceRequest: {
+            type?: string;
+            config?: unknown;
+            id?: string;
+            description?: string;
+            enabled?: boolean;
+        };
+        ResourceStatus: {
+            is_alive: boolean;
+        };
+        ResourceType: {
+            name: string;
+            provider: string;
+            params: unknown;
+            title: components["schemas"]["Bilingual"];
+            description: components["schemas"]["Bilingual"];
+        };
         RetainedMessage: {
             topic: string;
             qos: number;
@@ -461,6 +511,63 @@ export interface components {
         Route: {
             topic: string;
             node: string;
+        };
+        Rule: {
+            id: string;
+            for: string[];
+            rawsql: string;
+            dialect: number;
+            actions: components["schemas"]["RuleAction"][];
+            on_action_failed: string;
+            enabled: boolean;
+            created_at: number;
+            description: string;
+            configured: boolean;
+            problem: string;
+            metrics: components["schemas"]["RuleMetrics"][];
+        };
+        RuleAction: {
+            id: string;
+            name: string;
+            params: unknown;
+            fallbacks: components["schemas"]["RuleAction"][];
+            metrics: components["schemas"]["ActionMetrics"][];
+        };
+        RuleActionRequest: {
+            name: string;
+            params?: unknown;
+            fallbacks?: components["schemas"]["RuleActionRequest"][];
+            id?: string;
+        };
+        RuleEvent: {
+            event: string;
+            title: components["schemas"]["Bilingual"];
+            description: components["schemas"]["Bilingual"];
+            columns: string[];
+            test_columns: unknown;
+            sql_example: string;
+        };
+        RuleMetrics: {
+            node: string;
+            matched: number;
+            passed: number;
+            failed: number;
+            exception: number;
+            no_result: number;
+            speed: number;
+            speed_max: number;
+            speed_last5m: number;
+            last_error: string;
+        };
+        RuleRequest: {
+            rawsql?: string;
+            actions?: components["schemas"]["RuleActionRequest"][];
+            id?: string;
+            dialect?: number;
+            on_action_failed?: string;
+            enabled?: boolean;
+            description?: string;
+            ctx?: unknown;
         };
         Secret: {
             secret: string;
@@ -477,6 +584,40 @@ export interface components {
             loads?: {
                 [key: string]: number;
             };
+        };
+        Sink: {
+            id: string;
+            type: string;
+            state: string;
+            backlog: number;
+            backlog_bytes: number;
+            oldest_age_ms: number;
+            full: boolean;
+            written: number;
+            retried: number;
+            rejected: number;
+            dropped: number;
+            received: number;
+            last_error: string;
+            last_error_at: number;
+            rules: string[];
+            nodes: components["schemas"]["SinkNode"][];
+        };
+        SinkNode: {
+            node: string;
+            lanes: number;
+            state: string;
+            backlog: number;
+            backlog_bytes: number;
+            oldest_age_ms: number;
+            full: boolean;
+            written: number;
+            retried: number;
+            rejected: number;
+            dropped: number;
+            received: number;
+            last_error: string;
+            last_error_at: number;
         };
         SlowSubscription: {
             clientid: string;
