@@ -120,6 +120,7 @@ meshmq_e2e_test(session_zones)
 meshmq_e2e_test(failover)
 meshmq_e2e_test(history)
 meshmq_e2e_test(wills threads)
+meshmq_e2e_test(bridges threads)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.
 set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200)

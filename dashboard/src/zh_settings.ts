@@ -5,6 +5,22 @@ export const zhSettings: Record<string, string> = {
   "Do not run rules for messages under $SYS": "不对 $SYS 下的消息执行规则",
   "Also publish this event as JSON to $events/<event>: off, on, or on with a QoS such as `on, qos1`":
     "同时将此事件以 JSON 发布到 $events/<event>：off、on，或带 QoS 的 on，例如 `on, qos1`",
+  "host:port of the remote broker; several are separated by commas":
+    "远程 broker 的 host:port；多个地址以逗号分隔",
+  "auto (if unset): the bridge runs; paused: it only queues messages; manual: it does neither":
+    "auto（默认）：桥接运行；paused：只将消息排队；manual：两者都不做",
+  "Comma-separated topic filters that the bridge sends": "桥接发送的主题过滤器，以逗号分隔",
+  "Prefix for the topics that the bridge sends or receives, where `add` is not set":
+    "未设置 `add` 时，桥接发送或接收的主题的前缀",
+  "Topic filter that the bridge sends, or subscribes to at the remote broker":
+    "桥接发送的或在远程 broker 上订阅的主题过滤器",
+  "Maximum QoS on the bridge; if unset, 2 for a forward and 0 for a subscription":
+    "桥接上的最大 QoS；转发默认为 2，订阅默认为 0",
+  "Prefix that is removed from the topic as it crosses the bridge": "消息经过桥接时从主题中去掉的前缀",
+  "Prefix that is added to the topic as it crosses the bridge": "消息经过桥接时加到主题上的前缀",
+  "Do not publish the messages, but give them to the rules that select from $bridges/mqtt:<this name>":
+    "不发布这些消息，而是交给从 $bridges/mqtt:<此名称> 选择的规则",
+  "Another setting of the bridge: see the page MQTT bridges": "桥接的其他设置：参见 MQTT bridges 页面",
   "SQL statement of the rule": "规则的 SQL 语句",
   "SQL dialect: that of EMQ X 4.3 (if unset) or of EMQX 5": "SQL 方言：EMQ X 4.3（默认）或 EMQX 5",
   "Whether the remaining actions run after one has failed; continue if unset":

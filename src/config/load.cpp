@@ -227,6 +227,7 @@ class Loader {
       if (key != nullptr && key->apply == rule_setting) apply(*key, name, Target{result_.config});
     }
     RuleCollector collector(settings_, result_.errors, result_.warnings);
+    collect_bridges(collector);
     collect_definitions(collector);
     collect_emqx_plugins(collector);
     result_.config.rules = collector.finish();

@@ -312,7 +312,8 @@ Result<BrokerTls> broker_tls_of(const rule::Value& config, BridgeSetup& setup) {
 Result<DestinationPtr> make_mqtt_destination(const Setup& setup) {
   BridgeSetup own{.name = setup.resource.id};
   boost::system::error_code ignored;
-  auto settings = rule::read_bridge_settings(setup.config, {.node = setup.host->node(),
+  auto settings = rule::read_bridge_settings(setup.config, {.resource = setup.resource.id,
+                                                            .node = setup.host->node(),
                                                             .host = boost::asio::ip::host_name(ignored),
                                                             .random = fmt::format("{:08x}", own.seed)});
   if (!settings) return tl::unexpected(settings.error());

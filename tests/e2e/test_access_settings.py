@@ -280,7 +280,7 @@ class MosquittoTranslation(SettingsTest):
         original = f"listener 1883\nallow_anonymous true\nacl_file {self.write('acl', rules)}\n"
         bridge = "connection other\naddress 127.0.0.1:1\ntopic # both 0\n"
         output = self.check("--from-mosquitto", self.write("mosquitto.conf", original + bridge))[1]
-        settings = dict(re.findall(r"^([\w.]+) = (.*)$", output, re.MULTILINE))
+        settings = dict(re.findall(r"^(?!bridge)([\w.]+) = (.*)$", output, re.MULTILINE))
         self.assertEqual(settings["zone.external.retry_interval"], "0")
         del settings["listener.tcp.external"]
         node = self.scene.node(settings=settings).start()

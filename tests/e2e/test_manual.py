@@ -43,6 +43,9 @@ class Tutorials(SceneTest):
     def test_rules(self):
         self.follow_alone("docs/integrate/rules.md")
 
+    def test_bridges(self):
+        self.follow_alone("docs/integrate/bridges.md")
+
     def test_backup_and_restore(self):
         self.follow_alone("docs/operate/backup.md")
 

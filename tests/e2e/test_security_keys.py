@@ -44,6 +44,8 @@ NO_EFFECT_ON_RIGHTS = [
     "auth.{timeout,http.timeout,http.connect_timeout,ldap.timeout,*.query_timeout}",
     # The choice among members of a replica set, which hold the same documents.
     "auth.mongo.{r_mode,topology.*}",
+    # Rename what crosses a bridge; they confine no client.
+    "bridge.mqtt.*.{forward_mountpoint,receive_mountpoint}",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]

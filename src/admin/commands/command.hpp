@@ -58,6 +58,7 @@ std::span<const Command> alarm_commands();
 std::span<const Command> delayed_commands();
 std::span<const Command> conf_commands();
 std::span<const Command> data_commands();
+std::span<const Command> bridge_commands();
 std::span<const Command> rule_commands();      // rules, rule-actions
 std::span<const Command> resource_commands();  // resources, resource-types, sinks
 std::span<const Command> log_commands();

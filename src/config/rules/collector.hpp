@@ -31,6 +31,7 @@ class RuleCollector {
   void add(const std::string& group, rule::Resource resource);
   void add(const std::string& group, rule::SharedAction action);
   void add(const std::string& group, rule::Rule rule);
+  bool has_resource(std::string_view id) const { return catalog_.resources.contains(id); }
 
   void error(const std::string& group, std::string_view message);
   void warn(const std::string& group, std::string_view message);
@@ -50,6 +51,8 @@ class RuleCollector {
 
 /// rule.*, resource.*, action.*
 void collect_definitions(RuleCollector& collector);
+/// bridge.mqtt.*
+void collect_bridges(RuleCollector& collector);
 /// web.hook.*, rule_engine.events.*
 void collect_emqx_plugins(RuleCollector& collector);
 

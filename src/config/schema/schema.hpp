@@ -79,11 +79,13 @@ std::span<const Key> websocket_keys();
 std::span<const Key> discovery_keys();
 std::span<const Key> module_keys();
 std::span<const Key> rule_keys();
+std::span<const Key> bridge_keys();
 /// The Key::apply of keys that a RuleCollector turns into definitions. It does nothing.
 void rule_setting(Target& t, const Value& v);
 /// Whether the key is below `rule`, `resource` or `action`.
 inline bool is_definition_key(std::string_view key) {
-  return key.starts_with("rule.") || key.starts_with("resource.") || key.starts_with("action.");
+  return key.starts_with("rule.") || key.starts_with("resource.") || key.starts_with("action.") ||
+         key.starts_with("bridge.mqtt.");
 }
 std::span<const Key> monitoring_keys();
 std::span<const Key> observation_keys();

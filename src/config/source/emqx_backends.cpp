@@ -140,6 +140,12 @@ std::vector<Setting> implied_by_files(std::span<const Setting> settings) {
   std::vector<Setting> implied = implied_backend_settings(settings);
   if (any_set(settings, "auth.jwt.jwks", "https:") && !any_set(settings, "auth.jwt.ssl.**"))
     implied.push_back({"auth.jwt.ssl.verify", "false", "default of EMQ X 4.3"});
+  for (const Setting& setting : settings) {
+    if (!matches("bridge.mqtt.*.ssl", setting.key) || (setting.value != "on" && setting.value != "true"))
+      continue;
+    const std::string verify = setting.key.substr(0, setting.key.rfind('.')) + ".verify";
+    if (!any_set(settings, verify)) implied.push_back({verify, "false", "default of EMQ X 4.3"});
+  }
   return implied;
 }
 

@@ -21,9 +21,9 @@ namespace {
 
 /// Keys of the plugins that 4.3 ships, by their beginning.
 constexpr std::pair<std::string_view, std::string_view> keys_of_plugins[] = {
-    {"bridge.", "emqx_bridge_mqtt"}, {"coap.", "emqx_coap"},         {"lwm2m.", "emqx_lwm2m"},
-    {"mqtt.sn.", "emqx_sn"},         {"exhook.", "emqx_exhook"},     {"exproto.", "emqx_exproto"},
-    {"stomp.", "emqx_stomp"},        {"lua_hook.", "emqx_lua_hook"}, {"psk.file.", "emqx_psk_file"},
+    {"coap.", "emqx_coap"},         {"lwm2m.", "emqx_lwm2m"},       {"mqtt.sn.", "emqx_sn"},
+    {"exhook.", "emqx_exhook"},     {"exproto.", "emqx_exproto"},   {"stomp.", "emqx_stomp"},
+    {"lua_hook.", "emqx_lua_hook"}, {"psk.file.", "emqx_psk_file"},
 };
 
 /// Plugins that let nobody in or out, or whose users come with an export. Any other may decide about clients.

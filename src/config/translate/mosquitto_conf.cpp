@@ -145,10 +145,13 @@ std::string_view value_of(std::string_view text) {
   return text;
 }
 
-bool is_of_bridge_or_plugin(std::string_view word) {
-  constexpr std::string_view prefixes[] = {"auth_opt_", "plugin_opt_", "plugin_load", "auth_plugin_",
-                                           "bridge_",   "remote_",     "local_"};
-  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return word.starts_with(prefix); }) ||
+bool is_of_plugin(std::string_view word) {
+  constexpr std::string_view prefixes[] = {"auth_opt_", "plugin_opt_", "plugin_load", "auth_plugin_"};
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return word.starts_with(prefix); });
+}
+
+bool is_of_bridge(std::string_view word) {
+  return word.starts_with("bridge_") || word.starts_with("remote_") || word.starts_with("local_") ||
          std::ranges::any_of(mosquitto_options,
                              [&](const Option& one) { return one.of == Of::bridge && one.word == word; });
 }
@@ -231,21 +234,24 @@ class MosquittoReader {
       ++number;
       if (line.empty() || line.front() == '#') continue;
       const std::string_view word = first_word(line);
+      const std::string_view value = trim(line.substr(word.size()));
+      // `#` can be a value of a bridge's option: `topic # both 0`.
       take({fmt::format("{}:{}", path, number), std::string(word),
-            std::string(value_of(trim(line.substr(word.size()))))},
+            std::string(is_of_bridge(word) ? value : value_of(value))},
            main);
     }
     current_ = outer;
   }
 
   void take(const MosquittoLine& line, bool main) {
-    // Checked first, because `#` is a value there: `topic # both 0`.
-    if (is_of_bridge_or_plugin(line.word)) return;
+    if (is_of_plugin(line.word)) return;
     if (line.value.empty()) return wrong(line, "has no value");
+    if (is_of_bridge(line.word)) return add_to_bridge(line);
     if (line.word == "include_dir") return main ? include(line) : void();
     if (line.word == "listener") return begin_listener(line);
     if (line.word == "port" || line.word == "bind_address") return set_default(line);
-    if (line.word == "connection") return result_.bridges.push_back(line);
+    if (line.word == "connection")
+      return result_.bridges.push_back({{line.origin, line.word, std::string(first_word(line.value))}});
     if (line.word == "log_dest" || line.word == "log_type") return result_.logs.push_back(line);
     if (line.word == "per_listener_settings") return set_per_listener(line);
     if (line.word == "plugin" || line.word == "auth_plugin" || line.word == "global_plugin")
@@ -257,6 +263,12 @@ class MosquittoReader {
                                       [&](const Option& one) { return one.word == word; });
     if (option == std::end(mosquitto_options)) return result_.unknown.push_back(line);
     set(*option, line);
+  }
+
+  void add_to_bridge(const MosquittoLine& line) {
+    if (result_.bridges.empty())
+      return wrong({line.origin, line.word, {}}, "must follow a `connection` line");
+    result_.bridges.back().lines.push_back(line);
   }
 
   void set(const Option& option, const MosquittoLine& line) {

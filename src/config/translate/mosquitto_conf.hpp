@@ -51,13 +51,18 @@ struct MosquittoListener {
   std::vector<MosquittoLine> plugins{};
 };
 
+struct MosquittoBridge {
+  MosquittoLine line;                  ///< `connection`
+  std::vector<MosquittoLine> lines{};  ///< with their values as written, comments included
+};
+
 struct MosquittoConf {
   MosquittoOptions options;   ///< of the whole broker
   bool per_listener = false;  ///< each listener says who comes in, not `options`
   std::vector<MosquittoLine> plugins;
   std::vector<MosquittoListener> listeners;  ///< none: this machine only
   std::vector<MosquittoLine> logs;           ///< log_dest, log_type
-  std::vector<MosquittoLine> bridges;        ///< their first lines
+  std::vector<MosquittoBridge> bridges;
   std::vector<MosquittoLine> unknown;
   std::vector<std::string> errors;  ///< what mosquitto would not start with, and what cannot be read
 };

@@ -50,12 +50,12 @@ void add_websocket(const MosquittoOptions& own, MosquittoSettings& settings) {
 }
 
 /// The oldest that is spoken.
+}  // namespace
+
 std::string_view versions_from(std::string_view oldest) {
   if (oldest == "tlsv1.3") return "tlsv1.3";
   return oldest == "tlsv1.1" ? "tlsv1.3,tlsv1.2,tlsv1.1" : "tlsv1.3,tlsv1.2";
 }
-
-}  // namespace
 
 bool has_psk(const MosquittoOptions& listener) {
   return listener.find("certfile") == nullptr && listener.find("psk_hint") != nullptr;

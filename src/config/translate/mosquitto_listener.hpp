@@ -20,6 +20,8 @@ std::string_view kind_of(const MosquittoListener& listener);
 /// `access`: what says who may come in by it.
 MosquittoSettings listener_settings(const MosquittoListener& listener, const MosquittoOptions& access);
 
+/// tls_versions for mosquitto's tls_version, which is a minimum.
+std::string_view versions_from(std::string_view oldest);
 bool has_tls(const MosquittoOptions& listener);
 /// With pre-shared keys instead of a certificate.
 bool has_psk(const MosquittoOptions& listener);

@@ -12,6 +12,8 @@
 #include "base/assert.hpp"
 #include "config/contract/value.hpp"
 #include "config/schema/schema.hpp"
+#include "config/source/source.hpp"
+#include "config/translate/mosquitto_bridge.hpp"
 #include "config/translate/mosquitto_conf.hpp"
 #include "config/translate/mosquitto_listener.hpp"
 #include "config/translate/translation.hpp"
@@ -105,6 +107,7 @@ class MosquittoTranslator {
     write_zones();
     write_broker();
     write_log();
+    for (const auto& [key, value] : bridge_settings(conf_, result_)) result_.text += format_line(key, value);
     note_rest();
     return std::move(result_);
   }
@@ -340,11 +343,6 @@ class MosquittoTranslator {
   }
 
   void note_rest() {
-    for (const MosquittoLine& line : conf_.bridges) {
-      danger(line,
-             "bridges are not supported: cluster MeshMQ nodes with `meshmq_ctl cluster join`, or let the "
-             "other broker connect to this one as a client");
-    }
     std::vector<const MosquittoOptions*> all = {&conf_.options};
     for (const MosquittoListener& listener : conf_.listeners) all.push_back(&listener.options);
     for (const MosquittoOptions* options : all) {

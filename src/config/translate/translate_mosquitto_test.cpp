@@ -190,7 +190,7 @@ TEST_F(MosquittoTest, WhatDecidesThereAndIsNotHereShuts) {
   const Translation bridge = translate(
       "listener 1883\nconnection cloud\naddress 10.0.0.9\ntopic # both\nallow_anonymous false\nacl_file "
       "/a\n");
-  EXPECT_EQ(bridge.dangers.size(), 1U);
+  EXPECT_TRUE(bridge.dangers.empty());
   EXPECT_NE(bridge.text.find("\nacl_file = /a\n"), std::string::npos) << "a bridge does not end the rest";
 }
 

@@ -63,7 +63,7 @@ TEST_F(TranslationTest, GuestsStayOutWhereSomethingCannotBeRead) {
 TEST_F(TranslationTest, WhatEmqxHasAloneIsNamed) {
   const auto got = emqx(
       "node.process_limit = 2048000\n"
-      "bridge.mqtt.aws.password = secret\n"
+      "stomp.default_user.password = secret\n"
       "listener.tcp.external.reuseaddr = true\n"
       "node.dist_use_interface = 10.0.0.1\n"
       "cluster.autoclean = soon\n"
@@ -74,7 +74,7 @@ TEST_F(TranslationTest, WhatEmqxHasAloneIsNamed) {
                    "that it blocks would be accepted: block them by other means, such as a firewall"}));
   ASSERT_EQ(got.notes.size(), 4U);
   EXPECT_EQ(got.notes[0],
-            "etc/emqx.conf:2: bridge.mqtt.aws.password = *** belongs to the plugin emqx_bridge_mqtt, which "
+            "etc/emqx.conf:2: stomp.default_user.password = *** belongs to the plugin emqx_stomp, which "
             "is not supported");
   EXPECT_TRUE(got.notes[1].starts_with("etc/emqx.conf:5: cluster.autoclean = soon is omitted: expected "));
   EXPECT_EQ(got.notes[2], "etc/emqx.conf:6: cluster.autocleen = 5m is not a known EMQ X 4.3 key");

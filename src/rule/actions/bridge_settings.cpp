@@ -78,9 +78,7 @@ class BridgeConfigReader {
     settings_.clean_start = config_["clean_start"].boolean(true);
     if (config_["append"].boolean() && settings_.clean_start) id.append("_").append(place.random);
     settings_.client_id = mqtt_string("clientid", std::move(id));
-    const std::string local = text("local_clientid");
-    settings_.local_client_id =
-        mqtt_string("local_clientid", local.empty() ? "local." + settings_.client_id : local);
+    settings_.local_client_id = fmt::format("$bridge/{}", place.resource);
     settings_.username = text("username");
     settings_.password = text("password");
     if (settings_.username.empty() && !settings_.password.empty() && settings_.version != mqtt::Version::v5)

@@ -27,7 +27,7 @@ struct BridgeSettings {
   mqtt::Version version = mqtt::Version::v3_1_1;
   bool bridge_mode = false;
   std::string client_id{};
-  std::string local_client_id{};
+  std::string local_client_id{};  ///< the publisher of what it receives
   std::string username{};
   std::string password{};
   bool clean_start = true;
@@ -47,8 +47,9 @@ struct BridgeSettings {
   std::string psk{};  ///< the bytes of the key
 };
 
-/// What the placeholders in the client ID stand for.
+/// Which bridge it is, and where it runs.
 struct BridgePlace {
+  std::string_view resource{};
   std::string_view node{};
   std::string_view host{};
   std::string_view random{};  ///< the suffix of `append`

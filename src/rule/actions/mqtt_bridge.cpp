@@ -148,7 +148,6 @@ std::vector<Param> bridge_connection_params() {
       {"clientid", string, R"("meshmq")",
        "The client ID. ${node} is the node's name, ${host} the host name."},
       {"append", boolean, "true", "Append a random suffix to the client ID, unless clean_start is false."},
-      {"local_clientid", string, "", "The publisher of received messages. Default: local.<client ID>."},
       {"username", string, "", "The username at the remote broker."},
       {"password", string, "", "The password at the remote broker.", false, true},
       {"proto_ver",

@@ -30,11 +30,8 @@ void SinkWiring::receive(const std::string& resource, const std::string& source,
   });
 }
 
-void SinkWiring::publish(const std::string& /*resource*/, const mqtt::MessagePtr& message) {
-  shell_.event([&](node::Control& c) {
-    c.submissions().submit(
-        message, broker::Origin::will, [](broker::PublishRefusal, Now) {}, net::read_clock());
-  });
+void SinkWiring::publish(const std::string& resource, const mqtt::MessagePtr& message) {
+  receive(resource, {}, message, {});
 }
 
 std::vector<mqtt::MessagePtr> SinkWiring::retained(const std::string& filter) {

@@ -1,0 +1,182 @@
+// EMQ X's `bridges`. A change is saved as cluster-wide values of the bridge's keys.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "admin/commands/command.hpp"
+#include "admin/context/configuration.hpp"
+#include "admin/context/row.hpp"
+#include "admin/rules/views.hpp"
+#include "base/text.hpp"
+#include "rule/actions/bridge_settings.hpp"
+#include "rule/actions/mqtt_bridge.hpp"
+#include "rule/sql/json.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+constexpr UsageLine bridges_usage[] = {
+    {"bridges list", "List MQTT bridges"},
+    {"bridges start <Name>", "Start a bridge"},
+    {"bridges stop <Name>", "Disconnect a bridge; its messages are still queued"},
+    {"bridges forwards <Name>", "List the topic filters that a bridge sends"},
+    {"bridges add-forward <Name> <Topic>", "Send the messages of another topic filter"},
+    {"bridges del-forward <Name> <Topic>", "Stop sending a topic filter"},
+    {"bridges subscriptions <Name>", "List the subscriptions of a bridge"},
+    {"bridges add-subscription <Name> <Topic> <QoS>", "Subscribe to a topic filter at the remote broker"},
+    {"bridges del-subscription <Name> <Topic>", "Stop receiving a topic filter"},
+};
+
+/// Overrides a value of the configuration file with nothing.
+constexpr const char* no_bridge_topic = R"("")";
+
+void list_bridges(Context& context, const Call& call) {
+  std::vector<std::string> names;
+  for (const auto& [id, resource] : integration_of(context).catalog().resources) {
+    if (resource.type == rule::bridge_type_name) names.push_back(id);
+  }
+  gather_figures(context, {}, call.now, [call, names](const NodeAnswers& figures) {
+    std::string text;
+    std::vector<Json> rows;
+    for (const std::string& name : names) {
+      const char* status = is_alive(sink_summary(name, figures)) ? "Running" : "Stopped";
+      text += format_row("name: {}     status: {}\n", name, status);
+      rows.push_back(Json::object({{"name", name}, {"status", status}}));
+    }
+    call.answer(text, Json::array(rows));
+  });
+}
+
+void list_bridge_topics(const rule::Resource& bridge, const Call& call) {
+  const auto settings =
+      rule::effective_config(bridge).and_then(rule::parse_json).and_then([](const rule::Value& config) {
+        return rule::read_bridge_settings(config);
+      });
+  if (!settings) return call.refuse(settings.error().message);
+  const bool outbound = call.words[0] == "forwards";
+  std::string text;
+  std::vector<Json> rows;
+  for (const rule::BridgeTopic& topic : outbound ? settings->forwards : settings->subscriptions) {
+    const int qos = static_cast<int>(topic.qos);
+    text += outbound ? format_row("topic:   {}\n", topic.subscribe_as)
+                     : format_row("topic: {}, qos: {}\n", topic.subscribe_as, qos);
+    rows.push_back(Json::object(
+        {{"add", topic.add}, {"qos", qos}, {"strip", topic.strip}, {"topic", topic.subscribe_as}}));
+  }
+  call.answer(text, Json::array(rows));
+}
+
+class BridgeEditor {
+ public:
+  BridgeEditor(Context& context, const Call& call)
+      : context_(context), call_(call), prefix_(fmt::format("bridge.mqtt.{}.", call.words[1])) {
+    for (const ConfigEntry& entry : context.configuration->entries()) {
+      if (entry.key.starts_with(prefix_)) values_[entry.key.substr(prefix_.size())] = entry.value;
+    }
+  }
+
+  void run() {
+    const std::string& verb = call_.words[0];
+    if (!values_.contains("address")) {
+      call_.refuse(
+          fmt::format("{}address is not set on this node. Run the command on a node that has it, or use "
+                      "`resources update` for a bridge that was created as a resource.",
+                      prefix_));
+    } else if (verb == "start") {
+      save({{prefix_ + "start_type", "auto"}}, "Start bridge");
+    } else if (verb == "stop") {
+      save({{prefix_ + "start_type", values_["start_type"] == "manual" ? "manual" : "paused"}},
+           "Stop bridge");
+    } else if (verb.starts_with("add-")) {
+      add(verb.substr(4));
+    } else {
+      remove(verb.substr(4));
+    }
+  }
+
+ private:
+  /// The values that take the topic out. `kind`: forward or subscription.
+  ConfigValues without_topic(const std::string& kind) {
+    const std::string& topic = call_.words[2];
+    ConfigValues changes;
+    for (const auto& [key, value] : values_) {
+      if (key.starts_with(kind + ".") && key.ends_with(".topic") && value == topic)
+        changes.emplace_back(prefix_ + key, no_bridge_topic);
+    }
+    std::vector<std::string> listed = split_list(values_["forwards"]);
+    if (kind == "forward" && std::erase(listed, topic) != 0)
+      changes.emplace_back(prefix_ + "forwards",
+                           listed.empty() ? no_bridge_topic : fmt::format("{}", fmt::join(listed, ",")));
+    return changes;
+  }
+
+  void add(const std::string& kind) {
+    if (!without_topic(kind).empty())
+      return call_.refuse(fmt::format("The bridge already has the {} {}.", kind, call_.words[2]));
+    // Far above the numbers of files, so that a line that is added there later is not overridden.
+    unsigned number = 1001;
+    while (values_.contains(fmt::format("{}.{}.topic", kind, number))) ++number;
+    const std::string item = fmt::format("{}{}.{}.", prefix_, kind, number);
+    ConfigValues changes{{item + "topic", call_.words[2]}};
+    if (call_.words.size() > 3) changes.emplace_back(item + "qos", call_.words[3]);
+    save(changes, fmt::format("Add-{} topic", kind));
+  }
+
+  void remove(const std::string& kind) {
+    const ConfigValues changes = without_topic(kind);
+    if (changes.empty()) return call_.refuse(fmt::format("The bridge has no {} {}.", kind, call_.words[2]));
+    save(changes, fmt::format("Del-{} topic", kind));
+  }
+
+  void save(const ConfigValues& changes, const std::string& what) {
+    change_config(
+        context_, changes, true, call_.now, [call = call_, what](const std::vector<ConfigChange>& results) {
+          const auto refused = std::ranges::find(results, ConfigResult::refused, &ConfigChange::result);
+          if (refused == results.end()) return call.answer(what + " successfully.\n", Json("ok"));
+          call.refuse(fmt::format("{} failed on {}: {}", what, refused->node, refused->message));
+        });
+  }
+
+  Context& context_;
+  const Call& call_;
+  const std::string prefix_;
+  std::map<std::string, std::string> values_;  ///< by the key below the prefix
+};
+
+bool run_bridges(Context& context, const Call& call) {
+  if (call.is("list", 0)) {
+    list_bridges(context, call);
+    return true;
+  }
+  const bool lists = call.is("forwards", 1) || call.is("subscriptions", 1);
+  const bool changes = call.is("start", 1) || call.is("stop", 1) || call.is("add-forward", 2) ||
+                       call.is("del-forward", 2) || call.is("add-subscription", 3) ||
+                       call.is("del-subscription", 2);
+  if (!lists && !(changes && context.configuration != nullptr)) return false;
+  const auto& resources = integration_of(context).catalog().resources;
+  const auto bridge = resources.find(call.words[1]);
+  if (bridge == resources.end() || bridge->second.type != rule::bridge_type_name) {
+    call.refuse(fmt::format("There is no bridge {}.", call.words[1]));
+  } else if (lists) {
+    list_bridge_topics(bridge->second, call);
+  } else {
+    BridgeEditor(context, call).run();
+  }
+  return true;
+}
+
+constexpr Command bridge_rows[] = {{"bridges", bridges_usage, run_bridges}};
+
+}  // namespace
+
+std::span<const Command> bridge_commands() {
+  return bridge_rows;
+}
+
+}  // namespace meshmq::admin
