@@ -21,7 +21,7 @@ class SessionLife;
 struct Session;
 struct World;
 
-/// A lane is always offline, so it is journaled, paged, replicated and moved like any other session, and no
+/// A lane is always offline, so it is journaled, paged, replicated and moved like other sessions, and no
 /// publisher ever waits for its consumer. The batch that is being written is its in-flight window. Thread rule:
 /// one owner.
 class Lanes {

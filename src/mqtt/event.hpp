@@ -71,7 +71,7 @@ struct Event {
   bool no_local = false;
   bool retain_as_published = false;
   std::uint8_t retain_handling = 0;
-  /// EMQ X's word for why it happened, or for the result: `keepalive_timeout`, `queue_full`, `success`, `deny`.
+  /// EMQ X's word for the cause or the result: `keepalive_timeout`, `queue_full`, `success`, `deny`.
   std::string_view reason{};
   std::string_view action{};  ///< of an authorization check: `publish` or `subscribe`
   /// The name of the alarm, the MQTT source (`mqtt:name`) or the source of an authorization decision.

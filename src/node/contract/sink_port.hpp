@@ -21,7 +21,7 @@ class SinkPort {
   /// reports its state through Integration::set_connected() from now on.
   virtual void open(const rule::Resource& resource) = 0;
   virtual void close(const std::string& resource) = 0;
-  /// Writes one batch of rule::Record. A lane has one batch outstanding at most. Integration::written() follows
+  /// Writes a batch of rule::Record. A lane has one outstanding at most. Integration::written() follows
   /// exactly once and within a bounded time, also if the resource is closed or opened again meanwhile.
   virtual void write(SinkWriteId id, const std::string& resource, std::uint16_t lane,
                      std::vector<mqtt::MessagePtr> records) = 0;

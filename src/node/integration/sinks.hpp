@@ -18,7 +18,7 @@ namespace meshmq::node {
 void tell_worker(ControlPorts& ports, WorkerIndex worker, IntegrationCommand command);
 void tell_all_workers(const IntegrationContext& context, IntegrationCommand command);
 
-/// The node that has a lane writes its records. There is no election: lanes fail over and move as sessions do,
+/// The node that has a lane writes its records. There is no election: lanes move as sessions do,
 /// and a node creates one only if the session directory has none. Thread rule: one owner.
 class Sinks {
  public:

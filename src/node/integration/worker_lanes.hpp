@@ -15,7 +15,7 @@ namespace meshmq::node {
 
 void report(WorkerPorts& ports, IntegrationReport what);
 
-/// A lane has one batch outstanding, which keeps its records in order. The first record after a pause leaves at
+/// A lane has one batch outstanding, which keeps its order. The first record after a pause leaves at
 /// once; under load a lane waits SinkOptions::batch_time between batches. Thread rule: one owner.
 class WorkerLanes {
  public:

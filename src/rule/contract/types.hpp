@@ -1,5 +1,5 @@
 #pragma once
-// What a kind of destination contributes: its settings, its actions, and how they turn a result into a record.
+// What a kind of destination contributes: its settings, its actions, and their record formats.
 
 #include <cstddef>
 #include <cstdint>
