@@ -22,8 +22,8 @@ struct Session;
 struct World;
 
 /// A lane is always offline, so it is journaled, paged, replicated and moved like other sessions, and no
-/// publisher ever waits for its consumer. The batch that is being written is its in-flight window. Thread rule:
-/// one owner.
+/// publisher ever waits for its consumer. The batch that is being written is its in-flight window. Thread
+/// rule: one owner.
 class Lanes {
  public:
   static constexpr std::size_t batch_max = 10'000;
