@@ -47,7 +47,7 @@ class BatchWriter {
   Result<void> run(db::Connection& connection) {
     while (first_ < rows_.size()) {
       const auto rows = std::span(rows_).subspan(first_, narrowing_.next(rows_.size() - first_));
-      const auto done = connection.write(rows);
+      auto done = connection.write(rows);
       const bool has_bad_row = !done && done.error().code == Errc::invalid_argument;
       if (done) narrowing_.succeeded();
       if (has_bad_row && narrowing_.refused(rows.size())) rows[0].reject(done.error().message);
