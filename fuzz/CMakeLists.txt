@@ -57,7 +57,7 @@ meshmq_fuzzer(rule_sql DEPS meshmq_rule)
 meshmq_fuzzer(journal DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
-meshmq_fuzzer(config DEPS meshmq_front meshmq_topic fuzzed_config)
+meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
 add_executable(

@@ -21,6 +21,11 @@ RUN apt-get update -qq \
  && rm -rf /var/lib/apt/lists/* /tmp/packages
 # No settings in ENV: they would outrank a file that is mounted in the place of this one.
 COPY packaging/docker/meshmq.conf /etc/meshmq/meshmq.conf
+# For deployments of EMQX: its commands, and the directory that its relative paths begin at. The package's ACL file
+# equals the built-in rules; without it, only a mounted one overrides the default rules of EMQX.
+COPY packaging/docker/emqx /opt/emqx/bin/emqx
+RUN ln -s emqx /opt/emqx/bin/emqx_ctl && ln -s /opt/emqx/bin/* /usr/local/bin/ && rm /etc/meshmq/acl.conf
+WORKDIR /opt/emqx
 USER meshmq
 VOLUME ["/var/lib/meshmq"]
 EXPOSE 1883 8083 8883 8084 18083 6369

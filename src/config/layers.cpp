@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <set>
 
+#include "config/emqx5_layer.hpp"
 #include "config/installed.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/emqx_backends.hpp"
@@ -32,8 +35,7 @@ void add(Merged& merged, const Source& source) {
   merged.errors.insert(merged.errors.end(), source.errors.begin(), source.errors.end());
   merged.warnings.insert(merged.warnings.end(), source.warnings.begin(), source.warnings.end());
   for (const Setting& setting : source.settings) {
-    merged.listener_named =
-        merged.listener_named || (names_listener(setting.key) && !setting.keeps_default_listener);
+    merged.listener_named = merged.listener_named || names_listener(setting.key);
     merged.dashboard_named = merged.dashboard_named || setting.key == "dashboard.listener.http" ||
                              (setting.explicit_one && names_listener(setting.key));
     if (setting.value.empty()) {
@@ -41,6 +43,38 @@ void add(Merged& merged, const Source& source) {
     } else {
       merged.settings[setting.key] = setting;
     }
+  }
+}
+
+/// Whether a listener is named in MeshMQ's own words.
+bool names_own_listener(const Layers& layers) {
+  std::set<std::string_view> translated;
+  for (const Setting& setting : layers.emqx5.settings) translated.insert(setting.origin);
+  const auto is_own = [&](const Setting& setting) {
+    return names_listener(setting.key) && !translated.contains(setting.origin);
+  };
+  return std::ranges::any_of(layers.file.settings, is_own) ||
+         std::ranges::any_of(layers.environment.settings, is_own) ||
+         std::ranges::any_of(layers.arguments.settings, is_own);
+}
+
+void add_emqx5_defaults(Merged& merged, const Layers& layers) {
+  const bool has_own_listeners = names_own_listener(layers);
+  for (const Setting& setting : layers.emqx5.defaults) {
+    if (has_own_listeners && names_listener(setting.key) && !setting.keeps_default_listener) continue;
+    merged.settings[setting.key] = setting;
+  }
+  merged.listener_named = true;
+  merged.dashboard_named = merged.settings.contains("dashboard.listener.http");
+}
+
+/// The translation has options for listeners that it does not open, in case another source does.
+void drop_options_of_closed_listeners(Merged& merged, const std::vector<Setting>& translated) {
+  for (const Setting& setting : translated) {
+    if (!matches("listener.*.*.**", setting.key)) continue;
+    const std::size_t name = setting.key.find('.', setting.key.find('.') + 1) + 1;
+    if (!merged.settings.contains(setting.key.substr(0, setting.key.find('.', name))))
+      merged.settings.erase(setting.key);
   }
 }
 
@@ -103,7 +137,8 @@ std::string Override::describe(std::string_view key) const {
 
 Layers read_layers(const Request& request) {
   Layers layers;
-  if (request.file) {
+  const bool names_emqx5 = request.file && is_emqx5_file(*request.file);
+  if (request.file && !names_emqx5) {
     auto source = read_file(*request.file);
     if (source) {
       layers.file = std::move(*source);
@@ -113,7 +148,7 @@ Layers read_layers(const Request& request) {
     }
   }
   layers.saved = request.saved;
-  layers.environment = read_environment(request.environment);
+  read_environment_and_emqx5(names_emqx5 ? request.file : std::nullopt, request.environment, layers);
   layers.arguments = read_arguments(request.arguments);
   return layers;
 }
@@ -141,6 +176,7 @@ bool can_be_saved(std::string_view key, std::string_view value) {
 
 Merged merge(const Layers& layers) {
   Merged merged;
+  if (layers.emqx5.found) add_emqx5_defaults(merged, layers);
   for (const Setting& setting : layers.file.defaults) merged.settings[setting.key] = setting;
   add(merged, layers.file);
   add_fallbacks(merged, layers.environment.backend_fallbacks);
@@ -150,7 +186,10 @@ Merged merge(const Layers& layers) {
   for (const Source* source : later) add(merged, *source);
   merged.overridden = overrides_of(layers.file, later);
   merged.files = layers.file.files;
-  merged.unsupported = layers.environment.unsupported;
+  drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
+  drop_options_of_closed_listeners(merged, layers.emqx5.settings);
+  merged.has_emqx5 = layers.emqx5.found;
+  merged.unsupported = layers.emqx5.unsupported;
   return merged;
 }
 

@@ -17,6 +17,8 @@ namespace meshmq::config {
 /// Values by key.
 using Values = std::map<std::string, std::string, std::less<>>;
 
+using Variables = std::vector<std::pair<std::string, std::string>>;
+
 /// What `conf set` has saved in node.data_dir. The cluster's are a copy of a table that all nodes have.
 struct Saved {
   static constexpr const char* cluster_file = "conf-set-cluster.conf";
@@ -30,9 +32,18 @@ struct Saved {
 
 struct Request {
   std::optional<std::string> file;
-  std::vector<std::pair<std::string, std::string>> environment;  ///< all variables; see read_environment()
-  std::vector<std::string> arguments;                            ///< `key=value`, from --set
-  Saved saved = {};                                              ///< see read_saved()
+  Variables environment;               ///< all variables; see read_environment()
+  std::vector<std::string> arguments;  ///< `key=value`, from --set
+  Saved saved = {};                    ///< see read_saved()
+};
+
+/// The translation of an EMQX 5 deployment; see emqx5::Translated.
+struct Emqx5Layer {
+  bool found = false;
+  std::vector<std::string> files = {};  ///< without includes
+  std::vector<Setting> settings = {};   ///< they are also part of the file or the environment
+  std::vector<Setting> defaults = {};
+  std::vector<std::string> unsupported = {};
 };
 
 /// What was read, before it is put together.
@@ -41,6 +52,7 @@ struct Layers {
   Saved saved;
   Source environment;
   Source arguments;
+  Emqx5Layer emqx5 = {};
 };
 
 /// Never fails: a file that cannot be read is an error of its source.
@@ -72,8 +84,9 @@ struct Merged {
   /// listeners by the environment or the command line says where everything is, too.
   bool dashboard_named = false;
   std::map<std::string, Override> overridden = {};
-  std::vector<std::string> files = {};        ///< see Source
-  std::vector<std::string> unsupported = {};  ///< see Source
+  std::vector<std::string> files = {};  ///< see Source
+  bool has_emqx5 = false;
+  std::vector<std::string> unsupported = {};  ///< see Emqx5Layer
 };
 
 Merged merge(const Layers& layers);

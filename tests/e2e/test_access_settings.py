@@ -226,6 +226,7 @@ class Emqx5(SettingsTest):
         variables = {
             "EMQX_DASHBOARD__DEFAULT_PASSWORD": "own-password-1",
             "EMQX_AUTHORIZATION__NO_MATCH": "deny",
+            "EMQX_AUTHORIZATION__SOURCES": "[]",
             "EMQX_LISTENERS__WS__DEFAULT__ENABLE": "false",
             "EMQX_LISTENERS__TCP__DEFAULT__MOUNTPOINT": '"${username}/"',
             "EMQX_LISTENERS_SERVICE_HOST": "127.0.0.1",
@@ -256,17 +257,17 @@ class Emqx5(SettingsTest):
         for name, value in (
             ("EMQX_LISTENERS__TCP__DEFAULT__AUTHENTICATION", "[{mechanism = jwt}]"),
             ("EMQX_AUTHENTICATION__1__BACKEND", "http"),
-            ("EMQX_AUTHORIZATION__SOURCES__1__TYPE", "file"),
+            ("EMQX_AUTHORIZATION__SOURCES__1__TYPE", "ldap"),
             ("EMQX_CLUSTER__DISCOVERY_STRATEGY", "mcast"),
         ):
             self.assert_refused(name, environment={name: value})
-        node = self.scene.node(environment={"EMQX_AUTHORIZATION__SOURCES__1__TYPE": "file"}).launch()
+        node = self.scene.node(environment={"EMQX_AUTHORIZATION__SOURCES__1__TYPE": "ldap"}).launch()
         self.assertEqual(node.process.wait(PATIENCE), 1)
         node.settings["migration.unsupported_emqx_settings"] = "ignore"
-        node.start().wait_log("warning.*EMQX_AUTHORIZATION__SOURCES__1__TYPE: this EMQX 5 setting")
+        node.start().wait_log("warning.*EMQX_AUTHORIZATION__SOURCES__1__TYPE: .* cannot be translated")
 
-    def test_a_mounted_file_stops_the_start(self):
-        self.write("opt/emqx/etc/emqx.conf", "authorization { no_match = deny }\n")
+    def test_a_mounted_file_of_emqx_4_stops_the_start(self):
+        self.write("opt/emqx/etc/emqx.conf", "acl_nomatch = deny\n")
         mounted = ["unshare", "-m", "sh", "-c", 'mount --bind "$0" /opt && exec "$@"', self.scene.directory / "opt"]
         if BIN.resolve().is_relative_to("/opt"):
             raise unittest.SkipTest("the mount would hide the programs")

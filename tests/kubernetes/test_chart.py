@@ -90,6 +90,37 @@ class Chart(unittest.TestCase):
         self.assertIn("zone.external.keepalive_backoff = 0.75", lines)
         self.check_config(self.render(COOKIE + values.replace("30000000000", "3000000")))
 
+    def test_an_emqx5_configuration_is_mounted_and_the_chart_forms_the_cluster(self):
+        values = """emqx:
+          config: |
+            cluster.discovery_strategy = dns
+            authorization.sources = [{type = file, path = "${EMQX_ETC_DIR}/rules"}]
+          files:
+            rules: "{deny, all}."
+            cluster.hocon: "authentication = [{mechanism = jwt, secret = hidden-1}]"
+          env: {EMQX_RETAINER__BACKEND__MAX_RETAINED_MESSAGES: 2000000, EMQX_DASHBOARD__DEFAULT_PASSWORD: hidden-2}
+        """
+        objects = self.render(COOKIE + values)
+        self.assertEqual(check_chart.Objects(objects.values(), {}).check(), [])
+        self.assertNotIn("hidden-", str([one for (kind, _), one in objects.items() if kind != "Secret"]))
+        pod = pod_of(objects)["spec"]
+        for item in next(one for one in pod["volumes"] if one["name"] == "emqx")["secret"]["items"]:
+            path = self.directory / "etc" / item["path"]
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(objects["Secret", "meshmq-emqx"]["stringData"][item["key"]])
+        variables = objects["Secret", pod["containers"][0]["envFrom"][0]["secretRef"]["name"]]["stringData"]
+        self.assertEqual(variables["MESHMQ_CLUSTER__DISCOVERY"], "k8s")
+        self.assertEqual(variables["EMQX_RETAINER__BACKEND__MAX_RETAINED_MESSAGES"], "2000000")
+        own = self.directory / "meshmq.conf"
+        own.write_text(objects["ConfigMap", "meshmq"]["data"]["meshmq.conf"])
+        variables |= {"EMQX_HOME": self.directory, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "MESHMQ_NODE__NAME": "a@pod"}
+        command = [BIN / "meshmq", "check-config", "--config", own, "--data-dir", self.directory / "state"]
+        done = subprocess.run(command, capture_output=True, text=True, check=False, env=variables)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        command = [BIN / "meshmq", "check-config", "--from-emqx", self.directory / "etc/emqx.conf"]
+        done = subprocess.run(command, capture_output=True, text=True, check=False, env=variables)
+        self.assertIn("auth.jwt.secret = hidden-1\n", done.stdout)
+
     def test_settings_may_be_nested_or_removed(self):
         lines = self.settings("config: {log: {level: info}, mqtt.retain_available: null}", "--set", "config.a.b.c=7")
         self.assertEqual(lines[-2:], ["a.b.c = 7", "log.level = info"])

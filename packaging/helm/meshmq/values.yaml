@@ -34,6 +34,16 @@ config: {}
 # Like config, but all of them go into the Secret: for a URL that holds credentials, say.
 secretConfig: {}
 
+# An EMQX 5 configuration, which the nodes translate at every start. It is stored in Secrets and overrides `config`,
+# except that the chart names the nodes and forms the cluster. A change restarts the pods one by one.
+emqx:
+  # The text of emqx.conf, or of spec.config.data in the operator's resource.
+  config: ""
+  # Further files of ${EMQX_ETC_DIR} by name, such as acl.conf, and the dashboard's cluster.hocon.
+  files: {}
+  # Variables, as in emqxConfig of EMQX's chart: {EMQX_AUTHORIZATION__NO_MATCH: deny}.
+  env: {}
+
 # The ACL file (acl_file). Default: the built-in rules.
 acl:
   # The text of the file. A change restarts the pods one by one.

@@ -12,7 +12,6 @@
 
 #include "config/contract/value.hpp"
 #include "config/schema/schema.hpp"
-#include "config/source/emqx5_environment.hpp"
 #include "config/source/emqx_backends.hpp"
 
 namespace meshmq::config {
@@ -75,7 +74,7 @@ auto row_of(const Table& table, std::string_view key) {
                       [&](const auto& row) { return matches(row.key, key); });
 }
 
-/// Keys of EMQX 5, and of plugins that others have made. Users of the plugins named here come with an export.
+/// Keys of plugins that others have made. Users of the plugins named here come with an export.
 bool may_decide(std::string_view key) {
   return key.starts_with("auth") && !key.starts_with("auth.mnesia.") && !key.starts_with("auth.user.") &&
          !key.starts_with("auth.client.");
@@ -324,11 +323,6 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
                                                : key_of_words(words);
     settings.push_back({std::move(key), value, "environment " + name, true});
   }
-  Emqx5Settings emqx5 = take_emqx5_settings(settings);
-  settings = std::move(emqx5.rest);
-  // The image of EMQX 5 has a default for EMQX_NAME.
-  const auto discovers = [](const Setting& setting) { return setting.key == "cluster.discovery"; };
-  if (image.name.empty() && std::ranges::any_of(emqx5.applied, discovers)) image.name = "emqx";
   const auto names_node = [](const Setting& setting) { return setting.key == "node.name"; };
   if (!image.name.empty() && !image.host.empty() &&
       std::none_of(settings.begin(), settings.end(), names_node))
@@ -339,8 +333,6 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
   source.settings = std::move(found.taken);
   source.backend_fallbacks = image.fallbacks(source.settings);
   for (Setting& setting : source.settings) setting.explicit_one = true;
-  source.settings.insert(source.settings.end(), emqx5.applied.begin(), emqx5.applied.end());
-  source.unsupported = std::move(emqx5.unsupported);
   for (std::string& line : found.shut)
     source.warnings.push_back("!!!! environment EMQX_...: " + std::move(line));
   std::string names;

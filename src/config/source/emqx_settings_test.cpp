@@ -11,8 +11,6 @@
 namespace meshmq::config {
 namespace {
 
-using Variables = std::vector<std::pair<std::string, std::string>>;
-
 Loaded load_with(const Variables& variables) {
   Request request;
   request.environment = variables;
@@ -48,6 +46,7 @@ TEST(EmqxEnvironmentTest, AppliesVariablesOfEmqx5) {
                  {"EMQX_DASHBOARD__DEFAULT_PASSWORD", R"("secret")"},
                  {"EMQX_AUTHORIZATION__NO_MATCH", "deny"},
                  {"EMQX_LISTENERS__SSL__DEFAULT__ENABLE", "false"},
+                 {"EMQX_LISTENERS__WSS__DEFAULT", "marked_for_deletion"},
                  {"EMQX_LISTENERS__SSL__DEFAULT__BIND", "8883"},
                  {"EMQX_LISTENERS__TCP__DEFAULT__ACCESS_RULES", R"(["allow 10.0.0.0/8", "deny all"])"}});
   EXPECT_EQ(loaded.errors, std::vector<std::string>());
@@ -58,20 +57,33 @@ TEST(EmqxEnvironmentTest, AppliesVariablesOfEmqx5) {
   EXPECT_FALSE(loaded.config.node.autoheal);
   EXPECT_EQ(loaded.config.management.default_password, "secret");
   EXPECT_FALSE(loaded.config.node.broker.acl_nomatch_allow);
-  ASSERT_EQ(loaded.config.listeners.size(), 1U);
+  ASSERT_EQ(loaded.config.listeners.size(), 2U);
   ASSERT_EQ(loaded.config.listeners[0].access.size(), 2U);
   EXPECT_EQ(loaded.config.listeners[0].access[1].rule, "deny all");
-  EXPECT_TRUE(load_with({{"EMQX_LISTENERS__TCP__DEFAULT", "marked_for_deletion"}}).config.listeners.empty());
+}
+
+TEST(EmqxEnvironmentTest, VariablesOfEmqx4ApplyUnlessTheyOpenWhatEmqx5Closes) {
+  const Loaded stale = load_with({{"EMQX_AUTHENTICATION", "[{mechanism = jwt, secret = s}]"},
+                                  {"EMQX_ALLOW_ANONYMOUS", "true"},
+                                  {"EMQX_ZONE__EXTERNAL__ALLOW_ANONYMOUS", "true"}});
+  EXPECT_FALSE(anonymous_comes_in(stale));
+  const Loaded stray = load_with({{"EMQX_DASHBOARD__DEFAULT_PASSWORD", "secret"},
+                                  {"EMQX_ALLOW_ANONYMOUS", "false"},
+                                  {"EMQX_ACL_NOMATCH", "deny"},
+                                  {"EMQX_LOG__LEVEL", "info"}});
+  EXPECT_FALSE(anonymous_comes_in(stray));
+  EXPECT_EQ(stray.config.access.acl_file.find("{allow, all}"), std::string::npos);
+  EXPECT_EQ(stray.config.log.level, LogLevel::info);
+  EXPECT_EQ(stray.config.listeners.size(), 1U);
 }
 
 TEST(EmqxEnvironmentTest, ReportsRestrictionsOfEmqx5ThatItCannotApply) {
-  for (const auto& variable : Variables{{"EMQX_LISTENERS__TCP__DEFAULT__AUTHENTICATION", "[]"},
-                                        {"EMQX_LISTENERS__SSL__DEFAULT__SSL_OPTIONS__VERIFY", "verify_peer"},
+  for (const auto& variable : Variables{{"EMQX_LISTENERS__TCP__DEFAULT__ONLY_FROM", "x"},
                                         {"EMQX_AUTHENTICATION__1__BACKEND", "http"},
-                                        {"EMQX_AUTHORIZATION__SOURCES__1__TYPE", "file"},
-                                        {"EMQX_DASHBOARD__DEFAULT_PASSWORD", "file:///run/secret"}}) {
-    EXPECT_EQ(load_with({variable}).merged.unsupported,
-              std::vector<std::string>{"environment " + variable.first});
+                                        {"EMQX_AUTHORIZATION__SOURCES__1__TYPE", "ldap"}}) {
+    const std::vector<std::string> lines = load_with({variable}).merged.unsupported;
+    ASSERT_EQ(lines.size(), 1U) << variable.first;
+    EXPECT_TRUE(lines[0].starts_with("environment " + variable.first + ": ")) << lines[0];
   }
   const Loaded kubernetes =
       load_with({{"EMQX_LISTENERS_SERVICE_HOST", "127.0.0.2"}, {"EMQX_DASHBOARD_PORT", "tcp://127.0.0.2:1"}});
@@ -105,8 +117,7 @@ TEST(EmqxEnvironmentTest, WhatHasNoEffectIsOneLine) {
 
 TEST(EmqxEnvironmentTest, PluginsThatDecidedLeaveTheDoorShut) {
   for (const auto& variable : Variables{{"EMQX_LOADED_PLUGINS", "emqx_management,emqx_auth_http"},
-                                        {"EMQX_AUTH__JWT__FROM", "username"},
-                                        {"EMQX_AUTHENTICATION__1__BACKEND", "http"}}) {
+                                        {"EMQX_AUTH__JWT__FROM", "username"}}) {
     const Loaded loaded = load_with({{"EMQX_ALLOW_ANONYMOUS", "true"}, variable});
     EXPECT_FALSE(anonymous_comes_in(loaded)) << variable.first;
     ASSERT_FALSE(loaded.warnings.empty());

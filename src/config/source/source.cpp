@@ -183,7 +183,7 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
   if (has_blocks(std::string_view(*text).substr(0, text->find(block_quotes))))
     return fail(
         Errc::malformed,
-        path + ": this is an EMQX 5 configuration file, which uses different keys: see docs/migrate/emqx.md");
+        path + ": this is an EMQX 5 configuration file; pass it with --config: see docs/migrate/emqx5.md");
   const auto include = [&](std::string_view line, const std::string& origin, Source& into) {
     constexpr std::string_view word = "include";
     if (!line.starts_with(word) || line.size() == word.size()) return false;

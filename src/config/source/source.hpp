@@ -18,7 +18,7 @@ struct Setting {
   std::string value;
   std::string origin;                   ///< `etc/meshmq.conf:12`, `environment MESHMQ_NODE__NAME`, `--set`
   bool explicit_one = false;            ///< from the environment or the command line
-  bool keeps_default_listener = false;  ///< names a listener in addition to the default one
+  bool keeps_default_listener = false;  ///< of a default listener: it is opened even if others are named
 };
 
 /// What was read, and the lines that could not be, each beginning with its place.
@@ -30,8 +30,6 @@ struct Source {
   std::vector<Setting> backend_fallbacks = {};
   std::vector<Setting> defaults = {};   ///< of a file: they apply unless some source sets the key
   std::vector<std::string> files = {};  ///< that were read, includes too
-  /// Names of EMQX 5 variables that restrict access or form the cluster, and cannot be applied.
-  std::vector<std::string> unsupported = {};
 };
 
 /// Without blanks at both ends.

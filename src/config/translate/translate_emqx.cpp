@@ -242,11 +242,12 @@ class EmqxTranslator {
 
   /// Whoever uses the result nevertheless has no open door.
   static Translation of_emqx_5(const std::string& path) {
-    return {.text = "allow_anonymous = false\n",
-            .dangers = {},
-            .notes = {},
-            .errors = {path + ": this is an EMQX 5 configuration file; only EMQ X 4 files can be translated: "
-                              "see docs/migrate/emqx.md"}};
+    return {
+        .text = "allow_anonymous = false\n",
+        .dangers = {},
+        .notes = {},
+        .errors = {path + ": this is an EMQX 5 configuration file; it cannot be mixed with EMQ X 4 files: "
+                          "see docs/migrate/emqx5.md"}};
   }
 
   const ReadText& read_;

@@ -9,6 +9,7 @@
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
+#include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
 
 namespace meshmq::server {
@@ -116,6 +117,7 @@ ConfKeeper::Plan ConfKeeper::plan(config::Layers layers) const {
   plan.layers = std::move(layers);
   plan.desired = config::merge(plan.layers);
   config::Loaded desired = config::load(plan.desired, request_.environment);
+  if (desired.merged.has_emqx5) check_emqx_leftovers(desired);
   if (desired.errors.empty()) check_files(desired);
   plan.errors = std::move(desired.errors);
   plan.warnings = std::move(desired.warnings);
@@ -223,7 +225,11 @@ std::vector<ConfigChange> ConfKeeper::reload() {
   layers.saved = layers_.saved;
   // A full disk or an editor has emptied it; defaults would open doors.
   if (layers.file.errors.empty() && layers.file.settings.empty() && !layers_.file.settings.empty())
-    layers.file.errors.push_back(*request_.file + " contains no settings");
+    layers.file.errors.push_back(request_.file.value_or("the configuration") + " contains no settings");
+  for (const std::string& file : layers_.emqx5.files) {
+    if (layers.file.errors.empty() && std::ranges::count(layers.emqx5.files, file) == 0)
+      layers.file.errors.push_back(file + " is missing or contains no settings");
+  }
   Plan planned = plan(std::move(layers));
   for (const std::string& error : planned.errors) log_.error("Configuration not reloaded: {}", error);
   if (!planned.errors.empty()) return refused(planned.errors);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <string_view>
+#include <utility>
 
 namespace meshmq::server {
 
@@ -33,37 +34,44 @@ bool is_unread(std::string_view path, const config::Loaded& loaded) {
   return std::ranges::none_of(loaded.merged.files, is_same);
 }
 
-/// The image of EMQX 5 derives a name from the container's address; here all nodes would have the same one.
+/// Otherwise all nodes would have the same name.
 bool discovers_without_name(const config::Loaded& loaded) {
   const auto& settings = loaded.merged.settings;
   const auto discovery = settings.find("cluster.discovery");
   if (discovery == settings.end() || discovery->second.value == "manual") return false;
-  return discovery->second.origin.ends_with("__DISCOVERY_STRATEGY") &&
-         loaded.config.node.name == "meshmq@127.0.0.1";
+  const auto name = settings.find("node.name");
+  return (name == settings.end() || name->second.origin.ends_with("default")) &&
+         loaded.config.node.name.find("@127.") != std::string::npos;
+}
+
+std::vector<std::string> emqx_problems(const config::Loaded& loaded) {
+  std::vector<std::string> problems;
+  for (const std::string& line : loaded.merged.unsupported) problems.push_back("!!!! " + line);
+  if (loaded.merged.has_emqx5 && discovers_without_name(loaded)) {
+    problems.push_back(fmt::format("{}: other nodes cannot reach {}; set EMQX_NODE__NAME or EMQX_HOST",
+                                   loaded.merged.settings.at("cluster.discovery").origin,
+                                   loaded.config.node.name));
+  }
+  for (const std::string_view path : emqx_files) {
+    if (!loaded.merged.has_emqx5 && is_unread(path, loaded))
+      problems.push_back(
+          fmt::format("{}: this EMQX file may restrict access, and MeshMQ does not read it", path));
+  }
+  return problems;
 }
 
 }  // namespace
 
 void check_emqx_leftovers(config::Loaded& loaded) {
-  std::vector<std::string> problems;
-  for (const std::string& origin : loaded.merged.unsupported)
-    problems.push_back(origin +
-                       ": this EMQX 5 setting restricts access or forms the cluster, and is not supported");
-  for (const std::string_view path : emqx_files) {
-    if (is_unread(path, loaded))
-      problems.push_back(
-          fmt::format("{}: this EMQX file may restrict access, and MeshMQ does not read it", path));
-  }
-  if (discovers_without_name(loaded)) {
-    problems.emplace_back(
-        "environment EMQX_CLUSTER__DISCOVERY_STRATEGY: other nodes cannot reach meshmq@127.0.0.1; set "
-        "EMQX_NODE__NAME or EMQX_HOST");
-  }
+  std::vector<std::string> problems = emqx_problems(loaded);
   if (problems.empty()) return;
   const bool ignored = loaded.config.access.ignores_unsupported_emqx_settings;
   if (!ignored) {
+    // A node that does not start has no log, and the operator should learn of all obstacles at once.
+    for (const std::string& warning : std::exchange(loaded.warnings, {}))
+      problems.push_back("warning: " + warning);
     problems.emplace_back(
-        "Express these settings with MeshMQ's keys and remove them, or set "
+        "Express the unsupported EMQX settings with MeshMQ's keys and remove them, or set "
         "migration.unsupported_emqx_settings = ignore to start without them.");
   }
   std::vector<std::string>& lines = ignored ? loaded.warnings : loaded.errors;

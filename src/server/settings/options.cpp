@@ -96,7 +96,7 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
     if (verb.action == Action::check_config) {
       CLI::Option* emqx =
           sub->add_option("--from-emqx", options.from_emqx,
-                          "Translate an emqx.conf of EMQ X 4.3 and report the unsupported settings");
+                          "Translate an emqx.conf of EMQ X 4 or EMQX 5 and report the unsupported settings");
       sub->add_option("--from-mosquitto", options.from_mosquitto,
                       "Translate a mosquitto.conf and report the unsupported settings")
           ->excludes(emqx);

@@ -15,6 +15,7 @@
 
 #include "base/read_all.hpp"
 #include "base/text.hpp"
+#include "config/emqx5_layer.hpp"
 #include "config/load.hpp"
 #include "config/source/source.hpp"
 #include "config/translate/translation.hpp"
@@ -69,6 +70,15 @@ std::vector<std::string> problems_of(const std::string& text) {
   return std::move(loaded.errors);
 }
 
+config::Translation translation_of(const Options& options) {
+  if (!options.from_emqx)
+    return config::translate_mosquitto(*options.from_mosquitto, read_text,
+                                       {has_ipv6(), localhost_has_ipv6()});
+  return config::is_emqx5_file(*options.from_emqx)
+             ? config::translate_emqx5(*options.from_emqx, config::environment())
+             : config::translate_emqx(*options.from_emqx, read_text);
+}
+
 void complain(const std::vector<std::string>& lines, std::string_view before = {}) {
   for (const std::string& line : lines) fmt::print(stderr, "{}{}\n", before, line);
 }
@@ -76,10 +86,7 @@ void complain(const std::vector<std::string>& lines, std::string_view before = {
 }  // namespace
 
 int translate_config(const Options& options) {
-  const config::Translation translation =
-      options.from_emqx ? config::translate_emqx(*options.from_emqx, read_text)
-                        : config::translate_mosquitto(*options.from_mosquitto, read_text,
-                                                      {has_ipv6(), localhost_has_ipv6()});
+  const config::Translation translation = translation_of(options);
   const std::vector<std::string> problems = problems_of(translation.text);
   fmt::print("{}", translation.text);
   complain(translation.dangers, "!!!! ");

@@ -123,3 +123,15 @@ ssl_dist.conf: |
              {cacertfile, "/etc/meshmq-dist-tls/ca.crt"}]}].
 {{- end }}
 {{- end -}}
+
+{{/* "true" if the release has an EMQX 5 configuration. */}}
+{{- define "meshmq.hasEmqx" -}}
+{{- if or (.Values.emqx).config (.Values.emqx).files (.Values.emqx).env }}true{{ end -}}
+{{- end -}}
+
+{{/* The files of /opt/emqx/etc, as JSON. base.hocon is always there: it marks the directory as one of EMQX 5. */}}
+{{- define "meshmq.emqxFiles" -}}
+{{- $files := dict "base.hocon" "node {}\n" -}}
+{{- with .Values.emqx.config }}{{ $_ := set $files "emqx.conf" . }}{{ end -}}
+{{- mergeOverwrite $files (default dict .Values.emqx.files) | toJson -}}
+{{- end -}}

@@ -30,6 +30,9 @@ spec:
         # A change of the configuration or of a secret restarts the pods.
         checksum/config: {{ include "meshmq.configFiles" . | sha256sum }}
         checksum/secrets: {{ include "meshmq.secretsChecksum" . }}
+        {{- if include "meshmq.hasEmqx" . }}
+        checksum/emqx: {{ toJson .Values.emqx | sha256sum }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -101,7 +104,11 @@ spec:
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- with .Values.envFrom }}
+          {{- $envFrom := default list .Values.envFrom }}
+          {{- if include "meshmq.hasEmqx" . }}
+          {{- $envFrom = prepend $envFrom (dict "secretRef" (dict "name" (print (include "meshmq.name" .) "-emqx-env"))) }}
+          {{- end }}
+          {{- with $envFrom }}
           envFrom:
             {{- toYaml . | nindent 12 }}
           {{- end }}
@@ -165,6 +172,11 @@ spec:
               mountPath: /etc/meshmq-acl
               readOnly: true
             {{- end }}
+            {{- if include "meshmq.hasEmqx" . }}
+            - name: emqx
+              mountPath: /opt/emqx/etc
+              readOnly: true
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -222,6 +234,16 @@ spec:
         - name: acl
           configMap:
             name: {{ quote . }}
+        {{- end }}
+        {{- if include "meshmq.hasEmqx" . }}
+        - name: emqx
+          secret:
+            secretName: {{ include "meshmq.name" . }}-emqx
+            items:
+              {{- range $name, $_ := include "meshmq.emqxFiles" . | fromJson }}
+              - key: {{ quote $name }}
+                path: {{ ternary "data/configs/cluster.hocon" $name (eq $name "cluster.hocon") | quote }}
+              {{- end }}
         {{- end }}
         {{- if not .Values.persistence.enabled }}
         - name: data

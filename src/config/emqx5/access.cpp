@@ -1,0 +1,198 @@
+// The chains of `authentication` and `authorization`, the built-in database and the ACL file.
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "config/emqx5/sections.hpp"
+
+namespace meshmq::config::emqx5 {
+
+namespace {
+
+constexpr std::string_view default_acl_path = "${EMQX_ETC_DIR}/acl.conf";
+/// What the acl.conf of EMQX's packages means, without the rule at its end that allows everything else.
+constexpr std::string_view default_acl_rules =
+    R"({allow, {user, "dashboard"}, subscribe, ["$SYS/#"]}. )"
+    R"({allow, {ipaddr, "127.0.0.1"}, pubsub, ["$SYS/#", "#"]}. )"
+    R"({deny, all, subscribe, ["$SYS/#", {eq, "#"}, {eq, "+/#"}]}.)";
+
+std::vector<Place> enabled_items(Translator& t, const Place& list) {
+  std::vector<Place> items;
+  if (list && list.value->is_scalar() && !list.value->text.empty()) t.refuse(list, "expected a list");
+  for (const Place& item : list.items()) {
+    if (t.flag(item["enable"], true)) {
+      items.push_back(item);
+    } else {
+      t.accept(item);
+    }
+  }
+  return items;
+}
+
+/// EMQX passes over a backend that fails. After the last one, MeshMQ lets the client retry instead.
+void pass_over_failures(Translator& t, const std::vector<std::string>& order, const Place& cause) {
+  for (std::size_t i = 0; i + 1 < order.size(); ++i) {
+    if (order[i] != "mnesia" && order[i] != "file")
+      t.set(fmt::format("auth.{}.on_error", order[i]), "ignore", cause);
+  }
+}
+
+void translate_built_in_users(Translator& t, const Place& place) {
+  if (t.has("auth.mnesia.lookup"))
+    return t.refuse(place, "there is one table of built-in users, so only one chain can use it");
+  t.set("auth.mnesia.lookup", t.text(place["user_id_type"], "username"), place["user_id_type"]);
+  t.set("auth.mnesia.require_password", "on", place);
+  const std::string scheme = hash_scheme(t, place["password_hash_algorithm"]);
+  t.set("auth.mnesia.import_hash", scheme, place["password_hash_algorithm"]);
+  // A slow hash would make connecting far more expensive than it was.
+  if (scheme != "bcrypt" && !scheme.starts_with("pbkdf2")) t.imply("auth.mnesia.password_hash", "sha256");
+  const std::string shipped = "${EMQX_ETC_DIR}/auth-built-in-db-bootstrap.csv";
+  const std::string file = t.path(place["bootstrap_file"], shipped);
+  if (t.host.exists(file) || file != t.deployment.locate(shipped, t.host))
+    t.set("auth.mnesia.bootstrap_file", file, place["bootstrap_file"]);
+  t.copy(place["bootstrap_type"], "auth.mnesia.bootstrap_type");
+}
+
+/// Returns its name in auth_order; empty if it has none.
+std::string translate_authenticator(Translator& t, const Place& place) {
+  const std::string mechanism = t.text(place["mechanism"]);
+  const std::string backend = t.text(place["backend"]);
+  if (mechanism == "jwt") {
+    translate_jwt(t, place);
+    return "jwt";
+  }
+  if (mechanism == "password_based" && backend == "built_in_database") {
+    translate_built_in_users(t, place);
+    return "mnesia";
+  }
+  if (mechanism == "scram" && backend == "built_in_database") {
+    t.copy(place["iteration_count"], "auth.scram.iterations");
+    t.accept(place["algorithm"]);
+    return {};
+  }
+  std::string name = mechanism == "password_based" ? backend_name(backend) : "";
+  if (!name.empty()) {
+    translate_backend(t, place, name, Purpose::authentication);
+  } else if (mechanism.empty() || (backend.empty() && mechanism == "password_based")) {
+    t.refuse(place, "an authenticator needs a mechanism and a backend");
+  } else {
+    t.refuse(place, fmt::format("the authenticator {}{}{} cannot be translated{}", mechanism,
+                                backend.empty() ? "" : ":", backend,
+                                backend == "ldap" ? "; use the keys auth.ldap.*" : ""));
+  }
+  return name;
+}
+
+/// `rules` holds the text of the file in an export. acl_file takes it if it begins with a rule.
+std::string inline_rules(std::string_view text) {
+  while (true) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
+    if (!text.starts_with('%')) return text.empty() ? "none" : std::string(text);
+    text.remove_prefix(std::min(text.find('\n'), text.size()));
+  }
+}
+
+/// `source` is unset if there is no list of sources.
+void translate_acl_file(Translator& t, const Place& source) {
+  if (source["rules"]) return t.set("acl_file", inline_rules(t.text(source["rules"])), source["rules"]);
+  const std::string file = t.path(source["path"], default_acl_path);
+  if (t.host.exists(file) || file != t.deployment.locate(std::string(default_acl_path), t.host))
+    return t.set("acl_file", file, source["path"]);
+  if (source) t.warn(source["path"], file + " does not exist, so the default rules of EMQX apply");
+  // The last rule is left out where it changes nothing, so that MeshMQ's own acl_nomatch keeps its effect.
+  const bool denies = t.text(t.root["authorization.no_match"]) == "deny";
+  const std::string rules = fmt::format("{}{}", default_acl_rules, denies || source ? " {allow, all}." : "");
+  if (source) return t.set("acl_file", rules, source);
+  t.imply("acl_file", rules);
+}
+
+void translate_sources(Translator& t, const Place& sources) {
+  std::vector<std::string> order;
+  for (const Place& source : enabled_items(t, sources)) {
+    const std::string type = t.text(source["type"]);
+    const std::string name = type == "built_in_database" ? "mnesia"
+                             : type == "file"            ? type
+                                                         : backend_name(type);
+    if (name.empty() || std::ranges::count(order, name) > 0) {
+      t.refuse(source, name.empty() ? fmt::format("a source of type '{}' cannot be translated", type)
+                                    : "each type of source may appear once");
+      continue;
+    }
+    order.push_back(name);
+    if (name == "file") {
+      translate_acl_file(t, source);
+    } else if (name == "mnesia") {
+      t.copy(source["max_rules"], "acl_list_max_rules");
+    } else {
+      translate_backend(t, source, name, Purpose::authorization);
+    }
+  }
+  if (!t.has("acl_file")) t.set("acl_file", "none", sources);
+  if (!order.empty()) t.set("acl_order", fmt::format("{}", fmt::join(order, ", ")), sources);
+  pass_over_failures(t, order, sources);
+}
+
+void translate_authorization(Translator& t, const Place& place) {
+  if (place["sources"]) {
+    translate_sources(t, place["sources"]);
+  } else {
+    translate_acl_file(t, place["sources"]);
+  }
+  t.imply("acl_order_strict", "on");
+  t.imply("acl_check_superuser_will", "off");
+  t.imply("acl_deny_will_action", "ignore");
+  t.copy_each(place, "", "no_match>acl_nomatch deny_action>acl_deny_action cache.ttl>acl_cache_ttl");
+  t.copy(place["cache.max_size"], "acl_cache_max_size");
+  t.accept(place["cache.enable"]);
+  // The cache cannot leave out single topics.
+  if (!t.text(place["cache.excludes"]).empty()) {
+    t.set("enable_acl_cache", "off", place["cache.excludes"]);
+  } else {
+    t.copy(place["cache.enable"], "enable_acl_cache");
+  }
+  t.ignore(place, "node_cache");
+}
+
+}  // namespace
+
+void set_auth_order(Translator& t, std::vector<std::string> order, const std::string& prefix,
+                    const Place& cause) {
+  for (const std::string& name : words_of("mnesia jwt http pgsql mysql redis mongo")) {
+    if (std::ranges::count(order, name) == 0) order.push_back("-" + name);
+  }
+  t.set(prefix + "auth_order", fmt::format("{}", fmt::join(order, ", ")), cause);
+}
+
+bool translate_authenticators(Translator& t, const Place& chain, const std::string& prefix) {
+  const std::vector<Place> authenticators = enabled_items(t, chain);
+  if (authenticators.empty()) return false;
+  std::vector<std::string> order;
+  for (const Place& authenticator : authenticators) {
+    std::string name = translate_authenticator(t, authenticator);
+    if (!name.empty()) order.push_back(std::move(name));
+  }
+  pass_over_failures(t, order, chain);
+  set_auth_order(t, std::move(order), prefix, chain);
+  if (!t.has(prefix + "allow_anonymous")) t.set(prefix + "allow_anonymous", "false", chain);
+  t.imply("auth.cache.ttl", "0");
+  t.imply("auth.cache.negative_ttl", "0");
+  return true;
+}
+
+void translate_access(Translator& t) {
+  const bool authenticates = translate_authenticators(t, t.root["authentication"], "");
+  translate_authorization(t, t.root["authorization"]);
+  t.copy(t.root["banned.bootstrap_file"], "banned.bootstrap_file");
+  // Many files keep this key of EMQ X 4. It is refused if ignoring it would open access.
+  const Place anonymous = t.root["allow_anonymous"];
+  if (anonymous && !authenticates && t.text(anonymous) != "true") {
+    t.refuse(anonymous,
+             "EMQX 5 ignores this key and accepts all clients; add an authenticator or remove the key");
+  } else if (anonymous) {
+    t.warn(anonymous, "ignored, as in EMQX 5");
+  }
+}
+
+}  // namespace meshmq::config::emqx5

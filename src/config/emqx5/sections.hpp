@@ -1,0 +1,58 @@
+#pragma once
+// The sections of EMQX 5's configuration, each translated by the file of its name.
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "config/emqx5/translator.hpp"
+
+namespace meshmq::config::emqx5 {
+
+/// The name of the default zone and of the default listeners. EMQX 5 calls them `default`.
+inline constexpr std::string_view default_name = "external";
+/// MeshMQ's name for a zone or a listener.
+std::string own_name(const std::string& name);
+
+void translate_cluster(Translator& t);
+void translate_services(Translator& t);
+void translate_rules(Translator& t);
+void translate_listeners(Translator& t);
+
+// ---- zones.cpp
+
+/// `key` as it applies in EMQX's zone `zone`, which inherits from the top level.
+Place in_zone(Translator& t, const std::string& zone, const std::string& key);
+/// Writes the settings of EMQX's zone `zone` to MeshMQ's zone `name`.
+void translate_zone(Translator& t, const std::string& zone, const std::string& name);
+/// What is the same in all zones, and the default zone.
+void translate_mqtt(Translator& t);
+
+// ---- access.cpp
+
+/// Sets `<prefix>auth_order` and `<prefix>allow_anonymous`. False if no authenticator is enabled.
+bool translate_authenticators(Translator& t, const Place& chain, const std::string& prefix);
+/// Sets `<prefix>auth_order` to these backends and no others.
+void set_auth_order(Translator& t, std::vector<std::string> order, const std::string& prefix,
+                    const Place& cause);
+void translate_access(Translator& t);
+
+// ---- backends.cpp
+
+enum class Purpose { authentication, authorization };
+
+/// MeshMQ's name for a `backend` or `type` that is a server to query; empty if there is none.
+std::string backend_name(const std::string& type);
+void translate_backend(Translator& t, const Place& place, const std::string& name, Purpose purpose);
+void translate_jwt(Translator& t, const Place& place);
+/// `password_hash_algorithm` in the form of auth.pgsql.password_hash.
+std::string hash_scheme(Translator& t, const Place& algorithm);
+
+// ---- tls.cpp
+
+/// The options of a server, below `prefix`. Returns false if they rely on the example certificate of EMQX.
+bool translate_server_tls(Translator& t, const Place& options, const std::string& prefix);
+/// The options of a client that has TLS enabled.
+void translate_client_tls(Translator& t, const Place& options, const std::string& prefix);
+
+}  // namespace meshmq::config::emqx5
