@@ -48,6 +48,8 @@ tls::SslPtr make_broker_ssl(const tls::Context& context, BrokerTls& given, const
   if (!given.psk.empty()) {
     SSL_set_ex_data(ssl.get(), broker_tls_index(), &given);
     SSL_set_psk_client_callback(ssl.get(), offer_psk);
+    // TLS 1.3 treats the key as a session without an ID context, and refuses it if the connection has one.
+    SSL_set_session_id_context(ssl.get(), reinterpret_cast<const unsigned char*>(""), 0);
   }
   return ssl;
 }

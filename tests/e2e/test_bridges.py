@@ -180,7 +180,13 @@ class ToMosquitto(BridgeTest):
     def test_commands_change_the_topics(self):
         far = Mosquitto(self.scene)
         watcher = far.watcher("out/#")
-        node = self.near(far, forwards="out/a", forward__1__topic="out/b", subscription__1__topic="in/a")
+        settings = keys(address=far.address, forwards="out/a", forward__1__topic="out/b", subscription__1__topic="in/a")
+        conf = self.scene.directory / "meshmq.conf"
+        conf.write_text("".join(f"{key} = {value}\n" for key, value in settings.items()))
+        node = self.scene.node()
+        command = node.command()
+        node.command = lambda: [*command, "--config", conf]
+        node.start()
         for words in ("add-forward", "out/c"), ("del-forward", "out/a"), ("del-forward", "out/b"):
             node.ctl("bridges", words[0], "b", words[1])
         node.ctl("bridges", "add-subscription", "b", "in/b", "1")
