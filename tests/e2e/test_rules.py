@@ -268,6 +268,16 @@ class Configuration(RulesTest):
             node.client(f"c{number}").publish("t", "", qos=1)
             self.assertEqual(out.receive().payload.decode(), f"north {number}")
 
+    def test_the_webhook_verifies_its_server(self):
+        authority = self.use_tls(f"IP:{self.service.host.address}")
+        hook = {"web.hook.rule.client.connected.1": '{"action": "on_client_connected"}'}
+        node = self.node_with(hook | {"web.hook.url": self.url, "web.hook.ssl.verify": "true"})
+        node.client("c")
+        eventually(lambda: "certificate" in node.ctl("sinks", "list").out, "the server is not trusted")
+        self.assertEqual(self.service.requests, [])
+        node.ctl("conf", "set", f"web.hook.ssl.cacertfile={authority.cert}")
+        eventually_equal(lambda: [body["clientid"] for body in self.service.asked("/")], ["c"], "the kept event")
+
     def test_the_webhook_plugin(self):
         client = {"clientid": "c", "username": None}
         connection = client | {"ipaddress": ..., "keepalive": 60, "proto_ver": 4}

@@ -46,6 +46,8 @@ NO_EFFECT_ON_RIGHTS = [
     "auth.mongo.{r_mode,topology.*}",
     # Rename what crosses a bridge; they confine no client.
     "bridge.mqtt.*.{forward_mountpoint,receive_mountpoint}",
+    # Whom the node sends events to, not what a client gets: see test_rules.py.
+    "web.hook.ssl.*",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]
