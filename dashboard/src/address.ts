@@ -19,3 +19,5 @@ export function nameOf(text: string): string {
 
 export const nodePage = (node: string) => `/nodes/${segment(node)}`;
 export const clientPage = (id: string) => `/clients/${segment(id)}`;
+export const rulePage = (id: string) => `/rules/${segment(id)}`;
+export const sinkPage = (id: string) => `/sinks/${segment(id)}`;

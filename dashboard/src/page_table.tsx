@@ -14,9 +14,11 @@ import {
   Route as RouteIcon,
   Rss,
   Search,
+  Send,
   Settings as SettingsIcon,
   ShieldCheck,
   Users as UsersIcon,
+  Workflow,
   Wrench,
 } from "lucide-react";
 import { type ComponentType, lazy, type ReactNode } from "react";
@@ -27,6 +29,10 @@ import { Backups } from "./pages/backups";
 import { Banned } from "./pages/banned";
 import { ClientDetail } from "./pages/client_detail";
 import { Clients } from "./pages/clients";
+import { RuleEditor } from "./pages/integration/rule_editor";
+import { Rules } from "./pages/integration/rules";
+import { SinkEditor } from "./pages/integration/sink_editor";
+import { Sinks } from "./pages/integration/sinks";
 import { Listeners } from "./pages/listeners";
 import { Delayed, Retained } from "./pages/messages";
 import { NodeDetail } from "./pages/node_detail";
@@ -81,6 +87,19 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
       { to: "/retained", text: "nav.retained", icon: Database, view: Retained },
       { to: "/delayed", text: "nav.delayed", icon: Clock, view: Delayed },
       { to: "/tools", text: "nav.tools", icon: Wrench, view: Tools },
+    ],
+  },
+  {
+    title: "nav.group.integration",
+    pages: [
+      {
+        to: "/rules",
+        text: "nav.rules",
+        icon: Workflow,
+        view: Rules,
+        detail: (id) => <RuleEditor id={id} />,
+      },
+      { to: "/sinks", text: "nav.sinks", icon: Send, view: Sinks, detail: (id) => <SinkEditor id={id} /> },
     ],
   },
   {

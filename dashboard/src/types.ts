@@ -54,3 +54,29 @@ export type AccessTrial = Narrow<
   "AccessTrial",
   { result: "allow" | "anonymous" | "deny" | "failed"; backends: Narrow<"AccessOpinion", { says: Says }>[] }
 >;
+
+/** The settings of an action or a resource, by name. */
+export type Params = Record<string, unknown>;
+export interface ParamSpec {
+  order: number;
+  type: "string" | "number" | "boolean" | "object" | "array" | "file";
+  required: boolean;
+  secret: boolean;
+  default?: unknown;
+  enum?: string[];
+  description: Schemas["Bilingual"];
+}
+export type ActionType = Narrow<"ActionType", { params: Record<string, ParamSpec> }>;
+export type ResourceType = Narrow<"ResourceType", { params: Record<string, ParamSpec> }>;
+export type Resource = Narrow<"Resource", { config: Params }>;
+export type RuleEvent = Schemas["RuleEvent"];
+export interface RuleAction extends Omit<Schemas["RuleAction"], "params" | "fallbacks"> {
+  params: Params;
+  fallbacks: RuleAction[];
+}
+export type Rule = Narrow<"Rule", { actions: RuleAction[] }>;
+
+type SinkState = "connected" | "connecting" | "failing" | "stopped" | "standby" | "undefined";
+export type SinkNode = Narrow<"SinkNode", { state: SinkState }>;
+export type Sink = Narrow<"Sink", { state: SinkState; nodes: SinkNode[] }>;
+export type SinkFigures = Omit<SinkNode, "node" | "lanes">;

@@ -1,6 +1,6 @@
 // The chain of backends, and the dashboard as a viewer sees it.
 
-async function logInAs({ page, hand }, from, to, password) {
+export async function logInAs({ page, hand }, from, to, password) {
   await hand.button(from).click();
   await page.getByRole("menuitem", { name: "Log out" }).click();
   await hand.logIn(to, password);

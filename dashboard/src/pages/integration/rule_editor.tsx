@@ -1,0 +1,220 @@
+import { Button, Select, Textarea, TextInput } from "@mantine/core";
+import { useMutation } from "@tanstack/react-query";
+import { useState } from "react";
+import { useLocation } from "wouter";
+import { path, post, put } from "../../api";
+import { useServerText, useText } from "../../i18n";
+import { ActButton, Card, ErrorNote, Loading, Note, Page, useAct } from "../../parts/basics";
+import { CODE_INPUT, Inputs, ParamFields, typedParams } from "../../parts/params";
+import { useViewer } from "../../session";
+import type { ActionType, Params, Rule, RuleAction, RuleEvent } from "../../types";
+import { KEYS, NEW, useFixedList, useResources, useStored } from "./common";
+import { RuleTest } from "./rule_test";
+
+/** An action in the editor. A stored one keeps its ID, and with it its secrets and counters. */
+type Draft = Pick<RuleAction, "name" | "params"> & Partial<Pick<RuleAction, "id" | "fallbacks">>;
+
+function ActionCard({
+  action,
+  type,
+  onChange,
+  onRemove,
+}: {
+  action: Draft;
+  type: ActionType | undefined;
+  onChange: (params: Params) => void;
+  onRemove: () => void;
+}) {
+  const t = useText();
+  const serverText = useServerText();
+  const resources = (useResources().data?.data ?? []).filter((one) => type?.types.includes(one.type));
+  const { $resource, ...specs } = type?.params ?? {};
+  const fallbacks = action.fallbacks?.map(({ name }) => name).join(", ");
+  return (
+    <Card title={action.name} hint={type && serverText(type.description.en)}>
+      <div className="stack">
+        {$resource && (
+          <Select
+            label={t("rules.resource")}
+            required
+            allowDeselect={false}
+            description={resources.length === 0 && t("rules.noResource", { type: type?.types[0] ?? "" })}
+            data={resources.map(({ id }) => id)}
+            value={String(action.params.$resource ?? "") || null}
+            onChange={(id) => onChange({ ...action.params, $resource: id })}
+          />
+        )}
+        {type ? (
+          <ParamFields specs={specs} values={action.params} onChange={onChange} />
+        ) : (
+          <pre className="code">{JSON.stringify(action.params)}</pre>
+        )}
+        <div className="row">
+          <Button variant="default" size="xs" onClick={onRemove}>
+            {t("rules.removeAction")}
+          </Button>
+          {fallbacks && <span className="hint">{t("rules.fallbacks", { names: fallbacks })}</span>}
+        </div>
+      </div>
+    </Card>
+  );
+}
+
+function ActionList({
+  actions,
+  types,
+  onChange,
+}: {
+  actions: Draft[];
+  types: ActionType[];
+  onChange: (actions: Draft[]) => void;
+}) {
+  const t = useText();
+  return (
+    <>
+      {actions.map((action, index) => (
+        <ActionCard
+          // biome-ignore lint/suspicious/noArrayIndexKey: a new action has no ID, and the cards hold no state
+          key={index}
+          action={action}
+          type={types.find(({ name }) => name === action.name)}
+          onChange={(params) => onChange(actions.map((one) => (one === action ? { ...one, params } : one)))}
+          onRemove={() => onChange(actions.filter((one) => one !== action))}
+        />
+      ))}
+      <Select
+        aria-label={t("rules.addAction")}
+        placeholder={t("rules.addAction")}
+        data={types.map(({ name }) => name)}
+        value={null}
+        onChange={(name) => name && onChange([...actions, { name, params: {} }])}
+      />
+    </>
+  );
+}
+
+function RuleForm({
+  stored,
+  types,
+  events,
+}: {
+  stored: Rule | undefined;
+  types: ActionType[];
+  events: RuleEvent[];
+}) {
+  const t = useText();
+  const serverText = useServerText();
+  const viewer = useViewer();
+  const [, navigate] = useLocation();
+  const { attempt } = useAct(KEYS);
+  const [rule, setRule] = useState({
+    id: stored?.id ?? "",
+    description: stored?.description ?? "",
+    rawsql: stored?.rawsql ?? 'SELECT *\nFROM "t/#"',
+    dialect: stored?.dialect ?? 4,
+    on_action_failed: stored?.on_action_failed ?? "continue",
+  });
+  const [actions, setActions] = useState<Draft[]>(stored?.actions ?? []);
+  const change = (part: Partial<typeof rule>) => setRule({ ...rule, ...part });
+  const request = ({ id, name, params, fallbacks }: Draft): object => ({
+    id,
+    name,
+    params: typedParams(params, types.find((type) => type.name === name)?.params ?? {}, t),
+    fallbacks: fallbacks?.map(request),
+  });
+  const save = useMutation({
+    mutationFn: async () => {
+      const body = { ...rule, actions: actions.map(request) };
+      await attempt(() => (stored ? put(path("rules", stored.id), body) : post("rules", body)));
+      navigate("/rules");
+    },
+    networkMode: "always",
+  });
+  return (
+    <div className="grid-two">
+      <form
+        onChange={() => save.error && save.reset()}
+        onSubmit={(event) => {
+          event.preventDefault();
+          save.mutate();
+        }}
+      >
+        <Inputs readOnly={viewer || stored?.configured === true}>
+          {stored?.configured && <Note>{t("rules.configured")}</Note>}
+          {stored?.problem && <Note tone="bad">{serverText(stored.problem)}</Note>}
+          <Card>
+            <div className="stack">
+              <Textarea
+                {...CODE_INPUT}
+                label="SQL"
+                autosize
+                minRows={6}
+                value={rule.rawsql}
+                onChange={(event) => change({ rawsql: event.currentTarget.value })}
+              />
+              <div className="grid-params">
+                <TextInput
+                  label="ID"
+                  placeholder={t("rules.generated")}
+                  readOnly={stored !== undefined}
+                  value={rule.id}
+                  onChange={(event) => change({ id: event.currentTarget.value })}
+                />
+                <TextInput
+                  label={t("rules.description")}
+                  value={rule.description}
+                  onChange={(event) => change({ description: event.currentTarget.value })}
+                />
+                <Select
+                  label={t("rules.dialect")}
+                  allowDeselect={false}
+                  data={[
+                    { value: "4", label: "EMQ X 4.3" },
+                    { value: "5", label: "EMQX 5" },
+                  ]}
+                  value={String(rule.dialect)}
+                  onChange={(value) => change({ dialect: Number(value) })}
+                />
+                <Select
+                  label={t("rules.onFailure")}
+                  allowDeselect={false}
+                  data={(["continue", "stop"] as const).map((value) => ({
+                    value,
+                    label: t(`rules.${value}`),
+                  }))}
+                  value={rule.on_action_failed}
+                  onChange={(value) => value && change({ on_action_failed: value })}
+                />
+              </div>
+            </div>
+          </Card>
+          <ActionList actions={actions} types={types} onChange={setActions} />
+          {save.error && <ErrorNote error={save.error} />}
+          <ActButton type="submit" loading={save.isPending} style={{ alignSelf: "flex-end" }}>
+            {t("common.save")}
+          </ActButton>
+        </Inputs>
+      </form>
+      {!viewer && <RuleTest sql={rule.rawsql} dialect={rule.dialect} events={events} />}
+    </div>
+  );
+}
+
+export function RuleEditor({ id }: { id: string }) {
+  const t = useText();
+  const stored = useStored<Rule>("rules", id);
+  const types = useFixedList<ActionType>("actions");
+  const events = useFixedList<RuleEvent>("rule_events");
+  const error = stored.error ?? types.error ?? events.error;
+  return (
+    <Page title={id === NEW ? t("rules.new") : id}>
+      {types.data && events.data && (stored.data || id === NEW) ? (
+        <RuleForm key={id} stored={stored.data?.data} types={types.data.data} events={events.data.data} />
+      ) : error ? (
+        <ErrorNote error={error} />
+      ) : (
+        <Loading />
+      )}
+    </Page>
+  );
+}
