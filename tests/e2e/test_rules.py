@@ -268,6 +268,14 @@ class Configuration(RulesTest):
             node.client(f"c{number}").publish("t", "", qos=1)
             self.assertEqual(out.receive().payload.decode(), f"north {number}")
 
+    def test_sys_messages_reach_rules_only_on_request(self):
+        settings = {"broker.sys_heartbeat": "1s", "rule.r.sql": 'SELECT topic FROM "$SYS/#"'}
+        node = self.node_with(settings | {"rule.r.action.1": "republish", "rule.r.action.1.target_topic": "out"})
+        out = listen(node, "out")
+        self.assertEqual(out.drain(1.5), [])
+        node.ctl("conf", "set", "rule_engine.ignore_sys_message=off")
+        self.assertEqual(out.receive().topic, "out")
+
     def test_the_webhook_verifies_its_server(self):
         authority = self.use_tls(f"IP:{self.service.host.address}")
         hook = {"web.hook.rule.client.connected.1": '{"action": "on_client_connected"}'}
@@ -371,6 +379,28 @@ class Version5(RulesTest):
         for path in ("connectors/http:web", "rules/r"):
             self.call("DELETE", path, 204)
             self.call("DELETE", path, 404)
+
+    def test_the_objects_of_databases_and_kafka(self):
+        sql = {"server": "127.0.0.1:1", "database": "d", "username": "u", "password": "p", "ssl": {"enable": False}}
+        insert = {"sql": "insert into t(a) values (${payload})"}
+        redis = {"parameters": {"redis_type": "single", "server": "127.0.0.1:1", "database": 1}}
+        influx = {"influxdb_type": "influxdb_api_v2", "bucket": "b", "org": "o", "token": "t"}
+        message = {"key": "${.clientid}", "value": "${.}", "timestamp": "${.timestamp}"}
+        kafka = {"bootstrap_hosts": "127.0.0.1:1", "authentication": "none"}
+        for kind, connector, parameters in (
+            ("pgsql", sql, insert),
+            ("timescale", sql, insert),
+            ("mysql", sql, insert),
+            ("redis", redis, {"command_template": ["LPUSH", "k", "${payload}"]}),
+            ("kafka_producer", kafka, {"topic": "t", "message": message}),
+            ("influxdb", {"server": "127.0.0.1:1", "parameters": influx}, {"write_syntax": "m v=${payload.v}"}),
+        ):
+            name = {"type": kind, "name": "n"}
+            shown = self.call("POST", "connectors", 201, name | connector)
+            self.call("PUT", f"connectors/{kind}:n", 200, shown)
+            action = self.call("POST", "actions", 201, name | {"connector": "n", "parameters": parameters})
+            self.assertEqual(action["parameters"], parameters)
+        self.assertEqual(self.api.data("show_resource", id="pgsql:n")["config"]["password"], "p")
 
     def test_a_token_of_login(self):
         self.api.data("create_user", body={"username": "ann", "password": "her-own-1"})
