@@ -177,7 +177,7 @@ void Balance::misfortune() {
     find(a) == nullptr ? start_node(a) : kill(a);
   } else if (network_.is_cut(a, b)) {
     note("mend " + a + " " + b);
-    network_.mend(a, b);
+    network_.reconnect_link(a, b);
   } else {
     note("cut " + a + " " + b);
     network_.cut(a, b);
@@ -190,7 +190,7 @@ void Balance::calm_down() {
   for (const std::string& a : names_) {
     if (find(a) == nullptr) start_node(a);
     for (const std::string& b : names_) {
-      if (a < b && network_.is_cut(a, b)) network_.mend(a, b);
+      if (a < b && network_.is_cut(a, b)) network_.reconnect_link(a, b);
     }
   }
 }

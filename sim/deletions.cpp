@@ -116,7 +116,7 @@ void Deletions::cut_off() {
   scheduler.after(static_cast<Micros>(5_s + random_.below(60_s)), [this, node] {
     note("mend " + node);
     for (const std::string& other : names_) {
-      if (other != node) network_.mend(node, other);
+      if (other != node) network_.reconnect_link(node, other);
     }
     disturbed_at_ = scheduler.now_us();
     busy_ = false;

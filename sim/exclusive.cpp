@@ -77,12 +77,12 @@ void Exclusive::crash_node(const std::string& node) {
   disturb();
 }
 
-void Exclusive::cut_or_mend(const std::string& a, const std::string& b) {
+void Exclusive::toggle_partition(const std::string& a, const std::string& b) {
   if (a == b) return;
   disturb();
   if (network_.is_cut(a, b)) {
     note("mend " + a + " " + b);
-    network_.mend(a, b);
+    network_.reconnect_link(a, b);
   } else {
     note("cut " + a + " " + b);
     network_.cut(a, b);
@@ -100,7 +100,7 @@ void Exclusive::misfortune() {
   const std::string node = names_[random_.below(names_.size())];
   if (cuts_ && random_.percent(50)) {
     ++outcome_.faults;
-    cut_or_mend(node, names_[random_.below(names_.size())]);
+    toggle_partition(node, names_[random_.below(names_.size())]);
   } else if (crashes_) {
     ++outcome_.faults;
     find(node) == nullptr ? start_node(node) : crash_node(node);
@@ -113,7 +113,7 @@ void Exclusive::calm_down() {
   for (const std::string& a : names_) {
     if (find(a) == nullptr) start_node(a);
     for (const std::string& b : names_) {
-      if (a < b && network_.is_cut(a, b)) cut_or_mend(a, b);
+      if (a < b && network_.is_cut(a, b)) toggle_partition(a, b);
     }
   }
 }

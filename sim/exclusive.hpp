@@ -40,7 +40,7 @@ class Exclusive final : public Scenario {
   void build();
   void start_node(const std::string& node);
   void crash_node(const std::string& node);
-  void cut_or_mend(const std::string& a, const std::string& b);
+  void toggle_partition(const std::string& a, const std::string& b);
   void misfortune();
   void calm_down();
   void act();

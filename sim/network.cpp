@@ -134,7 +134,7 @@ void Network::pause(const std::string& node, Micros time) {
   }
 }
 
-void Network::mend(const std::string& a, const std::string& b) {
+void Network::reconnect_link(const std::string& a, const std::string& b) {
   if (cuts_.erase(key(a, b)) == 0) return;
   for_each_link(a, b, [&](std::uint64_t id, Link& link) {
     for (int side = 0; side < 2; ++side) {

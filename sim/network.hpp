@@ -36,7 +36,7 @@ class Network {
   void cut(const std::string& a, const std::string& b);
   /// What `from` sends does not reach `to` any more.
   void cut_one_way(const std::string& from, const std::string& to);
-  void mend(const std::string& a, const std::string& b);
+  void reconnect_link(const std::string& a, const std::string& b);
   /// Frames between the two take long.
   void slow_down(const std::string& a, const std::string& b) { slow_.insert(key(a, b)); }
   void speed_up(const std::string& a, const std::string& b) { slow_.erase(key(a, b)); }

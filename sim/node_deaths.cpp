@@ -14,7 +14,7 @@ constexpr Micros known_after = 1_s;
 /// What a client has sent is there by then.
 constexpr Micros overtaken = 100_ms;
 /// A dead node is noticed, or started again and met, and its wills have come by then.
-constexpr Micros mourned = 25_s;
+constexpr Micros awaiting_wills = 25_s;
 constexpr std::uint32_t delays_s[] = {0, 0, 0, 5, 30};
 
 }  // namespace
@@ -51,7 +51,7 @@ void NodeDeaths::build() {
   SimClient::Listener listener{
       [this](SimClient&, MessageId life, std::string_view, mqtt::QoS) { received(life); },
       [this](SimClient& c, const std::string& what) { violated(c.id() + ": " + what); }, [](MessageId) {}};
-  mourner_ = std::make_shared<SimClient>(scheduler, "mourner", mqtt::Version::v5, listener);
+  will_subscriber_ = std::make_shared<SimClient>(scheduler, "mourner", mqtt::Version::v5, listener);
 }
 
 void NodeDeaths::start_node(const std::string& node) {
@@ -96,13 +96,13 @@ void NodeDeaths::stop_node(const std::string& node) {
   });
 }
 
-void NodeDeaths::cut_or_mend(const std::string& a, const std::string& b) {
+void NodeDeaths::toggle_partition(const std::string& a, const std::string& b) {
   if (a == b) return;
   const Micros now = scheduler.now_us();
   const auto pair = a < b ? std::pair(a, b) : std::pair(b, a);
   if (network_.is_cut(a, b)) {
     note("mend " + a + " " + b);
-    network_.mend(a, b);
+    network_.reconnect_link(a, b);
     apart_.emplace(a, std::pair(cut_at_[pair], now));
     apart_.emplace(b, std::pair(cut_at_[pair], now));
     return;
@@ -141,7 +141,7 @@ void NodeDeaths::misfortune() {
     if (find(node) == nullptr) return start_node(node);
     if (!stopping_.contains(node)) stop_node(node);
   } else if (dice < 9 && cuts_) {
-    cut_or_mend(node, names_[random_.below(names_.size())]);
+    toggle_partition(node, names_[random_.below(names_.size())]);
   } else if (dice == 9 && pauses_ && find(node) != nullptr && !find(node)->paused()) {
     const auto time = static_cast<Micros>(500'000 + random_.below(30_s));
     note(fmt::format("pause {} for {} ms", node, time / 1000));
@@ -155,7 +155,7 @@ void NodeDeaths::calm_down() {
   note("calm");
   for (const std::string& a : names_) {
     for (const std::string& b : names_) {
-      if (a < b && network_.is_cut(a, b)) cut_or_mend(a, b);
+      if (a < b && network_.is_cut(a, b)) toggle_partition(a, b);
     }
   }
   scheduler.after(35_s, [this] {
@@ -276,33 +276,33 @@ void NodeDeaths::check(std::uint64_t id, const Life& life) {
     return;
   }
   const Micros due = life.ended + life.delay;
-  const bool second_death = deaths(life.ended, due + mourned) > 1 || life.in_doubt;
+  const bool second_death = deaths(life.ended, due + awaiting_wills) > 1 || life.in_doubt;
   // The spared node's part of a split has its own, and gets the other's when they meet.
   if (count > 1 && !any_apart && !second_death) violated(fmt::format("{} came {} times", name, count));
   // CONNACK waits for the others to know the will.
-  const bool was_known = life.connected >= 0 && !was_apart(life.node, life.connected, due + mourned);
+  const bool was_known = life.connected >= 0 && !was_apart(life.node, life.connected, due + awaiting_wills);
   // What a node keeps for one that is cut off from it goes when it is stopped, and with it what moved there;
   // or when it dies, and with it the wills of others that it has published.
   const bool excused = life.in_doubt || (any_apart && stops_) || last_death_apart_ >= life.ended;
-  if (life.comes_back || excused || !was_known || due + mourned > now) return;
+  if (life.comes_back || excused || !was_known || due + awaiting_wills > now) return;
   if (count == 0) return violated(name + " never came");
   const bool reachable = !any_apart && life.end != End::stopped;
-  if (reachable && life.wills[0] > due + mourned)
+  if (reachable && life.wills[0] > due + awaiting_wills)
     violated(fmt::format("{} came {} ms late", name, (life.wills[0] - due) / 1000));
 }
 
 Outcome NodeDeaths::run() {
   build();
   scheduler.run_until(warm_up);
-  mourner_->connect(find(spared_), true, 0);
+  will_subscriber_->connect(find(spared_), true, 0);
   scheduler.run_until(warm_up + 1_s);
-  mourner_->subscribe("w", mqtt::QoS::at_least_once);
+  will_subscriber_->subscribe("w", mqtt::QoS::at_least_once);
   scheduler.run_until(warm_up + 2_s);
   act();
   misfortune();
   scheduler.run_until(warm_up + 120_s);
   calm_down();
-  scheduler.run_until(scheduler.now_us() + 35_s + 30_s + mourned * 2);
+  scheduler.run_until(scheduler.now_us() + 35_s + 30_s + awaiting_wills * 2);
   for (const auto& [id, life] : lives_) {
     if (id != 0) check(id, life);
   }

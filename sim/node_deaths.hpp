@@ -51,7 +51,7 @@ class NodeDeaths final : public Scenario {
   void start_node(const std::string& node);
   void crash_node(const std::string& node);
   void stop_node(const std::string& node);
-  void cut_or_mend(const std::string& a, const std::string& b);
+  void toggle_partition(const std::string& a, const std::string& b);
   void misfortune();
   void calm_down();
   void act();
@@ -75,7 +75,7 @@ class NodeDeaths final : public Scenario {
   std::string spared_;
   std::map<std::string, node::Config> configs_;
   std::set<std::string> stopping_;
-  std::shared_ptr<SimClient> mourner_;
+  std::shared_ptr<SimClient> will_subscriber_;
   std::vector<Mortal> mortals_;
   std::map<std::uint64_t, Life> lives_;
   std::multimap<std::string, std::pair<Micros, Micros>> apart_;  ///< node -> from when to when

@@ -185,12 +185,12 @@ void Simulation::disturb_all() {
 
 // ---------------------------------------------------------------- misfortunes
 
-void Simulation::cut_or_mend(const std::string& a, const std::string& b) {
+void Simulation::toggle_partition(const std::string& a, const std::string& b) {
   if (a == b) return;
   disturb(a, b);
   if (network_.is_cut(a, b)) {
     note("mend " + a + " " + b);
-    network_.mend(a, b);
+    network_.reconnect_link(a, b);
   } else {
     const bool one_way = random_.percent(30);
     note((one_way ? "cut one way " : "cut ") + a + " " + b);
@@ -246,7 +246,7 @@ void Simulation::misfortune() {
   const std::uint64_t dice = random_.below(5);
   ++outcome_.faults;
   if (dice == 0 && weather_.cuts) {
-    cut_or_mend(random_node(), random_node());
+    toggle_partition(random_node(), random_node());
   } else if (dice == 1 && weather_.crashes) {
     const std::string node = random_node();
     if (find(node) != nullptr) {
@@ -366,7 +366,7 @@ void Simulation::calm_down() {
   for (const std::string& a : names_) {
     if (find(a) == nullptr) start_node(a);
     for (const std::string& b : names_) {
-      if (a < b && network_.is_cut(a, b)) cut_or_mend(a, b);
+      if (a < b && network_.is_cut(a, b)) toggle_partition(a, b);
     }
   }
   if (!weather_.moves) return;

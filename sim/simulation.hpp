@@ -114,7 +114,7 @@ class Simulation final : public Universe {
   void act_as_member(SimClient& client, std::uint64_t dice);
   void start_node(const std::string& node);
   void crash_node(const std::string& node);
-  void cut_or_mend(const std::string& a, const std::string& b);
+  void toggle_partition(const std::string& a, const std::string& b);
   void move_member();
   void pause_node(const std::string& node);
   void slow_down_or_speed_up(const std::string& a, const std::string& b);

@@ -75,7 +75,7 @@ void Combined::partition(const std::string& a, const std::string& b, Micros time
   network_.cut(a, b);
   scheduler.after(time, [this, a, b] {
     note("end of the partition between " + a + " and " + b);
-    network_.mend(a, b);
+    network_.reconnect_link(a, b);
   });
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Programmer errors: on in every build, never about input from outside the process.
+// Assertions for programming errors. They are enabled in every build, and never check external input.
 
 namespace meshmq {
 

@@ -1,5 +1,5 @@
 #pragma once
-// Small blocks of memory that a thread has freed, for its next messages and frames.
+// A per-thread cache of small freed blocks, reused for messages and frames.
 
 #include <array>
 #include <cstddef>
@@ -10,9 +10,9 @@
 
 namespace meshmq {
 
-/// A turn frees blocks by the thousand, far more than malloc's own cache of a thread holds, and another
-/// worker may have made them. A thread that has no BlockCache goes to malloc. Thread rule: it serves the
-/// thread that made it; a block may be released on any.
+/// One event-loop iteration frees thousands of blocks, far more than malloc's thread cache holds, and another
+/// worker may have allocated them. A thread without a BlockCache uses malloc.
+/// Thread rule: it serves the thread that created it; a block may be released on any thread.
 class BlockCache {
  public:
   static constexpr std::size_t kept_bytes_max = 1024 * 1024;
@@ -29,7 +29,7 @@ class BlockCache {
     return here != nullptr && here->lists_[index] != nullptr ? here->take(index)
                                                              : ::operator new(bytes_of(index));
   }
-  /// `bytes`: as they were allocated.
+  /// Releases a block; `bytes` is the size that was allocated.
   static void release(void* block, std::size_t bytes) {
     const std::size_t index = class_of(bytes);
     if (index >= class_count)
@@ -38,7 +38,7 @@ class BlockCache {
     here->lists_[index] = new (block) Block{here->lists_[index]};
     here->kept_bytes_ += bytes_of(index);
   }
-  /// Gives what the calling thread keeps back to malloc.
+  /// Returns the calling thread's cached blocks to malloc.
   static void trim();
   static std::size_t kept_bytes() { return here == nullptr ? 0 : here->kept_bytes_; }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Bytes that are written where they stay, by the kernel or by an encoder.
+// A byte buffer that the kernel or an encoder writes in place.
 
 #include <algorithm>
 #include <cstddef>
@@ -14,7 +14,8 @@
 
 namespace meshmq {
 
-/// Room is not filled beforehand, and a large buffer grows without a copy (realloc). Thread rule: one owner.
+/// Spare capacity is not initialized, and a large buffer grows without a copy (realloc).
+/// Thread rule: one owner.
 class ByteBuffer {
  public:
   ByteBuffer() = default;
@@ -32,7 +33,7 @@ class ByteBuffer {
   char* data() { return block_.data; }
   std::size_t capacity() const { return block_.capacity; }
 
-  /// Returns a place for `count` more bytes; commit() says how many were written there.
+  /// Returns space for `count` more bytes; commit() reports how many were written.
   char* prepare(std::size_t count) {
     if (block_.size + count > block_.capacity) grow(std::max(block_.size + count, 2 * block_.capacity));
     return block_.data + block_.size;
@@ -58,7 +59,8 @@ class ByteBuffer {
 
   static bool is_large(std::size_t capacity) { return capacity >= LargeBlockCache::block_bytes_min; }
 
-  /// A block that was in use has its pages already. It is not far above the need: a client may stall.
+  /// Reuses a cached block, whose pages are already mapped. It is not much larger than needed, because a
+  /// client may stall.
   bool move_to_kept_block(std::size_t capacity) {
     constexpr std::size_t excess_max = 8;
     const auto kept = LargeBlockCache::take(capacity, excess_max * capacity);

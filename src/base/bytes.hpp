@@ -11,12 +11,12 @@
 
 namespace meshmq {
 
-/// Turns the machine's order of bytes into the wire's, and back.
+/// Converts between host and network byte order.
 constexpr std::uint64_t big_endian(std::uint64_t value) {
   return std::endian::native == std::endian::big ? value : __builtin_bswap64(value);
 }
 
-/// Writes the lowest N bytes of `value`, and returns what lies behind them.
+/// Writes the lowest N bytes of `value`, and returns the position after them.
 template <unsigned N>
 char* put_integer(char* to, std::uint64_t value) {
   const std::uint64_t raw = big_endian(value << (64 - 8 * N));
@@ -39,7 +39,8 @@ class ByteReader {
   std::uint16_t u16() { return static_cast<std::uint16_t>(integer<2>()); }
   std::uint32_t u32() { return static_cast<std::uint32_t>(integer<4>()); }
   std::uint64_t u64() { return integer<8>(); }
-  /// Milliseconds, cut to two million years: sums of what a disk or a peer says must not overflow.
+  /// Reads milliseconds, clamped to two million years so that sums of values from a disk or a peer cannot
+  /// overflow.
   std::int64_t time() {
     constexpr std::int64_t bound = std::int64_t{1} << 56;
     return std::clamp(static_cast<std::int64_t>(u64()), -bound, bound);
@@ -55,7 +56,7 @@ class ByteReader {
     rest_.remove_prefix(count);
     return result;
   }
-  /// Bytes behind a 16-bit or 32-bit length.
+  /// Reads bytes with a 16-bit or 32-bit length prefix.
   std::string_view bytes16() { return bytes(u16()); }
   std::string_view bytes32() { return bytes(u32()); }
   /// Base-128 integer, least significant group first, at most 10 bytes.

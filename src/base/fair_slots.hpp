@@ -1,5 +1,5 @@
 #pragma once
-// A bounded number of places, shared by those who come from many addresses.
+// A bounded number of connection slots, shared fairly among source addresses.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,7 +14,7 @@
 
 namespace meshmq {
 
-/// What counts as one stranger: an IPv4 address, or the 64 bits of IPv6 that one network has. Takes 4 or 16
+/// The key that identifies one source: an IPv4 address, or the /64 prefix of an IPv6 one. Takes 4 or 16
 /// bytes.
 inline std::string_view share_of(std::string_view raw_address) {
   constexpr std::string_view mapped("\0\0\0\0\0\0\0\0\0\0\xff\xff", 12);
@@ -22,7 +22,7 @@ inline std::string_view share_of(std::string_view raw_address) {
   return raw_address.starts_with(mapped) ? raw_address.substr(12) : raw_address.substr(0, 8);
 }
 
-/// How many things each stranger has. Thread rule: one owner.
+/// Counts the items of each source. Thread rule: one owner.
 class Shares {
  public:
   void add(const std::string& who) {
@@ -43,7 +43,8 @@ class Shares {
     const auto found = shares_.find(who);
     return found == shares_.end() ? 0 : found->second.count;
   }
-  /// Who has most; of equals the one that has taken nothing for longest. nullptr: nobody has anything.
+  /// The source with the most items; among equals, the one idle for longest. Returns nullptr if there are no
+  /// items.
   const std::string* greatest() const {
     return ranks_.empty() ? nullptr : &std::get<std::string>(*ranks_.rbegin());
   }
@@ -68,9 +69,9 @@ class Shares {
   std::uint64_t clock_ = 0;
 };
 
-/// Whoever is silent has a place until somebody else needs it: then the stranger with most silent ones
-/// loses his oldest. Those who are served stay, unless one stranger has taken everything. Thread rule: one
-/// owner.
+/// An idle connection keeps its slot until another needs it: then the source with the most idle connections
+/// loses its oldest. Active connections stay, unless one source holds every slot.
+/// Thread rule: one owner.
 template <class Id>
 class FairSlots {
  public:
@@ -78,9 +79,9 @@ class FairSlots {
 
   struct Verdict {
     bool admitted = true;
-    std::optional<Id> leaves{};  ///< its place is taken: it is to be closed
+    std::optional<Id> leaves{};  ///< evicted: the caller closes it
   };
-  /// A newcomer, silent so far. `scarce`: there is less of something else than there are places.
+  /// Gives a slot to a new, still idle connection. `scarce`: another resource has run out before the slots.
   Verdict take(const Id& id, std::string_view who, bool scarce = false) {
     Verdict verdict;
     const std::string whose(who);
@@ -91,7 +92,7 @@ class FairSlots {
     if (verdict.admitted) put(id, {.who = whose});
     return verdict;
   }
-  /// The holder of a slot is served, or silent again.
+  /// Marks the holder of a slot as active or idle.
   void set_served(const Id& id, bool served) {
     const auto found = entries_.find(id);
     if (found == entries_.end() || found->second.served == served) return;
@@ -109,10 +110,10 @@ class FairSlots {
     group.order.erase({entry.who, entry.since});
     entries_.erase(found);
   }
-  /// The silent one that is to go first gives up its place.
+  /// Evicts the idle connection that is first in line.
   std::optional<Id> yield_silent() { return take_oldest(groups_[0]); }
   std::size_t size() const { return entries_.size(); }
-  /// Another number of places, for newcomers.
+  /// Changes the number of slots; this affects only new connections.
   void set_places(std::size_t places) { places_ = places; }
 
  private:
@@ -150,7 +151,7 @@ class FairSlots {
 
   std::size_t places_;
   std::map<Id, Entry> entries_;
-  Group groups_[2];  ///< silent, served
+  Group groups_[2];  ///< idle, active
   std::uint64_t clock_ = 0;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Borrowed bytes that lie in several places, and are written by one system call.
+// Borrowed byte ranges that one system call writes (gather I/O).
 
 #include <cstddef>
 #include <span>

@@ -31,7 +31,7 @@ inline std::uint64_t hash_tail(const char* p, std::size_t n) {
   return byte(0) | byte(n / 2) | byte(n - 1);
 }
 
-/// Hashes bytes; `seed` keys it where outsiders choose the input (tables of topics and client ids).
+/// Hashes bytes. Pass a `seed` where clients choose the input (tables of topics and client ids).
 inline std::uint64_t hash_bytes(std::string_view bytes, std::uint64_t seed = 0) {
   std::uint64_t h = seed ^ (bytes.size() * 0xa0761d6478bd642fULL);
   const char* p = bytes.data();

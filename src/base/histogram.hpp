@@ -1,5 +1,5 @@
 #pragma once
-// How long something takes, counted in fixed buckets.
+// A latency histogram with fixed buckets.
 
 #include <array>
 #include <cstddef>
@@ -7,8 +7,8 @@
 
 namespace meshmq {
 
-/// Bounds as Prometheus wants them: a bucket holds what took at most so long, the last one everything else.
-/// Costs a few compares; no memory is allocated.
+/// Buckets have inclusive upper bounds, as in Prometheus; the last one is unbounded. Adding a value costs a
+/// few comparisons and allocates nothing.
 class Histogram {
  public:
   static constexpr std::array<std::uint64_t, 16> bounds_us = {
@@ -21,8 +21,8 @@ class Histogram {
     counts_[i] += times;
     sum_us_ += us * times;
   }
-  /// Of a clock that counts milliseconds: in the middle of what it cannot tell apart. A clock that was set
-  /// back counts as nothing at all.
+  /// Adds a duration from a millisecond clock, as the midpoint of its resolution. A negative duration counts
+  /// as zero.
   void add_ms(std::int64_t ms, std::uint64_t times = 1) {
     add(ms < 0 ? 0 : static_cast<std::uint64_t>(ms) * 1000 + 500, times);
   }
@@ -31,7 +31,7 @@ class Histogram {
     sum_us_ += other.sum_us_;
   }
 
-  /// One for each bound, and the rest.
+  /// One count for each bound, and one for larger values.
   const std::array<std::uint64_t, bounds_us.size() + 1>& counts() const { return counts_; }
   std::uint64_t sum_us() const { return sum_us_; }
   std::uint64_t total() const {

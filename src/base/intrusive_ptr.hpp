@@ -10,7 +10,7 @@ class IntrusivePtr {
  public:
   IntrusivePtr() = default;
   IntrusivePtr(std::nullptr_t) {}
-  /// Shares an object that somebody else owns too.
+  /// Adds a reference to an object that already has an owner.
   explicit IntrusivePtr(T* p) : p_(p) {
     if (p_ != nullptr) p_->add_ref();
   }

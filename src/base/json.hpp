@@ -1,5 +1,5 @@
 #pragma once
-// Just enough JSON for answers to machines, events and small files of our own: written, never read.
+// A minimal JSON writer for machine-readable output, events and small files. It does not parse.
 
 #include <concepts>
 #include <cstdint>
@@ -20,7 +20,7 @@ class Json {
   Json(std::same_as<bool> auto value) : text_(value ? "true" : "false") {}
   Json(std::integral auto value) requires(!std::same_as<decltype(value), bool>)
       : text_(std::to_string(value)) {}
-  /// null if it is no number of JSON.
+  /// A number that JSON cannot represent becomes null.
   Json(std::floating_point auto value) : text_(number(value)) {}
 
   static Json array(const std::vector<Json>& items) {

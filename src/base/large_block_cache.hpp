@@ -1,5 +1,5 @@
 #pragma once
-// Blocks of megabytes that a thread has freed, for its next large packets.
+// A per-thread cache of freed blocks of megabytes, reused for large packets.
 
 #include <cstddef>
 #include <vector>
@@ -30,14 +30,14 @@ class LargeBlockCache {
   LargeBlockCache& operator=(const LargeBlockCache&) = delete;
 
   static void* allocate(std::size_t bytes);
-  /// `bytes`: as they were allocated.
+  /// Releases a block; `bytes` is the size that was allocated.
   static void release(void* block, std::size_t bytes);
 
-  /// Returns the largest kept block within these capacities, or an empty one.
+  /// Returns the largest cached block within these capacities, or an empty one.
   static Block take(std::size_t capacity_min, std::size_t capacity_max);
   static void put(Block block);
 
-  /// Frees what the calling thread keeps, once it has asked for no block during `idle_time`.
+  /// Frees the calling thread's cached blocks once it has requested none for `idle_time`.
   static void trim_if_idle(TimePoint now);
   static void trim();
   static std::size_t kept_bytes();

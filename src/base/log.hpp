@@ -1,5 +1,5 @@
 #pragma once
-// The log interface. The pure rooms get a Logger handed in; what becomes of a line is the shell's affair.
+// The logging interface. Pure modules are given a Logger; the shell decides where lines go.
 
 #include <fmt/core.h>
 
@@ -13,10 +13,10 @@ namespace meshmq {
 enum class LogLevel { debug, info, notice, warning, error, critical };
 
 std::string_view to_string(LogLevel level);
-/// Nothing if it is the name of none.
+/// Parses a level name; returns nothing for an unknown one.
 std::optional<LogLevel> log_level_of(std::string_view name);
 
-/// Whom and what a line is about, as far as it is about somebody. Borrowed.
+/// The client and topic that a log line is about, if any. All views are borrowed.
 struct LogContext {
   std::string_view client_id{};
   std::string_view peer{};   ///< address:port
@@ -29,7 +29,7 @@ class LogSink {
   virtual ~LogSink() = default;
   virtual bool enabled(LogLevel level) const = 0;
   virtual void write(LogLevel level, std::string_view text, const LogContext& about) = 0;
-  /// A line of a trace that an operator has begun; `name` is the trace's.
+  /// Writes a line to the trace `name`, which an operator has started.
   virtual void trace(std::string_view /*name*/, LogLevel, std::string_view /*text*/, const LogContext&) {}
 };
 
@@ -44,7 +44,7 @@ class Logger {
     if (sink_ == nullptr || !sink_->enabled(level)) return;
     sink_->write(level, fmt::format(format, std::forward<Args>(args)...), {});
   }
-  /// A line about somebody: the text says it for people, the context for machines.
+  /// Logs a line about a client: the text is for people, the context for structured output.
   template <class... Args>
   void about(const LogContext& context, LogLevel level, fmt::format_string<Args...> format,
              Args&&... args) const {

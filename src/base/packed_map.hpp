@@ -1,5 +1,5 @@
 #pragma once
-// A map for rows that every node keeps of the whole cluster, where each byte counts millions of times.
+// A compact map for cluster-wide tables, which every node holds with millions of rows.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,14 +14,14 @@
 
 namespace meshmq {
 
-/// A plain value as bytes of a key or a value. They are for this process alone.
+/// Packs a plain value into the bytes of a key or value. The format is local to this process.
 template <class T>
 std::string_view as_packed(const T& value) {
   static_assert(std::has_unique_object_representations_v<T>, "bytes are compared, so padding would count");
   return {reinterpret_cast<const char*>(&value), sizeof value};
 }
 
-/// Takes off the front of `bytes` what as_packed() has made.
+/// Removes a value written by as_packed() from the front of `bytes`.
 template <class T>
 T take_packed(std::string_view& bytes) {
   T value{};
@@ -38,7 +38,7 @@ class PackedMap {
   static constexpr std::size_t key_bytes_max = UINT8_MAX;
   static constexpr std::size_t value_bytes_max = (1U << 18) - 1;
 
-  /// `seed` keys the hash, where outsiders choose the keys.
+  /// `seed` keys the hash, for maps whose keys clients choose.
   explicit PackedMap(std::uint64_t seed = 0) : seed_(seed) {}
 
   /// Takes the block of `twin` wherever a change makes an equal one, so two maps with the same seed and

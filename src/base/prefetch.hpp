@@ -1,5 +1,5 @@
 #pragma once
-// Memory that is needed soon, on its way into the processor's cache.
+// Prefetching of memory that is needed soon into the CPU cache.
 
 #include <cstddef>
 

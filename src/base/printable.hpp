@@ -1,5 +1,5 @@
 #pragma once
-// Texts of strangers, for people to read.
+// Escaping of untrusted text for display.
 
 #include <cstddef>
 #include <string>
@@ -7,13 +7,13 @@
 
 namespace meshmq {
 
-/// On one line, and no terminal takes any of it for a command: control characters, those that change the
-/// direction of writing, and bytes that are no UTF-8 as `\x1b`.
+/// Returns `text` as one line that is safe for a terminal. Control characters, bidirectional overrides and
+/// invalid UTF-8 are escaped as `\x1b`.
 std::string printable(std::string_view text);
-/// printable() for a text that has lines and tabs of its own, which stay.
+/// Like printable(), but keeps newlines and tabs.
 std::string printable_lines(std::string_view text);
 
-/// At most about `bytes_max` bytes, with the beginning, the end, and between them how long it was.
+/// Shortens `text` to about `bytes_max` bytes: its beginning, its original length, and its end.
 std::string shortened(std::string_view text, std::size_t bytes_max);
 
 }  // namespace meshmq

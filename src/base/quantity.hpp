@@ -1,5 +1,5 @@
 #pragma once
-// Numbers with units, as settings have them.
+// Parsing of durations and sizes in settings.
 
 #include <cstdint>
 #include <optional>

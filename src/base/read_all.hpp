@@ -1,5 +1,5 @@
 #pragma once
-// Files that may be none.
+// Reading of whole files, where the path may not be a regular file.
 
 #include <istream>
 #include <iterator>
@@ -10,14 +10,14 @@
 
 namespace meshmq {
 
-/// What is left in it. A directory can be opened and not read, which iterators throw for: here the stream is
-/// bad then.
+/// Reads the rest of the stream. A directory opens but cannot be read: the stream is then bad, and nothing is
+/// thrown.
 inline std::string read_all(std::istream& file) {
   if (file.peek() == std::istream::traits_type::eof()) return {};
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 
-/// The same, but fails as soon as the limit is passed. `path` is for the error.
+/// Like read_all(), but fails as soon as the limit is exceeded. `path` is for the error message.
 inline Result<std::string> read_at_most(std::istream& file, std::size_t megabytes, std::string_view path) {
   std::string bytes;
   std::string block(std::size_t{64} * 1024, '\0');

@@ -9,16 +9,16 @@ namespace meshmq {
 
 /// What went wrong, as far as a caller may want to branch on it. The text is for people.
 enum class Errc {
-  malformed,       ///< bytes or text that no peer should have sent
+  malformed,       ///< invalid bytes or text
   limit_exceeded,  ///< a configured limit; the message names the key that raises it
   not_found,
   already_exists,
-  refused,      ///< the other side said no
-  unreachable,  ///< nobody answered
+  refused,      ///< rejected by the peer
+  unreachable,  ///< no response
   timed_out,
   unsupported,
   invalid_argument,
-  io,  ///< the operating system failed us
+  io,  ///< a system call failed
 };
 
 struct Error {

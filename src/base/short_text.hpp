@@ -1,5 +1,5 @@
 #pragma once
-// A name that every client has, in half the room of a std::string.
+// A compact string for per-client names, half the size of a std::string.
 
 #include <fmt/format.h>
 

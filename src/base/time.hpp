@@ -1,5 +1,5 @@
 #pragma once
-// Time as the pure rooms see it: a value that the shell hands in. Nothing here can read a clock.
+// Time in the pure modules: a value that the shell passes in. Nothing here can read a clock.
 
 #include <chrono>
 #include <cstdint>
@@ -21,7 +21,7 @@ struct MonotonicClock {
 /// Monotonic milliseconds since an arbitrary start; comparable within one process only.
 using TimePoint = MonotonicClock::time_point;
 
-/// Milliseconds since 1970-01-01 UTC, as people and other machines count. May jump.
+/// Wall-clock milliseconds since 1970-01-01 UTC. May jump.
 using WallMillis = std::int64_t;
 
 /// Both readings of one moment; handed to every event.

@@ -1,5 +1,5 @@
 #pragma once
-// Where characters of UTF-8 end.
+// UTF-8 character boundaries.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@ inline std::uint8_t byte_at(std::string_view text, std::size_t at) {
   return static_cast<std::uint8_t>(text[at]);
 }
 
-/// Bytes of the character that `text`, which is not empty, begins with; 0: no character of UTF-8 begins so.
+/// Returns the length of the first character of the non-empty `text`, or 0 if it is invalid UTF-8.
 std::size_t utf8_length(std::string_view text);
 
 }  // namespace meshmq

@@ -22,8 +22,9 @@ struct Fate {
   std::int64_t delay_s = 0;  ///< how long it waits before
 
   friend bool operator==(const Fate&, const Fate&) = default;
-  friend std::ostream& operator<<(std::ostream& out, const Fate& fate) {
-    return fate.accepted ? out << fate.topic << " after " << fate.delay_s << " s" : out << "refused";
+  friend std::ostream& operator<<(std::ostream& out, const Fate& disposition) {
+    return disposition.accepted ? out << disposition.topic << " after " << disposition.delay_s << " s"
+                                : out << "refused";
   }
 };
 
@@ -78,17 +79,17 @@ AccessPolicy any_policy(Random& random) {
 }
 
 Fate explained(Harness& h, const std::string& topic, mqtt::QoS qos, std::string& text) {
-  Fate fate{.accepted = true};
+  Fate disposition{.accepted = true};
   for (const ExplainStep& step :
        h.broker.explaining().publish({.topic = topic, .qos = qos, .publisher = "p"}, h.now)) {
     text += fmt::format("{} {}: {}\n", step.ok ? "ok  " : "STOP", step.step, step.text);
     if (!step.ok) return {};
-    if (step.step == "topic") fate.topic = step.text;
+    if (step.step == "topic") disposition.topic = step.text;
     const std::size_t number = std::string_view("delayed by ").size();
     if (step.step == "delay")
-      std::from_chars(step.text.data() + number, step.text.data() + step.text.size(), fate.delay_s);
+      std::from_chars(step.text.data() + number, step.text.data() + step.text.size(), disposition.delay_s);
   }
-  return fate;
+  return disposition;
 }
 
 Fate published(Harness& h, TestClient& client, const std::string& topic, mqtt::QoS qos) {

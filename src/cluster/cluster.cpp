@@ -69,10 +69,10 @@ void Cluster::tick(Now now) {
   links_.dial_members(now);
   const std::vector<std::string> apart = healing_.status().apart;
   for (auto& [node, p] : world_.peers) {
-    const bool stranger = p.link == LinkState::linked && p.stranger_until <= now.mono;
+    const bool unknown_peer = p.link == LinkState::linked && p.non_member_until <= now.mono;
     const bool expected = joining_.is_joining(node) || joining_.is_asked_by(node) ||
                           std::find(apart.begin(), apart.end(), node) != apart.end();
-    if (stranger && !expected) links_.hang_up(node, p);
+    if (unknown_peer && !expected) links_.hang_up(node, p);
   }
   members_.clean(now);
   contact_.tick(now);

@@ -127,7 +127,7 @@ class Cluster {
   /// Whether every member is reachable.
   bool everybody_runs() const;
   /// Whether some running node has an established link to `node`.
-  bool seen_by_others(const std::string& node) const { return members_.seen_by_somebody(node); }
+  bool seen_by_others(const std::string& node) const { return members_.seen_by_any_peer(node); }
   /// Whether every other running node has an established link to `node`.
   bool seen_by_all(const std::string& node) const;
   /// Whether `node` announced its shutdown before its link closed.

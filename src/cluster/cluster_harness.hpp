@@ -185,7 +185,7 @@ class TestCluster {
   /// Delivers everything in flight, advancing time in small steps.
   void settle(Duration time = std::chrono::seconds(12));
   void cut(const std::string& a, const std::string& b);
-  void mend(const std::string& a, const std::string& b) { cuts_.erase(key(a, b)); }
+  void reconnect_link(const std::string& a, const std::string& b) { cuts_.erase(key(a, b)); }
   /// Prevents `from` from opening links to `to`. Existing links stay open.
   void forbid(const std::string& from, const std::string& to) { forbidden_.emplace(from, to); }
   /// Joins and settles; returns the command's output.

@@ -125,7 +125,7 @@ TEST_F(ClusterTest, GroupsAreCountedOnEveryNodeWhicheverWayTheyCame) {
   world.cut("a", "b");
   world["a"].share(group, {});
   world["a"].share("$share/h/t", {1, 1});
-  world.mend("a", "b");
+  world.reconnect_link("a", "b");
   world.settle();
   EXPECT_EQ(seen("b"), "$share/h/t 1/1; ");
   // Sums agree, or the rows would travel again.
@@ -145,7 +145,7 @@ TEST_F(ClusterTest, AfterACutOnlyTheDeltaTravels) {
   world["a"].subscribe("during");
   world["a"].unsubscribe("bulk/7");
   world.settle(Duration(500));
-  world.mend("a", "b");
+  world.reconnect_link("a", "b");
   world.bytes = 0;
   world.settle();
   EXPECT_LT(world.bytes, 20'000U);
@@ -160,7 +160,7 @@ TEST_F(ClusterTest, WhenTheLogIsTooShortASnapshotReplacesEverything) {
   world.cut("a", "b");
   for (int i = 0; i < 5000; i += 2) world["a"].unsubscribe("s/" + std::to_string(i));
   for (int i = 0; i < 100; ++i) world["a"].subscribe("n/" + std::to_string(i));
-  world.mend("a", "b");
+  world.reconnect_link("a", "b");
   world.settle();
   EXPECT_EQ(world["b"].routes->size(), 2600U);
   EXPECT_EQ(world["b"].table(), world["a"].table());
@@ -304,7 +304,7 @@ TEST_F(ClusterTest, NodesThatRemovedEachOtherCanJoinAgain) {
   world.settle();
   world.force_leave("a", "b");
   world.force_leave("b", "a");
-  world.mend("a", "b");
+  world.reconnect_link("a", "b");
   world.settle();
   EXPECT_EQ(world.join("b", "a"), "ok");
   EXPECT_EQ(world["a"].running(), "a,b");
@@ -322,7 +322,7 @@ TEST_F(ClusterTest, ANodeThatWasAwayJoinsTheRemainderOfItsOldCluster) {
   world.cut("a", "c");
   world.settle();
   EXPECT_EQ(world.force_leave("c", "a"), "ok");
-  world.mend("a", "c");
+  world.reconnect_link("a", "c");
   EXPECT_EQ(world.join("c", "a"), "ok");
   EXPECT_EQ(world["c"].running(), "a,c");
   EXPECT_EQ(world["a"].running(), "a,c");
@@ -403,7 +403,7 @@ TEST_F(ClusterTest, ARowThatIsWrittenWhileNodesMeetReachesBothAtOnce) {
   // The same when they meet again.
   world.cut("a", "b");
   world["b"].write("cut", "1");
-  world.mend("a", "b");
+  world.reconnect_link("a", "b");
   world.settle(std::chrono::seconds(3));
   EXPECT_EQ(world["a"].shared(), "cut=1 up=a ");
 }
@@ -444,8 +444,8 @@ TEST_F(ClusterTest, BothSidesOfACutMeetAtTheLaterRow) {
   world["b"].write("only/b", "1");
   world["a"].write("only/a", "1");
   world.settle(Duration(500));
-  world.mend("a", "b");
-  world.mend("a", "c");
+  world.reconnect_link("a", "b");
+  world.reconnect_link("a", "c");
   world.settle(std::chrono::seconds(15));
   for (const char* node : {"a", "b", "c"})
     EXPECT_EQ(world[node].shared(), "only/a=1 only/b=1 x=new ") << node;

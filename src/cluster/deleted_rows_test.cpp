@@ -103,8 +103,8 @@ TEST_F(DeletedRows, DoNotComeBackWithANodeThatWasForcedOut) {
   world["c"].write("own", "1");
   meet();
   ASSERT_EQ(world["a"].sweep(), 0U) << "who is gone needs no mark";
-  world.mend("a", "c");
-  world.mend("b", "c");
+  world.reconnect_link("a", "c");
+  world.reconnect_link("b", "c");
   meet();
   EXPECT_EQ(world.join("c", "a"), "ok");
   meet();
@@ -134,8 +134,8 @@ TEST_F(DeletedRows, AndWrittenOnesOfASplitMeetAtTheLater) {
   world.settle();
   world["c"].write("x", "newer");
   world["b"].write("y", "newer");
-  world.mend("a", "c");
-  world.mend("b", "c");
+  world.reconnect_link("a", "c");
+  world.reconnect_link("b", "c");
   meet();
   EXPECT_EQ(everywhere(), "a: x=newer y=newer b: x=newer y=newer c: x=newer y=newer ");
 }

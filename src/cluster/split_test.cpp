@@ -37,9 +37,9 @@ class SplitTest : public ::testing::Test {
       for (const std::string& y : b) world.cut(x, y);
     }
   }
-  void mend_all() {
+  void reconnect_all() {
     for (const std::string& x : nodes) {
-      for (const std::string& y : nodes) world.mend(x, y);
+      for (const std::string& y : nodes) world.reconnect_link(x, y);
     }
   }
   void expect_whole() {
@@ -124,7 +124,7 @@ TEST_F(SplitTest, SidesThatCleanedEachOtherAwayFindEachOther) {
   ASSERT_EQ(world["d"].members(), "c,d");
   world["a"].write("x", "1");
   world["c"].write("y", "2");
-  mend_all();
+  reconnect_all();
   world.settle(seconds(45));
   expect_whole();
   EXPECT_EQ(world["b"].table(), "of/a -> a; of/b -> b; of/c -> c; of/d -> d; ");
@@ -147,7 +147,7 @@ TEST_F(SplitTest, ARemovedNodeIsNotBroughtBackByThoseWhoSeeIt) {
   split({"a"}, {"b", "c"});
   world["b"].machine->force_leave(OperationId(9), "c", world.now);
   world.settle(seconds(70));  // meanwhile a cleans both away, and they a
-  mend_all();
+  reconnect_all();
   world.settle(seconds(45));
   EXPECT_EQ(world["a"].members(), "a,b");
   EXPECT_EQ(world["b"].members(), "a,b");
@@ -161,7 +161,7 @@ TEST_F(SplitTest, AJoinCountsMoreThanARemovalOfBefore) {
   world.settle(seconds(1));
   EXPECT_EQ(world.leave("c"), "ok");
   EXPECT_EQ(world.join("c", "b"), "ok");
-  mend_all();
+  reconnect_all();
   world.settle(seconds(10));
   expect_whole();
 }
@@ -172,7 +172,7 @@ TEST_F(SplitTest, WhoWasRemovedHasNoRightToRemove) {
   world["a"].machine->force_leave(OperationId(9), "c", world.now);
   world.settle(seconds(1));
   world["c"].machine->force_leave(OperationId(9), "a", world.now);
-  mend_all();
+  reconnect_all();
   world.settle(seconds(10));
   EXPECT_EQ(world["a"].members(), "a,b");
   EXPECT_EQ(world["b"].members(), "a,b");
@@ -191,7 +191,7 @@ TEST_F(SplitTest, TwoPartsHealAndEverybodyRemembers) {
   world["b"].write("k", "v");
   world.settle(seconds(5));
   EXPECT_EQ(world["a"].alarm, "no heartbeat from b, c");
-  mend_all();
+  reconnect_all();
   world.settle(seconds(15));
   expect_whole();
   for (const std::string& node : nodes) {
@@ -210,7 +210,7 @@ TEST_F(SplitTest, OfEqualPartsTheOneWithTheOldestNodeLeads) {
   cluster({"d", "a", "b", "c"});
   split({"a", "d"}, {"b", "c"});
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(seconds(15));
   expect_whole();
   EXPECT_EQ(healed("c"), "[a,d] [b,c] by d");
@@ -222,7 +222,7 @@ TEST_F(SplitTest, ThreeEqualPartsHeal) {
   world.cut("b", "c");
   for (const std::string& node : nodes) world[node].subscribe("of/" + node);
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(seconds(20));
   expect_whole();
   EXPECT_EQ(world["b"].table(), "of/a -> a; of/b -> b; of/c -> c; ");
@@ -234,7 +234,7 @@ TEST_F(SplitTest, ALinkThatIsMissingInTheMiddleHeals) {
   world.cut("a", "c");
   world.settle(seconds(10));
   EXPECT_FALSE(world["b"].machine->partition().views.empty());
-  mend_all();
+  reconnect_all();
   world.settle(seconds(15));
   expect_whole();
   EXPECT_EQ(healed("b"), "[a,b,c] [a,b] [b,c] by a");
@@ -244,11 +244,11 @@ TEST_F(SplitTest, ASplitDuringAHealIsHealedToo) {
   cluster({"a", "b", "c", "d"});
   split({"a", "b"}, {"c", "d"});
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(Duration(1500));  // they have met; it is not over
   split({"a"}, {"b", "c", "d"});
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(seconds(40));
   expect_whole();
   EXPECT_GE(heals("d"), 1U);
@@ -258,7 +258,7 @@ TEST_F(SplitTest, ALostCoordinatorIsReplaced) {
   cluster({"a", "b", "c", "d"});
   split({"a", "b", "c"}, {"d"});
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(Duration(600));
   world["a"].crash();
   world.settle(seconds(40));
@@ -290,7 +290,7 @@ TEST_F(SplitTest, WithoutAutohealAnOperatorHeals) {
   split({"a"}, {"b", "c"});
   world["a"].subscribe("x");
   world.settle(seconds(5));
-  mend_all();
+  reconnect_all();
   world.settle(seconds(30));
   EXPECT_EQ(world["a"].running(), "a");
   EXPECT_EQ(world["a"].machine->partition().apart, (std::vector<std::string>{"b", "c"}));
@@ -309,7 +309,7 @@ TEST_F(SplitTest, ARestartNeedsNoOperator) {
   split({"a"}, {"b"});
   world.settle(seconds(5));
   world["b"].crash();
-  mend_all();
+  reconnect_all();
   world["b"].start();
   world.settle(seconds(15));
   expect_whole();

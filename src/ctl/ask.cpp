@@ -63,8 +63,8 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
   options.push_back(Term::binary("by=" + user()));
   mesh::RpcTarget target = request.target;
   if (!request.tls_file.empty()) {
-    net::DistTls::Warnings unsaid;  // the node says them
-    auto tls = net::DistTls::open(request.tls_file, unsaid);
+    net::DistTls::Warnings not_reported;  // the node says them
+    auto tls = net::DistTls::open(request.tls_file, not_reported);
     if (!tls && target.local.port == 0) return give_up(tls.error().message);
     if (tls) target.tls = std::move(*tls);
   }

@@ -14,8 +14,8 @@
 
 namespace meshmq::discovery {
 
-/// Each question has a resolver of its own, so that a changed /etc/resolv.conf counts. While one is under way
-/// its sockets are looked at every few milliseconds: questions are rare. Limit: `tries` of `try_ms` for each
+/// Each query has its own resolver, so that changes to /etc/resolv.conf take effect. Its sockets are polled
+/// every few milliseconds, which is acceptable because queries are rare. Limit: `tries` of `try_ms` for each
 /// server.
 class Dns final : public Provider {
  public:

@@ -1,5 +1,5 @@
 #pragma once
-// What a DNS server answered, as names of nodes.
+// Converts a DNS response to node names.
 
 #include <string>
 #include <string_view>

@@ -14,12 +14,12 @@
 
 namespace meshmq::discovery {
 
-/// A question is: write or renew `<prefix>/<cluster.name>/nodes/<node>`, then list. A key that is gone,
-/// because etcd lost its data or its lease is over, is written anew. A server that fails is passed by for the
-/// next one; when all have failed, that is the answer. The API is the one that cluster.etcd.version says, or
-/// the newest that the server knows. Nodes that start together need no lock, as all order clusters in one way
-/// (cluster/discovery/discovery.hpp); with cluster.etcd.lock the first question waits for one,
-/// `lock_tries` seconds at most.
+/// Each query writes or renews `<prefix>/<cluster.name>/nodes/<node>`, then lists the nodes. A key that is
+/// gone, because etcd lost its data or the lease expired, is written again. A failing server is skipped; the
+/// query fails when all have failed. The API is that of cluster.etcd.version, or the newest that the server
+/// supports. Nodes that start together need no lock, because all rank clusters alike
+/// (cluster/discovery/discovery.hpp); with cluster.etcd.lock the first query waits for one, for at most
+/// `lock_tries` seconds.
 class Etcd : public std::enable_shared_from_this<Etcd>, private EtcdCaller {
  public:
   static constexpr int lock_tries = 10;
@@ -60,12 +60,12 @@ class Etcd : public std::enable_shared_from_this<Etcd>, private EtcdCaller {
   bool is_v3_ = true;
   bool choose_again_ = false;  ///< it may be another etcd by now
   std::size_t server_ = 0;
-  std::vector<std::string> failures_;  ///< of servers, in this question
-  std::uint64_t question_ = 0;         ///< answers to earlier ones are not heard
-  int lock_tries_left_ = lock_tries;   ///< 0: nobody waits for it any more
+  std::vector<std::string> failures_;  ///< of servers, in this query
+  std::uint64_t question_ = 0;         ///< responses to earlier ones are ignored
+  int lock_tries_left_ = lock_tries;   ///< 0: the lock is no longer awaited
   bool holds_lock_ = false;
   bool asking_ = false;
-  bool rejected_ = false;  ///< the credentials, by some server, in this question
+  bool rejected_ = false;  ///< a server rejected the credentials in this query
   bool stopped_ = false;
 };
 

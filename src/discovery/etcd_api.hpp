@@ -1,5 +1,5 @@
 #pragma once
-// The words of etcd: API v3 through its JSON gateway, and the keys of API v2. For this folder's own files.
+// The etcd protocols: API v3 through its JSON gateway, and API v2. Internal to this module.
 
 #include <functional>
 #include <memory>
@@ -12,19 +12,18 @@
 
 namespace meshmq::discovery {
 
-/// How requests leave. Answers and failures belong to the question under way: they are not heard when it is
-/// over.
+/// Sends requests. Responses and failures belong to the current query, and are ignored once it is over.
 class EtcdCaller {
  public:
   using Next = std::function<void(const http::Response&)>;
 
   virtual ~EtcdCaller() = default;
-  /// `next` hears the answer, whatever its status; if there is none the question fails by itself. The
-  /// caller knows the server.
+  /// Sends a request to the current server. `next` receives the response, whatever its status; without a
+  /// response the query fails.
   virtual void call(http::Request request, Next next) = 0;
-  /// Nobody hears the answer.
+  /// Sends a request and ignores the response.
   virtual void tell(http::Request request) = 0;
-  /// The question fails at this server.
+  /// Fails the query at this server.
   virtual void refused(const http::Response& answer, const std::string& why) = 0;
 };
 
@@ -34,21 +33,21 @@ class EtcdApi {
   using Next = std::function<void()>;
 
   virtual ~EtcdApi() = default;
-  /// Who this node is, where users have passwords.
+  /// Authenticates, if a user is configured.
   virtual void log_in(Next next) = 0;
-  /// `next` hears whether this node holds the lock now.
+  /// Tries to take the lock; `next` receives whether this node holds it.
   virtual void lock(std::function<void(bool)> next) = 0;
   virtual void unlock() = 0;
-  /// Writes this node's name, or keeps it from running out.
+  /// Registers this node's name, or renews it.
   virtual void enroll(Next next) = 0;
   virtual void list(std::function<void(std::vector<std::string>)> next) = 0;
-  /// Takes the name away.
+  /// Removes this node's name.
   virtual void withdraw() = 0;
-  /// This node's name is not in the list: whatever was granted is no good.
+  /// Forgets what etcd granted, because this node's name is missing from the list.
   virtual void forget() = 0;
 };
 
-/// What both need; outlives them.
+/// The names that both APIs need; outlives them.
 struct EtcdNames {
   std::string node;
   std::string directory;  ///< <prefix>/<cluster>

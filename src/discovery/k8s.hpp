@@ -15,10 +15,10 @@
 
 namespace meshmq::discovery {
 
-/// A question is: list, then watch from there, for as long as the server goes along; what a watch tells is
-/// answered without a question. EndpointSlices are asked for first; a server or a role that does not know
-/// them is asked for Endpoints, and a role that may only get the one object gets no watch. Token and CA are
-/// read for each request, since Kubernetes replaces them. A server that fails is passed by for the next one.
+/// Each query lists, then watches from there for as long as the server allows; watch events are reported
+/// without a query. EndpointSlices are tried first; if the server or the role lacks them, Endpoints are used,
+/// and a role that may only get the one object gets no watch. Token and CA are read for each request, because
+/// Kubernetes rotates them. A failing server is skipped.
 ///
 ///     ask -> list --200--> answer, watch --event--> answer
 ///              |             | 410, end: list or watch again, after a pause that grows
@@ -31,7 +31,7 @@ class K8s : public std::enable_shared_from_this<K8s> {
   void stop();
 
  private:
-  /// What is asked for, the best first.
+  /// The resources to request, the preferred one first.
   enum class Source : std::uint8_t { slices, endpoints, one_object };
 
   void list();
@@ -63,12 +63,12 @@ class K8s : public std::enable_shared_from_this<K8s> {
   http::Cancel cancel_watch_;
   Source source_ = Source::slices;
   std::size_t server_ = 0;
-  std::vector<std::string> failures_;         ///< of servers, in this question
+  std::vector<std::string> failures_;         ///< of servers, in this query
   std::map<std::string, K8sObject> objects_;  ///< by name
   std::string version_;                       ///< the newest that was seen
   Duration pause_{0};                         ///< before the next list or watch
   TimePoint watch_began_{};
-  bool rejected_ = false;  ///< by some server, in this question
+  bool rejected_ = false;  ///< by some server, in this query
   bool listing_ = false;
   bool watching_ = false;
   bool stopped_ = false;

@@ -1,5 +1,5 @@
 #pragma once
-// Kubernetes' answers as values: Endpoints and EndpointSlices, lists of them and what a watch tells.
+// Kubernetes responses as values: Endpoints, EndpointSlices, lists of them, and watch events.
 
 #include <cstdint>
 #include <string>
@@ -44,7 +44,7 @@ struct K8sEvent {
   std::string message{};
 };
 
-/// Each pod once. Of two addresses the one of the family counts that nodes use.
+/// Lists each pod once. Of two addresses, the one in the nodes' address family is used.
 std::vector<K8sEndpoint> k8s_pods(const std::vector<K8sObject>& objects, bool ipv6);
 
 /// A list, or a single object. Pods that are shutting down are left out, those that are not ready are not:
@@ -52,7 +52,7 @@ std::vector<K8sEndpoint> k8s_pods(const std::vector<K8sObject>& objects, bool ip
 Result<K8sList> parse_k8s_list(std::string_view body);
 /// A line of a watch.
 Result<K8sEvent> parse_k8s_event(std::string_view line);
-/// What a Status object says; the beginning of the body if it is none.
+/// The message of a Status object, or the beginning of any other body.
 std::string k8s_message(std::string_view body);
 
 /// How names of nodes are made (cluster.k8s.*).

@@ -1,5 +1,5 @@
 #pragma once
-// cluster.discovery = mcast: nodes on one network call to each other by UDP multicast.
+// cluster.discovery = mcast: nodes on one network find each other by UDP multicast.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/udp.hpp>
@@ -15,9 +15,9 @@
 
 namespace meshmq::discovery {
 
-/// A question is a ping to the group; whoever is of the cluster answers with a pong to the group, and is
-/// found. The socket is opened at the first question, and again after an error. Limit: `nodes_max` names;
-/// more are forgotten in their order.
+/// A query is a ping to the group; every node of the cluster responds with a pong to the group. The socket is
+/// opened at the first query, and again after an error. Limit: `nodes_max` names; further ones are dropped in
+/// order.
 class Mcast final : public Provider, public std::enable_shared_from_this<Mcast> {
  public:
   static constexpr std::size_t nodes_max = 4096;

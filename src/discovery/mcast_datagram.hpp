@@ -1,5 +1,5 @@
 #pragma once
-// What nodes say to each other by multicast: docs/wire/discovery-mcast-v1.md.
+// The multicast discovery datagram: docs/wire/discovery-mcast-v1.md.
 
 #include <cstdint>
 #include <string>
@@ -18,8 +18,8 @@ struct McastDatagram {
   std::string node;
 
   std::string encode(std::string_view cookie) const;
-  /// Errc::unsupported: of another cluster, which is no fault. Errc::refused: of our cluster's name, but with
-  /// another cookie.
+  /// Decodes a datagram. Errc::unsupported: it is from another cluster, which is no fault. Errc::refused: it
+  /// has our cluster's name, but another cookie.
   static Result<McastDatagram> decode(std::string_view bytes, std::string_view cluster,
                                       std::string_view cookie);
 };

@@ -1,5 +1,5 @@
 #pragma once
-// Where names of other nodes come from. Providers carry questions and answers, and decide nothing.
+// Discovery providers: sources of other nodes' names. They carry queries and responses, and decide nothing.
 
 #include <functional>
 #include <memory>
@@ -21,12 +21,14 @@ using cluster::Discovered;
 /// Called from the loop, never from within a call into the provider.
 using OnAnswer = std::function<void(const Result<Discovered>&)>;
 
-/// One of cluster.discovery. Thread rule: everything on the thread that runs the loop. Owner: the server; it
-/// may be destroyed while a question is under way.
+/// One strategy of cluster.discovery.
+/// Thread rule: everything on the thread that runs the loop. Owner: the server; it may be destroyed during a
+/// query.
 class Provider {
  public:
   virtual ~Provider() = default;
-  /// Ends in an answer; some come without a question too. Questions while one is under way are ignored.
+  /// Starts a query, which ends in a response; some providers also respond unprompted. Ignored during a
+  /// query.
   virtual void ask() = 0;
   /// cluster::DiscoveryPorts::settled()
   virtual void settled() {}
@@ -51,11 +53,11 @@ using MakeProvider = Result<std::unique_ptr<Provider>>(boost::asio::io_context&,
 MESHMQ_DISCOVERY_STRATEGIES(MESHMQ_DECLARE)
 #undef MESHMQ_DECLARE
 
-/// nullptr for `manual`. Fails with what is wrong with the options.
+/// Creates the configured provider; nullptr for `manual`. The error says what is wrong with the options.
 Result<std::unique_ptr<Provider>> make_provider(boost::asio::io_context& io, Options options,
                                                 OnAnswer on_answer, Logger log);
 
-/// Whether others could be asked to link with a node of this name.
+/// Whether `name` is a valid name for a node that others can link with.
 bool is_node_name(std::string_view name);
 
 }  // namespace meshmq::discovery

@@ -1,5 +1,5 @@
 #pragma once
-// cluster.discovery = static: the names that stand in the configuration.
+// cluster.discovery = static: the node names listed in the configuration.
 
 #include <memory>
 #include <string>

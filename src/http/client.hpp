@@ -39,7 +39,7 @@ Result<void> check_proxy(std::string_view proxy);
 /// Gets the final response, whatever its status, or why there is none: `https://host:443: connect: Connection
 /// refused`.
 using Answered = std::function<void(const Result<Response>&)>;
-/// Ends its request, whose callbacks are then never called.
+/// Cancels a request, whose callbacks are then never called.
 using Cancel = std::function<void()>;
 using Line = std::function<void(std::string_view line)>;
 

@@ -160,13 +160,13 @@ TEST_F(ClientTest, HearsNothingOfWhatItHasCancelled) {
 }
 
 TEST_F(ClientTest, TellsALineAsSoonAsItsChunkIsThere) {
-  boost::asio::ip::tcp::acceptor door(io_, {boost::asio::ip::make_address("127.0.0.1"), 0});
+  boost::asio::ip::tcp::acceptor entry_point(io_, {boost::asio::ip::make_address("127.0.0.1"), 0});
   boost::asio::ip::tcp::socket socket(io_);
-  door.async_accept(socket, [&](boost::system::error_code) {
+  entry_point.async_accept(socket, [&](boost::system::error_code) {
     const std::string begin = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\none\n\r\n";
     boost::asio::write(socket, boost::asio::buffer(begin));
   });
-  url_.port = std::to_string(door.local_endpoint().port());
+  url_.port = std::to_string(entry_point.local_endpoint().port());
   Client client(io_, {});
   std::string line;
   const Cancel cancel = client.follow(
@@ -177,12 +177,12 @@ TEST_F(ClientTest, TellsALineAsSoonAsItsChunkIsThere) {
 }
 
 TEST_F(ClientTest, TellsTheLinesOfAnAnswerThatGrows) {
-  boost::asio::ip::tcp::acceptor door(io_, {boost::asio::ip::make_address("127.0.0.1"), 0});
+  boost::asio::ip::tcp::acceptor entry_point(io_, {boost::asio::ip::make_address("127.0.0.1"), 0});
   boost::asio::ip::tcp::socket socket(io_);
-  door.async_accept(socket, [&](boost::system::error_code) {
+  entry_point.async_accept(socket, [&](boost::system::error_code) {
     boost::asio::write(socket, boost::asio::buffer(std::string("HTTP/1.1 200 OK\r\n\r\none\ntw")));
   });
-  url_.port = std::to_string(door.local_endpoint().port());
+  url_.port = std::to_string(entry_point.local_endpoint().port());
   Client client(io_, {});
   std::vector<std::string> lines;
   bool ended = false;
@@ -227,8 +227,8 @@ TEST_F(TlsClientTest, AsksOnlyWhomItTrusts) {
   url_.host = "127.0.0.1";
   EXPECT_NE(ask(client, get("/")).find("certificate verify failed"), std::string::npos) << "another host";
   url_.host = "localhost";
-  Client stranger(io_, {.tls = tls::client_options("x", other_.cacert())});
-  EXPECT_NE(ask(stranger, get("/")).find("certificate verify failed"), std::string::npos) << "another CA";
+  Client unknown_peer(io_, {.tls = tls::client_options("x", other_.cacert())});
+  EXPECT_NE(ask(unknown_peer, get("/")).find("certificate verify failed"), std::string::npos) << "another CA";
   EXPECT_EQ(asked_, 2);
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// One connection of an HTTP client. For this folder's own files.
+// One connection of an HTTP client. Internal to this module.
 
 #include <boost/asio/ip/tcp.hpp>
 #include <functional>
@@ -12,8 +12,8 @@ namespace meshmq::http {
 
 class Connection;
 
-/// What a connection is given. `options` and `handler` must live as long as `closed`, which is called once,
-/// at the end. `served` hears when a request has come, and when the next one is awaited.
+/// The parameters of a connection. `options` and `handler` must live as long as `closed`, which is called
+/// once, at the end. `served` is called when a request has arrived, and when the next one is awaited.
 struct ConnectionSetup {
   const ServerOptions& options;
   const Handler& handler;
@@ -36,7 +36,7 @@ class Connection {
   const ConnectionSetup setup_;
 };
 
-/// nullptr: ServerOptions::make_tls has no certificate for it.
+/// Creates a connection; returns nullptr if ServerOptions::make_tls has no certificate for it.
 std::shared_ptr<Connection> make_connection(boost::asio::ip::tcp::socket socket, ConnectionSetup setup);
 
 }  // namespace meshmq::http

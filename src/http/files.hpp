@@ -1,5 +1,5 @@
 #pragma once
-// The files of one directory, as browsers get them.
+// Static files of one directory, served to browsers.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,9 +13,10 @@
 
 namespace meshmq::http {
 
-/// Read into memory when somebody asks for the first time, so that an upgrade of the package does not mix two
-/// versions; only what stands there then can be asked for, whatever a path says. `name.gz` beside `name` is
-/// the same, compressed. Thread rule: one owner.
+/// The files are read into memory at the first request, so that a package upgrade does not mix two versions.
+/// Only files that exist then can be served, whatever the path. `name.gz` next to `name` is its compressed
+/// form.
+/// Thread rule: one owner.
 class Files {
  public:
   /// Larger files are not served.
@@ -26,8 +27,8 @@ class Files {
   const std::filesystem::path& directory() const { return directory_; }
   /// Whether there is a file for `/`: index.html.
   bool has_index() { return find("index.html") != nullptr; }
-  /// Of GET and HEAD; nothing: there is no such file, or it is another method. What lies below `assets/` has
-  /// its content's hash in its name and may be kept for ever.
+  /// Serves GET and HEAD; returns nothing for a missing file or another method. Files below `assets/` have a
+  /// content hash in their name and may be cached forever.
   std::optional<Response> answer(const Request& request);
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// HTTP requests and answers as values, for those who serve them and for those who ask.
+// HTTP requests and responses as values, for servers and clients.
 
 #include <functional>
 #include <string>
@@ -14,12 +14,12 @@ using Headers = std::vector<std::pair<std::string, std::string>>;
 struct Request {
   std::string method;  ///< GET
   std::string target;  ///< as it was sent: path, perhaps `?` and a query
-  Headers headers;     ///< names in small letters
+  Headers headers;     ///< lower-case names
   std::string body;
-  std::string peer;     ///< address of who asks, without its port
+  std::string peer;     ///< the client's address, without its port
   bool secure = false;  ///< it came by TLS
 
-  /// Empty if there is none.
+  /// The value of a header; empty if there is none.
   std::string_view header(std::string_view name) const {
     for (const auto& [key, value] : headers) {
       if (key == name) return value;

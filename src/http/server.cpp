@@ -85,7 +85,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
         [self = shared_from_this()](Connection* one, bool served) { self->slots_.set_served(one, served); }};
     const auto connection = make_connection(std::move(socket), std::move(setup));
     if (!connection) return;
-    const auto verdict = slots_.take(connection.get(), stranger(peer.address()), scarce);
+    const auto verdict = slots_.take(connection.get(), unknown_peer(peer.address()), scarce);
     if (verdict.leaves) (*verdict.leaves)->close();
     if (!verdict.admitted) return;
     connections_.insert(connection.get());
@@ -95,7 +95,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
     slots_.leave(gone);
     connections_.erase(gone);
   }
-  static std::string stranger(const asio::ip::address& address) {
+  static std::string unknown_peer(const asio::ip::address& address) {
     const auto raw = [](const auto& bytes) {
       return std::string(share_of({reinterpret_cast<const char*>(bytes.data()), bytes.size()}));
     };

@@ -1,5 +1,5 @@
 #pragma once
-// An HTTP server: requests in, answers out. What they mean is the handler's business.
+// An HTTP server. A handler interprets the requests.
 
 #include <boost/asio/io_context.hpp>
 #include <cstddef>
@@ -21,12 +21,12 @@ struct ServerOptions {
   std::string host = "0.0.0.0";  ///< an address, or a name of one
   std::uint16_t port = 0;        ///< 0: a free one
   int backlog = 512;
-  std::size_t connections_max = 512;                    ///< more: those who ask for nothing make room
+  std::size_t connections_max = 512;                    ///< above it, idle connections are evicted
   std::size_t body_bytes_max = 1 << 20;                 ///< of a request; more is answered with 413
   std::size_t header_bytes_max = 1 << 14;               ///< 431
   Duration request_timeout = std::chrono::seconds(30);  ///< for a request to come, and for its answer to go
   std::size_t socket_message_bytes_max = 1 << 12;       ///< of a WebSocket; more ends it
-  /// A descriptor of this number or above is one of the last: they make room as well.
+  /// From this descriptor number on, descriptors are scarce, and idle connections are evicted as well.
   int scarce_from = std::numeric_limits<int>::max();
   Upgrade upgrade{};   ///< whose WebSockets they are; empty: there are none
   MakeTls make_tls{};  ///< empty: no TLS
@@ -37,7 +37,7 @@ struct ServerOptions {
 /// the loop of `io`.
 class Server {
  public:
-  /// Fails with why nobody can connect.
+  /// Starts listening. The error says why that is impossible.
   static Result<std::unique_ptr<Server>> start(boost::asio::io_context& io, const ServerOptions& options,
                                                Handler handler, Logger log);
   ~Server();
@@ -47,7 +47,7 @@ class Server {
   std::uint16_t port() const;
   std::size_t connections() const;
   const ServerOptions& options() const;
-  /// Closes the door and all connections. Answers that come later go nowhere.
+  /// Closes the listener and all connections. Later responses are discarded.
   void stop();
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// The bytes of a connection, plain or under TLS. For this folder's own files.
+// The byte stream of a connection, plain or TLS. Internal to this module.
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -16,8 +16,7 @@
 
 namespace meshmq::http {
 
-/// What goes on when an operation is done; of any type, so that what Beast builds upon a Stream is compiled
-/// once.
+/// A type-erased completion handler, so that Beast's operations on a Stream are compiled once.
 class Continuation {
  public:
   template <class Handler>
@@ -77,7 +76,7 @@ class Stream {
   bool is_secure() const { return tls_ != nullptr; }
   /// The server's side of a TLS handshake.
   void shake_hands(Continuation done);
-  /// Nothing more is sent.
+  /// Shuts down the sending side.
   void say_goodbye(Continuation done);
   /// After the last frame of a WebSocket.
   void tear_down(boost::beast::role_type role, Continuation done);
@@ -96,7 +95,7 @@ class Stream {
   std::unique_ptr<Tls> tls_;  ///< upon it, or nothing
 };
 
-/// Beast finds it by its argument.
+/// Beast finds this overload by argument-dependent lookup.
 template <class Handler>
 void async_teardown(boost::beast::role_type role, Stream& stream, Handler&& handler) {
   stream.tear_down(role, Continuation(std::forward<Handler>(handler)));

@@ -1,5 +1,5 @@
 #pragma once
-// A WebSocket over the stream of a connection that has been upgraded. For this folder's own files.
+// A WebSocket over the stream of an upgraded connection. Internal to this module.
 
 #include <boost/beast/core.hpp>
 #include <boost/beast/websocket.hpp>
@@ -15,8 +15,8 @@
 
 namespace meshmq::http {
 
-/// Lives while it is read: whoever holds it besides may hold it longer. Beast answers pings, sends its own to
-/// an end that is silent, and ends what stays silent.
+/// Keeps itself alive while it is read; other owners may hold it longer. Beast answers pings, pings a silent
+/// peer, and closes the connection if it stays silent.
 class StreamSocket final : public WebSocket, public std::enable_shared_from_this<StreamSocket> {
  public:
   /// `stream` belongs to `connection`.
@@ -75,7 +75,7 @@ class StreamSocket final : public WebSocket, public std::enable_shared_from_this
   }
   void end() {
     closing_ = true;
-    // What they hold may hold this.
+    // The callbacks may own this object.
     const WebSocketEvents events = std::exchange(events_, {});
     if (events.closed) events.closed();
   }

@@ -1,5 +1,5 @@
 #pragma once
-// TLS as the server needs it: somebody else knows the certificates.
+// The HTTP server's interface to TLS. The caller manages the certificates.
 
 #include <functional>
 #include <memory>

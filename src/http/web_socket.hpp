@@ -1,5 +1,5 @@
 #pragma once
-// A WebSocket, as those who serve it see it.
+// The server's interface to a WebSocket.
 
 #include <cstddef>
 #include <cstdint>
@@ -24,18 +24,18 @@ class WebSocket {
   virtual ~WebSocket() = default;
   /// Begins to read. Nothing is called from within.
   virtual void serve(WebSocketEvents events) = 0;
-  /// Written in order, when those before are written: who sends for ever looks at waiting().
+  /// Queues a message; messages are written in order. A caller that sends continuously must check waiting().
   virtual void send(std::string text) = 0;
   /// Messages that are not written yet.
   virtual std::size_t waiting() const = 0;
-  /// Says goodbye with a code of RFC 6455, section 7.4. Nothing is sent after it.
+  /// Closes with a status code of RFC 6455, section 7.4. Nothing is sent after it.
   virtual void close(std::uint16_t code, std::string_view reason) = 0;
   virtual const std::string& peer() const = 0;
 };
 
 /// Takes a socket that has been opened.
 using WebSocketOpened = std::function<void(const std::shared_ptr<WebSocket>&)>;
-/// Asked about every request for a WebSocket; nullptr: it is answered as any other request.
+/// Called for every WebSocket upgrade request. If it returns nullptr, the request is handled like any other.
 using Upgrade = std::function<WebSocketOpened(const Request&)>;
 
 }  // namespace meshmq::http

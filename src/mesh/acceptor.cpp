@@ -15,7 +15,7 @@ namespace {
 
 constexpr auto failure_pause = std::chrono::milliseconds(100);
 
-std::string stranger(const asio::ip::address& address) {
+std::string unknown_peer(const asio::ip::address& address) {
   const auto raw = [](const auto& bytes) {
     return std::string(share_of({reinterpret_cast<const char*>(bytes.data()), bytes.size()}));
   };
@@ -67,7 +67,8 @@ void Acceptor::admit(tcp::socket socket) {
   const auto from = socket.remote_endpoint(error);
   if (error) return;  // gone again
   const Caller caller = ++last_;
-  const auto verdict = slots_.take(caller, stranger(from.address()), socket.native_handle() >= scarce_from_);
+  const auto verdict =
+      slots_.take(caller, unknown_peer(from.address()), socket.native_handle() >= scarce_from_);
   if (verdict.leaves) events_.goes(*verdict.leaves);
   if (verdict.admitted) events_.comes(caller, std::move(socket));
 }

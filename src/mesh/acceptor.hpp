@@ -1,5 +1,5 @@
 #pragma once
-// Who comes in at a port between nodes. Includes Asio: for this folder's own files.
+// Accepts connections on an inter-node port. Includes Asio, so it is internal to this module.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -15,15 +15,15 @@
 
 namespace meshmq::mesh {
 
-/// Accepts callers and never stops doing so: if more come than there are places, or few descriptors are left,
-/// whoever says nothing makes room, the address with most of them first. So strangers without the cookie
-/// cannot keep out operators and members. Thread rule: the loop's thread.
+/// Never stops accepting: when slots or descriptors run out, it evicts a silent connection, first from the
+/// address with the most of them. Peers without the cookie therefore cannot lock out operators and members.
+/// Thread rule: the loop's thread.
 class Acceptor : public std::enable_shared_from_this<Acceptor> {
  public:
   using Caller = std::uint64_t;
   struct Events {
     std::function<void(Caller, boost::asio::ip::tcp::socket)> comes;
-    /// Its place is taken.
+    /// Called when a connection is evicted.
     std::function<void(Caller)> goes;
   };
   /// `name` is for the log. A descriptor of number `scarce_from` or above is one of the last.
@@ -38,14 +38,14 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
         slots_(places),
         last_(last) {}
 
-  /// To be bound and told to listen by its owner.
+  /// The listening socket, which the owner binds and puts into the listening state.
   boost::asio::ip::tcp::acceptor& socket() { return acceptor_; }
   /// Listens on the first free port of the range (0..0: any) and returns it.
   Result<std::uint16_t> listen(const boost::asio::ip::address& address, std::uint16_t port_min,
                                std::uint16_t port_max);
   void open(Events events);
   void close();
-  /// The caller is gone, or no stranger any more.
+  /// Frees the slot of a connection that has closed or authenticated.
   void leave(Caller caller) { slots_.leave(caller); }
 
  private:
@@ -61,7 +61,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   FairSlots<Caller> slots_;
   Events events_;
   Caller last_;
-  bool told_ = false;  ///< that nobody can be accepted
+  bool told_ = false;  ///< the failure to accept has been logged
 };
 
 }  // namespace meshmq::mesh

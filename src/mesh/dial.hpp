@@ -1,6 +1,6 @@
 #pragma once
-// Calling another node: resolve, ask its EPMD, connect, shake hands. Includes Asio: for this folder's own
-// files.
+// Connecting to another node: name resolution, EPMD lookup, connect, handshake. Includes Asio, so it is
+// internal to this module.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -24,7 +24,7 @@ std::uint32_t random_challenge();
 /// Where the port for other nodes is bound.
 boost::asio::ip::address listen_address(const MeshOptions& options);
 
-/// What a successful call gives.
+/// The result of a successful dial.
 struct Called {
   std::shared_ptr<Wire> wire;
   erldist::RemoteIdentity peer;
@@ -40,7 +40,7 @@ class Dial : public std::enable_shared_from_this<Dial> {
   Dial(boost::asio::io_context& io, const MeshOptions& options, erldist::Identity self, std::string node,
        CallDone done);
   void start();
-  /// Ends it; `done` hears `reason`.
+  /// Cancels the attempt; `done` receives `reason`.
   void cancel(DialError reason) { finish(tl::unexpected<DialError>(std::move(reason))); }
   const std::string& node() const { return node_; }
   /// Whether the peer may have seen this attempt. One that has not got so far may be going to a stale

@@ -1,5 +1,5 @@
 #pragma once
-// Being found: registers this node at the host's EPMD, or serves EPMD itself where none runs.
+// Registers this node with the host's EPMD, or serves EPMD itself where none runs.
 
 #include <cstdint>
 #include <functional>
@@ -16,8 +16,8 @@ class io_context;
 
 namespace meshmq::mesh {
 
-/// Serves on the port of EPMD if nobody does; else registers there and keeps that connection. When the
-/// other EPMD goes away, tries both again every two seconds: so one of the nodes of a host always serves.
+/// Serves the EPMD port if it is free; otherwise registers there and keeps that connection. When the other
+/// EPMD goes away, it retries both every two seconds, so one node of a host always serves.
 /// Thread rule: the loop's thread.
 class EpmdService {
  public:
@@ -31,7 +31,7 @@ class EpmdService {
   Result<void> start();
   void stop();
   bool serving() const;
-  /// This incarnation's number, from whoever registered us.
+  /// This incarnation's number, assigned by the EPMD that registered it.
   std::uint32_t creation() const;
 
  private:

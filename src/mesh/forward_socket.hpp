@@ -32,7 +32,7 @@ class ForwardSocket {
   ForwardSocket(AdoptedSocket socket, const Options& options, Now now);
 
   int descriptor() const { return socket_.fd; }
-  /// Whether the other side has gone, is silent, or talks nonsense.
+  /// Whether the peer has closed, timed out or sent invalid bytes.
   bool broken() const { return broken_; }
   /// Bytes that wait for write().
   std::size_t queued() const { return queued_.size() - written_; }

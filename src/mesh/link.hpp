@@ -1,5 +1,5 @@
 #pragma once
-// One established connection on the control thread's loop. Includes Asio: for this folder's own files.
+// One established connection on the control thread's loop. Includes Asio, so it is internal to this module.
 
 #include <functional>
 #include <memory>
@@ -24,7 +24,7 @@ class Link : public std::enable_shared_from_this<Link> {
 
   Link(std::shared_ptr<Wire> wire, erldist::RemoteIdentity peer, const MeshOptions& options,
        Duration tick_time);
-  /// `rest`: bytes that came behind the handshake.
+  /// Starts reading. `rest`: bytes that arrived after the handshake.
   void start(Events events, std::string rest);
 
   /// Queues whole frames; they leave together at the end of the loop's turn.
@@ -35,7 +35,7 @@ class Link : public std::enable_shared_from_this<Link> {
   /// Ends after what is queued has been written.
   void hang_up();
   void close(cluster::LinkError error, std::string detail);
-  /// A sign of life goes so much `earlier` than it is due: for an owner that calls rarely.
+  /// Sends a heartbeat up to `earlier` before it is due, for an owner that calls rarely.
   void tick(Now now, Duration earlier = Duration(0));
   /// Whether no deadline is near.
   bool at_ease(Now now) const { return lively(now) && !hanging_up_; }

@@ -42,9 +42,9 @@ struct MeshOptions {
   std::uint16_t epmd_port = 4369;                 ///< ERL_EPMD_PORT
   Duration tick_time = std::chrono::seconds(8);   ///< node.net_ticktime, between our own nodes
   Duration setup_time = std::chrono::seconds(7);  ///< node.net_setuptime, for each step of connecting
-  /// Where to call instead of the host in the node's name; empty: there.
+  /// The address to dial instead of the host in the node's name; empty for that host.
   std::string dial_address{};
-  /// A descriptor of this number or above is one of the last: silent callers make room.
+  /// From this descriptor number on, descriptors are scarce, and silent connections are evicted.
   int scarce_from = std::numeric_limits<int>::max();
   std::size_t frame_bytes_max = 128 * 1024 * 1024;
   std::size_t queue_bytes_max = 256 * 1024 * 1024;  ///< waiting for one control link; more closes it
@@ -60,7 +60,7 @@ struct AdoptedSocket {
   int release() { return std::exchange(fd, -1); }
 
   int fd;
-  std::string rest;                                   ///< plain bytes that came behind the handshake
+  std::string rest;                                   ///< plain bytes that arrived after the handshake
   std::unique_ptr<erldist::SecureChannel> channel{};  ///< nullptr: plain TCP
 };
 
@@ -121,7 +121,7 @@ class Mesh {
   // --- forwarding links
   using ForwardDone = std::function<void(tl::expected<AdoptedSocket, DialError>)>;
   void dial_forward(std::uint16_t worker, const std::string& node, ForwardDone done);
-  /// Opens one and ends it. Whoever answers must be the node that the control link goes to.
+  /// Opens a link and closes it again. The node that answers must be the one that the control link goes to.
   using CalledBack = std::function<void(const std::optional<DialError>&)>;
   void call_back(const std::string& node, CalledBack done);
 

@@ -1,5 +1,5 @@
 #pragma once
-// A socket to another node, plain or with TLS upon it. Includes Asio: for this folder's own files.
+// A socket to another node, plain or TLS. Includes Asio, so it is internal to this module.
 
 #include <boost/asio/ip/tcp.hpp>
 #include <functional>
@@ -23,7 +23,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   explicit Wire(boost::asio::ip::tcp::socket socket) : socket_(std::move(socket)) {}
 
   boost::asio::ip::tcp::socket& socket() { return socket_; }
-  /// From now on there is TLS, if `channel` is one. Done when plain bytes can flow, or with an error.
+  /// Starts TLS, unless `channel` is null. Completes when plain bytes can flow, or with an error.
   void secure(std::unique_ptr<erldist::SecureChannel> channel, Done done);
   bool is_secure() const { return channel_ != nullptr; }
   /// Why TLS failed; empty: it did not.
@@ -34,7 +34,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   void write(std::string_view bytes, Done done);
   /// Nothing waits to be written, and the socket can be given away.
   bool idle() const { return !flushing_ && output_.empty(); }
-  /// Says goodbye where there is TLS. Handlers that wait hear an error.
+  /// Closes the socket, with a TLS close_notify if applicable. Pending handlers receive an error.
   void close();
   /// The socket goes elsewhere; `rest` are plain bytes that have come already. Only while idle.
   Result<AdoptedSocket> release(std::string rest);
@@ -51,7 +51,7 @@ class Wire : public std::enable_shared_from_this<Wire> {
   std::string output_;   ///< TLS: for the socket
   std::string flushed_;  ///< TLS: what the socket is taking
   bool flushing_ = false;
-  Done written_;  ///< hears when `output_` has gone
+  Done written_;  ///< called when `output_` has been written
   char buffer_[16 * 1024];
 };
 

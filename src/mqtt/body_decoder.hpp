@@ -1,5 +1,5 @@
 #pragma once
-// Decodes what stands behind the fixed header. Internal to this room; one instance per packet.
+// Decodes the bytes after the fixed header. Internal to this module; one instance per packet.
 
 #include <cstdint>
 #include <optional>
@@ -59,7 +59,7 @@ class BodyDecoder {
   bool is_lenient_server() const { return !options_.strict && options_.role == Role::server; }
   void fail(ReasonCode reason, std::string_view text);
   void fail(const Fault& fault) { fail(fault.reason, fault.text); }
-  /// A string behind its length that names something: UTF-8, in strict mode without control characters.
+  /// Reads a length-prefixed name: UTF-8, and in strict mode without control characters.
   std::string_view name(std::string_view fault_text);
   void check_name_text(std::string_view text, NameText found, std::string_view fault_text);
   /// A topic that is published to.
@@ -87,8 +87,8 @@ void BodyDecoder::properties(AnyPacket& out) {
   out.user_properties = UserProperties(section.bytes());
 }
 
-/// Gathers the forwardable ones among the properties of a PUBLISH or will: a view while they stand side by
-/// side, a copy in `scratch` as soon as they do not.
+/// Collects the forwardable properties of a PUBLISH or will: as a view while they are contiguous, otherwise
+/// as a copy in `scratch`.
 class ForwardableRun {
  public:
   explicit ForwardableRun(std::string& scratch) : scratch_(scratch) {}

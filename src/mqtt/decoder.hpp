@@ -11,8 +11,8 @@
 
 namespace meshmq::mqtt {
 
-/// Who is reading. A server accepts what clients send and the other way round; the wrong direction is a
-/// protocol error.
+/// The reading side. A server accepts what clients send and vice versa; the wrong direction is a protocol
+/// error.
 enum class Role : std::uint8_t { server, client };
 
 /// What the reader knows about the connection.

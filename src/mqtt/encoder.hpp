@@ -1,5 +1,5 @@
 #pragma once
-// Packets -> bytes. The caller answers for valid contents (strings up to 65,535 bytes of UTF-8, packet ids,
+// Encodes packets. The caller ensures valid contents (strings of up to 65,535 bytes of UTF-8, packet ids,
 // ...).
 
 #include <cstddef>
@@ -31,7 +31,7 @@ void encode_packet(const Packet& packet, Version version, std::string& out);
 
 /// [MQTT-2.2.3] Largest value of a remaining length (and of every variable byte integer).
 inline constexpr std::size_t remaining_length_max = 268'435'455;
-/// ... and of a whole packet.
+/// Largest size of a whole packet.
 inline constexpr std::size_t packet_bytes_max = remaining_length_max + 5;
 
 /// Writes a PUBLISH into memory that the caller provides, without allocating. Sizes are computed once, at
@@ -50,9 +50,9 @@ class PublishEncoder {
   /// Bytes of the whole packet; what a client's maximum packet size counts ([MQTT-3.1.2-24]). Above
   /// packet_bytes_max MQTT cannot express it and write() must not be called.
   std::size_t size() const { return header_bytes_ + remaining_length_; }
-  /// Writes exactly size() bytes. Returns where the packet id stands, or 0 for QoS 0.
+  /// Writes exactly size() bytes. Returns the offset of the packet id, or 0 for QoS 0.
   std::size_t write(char* out) const;
-  /// Writes all that stands before the payload; returns the same.
+  /// Writes everything before the payload. Returns the offset of the packet id, as write() does.
   std::size_t write_head(char* out) const;
 
  private:
@@ -74,15 +74,16 @@ class SmallPacket {
   std::uint8_t size_ = 0;
 };
 
-/// PUBACK, PUBREC, PUBREL, PUBCOMP. The reason is said in MQTT 5 only, and only if it is not success.
+/// Makes a PUBACK, PUBREC, PUBREL or PUBCOMP. The reason is encoded only in MQTT 5, and only if it is not
+/// success.
 SmallPacket make_ack(PacketType type, PacketId packet_id, ReasonCode reason, Version version);
 SmallPacket make_pingreq();
 SmallPacket make_pingresp();
-/// The reason is said in MQTT 5 only. Before 5 a server must not send this.
+/// Makes a DISCONNECT. The reason is encoded only in MQTT 5; before 5, a server must not send this packet.
 SmallPacket make_disconnect(ReasonCode reason, Version version);
 /// Answer to a one-filter SUBSCRIBE, by far the most common.
 SmallPacket make_suback(PacketId packet_id, ReasonCode code, Version version);
-/// The byte that says `code` in a SUBACK: before MQTT 5 every error is 0x80.
+/// The SUBACK byte for `code`: before MQTT 5 every error is 0x80.
 std::uint8_t to_suback_code(ReasonCode code, Version version);
 
 }  // namespace meshmq::mqtt

@@ -1,6 +1,5 @@
 #pragma once
-// An application message on its way through the broker: one immutable block, shared by everybody who needs
-// it.
+// An application message: one immutable, reference-counted block.
 
 #include <atomic>
 #include <cstdint>
@@ -32,8 +31,7 @@ struct MessageParts {
   WallMillis created_at = 0;
   /// Given by the broker that accepted it, unique in the cluster; 0: none.
   std::uint64_t id = 0;
-  /// By which way it came to this node, as the node numbers them; 0: one of its own clients sent it. Not
-  /// encoded.
+  /// The route by which it reached this node, as the node numbers them; 0 for a local client. Not encoded.
   std::uint16_t origin = 0;
 };
 
@@ -46,7 +44,7 @@ using MessagePtr = IntrusivePtr<const Message>;
 class Message {
  public:
   static constexpr std::uint32_t no_expiry = 0xFFFFFFFF;
-  /// Sockets are given a payload of this size where it lies. A smaller one is cheaper to copy.
+  /// Payloads of this size are written to sockets in place. A smaller one is cheaper to copy.
   static constexpr std::size_t large_payload_bytes = 4096;
 
   static MessagePtr make(const MessageParts& parts);
@@ -60,10 +58,10 @@ class Message {
   QoS qos() const { return qos_; }
   bool retain() const { return retain_; }
   WallMillis created_at() const { return created_at_; }
-  /// Tells copies of one message that came by two ways; 0: it has no id.
+  /// Identifies duplicates of a message that arrived by two routes; 0 if it has no id.
   std::uint64_t id() const { return id_; }
   std::uint16_t origin() const { return origin_; }
-  /// What it was made from; the views borrow from this message.
+  /// The parts of the message; the views borrow from it.
   MessageParts parts() const;
   /// Lifetime given by the publisher, in seconds, or no_expiry.
   std::uint32_t expiry_s() const { return expiry_s_; }
@@ -76,15 +74,15 @@ class Message {
   /// Bytes that this message occupies in memory; what queue limits in bytes count.
   std::size_t footprint() const { return sizeof(Message) + size_of_parts(); }
 
-  /// The same message with another retain flag or QoS (a retained copy, an API's request...).
+  /// Returns a copy with another QoS or retain flag.
   MessagePtr with(QoS qos, bool retain) const;
-  /// The same message under its id.
+  /// Returns a copy with the given id.
   MessagePtr with_id(std::uint64_t id) const;
 
   /// Form in which messages travel between nodes and to disk (docs/wire/forward-v1.md). Appends to `out`.
   void encode(std::string& out) const;
   std::size_t encoded_size() const;
-  /// Writes that form up to the payload, which is its end. Returns where the payload belongs.
+  /// Writes the encoded form up to the payload, which comes last. Returns the position for the payload.
   char* encode_head(char* to) const;
   /// Decodes exactly what encode() made; the input must hold nothing else.
   /// `clock_ahead`: how far this node's clock is ahead of the sender's, for the time of acceptance.

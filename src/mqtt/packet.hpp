@@ -63,7 +63,7 @@ struct Connect {
   bool bridge = false;
   bool clean_start = true;  ///< "clean session" before 5
   std::uint16_t keep_alive_s = 0;
-  std::string_view client_id{};  ///< may be empty: whether that is allowed is the broker's affair
+  std::string_view client_id{};  ///< may be empty; the broker decides whether that is allowed
   std::optional<Will> will{};
   std::optional<std::string_view> username{};
   std::optional<std::string_view> password{};
@@ -140,8 +140,8 @@ enum class RetainHandling : std::uint8_t {
 
 /// One entry of a SUBSCRIBE. Options other than the QoS are MQTT 5.
 struct Subscription {
-  /// Well-formed UTF-8 without NUL. Where wildcards and `$share` stand (and whether it is empty) is not
-  /// checked here.
+  /// Well-formed UTF-8 without NUL. The position of wildcards and `$share`, and emptiness, are not checked
+  /// here.
   std::string_view filter{};
   QoS qos = QoS::at_most_once;
   bool no_local = false;

@@ -59,7 +59,7 @@ struct PropertyField {
 template <class AnyPacket, class Value>
 PropertyField(PropertyId, std::string_view, Value AnyPacket::*) -> PropertyField<AnyPacket, Value>;
 
-/// Rows stand in the order in which they are encoded. User properties follow in every packet and have no row.
+/// Rows are in encoding order. User properties follow in every packet and have no row.
 template <class AnyPacket>
 inline constexpr std::tuple<> property_fields{};
 

@@ -1,6 +1,5 @@
 #pragma once
-// What may stand where: the spec's tables of directions, header flags and reason codes. Internal
-// to this room.
+// The specification's tables of packet directions, header flags and reason codes. Internal to this module.
 
 #include <cstdint>
 #include <string_view>

@@ -1,12 +1,12 @@
 #pragma once
-// [MQTT5 3.3.2.3.2] The payload format indicator against what the payload is.
+// [MQTT5 3.3.2.3.2] Validation of a payload against its payload format indicator.
 
 #include <string_view>
 
 namespace meshmq::mqtt {
 
-/// False if the properties call the payload UTF-8 and it is not. NUL is a character here: the payload is no
-/// MQTT string.
+/// Returns false if the properties declare the payload as UTF-8 and it is not. NUL is allowed, because a
+/// payload is not an MQTT string.
 bool keeps_payload_format(std::string_view properties, std::string_view payload);
 
 }  // namespace meshmq::mqtt

@@ -1,5 +1,5 @@
 #pragma once
-// MQTT 5 properties as they stand on the wire, and ways to look at them without copying ([MQTT5 2.2.2]).
+// MQTT 5 properties in wire format, and views that read them without copying ([MQTT5 2.2.2]).
 
 #include <cstddef>
 #include <cstdint>

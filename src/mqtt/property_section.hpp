@@ -1,5 +1,5 @@
 #pragma once
-// The property section of one packet, read and checked property by property. Internal to this room.
+// The property section of one packet, read and checked property by property. Internal to this module.
 
 #include <string_view>
 

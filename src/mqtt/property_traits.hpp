@@ -1,6 +1,5 @@
 #pragma once
-// The table of MQTT 5 properties: type on the wire and values allowed ([MQTT5 2.2.2.2]). Internal to this
-// room.
+// The table of MQTT 5 properties: wire type and allowed values ([MQTT5 2.2.2.2]). Internal to this module.
 
 #include <array>
 #include <cstddef>
@@ -14,7 +13,7 @@ namespace meshmq::mqtt {
 
 enum class PropertyType : std::uint8_t { none, byte, u16, u32, varint, text, binary, pair };
 
-/// Rule for the number, whatever packet it stands in.
+/// The valid range of a numeric property, in any packet.
 enum class PropertyRange : std::uint8_t { any, zero_or_one, not_zero };
 
 struct PropertyTraits {
@@ -85,7 +84,8 @@ constexpr bool contains(PropertySet set, PropertyId id) {
   return bit < 64 && (set >> bit & 1) != 0;
 }
 
-/// [MQTT5 1.5.5] A variable byte integer: at most four bytes, in its shortest form. False if it is none.
+/// [MQTT5 1.5.5] Reads a variable byte integer: at most four bytes, in its shortest form. Returns false if it
+/// is invalid.
 bool read_varint(ByteReader& in, std::uint32_t& value);
 
 /// Bytes that a variable byte integer takes.

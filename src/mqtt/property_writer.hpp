@@ -1,5 +1,6 @@
 #pragma once
-// Writes control packets and property sections whose length is known only at the end. Internal to this room.
+// Writes control packets and property sections whose length is known only at the end. Internal to this
+// module.
 
 #include <cstdint>
 #include <string>

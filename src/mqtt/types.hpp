@@ -1,5 +1,5 @@
 #pragma once
-// The few words of MQTT that every room above uses.
+// Basic MQTT types that all higher modules use.
 
 #include <cstdint>
 

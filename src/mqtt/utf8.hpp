@@ -17,11 +17,11 @@ NameText check_name(std::string_view name);
 
 struct TopicText {
   NameText name;
-  bool has_wildcard;  ///< says nothing where `name` is bad_utf8
+  bool has_wildcard;  ///< meaningless if `name` is bad_utf8
 };
 
-/// [MQTT-3.3.2-2] What check_name checks, and whether a `+` or `#` stands anywhere. The empty text is valid
-/// here.
+/// [MQTT-3.3.2-2] Checks what check_name() does, and whether the text contains `+` or `#`. The empty text is
+/// valid here.
 TopicText check_topic_text(std::string_view topic);
 
 }  // namespace meshmq::mqtt

@@ -36,8 +36,8 @@ Result<void> Restoring::load_row(std::string_view key, std::string_view value) {
 }
 
 Result<void> Restoring::load_session(std::string_view client_id, std::string_view record) {
-  return keeper_.load(client_id, record, grace(),
-                      [&](RowStamp stamp) { return journal_.supersedes(client_id, stamp); });
+  return shutdown_snapshots_.load(client_id, record, grace(),
+                                  [&](RowStamp stamp) { return journal_.supersedes(client_id, stamp); });
 }
 
 Duration Restoring::grace() const {
@@ -52,7 +52,7 @@ void Restoring::loaded(bool complete, Now now) {
   if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
   tables_.expire(now.wall, cluster_.deletions(now));
   const bool damaged = !quarantine_.reason().empty();
-  const std::size_t sessions = keeper_.size() + journal_.loaded(damaged, grace(), now);
+  const std::size_t sessions = shutdown_snapshots_.size() + journal_.loaded(damaged, grace(), now);
   copies_.loaded(damaged, now);
   if (sessions == 0) return copies_.restored(now);
   log_.info("Restoring {} sessions from disk", sessions);

@@ -29,13 +29,13 @@ namespace meshmq::node {
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
-            ShutdownSnapshots& keeper, JournalStore& journal, SessionReplication& copies,
+            ShutdownSnapshots& shutdown_snapshots, JournalStore& journal, SessionReplication& copies,
             Quarantine& quarantine, Logger log)
       : config_(config),
         ports_(ports),
         cluster_(cluster),
         tables_(tables),
-        keeper_(keeper),
+        shutdown_snapshots_(shutdown_snapshots),
         journal_(journal),
         copies_(copies),
         quarantine_(quarantine),
@@ -63,7 +63,7 @@ class Restoring final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   DurableTables& tables_;
-  ShutdownSnapshots& keeper_;
+  ShutdownSnapshots& shutdown_snapshots_;
   JournalStore& journal_;
   SessionReplication& copies_;
   Quarantine& quarantine_;

@@ -1,5 +1,5 @@
 #pragma once
-// The thread that writes to the disk, so that no other waits for it.
+// The thread that writes to disk, so that no other thread blocks on it.
 
 #include <condition_variable>
 #include <cstddef>
@@ -20,9 +20,9 @@ namespace meshmq::store {
 
 /// node.store_sync
 enum class SyncPolicy : std::uint8_t {
-  every,     ///< a batch is confirmed when the medium has it
-  interval,  ///< when the system has it; the medium gets it at intervals
-  never,     ///< the same, the medium when the system likes
+  every,     ///< a batch is confirmed after fsync
+  interval,  ///< confirmed once written; fsync at intervals
+  never,     ///< confirmed once written; no fsync
 };
 
 struct CommitOptions {
@@ -31,8 +31,8 @@ struct CommitOptions {
   std::string reserve{};  ///< file of a DiskReserve; empty: none
 };
 
-/// Group commit: whatever came while a write was under way is the next one. Thread rule: put() from any
-/// thread; made and stopped by its owner.
+/// Group commit: the batches that arrive during one write form the next.
+/// Thread rule: put() from any thread; created and stopped by its owner.
 class CommitThread {
  public:
   /// Called on this thread, in the order of put(), once for each batch. Must not block.
@@ -42,10 +42,11 @@ class CommitThread {
   ~CommitThread();
 
   void put(node::StoreBatch batch, Done done);
-  /// `reader` runs on this thread, behind the batches that were put before. Must not block.
+  /// `reader` runs on this thread, after the batches that were put before it. It must not block.
   using Reader = std::function<void(const Database&)>;
   void read(Reader reader);
-  /// Writes what is left, syncs, closes the database and ends. What is put later is forgotten.
+  /// Writes the remaining batches, syncs, closes the database and ends the thread. Later batches are
+  /// discarded.
   void stop();
 
  private:
@@ -56,13 +57,13 @@ class CommitThread {
   };
 
   void run();
-  /// False: stopped, and nothing is left.
+  /// Takes the waiting submissions. Returns false once stopped and none is left.
   bool take(std::vector<Submission>& taken);
   void submit(Submission submission);
   void serve(std::span<Submission> taken);
   void commit(std::span<Submission> taken);
   Result<void> write();
-  /// Of the disk, for operators; empty: there is room.
+  /// Describes a shortage of disk space for operators; empty if there is none.
   std::string shortage();
   void sync_now();
 

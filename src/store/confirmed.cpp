@@ -72,7 +72,7 @@ std::optional<Confirmed::Found> Confirmed::read(const std::string& path) {
   return Found{change, content_of(session.manifest).size() < manifest_bytes};
 }
 
-void Confirmed::mend_torn_current(const std::string& path) {
+void Confirmed::repair_torn_current(const std::string& path) {
   const std::string current = content_of(path + "/CURRENT");
   std::error_code error;
   if (current.ends_with('\n') || !std::filesystem::exists(path + "/CURRENT", error)) return;

@@ -1,5 +1,5 @@
 #pragma once
-// How far a database has confirmed its changes: what tells a torn end of its files from damage.
+// Records how far a database has confirmed its writes, to tell a torn tail from corruption.
 
 #include <cstdint>
 #include <optional>
@@ -7,10 +7,10 @@
 
 namespace meshmq::store {
 
-/// A few bytes beside the database's files, replaced after every write that the medium has. A log that ends
-/// earlier has lost something that others were told is safe; one that is torn behind it has not. Counts for
-/// the session of the database that wrote it only: another version may have written since. Thread rule: one
-/// owner.
+/// A small file next to the database, replaced after every fsynced write. A log that ends earlier has lost
+/// acknowledged data; one that is torn after that point has not. It is valid only for the database session
+/// that wrote it, because another version may have written since.
+/// Thread rule: one owner.
 class Confirmed {
  public:
   struct Found {
@@ -23,10 +23,10 @@ class Confirmed {
   Confirmed& operator=(const Confirmed&) = delete;
   ~Confirmed();
 
-  /// Before the database is opened; nothing if it is not known.
+  /// Reads the record, before the database is opened. Returns nothing if it is unknown.
   static std::optional<Found> read(const std::string& path);
-  /// A CURRENT that is cut short gets its end back, if the note proves which manifest it named.
-  static void mend_torn_current(const std::string& path);
+  /// Repairs a truncated CURRENT file, if the record proves which manifest it named.
+  static void repair_torn_current(const std::string& path);
   /// The session that is open now begins with this change. Without the file nothing is noted.
   void begin(const std::string& path, std::uint64_t change);
   void note(std::uint64_t change);
@@ -37,7 +37,7 @@ class Confirmed {
   int fd_ = -1;
   int manifest_ = -1;
   std::uint64_t session_ = 0;
-  std::uint64_t manifest_bytes_ = 0;  ///< at the change before: by now the medium has them
+  std::uint64_t manifest_bytes_ = 0;  ///< at the previous change, so fsynced by now
 };
 
 }  // namespace meshmq::store

@@ -114,7 +114,7 @@ Database::Database(std::unique_ptr<Rocks> rocks)
 Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
-  Confirmed::mend_torn_current(path);
+  Confirmed::repair_torn_current(path);
   if (is_headless(path))
     return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
   rocksdb::DBOptions options = database_options();

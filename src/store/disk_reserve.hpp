@@ -1,24 +1,23 @@
 #pragma once
-// Room that is kept for the day on which the disk is full.
+// Disk space that is reserved for when the disk fills up.
 
 #include <cstdint>
 #include <string>
 
 namespace meshmq::store {
 
-/// A file whose blocks belong to nobody. It goes with the first write that finds no room: what clients and
-/// operators are told is kept can then be kept a while longer, and rows can be erased, which needs room too.
-/// Owned by one thread.
+/// A preallocated file that is deleted at the first write that finds the disk full. Acknowledged data can
+/// then be stored a while longer, and rows can be erased, which needs space too. Owned by one thread.
 class DiskReserve {
  public:
   static constexpr std::uint64_t bytes_max = 64 * 1024 * 1024;
 
   explicit DiskReserve(std::string path) : path_(std::move(path)) {}
 
-  /// Takes the room: at most half of what is free, and again only if there is twice as much as the first
-  /// time. False: the disk is too full. A file system that cannot promise room needs no reserve.
+  /// Reserves at most half of the free space; a second time only if twice the first amount is free. Returns
+  /// false if the disk is too full. A file system that cannot preallocate needs no reserve.
   bool take();
-  /// Gives it to whoever writes next. False: it was gone already.
+  /// Frees the reserve. Returns false if it was already freed.
   bool release();
   bool is_held() const { return held_; }
 

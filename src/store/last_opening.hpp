@@ -5,8 +5,8 @@
 
 namespace meshmq::store {
 
-/// True only on proof, because sessions are given up for it: no crash and no damage looks like that version.
-/// To be asked before the database is opened.
+/// Whether a version without the journal opened the database last. True only on proof, because sessions are
+/// discarded for it: no crash or damage looks like that version. Call it before opening the database.
 bool opened_by_version_without_journal(const std::string& path);
 
 }  // namespace meshmq::store

@@ -28,7 +28,7 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  /// Before the batches are written.
+  /// Samples the deletions. Call it before the batches are written.
   void note(std::span<const node::StoreBatch> batches);
   /// step() may start a compaction even if nothing more is written.
   bool pending() const { return deleted_bytes_ >= deleted_bytes_min; }

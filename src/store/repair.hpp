@@ -1,5 +1,5 @@
 #pragma once
-// What can be had of a damaged database, in a new one; the damaged files are kept.
+// Salvages a damaged database into a new one; the damaged files are preserved.
 
 #include <cstddef>
 #include <string>
@@ -8,9 +8,8 @@
 
 namespace meshmq::store {
 
-/// A database changes its files when it is opened, also for the worse if one of them is damaged. So they have
-/// a second name, `<path>.before`, from before it is opened until it has been read whole. Costs no room:
-/// links, or nothing where the file system has none.
+/// Hard-links the files as `<path>.before` until the database has been read whole, because opening a damaged
+/// database can make it worse. This takes no space, and does nothing where the file system has no links.
 void keep_files(const std::string& path);
 void forget_kept_files(const std::string& path);
 

@@ -1,5 +1,5 @@
 #pragma once
-// RocksDB as this room uses it. Its headers cost seconds for each file: for this room's own sources only.
+// RocksDB as this module uses it. Its headers take seconds to compile, so this one is internal to the module.
 
 #include <rocksdb/concurrent_task_limiter.h>
 #include <rocksdb/db.h>
@@ -28,7 +28,7 @@ rocksdb::DBOptions database_options();
 /// In the order of Rocks::families.
 std::vector<rocksdb::ColumnFamilyDescriptor> families();
 
-/// Files that belong together are missing, or do not hold what was written.
+/// Whether the status means that files are missing or corrupt.
 bool is_damage(const rocksdb::Status& status);
 tl::unexpected<Error> failure(const rocksdb::Status& status, const std::string& path);
 

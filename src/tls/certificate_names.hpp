@@ -1,5 +1,5 @@
 #pragma once
-// A client's certificate as names. Includes OpenSSL.
+// Names from a client's certificate. Includes OpenSSL.
 
 #include <openssl/x509.h>
 
@@ -10,16 +10,15 @@
 
 namespace meshmq::tls {
 
-/// Empty if the certificate has none.
+/// The certificate's common name; empty if it has none.
 std::string common_name(X509* certificate);
 /// RFC 4514: the last part of the name first, UTF-8.
 std::string distinguished_name(X509* certificate);
-/// What stands for the client in this certificate.
+/// The value of the certificate that identifies the client.
 std::string peer_cert_value(X509* certificate, PeerCertAs what);
 /// The DNS names for which it was made; the common name if there are none.
 std::vector<std::string> host_names(X509* certificate);
-/// Whether a client that asked for `host` gets what is there for `pattern`; both in lower case. `*.` stands
-/// for one label (RFC 6125).
+/// Whether the requested `host` matches `pattern`; both are in lower case. `*.` matches one label (RFC 6125).
 bool host_matches(const std::string& pattern, const std::string& host);
 
 }  // namespace meshmq::tls

@@ -1,5 +1,5 @@
 #pragma once
-// Lists of TLS versions and ciphers as people write them. Includes OpenSSL.
+// Parsing of lists of TLS versions and ciphers. Includes OpenSSL.
 
 #include <cstdint>
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace meshmq::tls {
 
-/// Separated by commas, colons or blanks.
+/// Splits a list at commas, colons or blanks.
 std::vector<std::string> split_names(std::string_view text);
 
 struct Versions {
@@ -18,7 +18,7 @@ struct Versions {
   int max = 0;
   std::uint64_t holes = 0;  ///< SSL_OP_NO_... for those in between that were not named
 };
-/// `tlsv1.3,tlsv1.2`; fails with the name that means nothing.
+/// Parses a list such as `tlsv1.3,tlsv1.2`. The error names an unknown version.
 Result<Versions> parse_versions(std::string_view text);
 
 struct CipherLists {
@@ -27,7 +27,7 @@ struct CipherLists {
   std::string tls13;
   std::vector<std::string> unknown;
 };
-/// A list for all versions of TLS, sorted. OpenSSL's other words (HIGH, !aNULL, @SECLEVEL=1) may stand in it.
+/// Splits one cipher list by TLS version. It may contain OpenSSL's keywords (HIGH, !aNULL, @SECLEVEL=1).
 CipherLists sort_ciphers(std::string_view text);
 
 }  // namespace meshmq::tls

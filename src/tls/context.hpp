@@ -1,5 +1,5 @@
 #pragma once
-// One reading of the files of a TLS listener, or of a client. Includes OpenSSL.
+// The loaded certificates and settings of a TLS listener or client. Includes OpenSSL.
 
 #include <memory>
 #include <optional>
@@ -23,20 +23,20 @@ namespace meshmq::tls {
 class Context {
  public:
   struct Loaded;
-  /// Fails with a line that names the key and the file.
+  /// Loads the files. The error names the key and the file.
   static Result<Loaded> load(Options options);
 
-  /// For a new connection. The SSL must not outlive this. `host`: whom a client calls, a name or an address:
-  /// the server's certificate must be for it.
+  /// Creates the SSL of a new connection, which must not outlive this object. For a client, `host` is the
+  /// name or address that the server's certificate must match.
   SslPtr make_ssl(const std::string& host = {}) const;
   /// For a client library that makes its own SSL_CTX: gives it the trusted authorities and protocol versions.
   bool share_trust(SSL_CTX* other) const;
-  /// Likewise the client certificate, if there is one.
+  /// Gives such an SSL_CTX the client certificate, if there is one.
   bool share_certificate(SSL_CTX* other) const;
   const Options& options() const { return options_; }
-  /// Of the files as they were loaded.
+  /// The expiry dates of the files as they were loaded.
   std::vector<Expiry> expiries() const;
-  /// Whose pre-shared key the handshake used; empty: none.
+  /// The identity whose pre-shared key the handshake used; empty if none.
   static std::string psk_identity(const SSL* ssl);
 
  private:

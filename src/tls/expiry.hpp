@@ -1,5 +1,5 @@
 #pragma once
-// When certificates and revocation lists run out.
+// Expiry dates of certificates and revocation lists.
 
 #include <cstdint>
 #include <string>

@@ -13,7 +13,7 @@ namespace meshmq::tls {
 /// Time and size of each file. Thread rule: one owner.
 class FileStamps {
  public:
-  /// To be called before the files are read: a change while they are read counts as one.
+  /// Records the files' state. Call it before reading them, so that a change during the read is detected.
   void take(std::vector<std::string> paths) {
     paths_ = std::move(paths);
     stamps_ = read();

@@ -29,13 +29,13 @@ struct CertificateChain {
 /// The secret for each identity.
 using PskTable = std::unordered_map<std::string, std::string>;
 
-/// Its bytes.
+/// Reads the file's bytes.
 Result<std::string> read_file(const File& file);
 /// See plain_text(). PEM files may hold comments in any encoding.
 Result<std::string> read_text(const File& file);
-/// The first certificate of the file, and those behind it.
+/// Reads the first certificate of the file and the chain after it.
 Result<CertificateChain> read_chain(const File& file);
-/// Also of a folder as `openssl rehash` makes it.
+/// Reads the certificates of a file, or of a directory prepared by `openssl rehash`.
 Result<std::vector<X509Ptr>> read_certificates(const File& file);
 Result<std::vector<X509CrlPtr>> read_crls(const File& file);
 /// Appends when the first of these certificates expires; of several with one subject the newest counts. A

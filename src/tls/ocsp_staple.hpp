@@ -1,5 +1,5 @@
 #pragma once
-// What an authority has said of a certificate (OCSP), as the server hands it to clients.
+// A certificate's OCSP response, which the server staples to its handshakes.
 
 #include <openssl/x509.h>
 
@@ -14,10 +14,10 @@ namespace meshmq::tls {
 
 struct OcspStaple {
   std::string der;
-  std::time_t until = 0;  ///< clients refuse an older one; 0: it says nothing of that
+  std::time_t until = 0;  ///< clients refuse it afterwards; 0: no limit
 };
 
-/// Fails if the file is no answer about `certificate`. One that is too old, or bad news, is a warning.
+/// Reads the response; fails if it is not about `certificate`. An outdated or negative response is a warning.
 Result<OcspStaple> read_ocsp_staple(const File& file, const X509* certificate,
                                     std::vector<std::string>& warnings);
 

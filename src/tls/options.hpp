@@ -1,5 +1,5 @@
 #pragma once
-// What a TLS listener is told, in the words of its configuration keys; also what a TLS client is told.
+// The options of a TLS listener or client, named after their configuration keys.
 
 #include <cstdint>
 #include <string>
@@ -19,7 +19,7 @@ struct Certificate {
   friend bool operator==(const Certificate&, const Certificate&) = default;
 };
 
-/// What of a client's certificate takes the place of its user name or client id.
+/// The part of a client's certificate that replaces its user name or client id.
 enum class PeerCertAs : std::uint8_t {
   nothing,
   cn,   ///< the common name
@@ -34,7 +34,7 @@ enum class Role : std::uint8_t { server, client };
 /// Each field is named as the last part of its key, unless it says otherwise.
 struct Options {
   Role role = Role::server;
-  std::string setting;           ///< the key they stand below, for error messages: listener.ssl.external
+  std::string setting;           ///< their key prefix, for error messages: listener.ssl.external
   Certificate certificate;       ///< what a client gets that names no host, or one that nobody knows. May be
                                  ///< empty if there is a psk_file, and of a client
   std::vector<Certificate> sni;  ///< of servers
@@ -50,7 +50,7 @@ struct Options {
   std::string alpn;            ///< protocols, the preferred one first; empty: not spoken
   bool alpn_demanded = false;  ///< refuse clients that offer only others; otherwise their offer is ignored
   bool verify_peer = false;
-  bool trust_system = false;  ///< of clients without cacertfile: whom this machine trusts
+  bool trust_system = false;  ///< a client without cacertfile uses the system's CAs
   bool fail_if_no_peer_cert = false;
   int depth = 10;
   bool reuse_sessions = true;
@@ -61,10 +61,11 @@ struct Options {
   friend bool operator==(const Options&, const Options&) = default;
 };
 
-/// Of a client that verifies its servers, by `cacertfile` or, if that is empty, as this machine does.
+/// The options of a client that verifies its servers against `cacertfile` or, if that is empty, the system's
+/// CAs.
 Options client_options(std::string setting, std::string cacertfile);
 
-/// The files that are named.
+/// The files that the options name.
 std::vector<std::string> files_of(const Options& options);
 
 }  // namespace meshmq::tls

@@ -9,22 +9,23 @@
 namespace meshmq::topic {
 
 struct DelayedTopic {
-  std::string_view topic;  ///< where it is published when it is time; borrows
+  std::string_view topic;  ///< the target topic; borrowed
   WallMillis due = 0;
 };
 
-/// Farther away nothing may be, in seconds.
+/// The longest delay, in seconds.
 inline constexpr WallMillis delay_s_max = 4'294'967;
 
-/// Hot path: most topics do not.
+/// Whether the topic starts with `$delayed/`. On the hot path.
 inline bool is_delayed(std::string_view topic) {
   return topic.starts_with("$delayed/");
 }
-/// `when` below delay_s_max counts seconds from now, else it is a time in seconds since 1970, which may be
-/// over. Nothing if it is neither or too far away, or what follows is no topic or delayed itself.
+/// Parses a delayed topic. A `when` below delay_s_max is seconds from now; otherwise it is a Unix time, which
+/// may be past. Returns nothing if `when` is invalid or too far ahead, or the rest is not a topic or is
+/// itself delayed.
 std::optional<DelayedTopic> parse_delayed(std::string_view topic, WallMillis now);
 
-/// Where it goes in the end, whatever `when` is: what rules are asked about.
+/// The target topic, whatever `when` is. ACL rules are checked against it.
 std::string_view final_topic(std::string_view topic);
 
 }  // namespace meshmq::topic

@@ -1,5 +1,5 @@
 #pragma once
-// The wildcard filters of a fleet, `device/<id>/#` for example, at the price of exact topics.
+// Compact storage for a fleet's wildcard filters, such as `device/<id>/#`, at the cost of exact topics.
 
 #include <cstddef>
 #include <cstdint>
@@ -25,7 +25,8 @@ class PackedFilters {
   explicit PackedFilters(std::uint64_t seed = 0) : rows_(seed) {}
   void share_with(const PackedFilters& twin) { rows_.share_with(twin.rows_); }
 
-  /// For a new filter. False: the owner keeps it, and calls forget() at its end.
+  /// Offers a new filter. Returns false if the owner must store it; the owner then calls forget() when it is
+  /// removed.
   bool offer(std::string_view filter, std::string_view value);
   void forget(std::string_view filter);
   /// Returns whether the filter was here. An empty value erases it.

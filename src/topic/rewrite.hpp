@@ -1,5 +1,5 @@
 #pragma once
-// Topic rewrite: topics and filters of clients become others (EMQ X's module.rewrite.*).
+// Topic rewrite: rules that replace clients' topics and filters (EMQ X's module.rewrite.*).
 
 #include <memory>
 #include <string>
@@ -17,16 +17,16 @@ namespace meshmq::topic {
 /// references and look-around): whatever clients send, a match takes linear time.
 class RewriteRule {
  public:
-  /// The three parts with blanks between. Fails with what is wrong with which of them.
+  /// Parses the three blank-separated parts of a rule. The error names the invalid part.
   static Result<RewriteRule> parse(std::string_view text);
 
   RewriteRule(RewriteRule&&) noexcept;
   RewriteRule& operator=(RewriteRule&&) noexcept;
   ~RewriteRule();
 
-  /// Whether the rule is about this topic or filter.
+  /// Whether the rule's filter matches this topic or filter.
   bool speaks_of(std::string_view topic) const;
-  /// False if the expression does not fit, or what would come out is neither topic nor filter.
+  /// Returns false if the expression does not match, or the result is neither a topic nor a filter.
   bool rewrite(std::string_view topic, const ClientNames& names, std::string& result) const;
 
  private:
@@ -38,7 +38,7 @@ class RewriteRule {
   std::string target_;
 };
 
-/// As EMQ X 4.3 does it, the last rule that speaks of a topic is the only one that is tried. Immutable,
+/// The list of rewrite rules. As in EMQ X 4.3, only the last rule whose filter matches is tried. Immutable,
 /// shared by all workers.
 class Rewrites {
  public:
@@ -52,7 +52,7 @@ class Rewrites {
 };
 using RewritesPtr = std::shared_ptr<const Rewrites>;
 
-/// The same where there may be no rules.
+/// Like Rewrites::apply(), but `rules` may be null.
 inline std::string_view rewritten(const RewritesPtr& rules, std::string_view topic, const ClientNames& names,
                                   std::string& storage) {
   return rules ? rules->apply(topic, names, storage) : topic;

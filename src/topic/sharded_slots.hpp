@@ -85,7 +85,7 @@ class ShardedSlots {
     }
   }
 
-  /// In no promised order, but the same for the same history.
+  /// Visits every slot. The order is unspecified, but the same for the same history.
   template <class Visit>
   void for_each(Visit&& visit) const {
     for (const Shard& shard : shards_) {

@@ -30,7 +30,7 @@ std::optional<SharedFilter> parse_shared(std::string_view text);
 /// latter for `$queue/...` as well.
 std::string shared_name(const SharedFilter& shared);
 
-/// The group, named so, may have one member only.
+/// Whether the group with this name is limited to one member.
 bool is_exclusive(std::string_view name);
 
 /// Members of a group in one place.

@@ -1,11 +1,11 @@
 #pragma once
-// [MQTT5 4.7.2] `$SYS/...`: what nodes tell of themselves.
+// [MQTT5 4.7.2] `$SYS/...`: the topics on which nodes publish their status.
 
 #include <string_view>
 
 namespace meshmq::topic {
 
-/// Also asked of filters. Hot path: most topics are not.
+/// Whether a topic or filter is below `$SYS`. On the hot path.
 inline bool is_system(std::string_view topic) {
   return topic.starts_with("$SYS") && (topic.size() == 4 || topic[4] == '/');
 }

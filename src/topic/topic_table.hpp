@@ -58,7 +58,7 @@ class TopicTable {
     return reinterpret_cast<const Entry*>(&value)->filter();
   }
 
-  /// Whether it was there.
+  /// Removes the filter; returns whether it was present.
   bool erase(std::string_view filter) {
     return has_wildcard(filter) ? erase_wildcard(filter) : erase_exact(filter);
   }

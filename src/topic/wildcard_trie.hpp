@@ -28,7 +28,7 @@ using LeafId = std::uint32_t;
 /// node, 2^32 - 1 filters.
 class WildcardTrie {
  public:
-  /// `seed` keys the hash, so that nobody can choose topics that collide.
+  /// `seed` keys the hash, so that clients cannot choose colliding topics.
   explicit WildcardTrie(std::uint64_t seed) : root_key_(Nodes::to_key(hash_mix(seed, 0))) {}
 
   /// First leaf of the chain in which `filter` would be, or 0.
@@ -76,8 +76,8 @@ class WildcardTrie {
   NodeState& use(std::uint64_t key);
   bool drop(std::uint64_t key);
 
-  /// Depth first. `pending` has room for the forks of all filters that mqtt.max_topic_levels lets in; should
-  /// a filter have more, the rest is done by another call of its own, one per `forks_max` levels.
+  /// Walks depth first. `pending` holds the forks of any filter within mqtt.max_topic_levels; a deeper filter
+  /// takes one recursive call per `forks_max` levels.
   template <class Chain>
   void walk_from(std::string_view topic, Place place, Chain& chain) const {
     Place pending[forks_max];

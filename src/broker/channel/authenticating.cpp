@@ -14,8 +14,8 @@ using mqtt::ReasonCode;
 namespace {
 
 const Admission anonymous{.anonymous = true};
-const Admission stranger{.reason = ReasonCode::not_authorized,
-                         .why = "unknown user, and allow_anonymous is false"};
+const Admission unknown_peer{.reason = ReasonCode::not_authorized,
+                             .why = "unknown user, and allow_anonymous is false"};
 
 /// A connection has only one exchange at a time.
 AdmissionToken token_of(const Channel& channel) {
@@ -47,7 +47,7 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
   }
   ++world_.metrics.client_authenticate;
   if (!packet.authentication_method && !world_.access.asks()) {
-    const Admission& admission = channel.zone->allow_anonymous ? anonymous : stranger;
+    const Admission& admission = channel.zone->allow_anonymous ? anonymous : unknown_peer;
     count(admission);
     return &admission;
   }

@@ -65,7 +65,7 @@ void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now 
   const bool by_others = replaced || close == CloseReason::kicked || close == CloseReason::evacuated ||
                          close == CloseReason::contested || close == CloseReason::shutting_down;
   if (connected && !by_others) count_end(channel, now);
-  if (connected) life_.detach(channel, WillFate::publish, if_over, now);
+  if (connected) life_.detach(channel, WillAction::publish, if_over, now);
 }
 
 void Closing::fail(Channel& channel, const Fatal& fatal, Now now) {
@@ -101,7 +101,7 @@ Verdict Closing::handle(Channel& channel, const mqtt::Disconnect& packet, Now no
   world_.output.close(channel.conn, CloseReason::normal);
   count_end(channel, now);
   const bool proper = packet.reason == ReasonCode::normal_disconnection;
-  life_.detach(channel, proper ? WillFate::discard : WillFate::publish, SessionEnd::terminated, now);
+  life_.detach(channel, proper ? WillAction::discard : WillAction::publish, SessionEnd::terminated, now);
   return std::nullopt;
 }
 
@@ -134,7 +134,7 @@ void Closing::lost(Channel& channel, Now now) {
   if (channel.state == ChannelState::connected) {
     trace_end(channel, "the connection closed without DISCONNECT");
     count_end(channel, now);
-    life_.detach(channel, WillFate::publish, SessionEnd::terminated, now);
+    life_.detach(channel, WillAction::publish, SessionEnd::terminated, now);
   }
   world_.channels.erase(channel.conn);
 }

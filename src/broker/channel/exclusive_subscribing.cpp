@@ -13,7 +13,7 @@ using mqtt::ReasonCode;
 namespace {
 
 constexpr std::string_view unsubscribed = "unsubscribed before it was granted";
-constexpr std::string_view somebody_has_it = "another client holds this exclusive subscription";
+constexpr std::string_view held_by_another = "another client holds this exclusive subscription";
 
 }  // namespace
 
@@ -23,7 +23,7 @@ ReasonCode Subscribing::join_exclusively(Session& session, std::string name, con
   const SharedGroup* group = world_.groups.find(name);
   // If the holder has moved to another node, only the control thread knows.
   if (group != nullptr && !group->members.empty() && !world_.groups.contains(session, name)) {
-    pending.text = somebody_has_it;
+    pending.text = held_by_another;
     return ReasonCode::quota_exceeded;
   }
   // The session does not have the subscription until it is granted: it receives nothing for it, and does not
@@ -103,7 +103,7 @@ void Subscribing::settle_claim(Pending& pending, Accepted& accepted, Session* se
   if (accepted.wish->given_up) {
     return deny(pending, accepted, ReasonCode::unspecified_error, unsubscribed);
   }
-  if (!may_have) return deny(pending, accepted, ReasonCode::quota_exceeded, somebody_has_it);
+  if (!may_have) return deny(pending, accepted, ReasonCode::quota_exceeded, held_by_another);
   if (session == nullptr) {
     // The requester has disconnected without a response. The same client may hold it otherwise, or claim it
     // again.
@@ -150,7 +150,7 @@ void Subscribing::check_memberships(Pending& pending, const Session& session) {
     if (accepted.code >= pending.codes.size()) continue;
     const bool given_up = accepted.wish->given_up;
     pending.codes[accepted.code] = given_up ? ReasonCode::unspecified_error : ReasonCode::quota_exceeded;
-    pending.text = given_up ? unsubscribed : somebody_has_it;
+    pending.text = given_up ? unsubscribed : held_by_another;
     pending.refused_late = true;
   }
   if (pending.refused_late) ++world_.metrics.packets_subscribe_error;
@@ -174,7 +174,7 @@ void Subscribing::lose_exclusive(std::string_view name, std::string_view client_
   world_.node.router.share(name, *weight);
   if (!session->online) return;
   closing_.close(*world_.channels.find(session->conn), CloseReason::contested, ReasonCode::quota_exceeded,
-                 now, somebody_has_it);
+                 now, held_by_another);
 }
 
 }  // namespace meshmq::broker

@@ -20,12 +20,12 @@ TEST(Publish, OnlyAClientThatWasSilentAndWaitsForNothingIsPatient) {
   auto& client = h.connect("alice");
   h.advance(Duration(100));
   client.publishes("t", "after a pause", 1);
-  EXPECT_EQ(h.router.patient_publishes, 1);
+  EXPECT_EQ(h.router.delayed_ack_publishes, 1);
   h.router.unsettled = true;
   client.publishes("t", "right behind its answer", 1);
   h.advance(Duration(100));
   client.publishes("t", "behind one in flight", 1);
-  EXPECT_EQ(h.router.patient_publishes, 1);
+  EXPECT_EQ(h.router.delayed_ack_publishes, 1);
 }
 
 TEST(Publish, ReachesASubscriberWithTheSmallerQosOfBoth) {  // [MQTT-3.8.4-8]

@@ -37,7 +37,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
       break;
     }
     if (result.status == mqtt::DecodeStatus::need_more) {
-      if (channel->session == nullptr) limit_strangers(*channel, bytes.size() - taken, now);
+      if (channel->session == nullptr) limit_unauthenticated(*channel, bytes.size() - taken, now);
       break;
     }
     // An ordinary subscription receives messages published right after it; a shared one is not effective
@@ -74,7 +74,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
 }
 
 /// Packets of ordinary size are exempt, so such clients can connect whatever other unauthenticated ones do.
-void Receiving::limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now) {
+void Receiving::limit_unauthenticated(Channel& channel, std::size_t unfinished_bytes, Now now) {
   constexpr std::size_t ordinary_bytes = 16 * 1024;
   constexpr std::uint32_t together_bytes = 16 * 1024 * 1024;
   if (unfinished_bytes <= ordinary_bytes) return;

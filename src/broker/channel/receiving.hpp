@@ -48,7 +48,7 @@ class Receiving {
     std::size_t bytes = 0;
   };
 
-  void limit_strangers(Channel& channel, std::size_t unfinished_bytes, Now now);
+  void limit_unauthenticated(Channel& channel, std::size_t unfinished_bytes, Now now);
   bool awaits_disk(const Channel& channel, mqtt::PacketType type);
   /// A refused PUBLISH has been acknowledged already.
   Throttling::Decision throttle(Channel& channel, const mqtt::DecodeResult& result, Now now);

@@ -103,7 +103,7 @@ void SessionLife::journal_written(BatchNumber batch, Now now) {
   });
 }
 
-void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, Now now) {
+void SessionLife::detach(Channel& channel, WillAction disposition, SessionEnd if_over, Now now) {
   Session& session = *std::exchange(channel.session, nullptr);
   session.online = false;
   session.congested = false;
@@ -118,7 +118,7 @@ void SessionLife::detach(Channel& channel, WillFate fate, SessionEnd if_over, No
     session.journal->deferred_bytes = 0;
     world_.journal.change_head(session);
   }
-  if (fate == WillFate::discard) drop_will(session);
+  if (disposition == WillAction::discard) drop_will(session);
   if (world_.observation.watching())
     world_.observation.events.raise(session, {.kind = mqtt::EventKind::client_disconnected,
                                               .client = {.listener_port = channel.listener_port},

@@ -13,7 +13,7 @@
 
 namespace meshmq::broker {
 
-enum class WillFate : std::uint8_t {
+enum class WillAction : std::uint8_t {
   publish,  ///< the connection ended without a normal DISCONNECT
   discard,  ///< [MQTT-3.14.4-3] DISCONNECT with reason 0
 };
@@ -34,7 +34,7 @@ class SessionLife {
   /// CONNECT was accepted: the session, new or resumed, belongs to this channel now.
   void attach(Session& session, Channel& channel, Now now);
   /// The channel's connection is ending. The session may end with it, so it must not be used afterwards.
-  void detach(Channel& channel, WillFate fate, SessionEnd if_over, Now now);
+  void detach(Channel& channel, WillAction disposition, SessionEnd if_over, Now now);
   /// Destroys the session; a pending will is published. The session must have no channel.
   void end(Session& session, SessionEnd how, Now now);
   /// Tears down a session that is no longer in the registry: one slice now, the rest in work().

@@ -53,7 +53,7 @@ Throttling::Decision Throttling::hold(Channel& channel, Client& client, const Ra
 }
 
 void Throttling::report(const Channel& channel, Client& client, const RateLimit& exceeded,
-                        std::string_view fate, Now now) {
+                        std::string_view disposition, Now now) {
   const auto is = [&](RateLimit RateLimits::*which) { return &exceeded == &limit(client, which); };
   Metrics& metrics = world_.metrics;
   ++(is(&RateLimits::messages_in) ? metrics.rate_limit_conn_messages_in
@@ -64,7 +64,7 @@ void Throttling::report(const Channel& channel, Client& client, const RateLimit&
   const Session& session = *channel.session;
   client.next_log = now.mono + log_interval;
   world_.log.about(about(session), LogLevel::warning, "client '{}' ({}) {} by {}", session.client_id,
-                   session.peername, fate, exceeded.setting);
+                   session.peername, disposition, exceeded.setting);
 }
 
 // ---------------------------------------------------------------- which limits apply

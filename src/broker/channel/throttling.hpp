@@ -83,7 +83,7 @@ class Throttling {
   /// Returns false if the publisher is not connected to this worker.
   bool charge_publisher(std::string_view client_id, std::uint64_t copies, Now now);
   Decision hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now);
-  void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view fate,
+  void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view disposition,
               Now now);
 
   World& world_;

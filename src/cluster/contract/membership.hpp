@@ -58,11 +58,11 @@ class Membership {
   bool is_member(std::string_view node) const;
   bool is_cleaned(std::string_view node) const;
   bool is_removed(std::string_view node) const;
-  /// There is no other member.
+  /// Whether there is no other member.
   bool alone() const;
-  /// All members but this node, sorted.
+  /// All members except this node, sorted.
   std::vector<std::string> others() const;
-  /// Sorted.
+  /// The autocleaned nodes, sorted.
   std::vector<std::string> cleaned() const;
   /// Nodes autocleaned without a graceful shutdown: crashed, or on the other side of a partition. Sorted.
   std::vector<std::string> missing() const;

@@ -51,7 +51,7 @@ class VersionVector {
     }
     return latest;
   }
-  /// By writer.
+  /// The times, by writer.
   const std::map<std::uint64_t, std::uint64_t>& times() const { return times_; }
   friend bool operator==(const VersionVector&, const VersionVector&) = default;
 

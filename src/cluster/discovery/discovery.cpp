@@ -125,7 +125,7 @@ void Discovery::tick(Now now) {
   if (!joining_.empty()) return;
   if (!in_round_ && next_round_ <= now.mono) begin_round(now);
   if (!in_round_) return;
-  probe_strangers(now);
+  probe_non_members(now);
   if (all_met(now) || round_end_ <= now.mono) decide(now);
 }
 
@@ -138,7 +138,7 @@ void Discovery::ask(Now now) {
 
 void Discovery::begin_round(Now now) {
   in_round_ = true;
-  if (patient_until_ == TimePoint::max()) patient_until_ = now.mono + patience;
+  if (join_deadline_ == TimePoint::max()) join_deadline_ = now.mono + patience;
   next_round_ = TimePoint::max();
   round_end_ = now.mono + settings_.meet_wait;
 }
@@ -147,7 +147,7 @@ bool Discovery::is_fresh(const Candidate& candidate, Now now) const {
   return candidate.meeting && now.mono - candidate.met < meeting_fresh;
 }
 
-void Discovery::probe_strangers(Now now) {
+void Discovery::probe_non_members(Now now) {
   for (const auto& [node, candidate] : candidates_) {
     if (!membership_.is_member(node) && !is_fresh(candidate, now)) ports_.probe(node);
   }
@@ -169,14 +169,14 @@ bool Discovery::may_join(const std::string& node, const Meeting& meeting) const 
 
 void Discovery::decide(Now now) {
   in_round_ = false;
-  const bool impatient = !searched_ && membership_.alone() && patient_until_ <= now.mono;
-  auto best = impatient ? rank(0, {}) : rank(membership_.others().size() + 1, membership_.id());
+  const bool deadline_passed = !searched_ && membership_.alone() && join_deadline_ <= now.mono;
+  auto best = deadline_passed ? rank(0, {}) : rank(membership_.others().size() + 1, membership_.id());
   std::string target;
-  bool strangers = false;
+  bool unknown_peers = false;
   bool expects = false;
   for (const auto& [node, candidate] : candidates_) {
     if (membership_.is_member(node)) continue;
-    strangers = true;
+    unknown_peers = true;
     if (!is_fresh(candidate, now) || !may_join(node, *candidate.meeting)) continue;
     const Meeting& meeting = *candidate.meeting;
     expects = true;
@@ -192,7 +192,7 @@ void Discovery::decide(Now now) {
   if (target.empty()) {
     settle();
     searched_ = searched_ || !expects;
-    if (strangers && membership_.others().empty()) next_round_ = now.mono + lonely_pause;
+    if (unknown_peers && membership_.others().empty()) next_round_ = now.mono + lonely_pause;
     return;
   }
   joining_ = target;

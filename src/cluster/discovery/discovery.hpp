@@ -106,7 +106,7 @@ class Discovery {
 
   void ask(Now now);
   void begin_round(Now now);
-  void probe_strangers(Now now);
+  void probe_non_members(Now now);
   bool all_met(Now now) const;
   void decide(Now now);
   bool may_join(const std::string& node, const Meeting& meeting) const;
@@ -128,7 +128,7 @@ class Discovery {
   bool out_ = false;
   bool settled_ = false;
   bool searched_ = false;
-  TimePoint patient_until_ = TimePoint::max();
+  TimePoint join_deadline_ = TimePoint::max();
   bool told_error_ = false;
   bool told_self_ = false;
   TimePoint next_ask_{};

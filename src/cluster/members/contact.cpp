@@ -60,7 +60,7 @@ bool Contact::is_awaited(const std::string& node, bool member, Now now) const {
   if (p->is_linked()) return !p->hanging_up;
   if (p->trouble || !member) return false;
   // The member does not respond. Any peer that is already connected knows whether it is running.
-  return world_.running_nodes().size() == 1 || members_.seen_by_somebody(node);
+  return world_.running_nodes().size() == 1 || members_.seen_by_any_peer(node);
 }
 
 // ---------------------------------------------------------------- obstacles
@@ -106,7 +106,7 @@ void Contact::tick(Now now) {
     impostor_since_.reset();
   } else if (!impostor_since_) {
     impostor_since_ = now.mono;
-  } else if (*impostor_since_ + impostor_patience <= now.mono &&
+  } else if (*impostor_since_ + impostor_timeout <= now.mono &&
              !std::exchange(world_.stopped_dialing, true)) {
     world_.log.error(
         "Another running node is named {}: this node stays out of the cluster until it is restarted",

@@ -38,7 +38,7 @@ class Contact {
   static constexpr Duration obstacle_settle = std::chrono::seconds(3);
   /// A starting node whose name has been taken for so long is a copy, not a quick restart. It stops dialing:
   /// otherwise it would take the original's place as soon as that restarts.
-  static constexpr Duration impostor_patience = std::chrono::seconds(15);
+  static constexpr Duration impostor_timeout = std::chrono::seconds(15);
   static constexpr Duration look_interval = std::chrono::milliseconds(500);
 
   Contact(World& world, const Members& members, Now now)
@@ -54,7 +54,7 @@ class Contact {
 
   /// During startup: the members that may still connect, or whose tables have not arrived. Sorted.
   std::vector<std::string> awaited(Now now) const;
-  /// Sorted by name.
+  /// The current obstacles, sorted by node name.
   const std::vector<Obstacle>& obstacles() const { return obstacles_; }
   /// Why `node` is unreachable; nullptr if it is reachable or has not been dialed.
   const Trouble* trouble_with(const std::string& node) const;

@@ -219,7 +219,7 @@ void Joining::leave(OperationId operation, Now now) {
   w.membership.remove(w.settings.self, when);
   w.broadcast(w.view());
   // This node remembers that it left, and tells members that are down now when they reconnect.
-  farewells_.push_back({operation, others, now.mono + Links::stranger_wait});
+  farewells_.push_back({operation, others, now.mono + Links::non_member_wait});
   members_.become_alone(when, Members::Parting::leaves, now);
   check_farewells(now);
 }
@@ -234,7 +234,7 @@ void Joining::force_leave(OperationId operation, const std::string& node, Now no
     return w.ports.operation_done(operation, fail(Errc::not_found, "node_not_in_cluster"));
   }
   w.membership.remove(node, w.stamp(now));
-  farewells_.push_back({operation, {node}, now.mono + Links::stranger_wait});
+  farewells_.push_back({operation, {node}, now.mono + Links::non_member_wait});
   members_.changed({}, now);
   check_farewells(now);
 }

@@ -34,7 +34,7 @@ void Links::up(const std::string& node, Now now) {
   p.forward_trouble.reset();
   p.early_sync.reset();
   p.early_messages.clear();
-  p.stranger_until = now.mono + stranger_wait;
+  p.non_member_until = now.mono + non_member_wait;
   if (world_.shutting_down) return hang_up(node, p);
   say_hello(node);
 }

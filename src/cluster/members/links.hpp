@@ -24,7 +24,7 @@ class LinkObserver {
 class Links {
  public:
   /// How long a linked non-member has to send its request.
-  static constexpr Duration stranger_wait = std::chrono::seconds(5);
+  static constexpr Duration non_member_wait = std::chrono::seconds(5);
   static constexpr Duration cleaned_pause = std::chrono::seconds(30);
   /// A peer that has rejected this node and is unreachable now may just be restarting.
   static constexpr Duration rejection_memory = std::chrono::seconds(30);

@@ -122,14 +122,14 @@ void Members::become_alone(Stamp when, Parting parting, Now now) {
   for (auto& [node, p] : w.peers) {
     if (p.is_up()) links_.lose(node, p, LinkError::closed, now);
     // A peer that has yet to learn of this closes the link itself once it has nothing more to send.
-    p.stranger_until = now.mono + Links::stranger_wait;
+    p.non_member_until = now.mono + Links::non_member_wait;
     p.away_since.reset();
     w.replicator.forget(node);
     w.ports.peer_gone(p.slot);
   }
 }
 
-bool Members::seen_by_somebody(const std::string& node) const {
+bool Members::seen_by_any_peer(const std::string& node) const {
   return std::any_of(world_.peers.begin(), world_.peers.end(), [&](const auto& item) {
     return item.second.is_up() && item.second.sees.contains(node);
   });
@@ -142,7 +142,7 @@ void Members::clean(Now now) {
   for (const std::string& node : w.membership.others()) {
     const Peer& p = w.peer(node);
     const bool due = p.away_since && *p.away_since + w.settings.autoclean <= now.mono;
-    if (!due || seen_by_somebody(node)) continue;
+    if (!due || seen_by_any_peer(node)) continue;
     w.log.warning(
         "Removed node {} after it was unreachable for {} s (cluster.autoclean). It rejoins automatically "
         "when it returns",

@@ -9,7 +9,7 @@
 
 namespace meshmq::cluster {
 
-/// Thread rule: one owner.
+/// Merges membership records and acts on changes. Thread rule: one owner.
 class Members {
  public:
   Members(World& world, Links& links) : world_(world), links_(links) {}
@@ -32,7 +32,7 @@ class Members {
   /// Autocleans the members that no node has reached for cluster.autoclean.
   void clean(Now now);
   /// Whether a running peer has a link to `node`.
-  bool seen_by_somebody(const std::string& node) const;
+  bool seen_by_any_peer(const std::string& node) const;
 
  private:
   /// Returns true if this node is still, or again, a member.

@@ -52,13 +52,13 @@ struct Peer {
   TimePoint next_dial{};
   Duration pause{0};
   /// When a linked non-member is disconnected, unless it asks to join.
-  TimePoint stranger_until{};
+  TimePoint non_member_until{};
   bool hanging_up = false;
   bool said_goodbye = false;  ///< it announced a graceful shutdown
   bool ends_soon = false;     ///< it is about to stop, and accepts no sessions
   // --- see Contact
   std::optional<Trouble> trouble{};          ///< of dialing it, until it is established
-  std::optional<Trouble> forward_trouble{};  ///< the same for forwarding links, until one is open
+  std::optional<Trouble> forward_trouble{};  ///< of forwarding links, until one is open
   std::optional<Trouble> rejection{};        ///< the last time that it refused this node
   bool called = false;      ///< this node has opened a forwarding link to it on this connection
   bool calls_here = false;  ///< it has opened a forwarding link to this node
@@ -146,7 +146,7 @@ struct World {
   std::map<std::string, Peer> peers;
   std::vector<std::string> names_by_slot;
   bool reached_member = false;   ///< since the start
-  bool stopped_dialing = false;  ///< see Contact::impostor_patience
+  bool stopped_dialing = false;  ///< see Contact::impostor_timeout
   bool shutting_down = false;
   bool serving = false;  ///< startup is over, and clients are served
 };

@@ -102,7 +102,7 @@ class Replicator {
   std::uint64_t bytes_sent() const { return bytes_sent_; }
   /// The number of peers' rows that have changed here.
   std::uint64_t rows_changed() const { return rows_changed_; }
-  /// The same for shared tables.
+  /// The number of shared table rows that peers have changed here.
   std::uint64_t shared_rows_changed() const { return shared_rows_changed_; }
 
  private:

@@ -20,12 +20,12 @@ class GroupTable {
  public:
   /// Sets the group's member counts for `slot.slot`; a total of 0 removes them. Returns the list's new id.
   GroupListId set(GroupListId list, std::string_view name, const GroupSlot& slot);
-  /// nullptr if there is none.
+  /// The group's entry for a slot; nullptr if there is none.
   const GroupSlot* find(GroupListId list, std::string_view name, Slot slot) const;
 
   /// Appends all groups of the list, with their live destinations.
   void match(GroupListId list, const SlotSet& live, RouteMatch& out) const;
-  /// The same for one named group. Returns whether it exists.
+  /// Appends one named group, with its live destinations. Returns whether it exists.
   bool match(GroupListId list, std::string_view name, const SlotSet& live, RouteMatch& out) const;
 
   /// visit(name, GroupSlot) for every destination of every group.

@@ -38,7 +38,7 @@ class RouteWriter {
   /// Every distinct set of slots with the number of filters that have it: a handful for millions of routes.
   virtual void for_each_set(
       const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;
-  /// The slots of one filter; empty if nobody has it.
+  /// The slots of one filter; empty if it has no route.
   virtual SlotSet slots_of(std::string_view filter) const = 0;
   /// Sets a destination's member counts for a shared group; a total of 0 removes them. Returns whether
   /// anything changed. A name that is not `$share/<group>/<filter>` changes nothing.

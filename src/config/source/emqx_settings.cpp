@@ -38,7 +38,7 @@ constexpr std::string_view plugins_without_say[] = {
 /// comes in by the listener, or by those of the zone.
 struct GuardingKey {
   std::string_view key;
-  std::string_view shut;
+  std::string_view lockout;
 };
 constexpr GuardingKey guarding_keys[] = {
     {"allow_anonymous", "false"},
@@ -107,10 +107,10 @@ class Taking {
         deciding_.insert(fmt::format("emqx_auth_{} (whose settings were not found)", backend));
     }
     add_plugin_order(result_.taken, plugins);
-    shut_for_plugins();
+    deny_for_plugins();
     take_psk();
-    for (const std::string& zone : zones_to_shut_) shut_zone(zone);
-    for (const std::string& listener : listeners_to_shut_)
+    for (const std::string& zone : zones_to_deny_) deny_zone(zone);
+    for (const std::string& listener : listeners_to_deny_)
       result_.taken.push_back({listener + ".access.0", "deny all", "a restriction that MeshMQ cannot apply"});
     std::stable_partition(result_.left_out.begin(), result_.left_out.end(),
                           [](const LeftOut& one) { return one.why != nothing_here; });
@@ -141,25 +141,26 @@ class Taking {
     const auto value = parse_value(key.type, setting.value, key.range, key.words);
     if (value) return result_.taken.push_back(std::move(setting));
     if (!backend_of_key(setting.key).empty()) return keep_wrong(std::move(setting), value.error().message);
-    const auto* const door = row_of(guarding_keys, setting.key);
-    if (door == std::end(guarding_keys))
+    const auto* const entry_point = row_of(guarding_keys, setting.key);
+    if (entry_point == std::end(guarding_keys))
       return left_out(setting, "is omitted: expected " + value.error().message);
     const std::string expected = fmt::format("{}: {} = {}: expected {}", setting.origin, setting.key,
                                              setting.value, value.error().message);
-    if (!door->shut.empty()) {
-      result_.shut.push_back(fmt::format("{}; until this is fixed, {} denies access", expected, door->shut));
-      setting.value = door->shut;
+    if (!entry_point->lockout.empty()) {
+      result_.lockout.push_back(
+          fmt::format("{}; until this is fixed, {} denies access", expected, entry_point->lockout));
+      setting.value = entry_point->lockout;
       return result_.taken.push_back(std::move(setting));
     }
-    result_.shut.push_back(
+    result_.lockout.push_back(
         fmt::format("{}; until this is fixed, {} refuses all clients", expected, owner_of(setting.key)));
-    (setting.key.starts_with("zone.") ? zones_to_shut_ : listeners_to_shut_).insert(owner_of(setting.key));
+    (setting.key.starts_with("zone.") ? zones_to_deny_ : listeners_to_deny_).insert(owner_of(setting.key));
   }
 
   /// Without the key a backend might be asked less, or without TLS.
   void keep_wrong(Setting setting, std::string_view expected) {
     if (setting.value.empty()) return;
-    result_.shut.push_back(
+    result_.lockout.push_back(
         fmt::format("{}: {} = {}: expected {}; the node does not start until this is fixed", setting.origin,
                     setting.key, setting.value, expected));
     result_.taken.push_back(std::move(setting));
@@ -170,7 +171,7 @@ class Taking {
     if (!key.refuse_others)
       return left_out(setting,
                       key.reason == ForeignKey::Reason::not_here ? nothing_here : "is not supported yet");
-    result_.shut.push_back(
+    result_.lockout.push_back(
         fmt::format("{}: {} = {} is not supported, so the clients that it blocks would be accepted: block "
                     "them by other means, such as a firewall",
                     setting.origin, setting.key, setting.value));
@@ -186,7 +187,7 @@ class Taking {
   }
 
   /// A zone that asked no plugin there goes on as it was.
-  void shut_for_plugins() {
+  void deny_for_plugins() {
     if (deciding_.empty()) return;
     std::string names;
     for (const std::string& plugin : deciding_) names += (names.empty() ? "" : ", ") + plugin;
@@ -194,10 +195,10 @@ class Taking {
         "{} controlled authentication or authorization and cannot be carried over: allow_anonymous = false "
         "accepts only the users defined by `meshmq_ctl user add` or auth.user.1.username",
         names);
-    result_.shut.insert(result_.shut.begin(), why);
+    result_.lockout.insert(result_.lockout.begin(), why);
     for (Setting& setting : result_.taken) {
-      const bool asked_nobody = value_of(owner_of(setting.key) + ".bypass_auth_plugins") == "true";
-      if (setting.key.ends_with("allow_anonymous") && !asked_nobody) setting.value = "false";
+      const bool bypasses_auth = value_of(owner_of(setting.key) + ".bypass_auth_plugins") == "true";
+      if (setting.key.ends_with("allow_anonymous") && !bypasses_auth) setting.value = "false";
     }
     std::erase_if(result_.taken, [](const Setting& setting) { return setting.key == "allow_anonymous"; });
     result_.taken.push_back({"allow_anonymous", "false", names, true});
@@ -212,10 +213,10 @@ class Taking {
       const std::string listener = owner_of(key);
       if (there_.contains(listener + ".psk_file")) continue;
       if (path.empty()) {
-        result_.shut.push_back(
+        result_.lockout.push_back(
             fmt::format("{}: {} requires pre-shared keys: {} refuses all clients until {}.psk_file is set",
                         setting->origin, key, listener, listener));
-        listeners_to_shut_.insert(listener);
+        listeners_to_deny_.insert(listener);
         continue;
       }
       const std::string& origin = there_.at("psk.file.path")->origin;
@@ -226,12 +227,12 @@ class Taking {
     if (!used) left_out(*there_.at("psk.file.path"), "has no effect without a listener that has psk_ciphers");
   }
 
-  void shut_zone(const std::string& zone) {
+  void deny_zone(const std::string& zone) {
     for (const Setting& setting : result_.taken) {
       if (!matches("listener.*.*", setting.key)) continue;
       const std::string named = value_of(setting.key + ".zone");
       if (zone == "zone." + (named.empty() ? std::string(zone_of_listeners) : named))
-        listeners_to_shut_.insert(setting.key);
+        listeners_to_deny_.insert(setting.key);
     }
   }
 
@@ -239,8 +240,8 @@ class Taking {
   std::map<std::string, const Setting*> there_;
   std::set<std::string> deciding_;  ///< plugins
   std::set<std::string_view> backends_;
-  std::set<std::string> zones_to_shut_;
-  std::set<std::string> listeners_to_shut_;
+  std::set<std::string> zones_to_deny_;
+  std::set<std::string> listeners_to_deny_;
 };
 
 /// Names and values of variables that are no keys.
@@ -333,7 +334,7 @@ Source read_emqx_environment(std::span<const std::pair<std::string, std::string>
   source.settings = std::move(found.taken);
   source.backend_fallbacks = image.fallbacks(source.settings);
   for (Setting& setting : source.settings) setting.explicit_one = true;
-  for (std::string& line : found.shut)
+  for (std::string& line : found.lockout)
     source.warnings.push_back("!!!! environment EMQX_...: " + std::move(line));
   std::string names;
   for (const LeftOut& one : found.left_out) {

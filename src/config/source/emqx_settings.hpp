@@ -19,7 +19,7 @@ struct LeftOut {
 struct EmqxSettings {
   std::vector<Setting> taken;
   /// What decided there who comes in and cannot do so here, a line each. `taken` shuts these doors.
-  std::vector<std::string> shut;
+  std::vector<std::string> lockout;
   std::vector<LeftOut> left_out;  ///< what means nothing here comes last
 };
 

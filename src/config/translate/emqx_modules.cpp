@@ -71,7 +71,7 @@ void apply_loaded_modules(const Setting& setting, const std::optional<std::strin
   std::map<std::string, bool, std::less<>> loaded;
   for (auto& [name, is_on] : parse_load_list(list.value_or(""))) loaded[std::move(name)] = is_on;
   if (!loaded.contains(acl_module) && acl_file_may_open_topics(settings)) {
-    settings.shut.push_back(
+    settings.lockout.push_back(
         fmt::format("{}: {}: {} {}, so it is unknown whether EMQ X applied acl_file. If {} was not loaded, "
                     "set acl_file = /dev/null",
                     setting.origin, setting.key, setting.value,

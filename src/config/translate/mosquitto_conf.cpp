@@ -175,13 +175,14 @@ class MosquittoReader {
       if (default_.line.word.empty()) default_.line = {path, "port", default_.port};
       result_.listeners.push_back(std::move(default_));
     }
-    if (std::any_of(result_.listeners.begin(), result_.listeners.end(), has_own_guests)) separate();
+    if (std::any_of(result_.listeners.begin(), result_.listeners.end(), has_own_anonymous_setting))
+      separate();
     return std::move(result_);
   }
 
  private:
   /// The word of mosquitto 2.1, which counts before that of the broker.
-  static bool has_own_guests(const MosquittoListener& listener) {
+  static bool has_own_anonymous_setting(const MosquittoListener& listener) {
     return listener.options.find("listener_allow_anonymous") != nullptr;
   }
 
@@ -192,7 +193,7 @@ class MosquittoReader {
         const MosquittoLine* line = result_.options.find(option.word);
         if (option.of == Of::access && line != nullptr) listener.options.set(*line);
       }
-      if (!has_own_guests(listener)) continue;
+      if (!has_own_anonymous_setting(listener)) continue;
       MosquittoLine guests = *listener.options.find("listener_allow_anonymous");
       guests.word = "allow_anonymous";
       listener.options.set(guests);

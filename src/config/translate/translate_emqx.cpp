@@ -84,7 +84,7 @@ class EmqxTranslator {
       apply_loaded_modules(*list->second, place ? std::optional(read_(*place).value_or("")) : std::nullopt,
                            found);
     }
-    for (std::string& line : leftover_samples(found.taken)) found.shut.push_back(std::move(line));
+    for (std::string& line : leftover_samples(found.taken)) found.lockout.push_back(std::move(line));
     write(path, std::move(found));
     return std::move(result_);
   }
@@ -211,7 +211,7 @@ class EmqxTranslator {
   }
 
   void write(const std::string& path, EmqxSettings found) {
-    result_.dangers = std::move(found.shut);
+    result_.dangers = std::move(found.lockout);
     result_.text = fmt::format("## Translated from {} (EMQ X 4.3).\n", path);
     for (const std::string& danger : result_.dangers) result_.text += fmt::format("## !!!! {}\n", danger);
     const auto is_dashboard = [](const Setting& setting) { return setting.key == "dashboard.listener.http"; };

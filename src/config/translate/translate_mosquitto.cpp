@@ -142,7 +142,7 @@ class MosquittoTranslator {
 
   void write_listener(const MosquittoListener& listener) {
     MosquittoSettings settings = listener_settings(listener, access_of(listener));
-    if (reason_to_shut(listener) || is_misread_)
+    if (reason_to_deny(listener) || is_misread_)
       settings.emplace_back(listener.unix_path.empty() ? "access.0" : "mode",
                             listener.unix_path.empty() ? "deny all" : "0000");
     if (!listener.host.empty() && listener.options.value("protocol") == "websockets")
@@ -231,30 +231,31 @@ class MosquittoTranslator {
   }
 
   /// Why nobody comes in by it. Nothing: somebody does.
-  std::optional<std::string> reason_to_shut(const MosquittoListener& listener) {
+  std::optional<std::string> reason_to_deny(const MosquittoListener& listener) {
     const MosquittoOptions& access = access_of(listener);
     const MosquittoOptions& own = listener.options;
-    const auto shut = [&](const MosquittoLine& line, std::string_view why) {
+    const auto lockout = [&](const MosquittoLine& line, std::string_view why) {
       danger(line, fmt::format("`{} {}` denies all clients (access.0): {}", listener.line.word,
                                listener.line.value, why));
       return std::string(why);
     };
     if (const MosquittoLine* plugin = plugin_of(listener))
-      return shut(*plugin, "the plugin controlled authentication or authorization and is not supported");
+      return lockout(*plugin, "the plugin controlled authentication or authorization and is not supported");
     if (own.value("protocol") == "http_api")
-      return shut(*own.find("protocol"), "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
+      return lockout(*own.find("protocol"),
+                     "it served an HTTP API; MeshMQ's API is at dashboard.listener.http");
     if (const MosquittoLine* device = own.find("bind_interface"))
-      return shut(*device, "specify an address of that interface instead");
+      return lockout(*device, "specify an address of that interface instead");
     if (has_psk(own) && access.find("psk_file") == nullptr)
-      return shut(*own.find("psk_hint"), "psk_file is not set");
+      return lockout(*own.find("psk_hint"), "psk_file is not set");
     if (const MosquittoLine* rules = access.find("acl_file"); rules != nullptr) {
-      if (rules->value != rules_) return shut(*rules, "MeshMQ uses one ACL file for all listeners");
+      if (rules->value != rules_) return lockout(*rules, "MeshMQ uses one ACL file for all listeners");
       if (own.find("mount_point") != nullptr)
-        return shut(*rules, "MeshMQ matches ACL rules against topics without the mount_point");
+        return lockout(*rules, "MeshMQ matches ACL rules against topics without the mount_point");
     }
     const MosquittoLine* users = access.find("password_file");
     if (users != nullptr && users->value != users_)
-      return shut(*users, "MeshMQ uses one user database for all listeners");
+      return lockout(*users, "MeshMQ uses one user database for all listeners");
     const bool nobody = users == nullptr && !access.says("allow_anonymous") && !names_by_certificate(own);
     return nobody && !users_.empty() ? std::optional<std::string>("mosquitto refuses all clients on it too")
                                      : std::nullopt;

@@ -237,9 +237,9 @@ TEST_F(MosquittoTest, WordsOfItsVersion21Count) {
   EXPECT_EQ(mixed.at("zone.external2.allow_anonymous"), "true");
   EXPECT_EQ(settings("listener 1883\nenable_proxy_protocol 2\n")["listener.tcp.external.proxy_protocol"],
             "on");
-  for (const char* shut :
+  for (const char* lockout :
        {"plugin_load a /lib/a.so\nlistener 1883\nplugin_use a\n", "listener 80\nprotocol http_api\n"})
-    EXPECT_EQ(translate(std::string(shut) + "allow_anonymous true\n").dangers.size(), 1U) << shut;
+    EXPECT_EQ(translate(std::string(lockout) + "allow_anonymous true\n").dangers.size(), 1U) << lockout;
 }
 
 TEST_F(MosquittoTest, TheLogStaysHere) {

@@ -10,13 +10,13 @@ enum class Habit : std::uint8_t {
   unknown,       ///< its CONNECT has not been handled
   listens,       ///< has connected and subscribed, at most
   acknowledges,  ///< sends PUBACKs that nothing waits for
-  speaks,        ///< for good, so that a connection suffers from a late read once at most
+  speaks,        ///< permanent, so that at most one read of a connection is late
 };
 
 /// Whole packets of one client, which the broker has just handled.
 struct HandledPackets {
   std::string_view bytes;
-  bool answered = false;  ///< they have made output for this client
+  bool answered = false;  ///< they caused output for this client
   bool deferred = false;  ///< they may have waited to be read
 };
 

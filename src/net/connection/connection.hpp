@@ -31,8 +31,8 @@ struct Connection {
   enum class State : std::uint8_t {
     opening,  ///< a stage shakes hands, until `deadline`
     open,
-    closing,   ///< the broker has said close(): what is queued is still written
-    gone,      ///< the peer is: what is queued is tried once
+    closing,   ///< the broker has called close(); queued output is still written
+    gone,      ///< the peer has closed; queued output gets one attempt
     moving,    ///< to its home worker, as soon as the broker has returned
     draining,  ///< our side is shut down; what the peer still sends is thrown away, so that it can read our
                ///< last words
@@ -57,12 +57,12 @@ struct Connection {
   bool reading : 1 = false;    ///< waits for input
   bool writing : 1 = false;    ///< waits for room: the kernel's buffer is full
   bool paused : 1 = false;     ///< by the broker
-  bool dirty : 1 = false;      ///< is in the list of those to be flushed
+  bool dirty : 1 = false;      ///< is in the list of connections to flush
   bool behind : 1 = false;     ///< is in the backlog of a wide fan-out
   bool timed : 1 = false;      ///< is in the list of those with a deadline
-  bool pressed : 1 = false;    ///< its output was above half of the limit: the broker waits for drained()
+  bool pressed : 1 = false;    ///< output was above half the limit; the broker waits for drained()
   bool known : 1 = false;      ///< to the broker
-  bool choked : 1 = false;     ///< not read: it does not take the answers of its stage
+  bool choked : 1 = false;     ///< not read, because it does not read its stage's responses
   bool bulky : 1 = false;      ///< its last read was too large for a batch
   bool deferred : 1 = false;   ///< is watched by DeferredAcks
   Habit habit : 2 = Habit::unknown;

@@ -26,7 +26,7 @@
 
 namespace meshmq::net {
 
-/// A connection on its way to a worker: the socket and the bytes that nobody has handled yet.
+/// A connection being handed to a worker: the socket and the unprocessed input.
 struct MovedConnection {
   UniqueFd fd;
   std::string peername;
@@ -78,27 +78,28 @@ class ConnectionTable final : public broker::Output {
   /// A non-blocking socket, from a listener or from another worker, counted in its ledger.
   void adopt(MovedConnection connection);
 
-  /// Reads the connections that were reported readable and wait for a batch. Due behind the poller's events.
+  /// Reads the readable connections that wait for a batch. Call it after the poller's events.
   void read_gathered();
-  /// Reads what DeferredAcks holds back. Due before anything that may take a session from its connection.
+  /// Reads what DeferredAcks holds back. Call it before anything that may detach a session from its
+  /// connection.
   void read_deferred() {
     if (deferred_.active()) poll_deferred();
   }
 
-  /// Lets resumed connections go on, writes what is queued and ends what is to end. All of that calls the
-  /// broker, which may queue more; returns whether it was called.
+  /// Resumes paused connections, writes queued output and closes finished connections. Each of these calls
+  /// the broker, which may queue more; returns whether it was called.
   bool flush();
   /// Whether flush() has something to do.
   bool dirty() const { return !dirty_.empty() || !resumed_.empty() || !backlog_.empty(); }
-  /// Connections that the next flush() lets go on.
+  /// The number of connections that the next flush() resumes.
   std::size_t resumed() const { return resumed_.size(); }
   std::size_t turn_read() const { return turn_read_; }
   const TurnReads& turn_reads() const { return turn_reads_; }
-  /// Enough has been done in this turn: others wait.
+  /// Whether this event-loop iteration has used its share of work.
   bool turn_is_full() const { return turn_read_ >= turn_read_max || write_is_due(); }
-  /// Whether anybody was read, written to or closed in this turn.
+  /// Whether any connection was read, written or closed in this iteration.
   bool has_worked() const { return turn_read_ > 0 || turn_flushed_; }
-  /// Whether this turn has served nobody but the connection that was served last before it.
+  /// Whether this iteration has served only the connection that was served last before it.
   bool has_served_one() const { return !turn_switched_; }
   void begin_turn() {
     turn_switched_ = false;
@@ -106,14 +107,14 @@ class ConnectionTable final : public broker::Output {
     turn_read_ = 0;
     turn_reads_ = {};
     turn_refilled_ = 0;
-    // Output that the last flush has caused goes first: a turn that begins full would read nobody.
+    // Output from the last flush goes first: an iteration that begins full would read no connection.
     if (write_is_due()) write_all_dirty();
     if (!backlog_.empty()) take_backlog(turn_fan_out_max);
   }
   void tick(Now now);
-  /// Says goodbye to all clients of one listener.
+  /// Disconnects all clients of one listener.
   void end_all(const ListenerLedger& ledger);
-  /// Closes everything without a word to the broker.
+  /// Closes all connections without notifying the broker.
   void close_all();
 
   const ConnectionCounters& counters() const { return counters_; }
@@ -134,13 +135,13 @@ class ConnectionTable final : public broker::Output {
   using State = Connection::State;
 
   static constexpr std::size_t turn_read_max = 256 * 1024;
-  /// Output that the broker makes in one turn for connections which have room again; the others wait.
+  /// Output that the broker generates in one iteration for drained connections; the others wait.
   static constexpr std::size_t turn_refill_max = 256 * 1024;
   /// Receivers of one message that a turn writes to. Other clients are served meanwhile, and the next
   /// messages share the system calls of those who still wait.
   static constexpr std::size_t turn_fan_out_max = 64;
   static constexpr std::size_t input_bytes_max = 64 * 1024;
-  /// Room in front of the input, for the beginning of a packet that an earlier read has left.
+  /// Headroom before the input, for a partial packet left by an earlier read.
   static constexpr std::size_t carried_bytes_max = 32 * 1024;
   /// Handed to the broker at a time, so that what it makes of them can be written before there is too much of
   /// it.
@@ -201,7 +202,7 @@ class ConnectionTable final : public broker::Output {
 
   // --- subscribers that only acknowledge (connection_deferral.cpp)
   void note_habit(Connection& c, std::string_view packets, bool answered);
-  /// Returns whether anybody was read.
+  /// Polls the deferred connections; returns whether any was read.
   bool poll_deferred();
   bool may_defer(const Connection& c) const {
     return c.habit == Habit::acknowledges && deferred_.active() && c.state == State::open && c.reading &&

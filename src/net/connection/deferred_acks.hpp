@@ -10,18 +10,19 @@
 
 namespace meshmq::net {
 
-/// A message of QoS 1 wakes a worker twice, and unless the subscriber's session is durable, nobody waits for
-/// the second time: its PUBACK. Such subscribers, if they send nothing else, are watched in a set of their
-/// own. While it is active, that set is polled when the worker is awake anyway. Otherwise it wakes the worker
-/// like any descriptor. Thread rule: its worker.
+/// A QoS 1 message wakes a worker twice, and unless the subscriber's session is durable, nothing waits for
+/// the second time: its PUBACK. Subscribers that send nothing else are watched in a separate set. While it is
+/// active, that set is polled when the worker is awake anyway. Otherwise it wakes the worker like any
+/// descriptor.
+/// Thread rule: its worker.
 class DeferredAcks {
  public:
-  /// A turn polls after this time.
+  /// An event-loop iteration polls the set after this time.
   static constexpr Duration usual{3};
-  /// A timer asks for that where no turn comes.
+  /// A timer polls the set after this time if there is no iteration.
   static constexpr Duration longest{15};
 
-  /// `on_ready` hears of the connections that poll() finds. `on_due` must call poll().
+  /// `on_ready` receives the connections that poll() finds. `on_due` must call poll().
   DeferredAcks(Poller& poller, Poller::Handler on_ready, std::function<void()> on_due);
 
   /// Counts a read that brought nothing but acknowledgements.

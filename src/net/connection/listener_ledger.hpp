@@ -21,7 +21,7 @@ struct ShutdownCause {
   static constexpr std::uint8_t tcp_closed = broker_reasons;     ///< the peer, without DISCONNECT
   static constexpr std::uint8_t tcp_error = broker_reasons + 1;  ///< reset, or the network failed
   static constexpr std::uint8_t send_timeout =
-      broker_reasons + 2;  ///< took nothing for listener.*.send_timeout
+      broker_reasons + 2;  ///< read nothing for listener.*.send_timeout
   static constexpr std::uint8_t handshake_timeout = broker_reasons + 3;  ///< TLS, WebSocket or PROXY header
   static constexpr std::uint8_t handshake_failed = broker_reasons + 4;
   static constexpr std::uint8_t transport_error = broker_reasons + 5;  ///< of TLS or WebSocket, later on
@@ -35,12 +35,12 @@ struct ShutdownCause {
 class ListenerLedger {
  public:
   std::string name;          ///< for log lines
-  Duration send_timeout{0};  ///< 0: a client may stop taking for as long as it likes
+  Duration send_timeout{0};  ///< 0: a client may stop reading indefinitely
   Duration handshake_timeout{0};
   std::uint16_t zone = 0;  ///< of its clients, see broker::Config::zone()
   std::uint16_t port = 0;  ///< where they connected to; 0: no port
 
-  std::atomic<bool> ended{false};  ///< its clients are to go: one that is just moving is not taken
+  std::atomic<bool> ended{false};  ///< its clients are being disconnected, including those in transit
   std::atomic<std::size_t> connections{0};
   std::atomic<std::uint64_t> accepted{0};
   std::atomic<std::uint64_t> refused{0};

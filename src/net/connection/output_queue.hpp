@@ -1,5 +1,5 @@
 #pragma once
-// Packets that wait for one connection, and how they are put together for one system call.
+// The output queue of one connection, and its gathering into one system call.
 
 #include <sys/uio.h>
 
@@ -91,7 +91,7 @@ class Gather {
   static constexpr std::size_t copy_bytes_max = 64 * 1024;
   static constexpr std::size_t parts_max = 64;
 
-  /// Both return false, and take nothing, if there is no room.
+  /// Both return false, and add nothing, if the buffer is full.
   bool copy(std::string_view bytes);
   bool reference(std::string_view bytes);
   /// Copies make one part until something is referenced.
@@ -121,10 +121,10 @@ class OutputQueue {
   }
   void push_small(OutputPool& pool, std::string_view packet);
   bool empty() const { return tail_ == nullptr; }
-  /// Of all packets, without what was written already.
+  /// The size of all queued packets, less what was already written.
   std::size_t bytes() const { return bytes_; }
 
-  /// As much of the front as goes into one call.
+  /// Gathers as much from the front as fits into one call.
   void gather(Gather& out) const;
   /// `written` bytes of the front are gone; returns how many packets that completed.
   std::size_t consume(OutputPool& pool, std::size_t written);

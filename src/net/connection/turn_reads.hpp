@@ -1,5 +1,5 @@
 #pragma once
-// How many clients have spoken in a turn.
+// Counts the clients that were read in one event-loop iteration.
 
 #include <cstdint>
 
@@ -10,7 +10,7 @@ namespace meshmq::net {
 struct TurnReads {
   std::uint64_t count = 0;
   std::uint64_t speakers = 0;  ///< a bit for each connection; ids that differ by 64 share one
-  bool newcomers = false;      ///< connections have come
+  bool newcomers = false;      ///< connections were accepted
 
   void add(broker::ConnId conn) {
     ++count;

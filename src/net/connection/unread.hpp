@@ -9,16 +9,16 @@
 
 namespace meshmq::net {
 
-/// A pointer as long as there is nothing: most connections never hold any. Thread rule: its worker.
+/// Only a pointer while empty, because most connections never hold input. Thread rule: its worker.
 class Unread {
  public:
   bool empty() const { return bytes_ == nullptr; }
   /// Borrowed until the next change.
   std::string_view bytes() const { return bytes_ ? bytes_->bytes() : std::string_view(); }
-  /// Not if it is empty().
+  /// The buffer; must not be called while empty().
   ByteBuffer& buffer() { return *bytes_; }
-  /// From now on this, which may be a part of what it was; nothing: gives its memory back. What has held a
-  /// large packet does not keep that memory.
+  /// Replaces the content with `bytes`, which may be a part of it. Empty content frees the memory, as does
+  /// shrinking after a large packet.
   void assign(std::string_view bytes) {
     if (bytes.empty()) return clear();
     auto fresh = std::make_unique<ByteBuffer>();

@@ -12,11 +12,11 @@ namespace meshmq::net {
 Now read_clock();
 /// Microseconds since an arbitrary start, for what takes less than a millisecond.
 std::uint64_t monotonic_us();
-/// The same; `mono_us` becomes the monotonic one in microseconds.
+/// Like read_clock(), and sets `mono_us` to the monotonic time in microseconds.
 Now read_clock_finely(std::uint64_t& mono_us);
 /// Microseconds for which the calling thread has had a processor; a system call.
 std::uint64_t thread_cpu_us();
-/// The next multiple of `interval` on the monotonic clock: timers that keep to it share their wakes.
+/// The next multiple of `interval` on the monotonic clock, so that timers share their wake-ups.
 TimePoint next_beat(Duration interval);
 
 }  // namespace meshmq::net

@@ -1,5 +1,5 @@
 #pragma once
-// What workers say to the control thread.
+// The mailbox from the workers to the control thread.
 
 #include <functional>
 #include <memory>
@@ -27,7 +27,7 @@ class ControlMailbox {
   void put(node::ToControl message);
   /// Leaves `batch` empty.
   void put(std::vector<node::ToControl>& batch);
-  /// What comes from now on is forgotten.
+  /// Closes the mailbox; later messages are discarded.
   void close();
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// Wakes a thread that sleeps, and only then: a wake costs microseconds, a look at a flag does not.
+// Wakes a thread only if it sleeps: a wake-up costs microseconds, checking a flag does not.
 
 #include <atomic>
 #include <functional>

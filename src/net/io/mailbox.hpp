@@ -10,7 +10,7 @@
 
 namespace meshmq::net {
 
-/// Empties it; the memory of a flood is given back.
+/// Clears the batch, and frees its memory after a burst.
 template <class T>
 void clear_roomy(std::vector<T>& batch) {
   constexpr std::size_t kept_bytes_max = 64 * 1024;
@@ -60,7 +60,7 @@ class Mailbox {
     std::swap(inbox_, dropped);
     waiting_.store(false, std::memory_order_relaxed);
   }
-  /// Receiver.
+  /// Whether anything waits. Called by the receiver.
   bool waiting() const { return waiting_.load(); }
 
  private:
@@ -89,12 +89,12 @@ class MailboxLoad {
     messages_.fetch_sub(messages, std::memory_order_relaxed);
     bytes_.fetch_sub(bytes, std::memory_order_relaxed);
   }
-  /// Above the limit, with that much more.
+  /// Whether the mailbox would exceed its limit with this much more.
   bool high(std::size_t messages, std::size_t bytes) const {
     return messages_.load(std::memory_order_relaxed) + messages > limits_.messages_max ||
            bytes_.load(std::memory_order_relaxed) + bytes > limits_.bytes_max;
   }
-  /// Below half of it: those who were told to pause may go on.
+  /// Whether the mailbox is below half its limit, so that paused senders may resume.
   bool low() const {
     return messages_.load(std::memory_order_relaxed) <= limits_.messages_max / 2 &&
            bytes_.load(std::memory_order_relaxed) <= limits_.bytes_max / 2;

@@ -23,9 +23,10 @@ struct Readiness {
   friend bool operator==(const Readiness&, const Readiness&) = default;
 };
 
-/// An epoll set, level-triggered: a descriptor is registered once, not for each read. Events that a turn had
-/// no time for are kept and go first, so nobody starves. A handler may therefore hear of a descriptor that is
-/// no longer ready, or of a tag that is gone. Thread rule: one thread at a time; wake() from any.
+/// A level-triggered epoll set: a descriptor is registered once, not for each read. Events left over from an
+/// iteration are handled first in the next, so none starves. A handler may therefore be called for a
+/// descriptor that is no longer ready, or for a tag that is gone.
+/// Thread rule: one thread at a time; wake() from any.
 class Poller {
  public:
   using Handler = std::function<void(std::uint32_t tag, Readiness ready)>;
@@ -50,7 +51,7 @@ class Poller {
   };
 
   enum class Sleep : bool { no, yes };
-  /// One collect() takes so many.
+  /// The most events that one collect() takes.
   static constexpr std::size_t events_max = 256;
 
   Poller();

@@ -1,5 +1,5 @@
 #pragma once
-// Socket addresses as people write them.
+// Formatting and parsing of socket addresses.
 
 #include <sys/socket.h>
 
@@ -11,8 +11,7 @@
 
 namespace meshmq::net {
 
-/// `127.0.0.1:1883`, `[::1]:1883`, `/path`; an IPv4 address in IPv6 clothes (a client of a listener on `::`)
-/// as IPv4.
+/// Formats as `127.0.0.1:1883`, `[::1]:1883` or `/path`. An IPv4-mapped IPv6 address is shown as IPv4.
 std::string format_address(const sockaddr_storage& address);
 /// Clients of a Unix domain socket have no address: `unix:` and the listener's path.
 std::string peer_name(int fd);
@@ -25,7 +24,7 @@ struct SocketAddress {
 
   std::uint16_t port() const;
 };
-/// Fails if the path is too long.
+/// Makes the address of a Unix socket; fails if the path is too long.
 Result<SocketAddress> unix_address(const std::string& path);
 /// A literal address, or the first one of a host name. Blocks for a name.
 Result<SocketAddress> resolve_address(const std::string& host, std::uint16_t port);

@@ -23,8 +23,8 @@ class SocketBatch {
 
   explicit SocketBatch(bool io_uring) : wants_ring_(io_uring) {}
 
-  /// The first call opens it. The end of a ring interrupts the system calls of each thread that has touched
-  /// it, so that must not be the thread that only makes a worker.
+  /// Whether an io_uring is available; the first call opens it. Closing a ring interrupts the system calls of
+  /// each thread that has used it, so the thread that only constructs a worker must not call this.
   bool has_ring();
   bool full() const { return calls_.size() == calls_max; }
   void add_receive(int fd) { calls_.push_back({fd, false, {next_buffer(), call_bytes_max}}); }

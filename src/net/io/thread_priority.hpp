@@ -1,5 +1,5 @@
 #pragma once
-// Who runs first where a worker and another thread of the node share a core.
+// Scheduling priority of workers over the node's other threads.
 
 namespace meshmq::net {
 

@@ -1,5 +1,5 @@
 #pragma once
-// How often a thread ticks: a node that has nothing to do lets its processor sleep.
+// The tick interval of a thread, which grows while the node is idle.
 
 #include <algorithm>
 #include <chrono>

@@ -13,7 +13,7 @@ namespace meshmq::net {
 /// accepted connection is nothing beside the connection itself.
 class AcceptRate {
  public:
-  /// 0: no limit.
+  /// A `rate` of 0 means no limit.
   explicit AcceptRate(std::uint32_t rate) : rate_(rate), millitokens_(capacity()) {}
 
   bool take(TimePoint now) {
@@ -30,12 +30,12 @@ class AcceptRate {
     const std::lock_guard lock(mutex_);
     millitokens_ = std::min(capacity(), millitokens_ + 1000);
   }
-  /// How long to wait after take() has said no.
+  /// How long to wait after take() has returned false.
   Duration pause() {
     const std::lock_guard lock(mutex_);
     return Duration(std::clamp<std::int64_t>(1000 / std::max(rate_, 1U), 5, 1000));
   }
-  /// Another rate, from now on.
+  /// Changes the rate.
   void set(std::uint32_t rate) {
     const std::lock_guard lock(mutex_);
     rate_ = rate;

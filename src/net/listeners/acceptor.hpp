@@ -34,7 +34,7 @@ struct ListenerShared {
     ledger->zone = options.zone;
   }
 
-  /// As it began; the two limits below may have changed.
+  /// The options at the start; the two limits below may have changed since.
   const ListenerOptions options;
   Logger log;
   std::atomic<std::size_t> connections_max;
@@ -74,7 +74,7 @@ class Acceptor : public std::enable_shared_from_this<Acceptor> {
   std::shared_ptr<ListenerShared> shared_;
   std::optional<Poller::Watcher> watcher_;  ///< from start() to stop()
   Readiness watched_;
-  bool scarce_ = false;  ///< the last client has got the last descriptor for clients
+  bool scarce_ = false;  ///< the last descriptor available to clients is in use
   NewcomerShare share_;
   TimePoint log_next_{};
 };

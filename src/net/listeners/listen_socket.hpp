@@ -11,7 +11,8 @@
 
 namespace meshmq::net {
 
-/// One for each of `count` workers, on the same port or path. Fails with a sentence for the operator.
+/// Opens one listening socket for each of `count` workers, on the same port or path. The error is worded for
+/// operators.
 Result<std::vector<UniqueFd>> open_listening(const ListenerOptions& options, std::size_t count);
 
 }  // namespace meshmq::net

@@ -1,5 +1,5 @@
 #pragma once
-// Where clients come in: one address and port, accepted on every worker.
+// An MQTT listener: one address and port, accepted on every worker.
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace meshmq::net {
 
 class WorkerThread;
 
-/// One `listener.<kind>.<name>`; the key's last part stands beside each field.
+/// The settings of one `listener.<kind>.<name>`; each field's comment names its key.
 struct ListenerOptions {
   std::string name;                       ///< for log lines, e.g. mqtt:tcp:external
   std::string address = "0.0.0.0";        ///< a literal IPv4 or IPv6 address, or a host name
@@ -36,7 +36,7 @@ struct ListenerOptions {
   std::uint32_t accepts_per_s_max = 10000;  ///< .max_conn_rate; more wait in the backlog. 0 = no limit
   /// Clients wait in the backlog while all descriptors below this number are in use.
   int descriptors_max = std::numeric_limits<int>::max();
-  /// .send_timeout: a client that takes nothing for so long is closed; 0 = never.
+  /// .send_timeout: a client that reads nothing for so long is closed; 0 = never.
   Duration send_timeout = std::chrono::seconds(15);
   front::AccessRules access = {};  ///< .access.<n>: of the socket's peer, not of one that a proxy names
   /// Makes the stage of one connection, on any worker's thread; empty: plain TCP.
@@ -58,21 +58,22 @@ struct ListenerStats {
 /// outlive it and be started. Thread rule: one owner (the control thread); stats() from any thread.
 class Listener {
  public:
-  /// Fails with a sentence for the operator, e.g. that the address is in use (Errc::already_exists).
+  /// Starts a listener. The error is worded for operators, e.g. that the address is in use
+  /// (Errc::already_exists).
   static Result<std::unique_ptr<Listener>> start(ListenerOptions options,
                                                  std::span<WorkerThread* const> workers, Logger log);
   ~Listener();
 
-  /// Nobody is accepted any more when it returns. Those who are connected stay.
+  /// Stops accepting connections before it returns. Connected clients stay.
   void stop();
-  /// Says goodbye to all clients that came in here, as soon as their workers get to it. After stop().
+  /// Disconnects all clients of this listener, asynchronously on their workers. Call it after stop().
   void end_clients();
 
-  /// Other limits, from the next connection on; who is connected stays.
+  /// Changes the limits for new connections; connected clients stay.
   void set_limits(std::size_t connections_max, std::uint32_t accepts_per_s_max);
 
   const ListenerOptions& options() const;
-  /// The real one, also if 0 was asked for.
+  /// The bound port, also if 0 was configured.
   std::uint16_t port() const;
   /// "0.0.0.0:1883", "[::]:1883", "/run/meshmq.sock".
   std::string listen_on() const;

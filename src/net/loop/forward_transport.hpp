@@ -1,6 +1,5 @@
 #pragma once
-// What net needs from whoever speaks to other nodes: sockets of forwarding links. The server joins it to
-// mesh.
+// The interface through which net gets the sockets of forwarding links. The server connects it to mesh.
 
 #include <cstddef>
 #include <functional>

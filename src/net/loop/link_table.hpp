@@ -39,7 +39,7 @@ class LinkTable {
   std::size_t send(node::LinkId id, Gathered frame);
   void close(node::LinkId id);
   void begin_turn() { turn_read_ = 0; }
-  /// Enough has come in in this turn: others wait.
+  /// Whether this iteration has read its share of input.
   bool turn_is_full() const { return turn_read_ >= turn_read_max; }
   bool has_read() const { return turn_read_ > 0; }
   void clear() { links_.clear(); }
@@ -51,7 +51,7 @@ class LinkTable {
     std::unique_ptr<ForwardLink> link;
     Readiness watched{};
     bool pressed = false;  ///< more than the limit was waiting
-    bool closed = false;   ///< the worker has yet to hear of it
+    bool closed = false;   ///< the worker has not been notified yet
   };
 
   static constexpr std::size_t turn_read_max = 256 * 1024;

@@ -1,5 +1,5 @@
 #pragma once
-// How many clients one turn accepts, or lets in behind a backend's answer.
+// How many clients one event-loop iteration accepts, or admits after a backend's response.
 
 #include <algorithm>
 #include <cstdint>

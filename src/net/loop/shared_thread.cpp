@@ -34,8 +34,8 @@ void SharedThread::run() {
     host_.poller().collect(Poller::Sleep{awake_.empty() && host_.prepare_to_sleep()});
     host_.take_turn(moderation_);
     balance(host_);
-    if (loans_.waiting()) seat_guests();
-    if (!awake_.empty()) serve_guests();
+    if (loans_.waiting()) seat_lent_loops();
+    if (!awake_.empty()) serve_lent_loops();
   }
   loans_.close();
   for (Seat& seat : seats_) give_back(seat);
@@ -55,7 +55,7 @@ void SharedThread::rouse(Seat& seat) {
 }
 
 /// One turn for each guest that has something to do.
-void SharedThread::serve_guests() {
+void SharedThread::serve_lent_loops() {
   std::swap(awake_, serving_);
   for (Seat* seat : serving_) {
     seat->awake = false;
@@ -103,7 +103,7 @@ void SharedThread::lend(std::uint16_t worker) {
   back.wait();
 }
 
-void SharedThread::seat_guests() {
+void SharedThread::seat_lent_loops() {
   std::vector<Loan> loans;
   loans_.take(loans);
   // The load may have risen since they were invited.

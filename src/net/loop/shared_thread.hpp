@@ -42,11 +42,11 @@ class SharedThread {
     bool has_events = false;  ///< the kernel says so
   };
 
-  /// A guest's thread.
+  /// Lends a worker's loop to the host. Runs on that worker's thread.
   void lend(std::uint16_t worker);
-  void seat_guests();
+  void seat_lent_loops();
   void rouse(Seat& seat);
-  void serve_guests();
+  void serve_lent_loops();
   void give_back(Seat& seat);
   void balance(const WorkerLoop& served);
 

@@ -10,12 +10,13 @@
 
 namespace meshmq::net {
 
-/// Many clients that each say little wake a thread for nearly every packet. A short pause lets their packets
-/// share one wake and one batch of system calls. It is made only for a crowd: a few clients that wait for
-/// their answers would just get them later. Thread rule: one owner.
+/// Many clients with little traffic each wake a thread for nearly every packet. A short pause lets their
+/// packets share one wake-up and one batch of system calls. It applies only with many clients: a few that
+/// wait for responses would just get them later.
+/// Thread rule: one owner.
 class WakeModeration {
  public:
-  /// A crowd's turns begin no more often than this. The kernel's timer slack adds some 50 us.
+  /// The shortest interval between iterations under moderation. The kernel's timer slack adds some 50 us.
   static constexpr std::uint64_t interval_us = 120;
 
   void note_turn(const TurnReads& reads, std::uint64_t began_us, std::uint64_t ended_us) {
@@ -26,7 +27,7 @@ class WakeModeration {
     window_.speakers |= reads.speakers;
     if (ended_us >= window_began_us_ + window_us) judge();
   }
-  /// Due when the thread has nothing left to do. 0: it may wait for events at once.
+  /// The pause to make when the thread has no work left; 0 if it may wait for events at once.
   std::uint64_t take_pause_us() {
     const std::optional<std::uint64_t> woke_us = std::exchange(woke_us_, std::nullopt);
     // A turn accepts few clients, and more of them may be waiting.

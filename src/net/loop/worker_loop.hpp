@@ -43,11 +43,11 @@ class WorkerLoop final : public WorkerScope,
              ControlMailbox& control, ForwardTransport& transport, Logger log);
   ~WorkerLoop() override;
 
-  /// Before run().
+  /// Sets the other workers' loops. Call it before run().
   void set_peers(std::vector<WorkerLoop*> peers);
   /// Serves this loop alone, until stop() is called.
   void run();
-  /// Lets go of all connections, links and mail.
+  /// Releases all connections, links and queued messages.
   void clean_up();
 
   // --- the steps of run(), for a thread that serves several loops
@@ -69,7 +69,7 @@ class WorkerLoop final : public WorkerScope,
   void ring() { doorbell_.ring(); }
   void put(MovedConnection connection);
   void put(Task task);
-  /// Empties `messages`. `told`: the sender wants to be called uncongested() as soon as there is room.
+  /// Queues and empties `messages`. `told`: call the sender's uncongested() when the mailbox has drained.
   void put(std::vector<node::Envelope>& messages, std::size_t bytes, broker::WorkerIndex from, bool told);
   void put_uncongested();
   const MailboxLoad& load() const { return load_; }
@@ -103,11 +103,11 @@ class WorkerLoop final : public WorkerScope,
 
  private:
   static constexpr int looks_max = 3;
-  // Of other workers, in one turn.
+  // The most messages from other workers that one iteration handles.
   static constexpr std::size_t messages_max = 512;
   static constexpr std::size_t message_bytes_max = 256 * 1024;
-  /// What control wants may take long (all retained messages for a new subscriber): clients are served
-  /// between.
+  /// The time per iteration for the control thread's orders, which may take long (all retained messages for a
+  /// new subscriber). Clients are served in between.
   static constexpr std::uint64_t orders_us_max = 2000;
   /// Messages for another worker go at the end of the turn, or when there are so many: it can begin with
   /// them.
@@ -120,7 +120,7 @@ class WorkerLoop final : public WorkerScope,
     bool told = false;  ///< the worker has been told to pause
   };
 
-  /// Something is left over from the turn before.
+  /// Whether work is left over from the previous iteration.
   bool busy() const {
     return connections_.dirty() || taken_at_ < taken_messages_.size() || orders_at_ < taken_orders_.size() ||
            worker_->has_work();
@@ -178,7 +178,7 @@ class WorkerLoop final : public WorkerScope,
   Mailbox<broker::WorkerIndex> waiting_senders_;  ///< told to pause because of this mailbox
   MailboxLoad load_;
   std::atomic<bool> uncongested_{false};
-  // What was taken of them; members, so that memory is reused.
+  // Batches taken from the mailboxes; members, so that their memory is reused.
   std::vector<node::ToWorker> taken_orders_;
   std::vector<MovedConnection> taken_arrivals_;
   std::vector<Task> taken_tasks_;

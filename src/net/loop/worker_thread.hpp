@@ -32,14 +32,14 @@ class WorkerLoop;
 struct WorkerThreadOptions {
   node::Config node;  ///< `workers` says how many threads there are
   broker::WorkerIndex self;
-  std::uint64_t incarnation = 0;  ///< as node::Worker wants it
+  std::uint64_t incarnation = 0;  ///< passed to node::Worker
   std::uint64_t seed = 0;         ///< unpredictable, different for each worker
   std::optional<unsigned> cpu;    ///< run on this core only
   MailboxLimits mailbox;
   SharingLimits sharing;
   bool io_uring = true;         ///< node.io_uring
   bool wake_moderation = true;  ///< node.wake_moderation
-  /// How long a closed connection may take to swallow what was queued for it.
+  /// How long a closed connection may take to receive its queued output.
   Duration linger = std::chrono::seconds(5);
 };
 
@@ -51,7 +51,7 @@ struct WorkerThreadStats {
   std::uint64_t turns = 0;
   std::uint64_t link_turns = 0;  ///< those that read a frame of another node
   std::uint64_t busy_us = 0;     ///< spent in turns
-  std::uint64_t solo_us = 0;     ///< in those that served one client alone, the same as before
+  std::uint64_t solo_us = 0;     ///< in iterations that served only the previous client
   std::uint64_t bytes_received = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t receive_calls = 0;
@@ -73,17 +73,17 @@ class WorkerThread {
   /// `peers` are all workers of the node, this one included, in the order of their indices; they must outlive
   /// the thread.
   Result<void> start(std::span<WorkerThread* const> peers);
-  /// Closes what is still open, ends the thread and waits for it. For a goodbye to clients first send
-  /// node::ShutDown and watch stats().connections. Not from a worker thread. All workers must be stopped
-  /// before any is destroyed.
+  /// Closes open connections, ends the thread and joins it. To disconnect clients gracefully, first send
+  /// node::ShutDown and watch stats().connections. Not callable from a worker thread. All workers must be
+  /// stopped before any is destroyed.
   void stop();
 
   broker::WorkerIndex index() const;
   WorkerThreadStats stats() const;
 
-  /// From the control core: handled in the order of calls of one thread.
+  /// Sends an order from the control core. Orders of one thread are handled in order.
   void send(node::ToWorker message);
-  /// The two halves of send(), so that several messages share one wake.
+  /// The two halves of send(), so that several messages share one wake-up.
   void leave(node::ToWorker message);
   void wake();
   /// Runs on the thread that serves this worker, within a batch of events.
@@ -96,7 +96,7 @@ class WorkerThread {
   /// do.
   void forward_accepted(std::string origin, std::uint16_t origin_worker, std::unique_ptr<ForwardLink> link);
 
-  /// For this folder.
+  /// The worker's loop. Internal to this directory.
   WorkerLoop& loop() { return *loop_; }
 
  private:

@@ -19,9 +19,10 @@ namespace meshmq::net {
 
 class SharedRouteTable;
 
-/// One worker's eye on the table. From the first match behind enter() until leave() the copy that it looks at
-/// is not written to; the owner announces itself once per batch of events, not per message, and must never
-/// block in between: commit() waits for it. match() outside of a batch announces itself for that one call.
+/// One worker's read access to the table. From the first match after enter() until leave(), the copy that it
+/// reads is not written. The owner announces itself once per batch of events, not per message, and must never
+/// block in between, because commit() waits for it. Outside a batch, match() announces itself for that one
+/// call.
 /// Thread rule: one worker each.
 class alignas(128) SharedRouteReader final : public cluster::RouteReader {
  public:
@@ -31,9 +32,9 @@ class alignas(128) SharedRouteReader final : public cluster::RouteReader {
 
   void enter() const { in_batch_ = true; }
   void leave() const;
-  /// Within a long batch: a commit() waits for this reader. One load.
+  /// Whether a commit() waits for this reader; for use within a long batch. Costs one load.
   bool awaited() const;
-  /// Lets it pass; what was matched until now must have been handed on.
+  /// Lets a waiting commit() proceed. Earlier match results must have been handed on.
   void refresh() const;
 
   void match(std::string_view topic, cluster::RouteMatch& out) const override;

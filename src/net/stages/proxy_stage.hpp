@@ -8,11 +8,11 @@
 
 namespace meshmq::net {
 
-/// Takes the header, and leaves. A connection that begins with anything else is refused: whoever may connect
-/// without a balancer could pretend to be anybody.
+/// Consumes the header and removes itself. A connection that begins with anything else is refused: a client
+/// that bypasses the load balancer could otherwise impersonate any other.
 class ProxyStage final : public Stage {
  public:
-  /// What the common name that the balancer tells takes the place of in CONNECT.
+  /// The CONNECT fields that the common name from the load balancer replaces.
   struct CnAs {
     bool username = false;
     bool clientid = false;

@@ -20,15 +20,15 @@
 
 namespace meshmq::net {
 
-/// A stage writes what it has found out about the client, and leaves the rest as it is.
+/// What the stages have learned about the client. Each sets only its own fields.
 using PeerFacts = broker::Peer;
 
 enum class StageStatus : std::uint8_t {
   handshake,  ///< nothing plain can flow yet: the broker does not know the connection
   ready,      ///< plain bytes flow in both directions
-  left,       ///< was only at the front (PROXY): drop it, the bytes that it did not take are somebody else's
-  closed,     ///< the client has said goodbye in this stage's words
-  failed,     ///< error() says why; `down` may hold last words, which are still sent
+  left,       ///< only a prefix (PROXY): drop the stage; the remaining bytes are for the next
+  closed,     ///< the client has closed this protocol layer
+  failed,     ///< error() says why; `down` may hold final bytes, which are still sent
 };
 
 /// Both are shared by all connections of a worker and only appended to.
@@ -38,7 +38,7 @@ struct StageIo {
   /// bytes.
   static constexpr std::size_t up_bytes_max = 64 * 1024;
 
-  std::string& up;    ///< plain bytes for whoever is above
+  std::string& up;    ///< plain bytes for the layer above
   std::string& down;  ///< bytes for the socket
 };
 
@@ -56,10 +56,10 @@ class Stage {
   /// the status is other than handshake and ready. Must put up with no bytes at all. After closed or failed
   /// it answers the same again.
   virtual StageStatus receive(std::string_view& bytes, StageIo& io) = 0;
-  /// Puts all of `plain` (64 KiB at most) into `down`. Only while ready, or after closed: then it may drop
-  /// them. False: failed.
+  /// Encodes all of `plain` (at most 64 KiB) into `down`. Valid while ready; after closed it may drop them.
+  /// Returns false on failure.
   virtual bool send(std::span<const iovec> plain, std::string& down) = 0;
-  /// Last words, called once after the last send(). Not after failed.
+  /// Writes the closing bytes. Called once after the last send(), but not after a failure.
   virtual void close(std::string& down) = 0;
   /// Called once, when the handshake is over.
   virtual void describe(PeerFacts& peer) const = 0;

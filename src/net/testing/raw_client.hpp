@@ -30,7 +30,7 @@ class RawClient {
   /// The peer's end of the connection comes within the time; what it sends before is skipped.
   bool closed_by_peer(int timeout_ms = 5000);
   void close();
-  /// With a reset instead of a goodbye.
+  /// Closes with a TCP reset.
   void abort();
   void shut_down_sending();
   int fd() const { return fd_; }

@@ -30,7 +30,7 @@ struct TestNodeOptions {
   Duration linger = std::chrono::seconds(5);
 };
 
-/// A transport that reaches nobody, unless a test says how.
+/// A transport that reaches no node, unless a test sets `on_dial`.
 class TestTransport : public ForwardTransport {
  public:
   void dial(WorkerThread& worker, cluster::Slot slot, const std::string& node) override;

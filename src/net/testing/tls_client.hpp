@@ -28,7 +28,7 @@ class TlsClient {
  public:
   TlsClient(std::uint16_t port, TlsClientOptions options);
 
-  /// Handshake, and in TLS 1.3 the server's first word after it, so that a refusal is seen.
+  /// Performs the handshake. In TLS 1.3 it also awaits the server's next record, so that a refusal is seen.
   bool handshake();
   bool send(std::string_view bytes);
   /// Exactly so many bytes; fewer if the connection ends.

@@ -18,23 +18,23 @@ class Context;
 
 namespace meshmq::net {
 
-/// Reads node.ssl_dist_optfile and the files that it names, makes channels, and reads them again when told
-/// to: new connections get what is new, those that exist keep what they have. A reading that fails changes
-/// nothing. Thread rule: channels from any thread; the rest has one owner (the control thread).
+/// Reads node.ssl_dist_optfile and the files that it names, creates channels, and reloads on request. New
+/// connections use the new files; existing ones are unaffected. A failed reload changes nothing.
+/// Thread rule: channels from any thread; the rest has one owner (the control thread).
 class DistTls final : public erldist::SecureChannels {
  public:
   using Warnings = std::vector<std::string>;
 
-  /// Fails with a line that names the file and what is wrong in it.
+  /// Loads the files. The error names the file and what is wrong in it.
   static Result<std::shared_ptr<DistTls>> open(std::string path, Warnings& warnings);
 
   std::unique_ptr<erldist::SecureChannel> accept() override;
   std::unique_ptr<erldist::SecureChannel> connect(const std::string& host) override;
 
   Result<void> reload(Warnings& warnings);
-  /// Whether a file looks different from when it was read, or tried to be.
+  /// Whether a file has changed since the last attempt to read it.
   bool files_changed() const { return stamps_.changed(); }
-  /// Each file once, under the key node.ssl_dist_optfile.
+  /// The expiry of each file, under the key node.ssl_dist_optfile.
   std::vector<tls::Expiry> expiries() const;
 
  private:

@@ -1,5 +1,5 @@
 #pragma once
-// node.ssl_dist_optfile: what TLS between nodes is told, as Erlang's `-ssl_dist_optfile` has it.
+// The parser of node.ssl_dist_optfile, which has the format of Erlang's `-ssl_dist_optfile`.
 
 #include <string>
 #include <vector>
@@ -17,10 +17,10 @@ struct DistTlsOptions {
   std::string as_host = {};  ///< {server_name_indication, "host"}: instead of the host of the node's name
 };
 
-/// `text` is one term: [{server, Options}, {client, Options}]. Options of Erlang's ssl that say nothing to
-/// OpenSSL are passed by; whatever would change whom a node trusts and is not known here is refused. With a
-/// cacertfile and without `verify` peers are verified, and clients need a certificate: unlike Erlang, which
-/// verifies nobody unless it is told to. `path` is for error messages.
+/// Parses `text`, one term: [{server, Options}, {client, Options}]. Erlang options that mean nothing to
+/// OpenSSL are ignored; unknown ones that would change whom a node trusts are refused. With a cacertfile and
+/// without `verify`, peers are verified and clients need a certificate, unlike in Erlang, which by default
+/// verifies nothing. `path` is for error messages.
 Result<DistTlsOptions> parse_dist_tls(std::string_view text, const std::string& path);
 Result<DistTlsOptions> read_dist_tls(const std::string& path);
 

@@ -1,5 +1,5 @@
 #pragma once
-// A TLS listener's certificates while they come and go.
+// The certificates of a TLS listener, and their reloading.
 
 #include <memory>
 #include <mutex>
@@ -22,14 +22,14 @@ class Context;
 
 namespace meshmq::net {
 
-/// Reads the files, makes a stage for each connection, and reads the files again when it is told to: new
-/// connections get what is new, those that exist keep what they have. A reading that fails changes nothing.
+/// Reads the files, creates a stage for each connection, and reloads on request. New connections use the new
+/// files; existing ones are unaffected. A failed reload changes nothing.
 /// Thread rule: stages from any thread; the rest has one owner (the control thread).
 class TlsListener : public std::enable_shared_from_this<TlsListener> {
  public:
   using Warnings = std::vector<std::string>;
 
-  /// Fails with a line that names the key and the file.
+  /// Loads the files. The error names the key and the file.
   static Result<std::shared_ptr<TlsListener>> open(tls::Options options, Warnings& warnings);
 
   /// For ListenerOptions::make_stage. Keeps this alive.
@@ -39,7 +39,7 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
   std::pair<ssl_st*, std::shared_ptr<const void>> make_ssl() const;
 
   Result<void> reload(Warnings& warnings);
-  /// Whether a file looks different from when it was read, or tried to be.
+  /// Whether a file has changed since the last attempt to read it.
   bool files_changed() const { return stamps_.changed(); }
   std::vector<tls::Expiry> expiries() const;
   const std::string& setting() const { return options_.setting; }

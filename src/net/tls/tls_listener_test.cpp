@@ -135,11 +135,11 @@ TEST_F(TlsListenerTest, CarriesLargeAndManyMessagesToManyWorkers) {
 
 TEST_F(TlsListenerTest, AClientMustHaveACertificateOfTheRightAuthorityIfSaid) {
   mutual();
-  TestAuthority stranger("Somebody else");
+  TestAuthority unknown_peer("Somebody else");
   const CertificateFiles good = ca_.issue({.cn = "thing-1"});
   const CertificateFiles expired =
       ca_.issue({.cn = "old-thing", .valid_from_s = -7200, .valid_until_s = -3600});
-  const CertificateFiles foreign = stranger.issue({.cn = "thing-1"});
+  const CertificateFiles foreign = unknown_peer.issue({.cn = "thing-1"});
   const std::uint16_t port = start();
   for (const int version : {TLS1_2_VERSION, TLS1_3_VERSION}) {
     EXPECT_TRUE(TlsClient(port, {.version = version, .certificate = good}).connect("good"));
@@ -152,10 +152,10 @@ TEST_F(TlsListenerTest, AClientMustHaveACertificateOfTheRightAuthorityIfSaid) {
 
 TEST_F(TlsListenerTest, ACertificateIsOnlyAskedForUnlessItMustBeThere) {
   options_.verify_peer = true;
-  TestAuthority stranger("Somebody else");
+  TestAuthority unknown_peer("Somebody else");
   const std::uint16_t port = start();
   EXPECT_TRUE(TlsClient(port, {}).connect("none"));
-  EXPECT_FALSE(TlsClient(port, {.certificate = stranger.issue({.cn = "x"})}).connect("foreign"));
+  EXPECT_FALSE(TlsClient(port, {.certificate = unknown_peer.issue({.cn = "x"})}).connect("foreign"));
 }
 
 TEST_F(TlsListenerTest, RevokedCertificatesAreRefused) {

@@ -1,5 +1,5 @@
 #pragma once
-// TLS on one connection. Includes OpenSSL: for this folder's own files.
+// TLS on one connection. Includes OpenSSL, so it is internal to this directory.
 
 #include <memory>
 #include <string>
@@ -41,7 +41,7 @@ class TlsStage final : public Stage {
  private:
   StageStatus shake_hands();
   StageStatus read(std::string_view& bytes, std::string& up);
-  /// What a call that gave `result` means.
+  /// Maps the `result` of an OpenSSL call to a status.
   StageStatus judge(int result);
   bool fail();
   bool name_is_text() const;

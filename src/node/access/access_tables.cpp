@@ -144,7 +144,7 @@ bool AccessTables::knows_user(const Subject& subject) const {
 
 std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
   AccessRevoked banned{.reason = mqtt::ReasonCode::banned};
-  AccessRevoked strangers{.reason = mqtt::ReasonCode::not_authorized};
+  AccessRevoked unknown_peers{.reason = mqtt::ReasonCode::not_authorized};
   const auto add = [](AccessRevoked& to, const Subject& subject) {
     const bool by_host = subject.kind == SubjectKind::peerhost;
     (subject.kind == SubjectKind::client_id ? to.client_ids
@@ -157,13 +157,13 @@ std::vector<AccessRevoked> AccessTables::take_revoked(Now now) {
     subject.is_pattern() ? banned.patterns.push_back(ban_patterns_.at(subject)) : add(banned, subject);
   }
   for (const Subject& subject : std::exchange(lost_users_, {})) {
-    if (!knows_user(subject)) add(strangers, subject);
+    if (!knows_user(subject)) add(unknown_peers, subject);
   }
   for (const Subject& subject : std::exchange(demoted_users_, {})) {
-    if (!user(subject).value_or(UserRow{}).superuser) add(strangers, subject);
+    if (!user(subject).value_or(UserRow{}).superuser) add(unknown_peers, subject);
   }
   std::vector<AccessRevoked> result;
-  for (AccessRevoked* whom : {&banned, &strangers}) {
+  for (AccessRevoked* whom : {&banned, &unknown_peers}) {
     if (whom->client_ids.size() + whom->usernames.size() + whom->hosts.size() + whom->patterns.size() > 0)
       result.push_back(std::move(*whom));
   }

@@ -20,8 +20,9 @@ void ExclusiveClaims::for_each_other(std::string_view name, Visit&& visit) const
 }
 
 template <class Wanted>
-std::optional<ExclusiveClaim> ExclusiveClaims::find_rival(std::string_view name, std::string_view client_id,
-                                                          Wanted&& wanted) const {
+std::optional<ExclusiveClaim> ExclusiveClaims::find_competing_claim(std::string_view name,
+                                                                    std::string_view client_id,
+                                                                    Wanted&& wanted) const {
   std::optional<ExclusiveClaim> first;
   for_each_other(name, [&](const ExclusiveClaim& claim, bool live) {
     if (!live || claim.client_id == client_id || !wanted(claim)) return;
@@ -71,10 +72,10 @@ void ExclusiveClaims::ask(SubscribeRequest& request, Now now) {
     const broker::SubscribeFilter& filter = request.filters[i];
     if (filter.claimant.empty()) continue;
     const auto own = mine_.find(filter.filter);
-    const bool taken =
-        own == mine_.end()
-            ? find_rival(filter.filter, filter.claimant, [](const auto&) { return true; }).has_value()
-            : own->second.claim.client_id != filter.claimant;
+    const bool taken = own == mine_.end() ? find_competing_claim(filter.filter, filter.claimant,
+                                                                 [](const auto&) { return true; })
+                                                .has_value()
+                                          : own->second.claim.client_id != filter.claimant;
     if (taken) {
       request.refused.push_back(i);
       continue;
@@ -103,7 +104,7 @@ void ExclusiveClaims::check(SubscribeRequest& request) {
     const auto goes_first = [&](const ExclusiveClaim& other) {
       return other.granted || other.stamp < claim.stamp;
     };
-    if (find_rival(filter.filter, filter.claimant, goes_first)) {
+    if (find_competing_claim(filter.filter, filter.claimant, goes_first)) {
       request.refused.push_back(number);
       erase(own);
     } else {
@@ -180,7 +181,7 @@ bool ExclusiveClaims::settle_contest(const std::string& name, Now now) {
   const auto goes_first = [&](const ExclusiveClaim& other) {
     return other.granted && other.stamp < mine.claim.stamp;
   };
-  const auto winner = find_rival(name, mine.claim.client_id, goes_first);
+  const auto winner = find_competing_claim(name, mine.claim.client_id, goes_first);
   if (!winner) {
     mine.contested_since = {};
     return false;

@@ -82,8 +82,8 @@ class ExclusiveClaims {
   void for_each_other(std::string_view name, Visit&& visit) const;
   /// The first claim of another client on a live node for which `wanted(claim)` holds.
   template <class Wanted>
-  std::optional<ExclusiveClaim> find_rival(std::string_view name, std::string_view client_id,
-                                           Wanted&& wanted) const;
+  std::optional<ExclusiveClaim> find_competing_claim(std::string_view name, std::string_view client_id,
+                                                     Wanted&& wanted) const;
   void write(const std::string& name, const Mine& mine);
   Claims::iterator erase(Claims::iterator it);
   Claims::iterator give_up(Claims::iterator it, std::string winner);

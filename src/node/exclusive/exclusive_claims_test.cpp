@@ -49,7 +49,7 @@ class ClaimingNodes {
       };
     }
     for (std::size_t a = 0; a < count; ++a) {
-      for (std::size_t b = 0; b < a; ++b) mend(a, b);
+      for (std::size_t b = 0; b < a; ++b) reconnect_link(a, b);
     }
   }
   static Slot slot_of(std::size_t node) { return Slot(static_cast<std::uint32_t>(node + 10)); }
@@ -60,7 +60,7 @@ class ClaimingNodes {
     nodes_[b]->claims.peer_down(slot_of(a));
   }
   /// They have each other's rows again.
-  void mend(std::size_t a, std::size_t b) {
+  void reconnect_link(std::size_t a, std::size_t b) {
     for (const auto& [from, to] : {std::pair(a, b), std::pair(b, a)}) {
       links_.insert({from, to});
       nodes_[to]->claims.peer_up(slot_of(from));
@@ -188,7 +188,7 @@ TEST(ExclusiveClaims, WhoHasItGoesBeforeWhoAsksWithAnEarlierStamp) {
   town[0].clock = 50;
   EXPECT_TRUE(town.asks(0, "a"));
   SubscribeRequest b = town.ask(1, "b");
-  town.mend(0, 1);
+  town.reconnect_link(0, 1);
   town.settle();
   EXPECT_FALSE(town.check(1, b));
   EXPECT_TRUE(town[0].lost.empty());
@@ -238,8 +238,8 @@ TEST(ExclusiveClaims, AfterASplitTheEarlierOneKeepsIt) {
   town[0].clock = 20;
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_TRUE(town.asks(1, "b"));
-  town.mend(0, 1);
-  town.mend(0, 2);
+  town.reconnect_link(0, 1);
+  town.reconnect_link(0, 2);
   town.pass(Duration(0));
   town.pass(ExclusiveClaims::contest_wait - Duration(1));
   EXPECT_TRUE(town[0].lost.empty()) << "one of them may be void";
@@ -254,7 +254,7 @@ TEST(ExclusiveClaims, AContestThatIsOverInTimeCostsNothing) {
   town.cut(0, 1);
   EXPECT_TRUE(town.asks(0, "a"));
   EXPECT_TRUE(town.asks(1, "b"));
-  town.mend(0, 1);
+  town.reconnect_link(0, 1);
   town.pass(std::chrono::seconds(2));
   town.release(0, "a");
   town.settle();
@@ -288,8 +288,8 @@ TEST(ExclusiveClaims, KeepsItsAgeOnTheWay) {
   town.leave(0, "a");
   town.arrive(1, "a");
   town.carry();
-  town.mend(0, 2);
-  town.mend(1, 2);
+  town.reconnect_link(0, 2);
+  town.reconnect_link(1, 2);
   town.settle();
   EXPECT_EQ(town.claims(), "a@1 ");
 }
@@ -323,7 +323,7 @@ TEST(ExclusiveClaims, OfTwoSessionsThatMeetOnANodeTheEarlierOneKeepsIt) {
     (older_arrives ? town[1] : town[0]).clock = 10;
     EXPECT_TRUE(town.asks(0, "a"));
     EXPECT_TRUE(town.asks(1, "b"));
-    town.mend(0, 1);
+    town.reconnect_link(0, 1);
     town.leave(0, "a");
     town.arrive(1, "a", WorkerIndex(3));
     town.carry();

@@ -19,9 +19,9 @@ class AckDelay {
   /// acknowledgement.
   static constexpr Duration longest{15};
 
-  void note_frame(bool patient, TimePoint now) {
+  void note_frame(bool delayed_ack, TimePoint now) {
     const bool follows_closely = std::exchange(last_frame_, now) + usual > now;
-    if (!patient || !follows_closely) due_ = now;
+    if (!delayed_ack || !follows_closely) due_ = now;
     if (!due_) due_ = now + usual;
   }
   bool lasts(TimePoint now) const { return due_ && now < *due_; }

@@ -107,12 +107,12 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
 
 // ---------------------------------------------------------------- outgoing
 
-Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token, Now now, bool patient) {
-  return forward(slot, envelope.message, encode_picks(envelope), token, now, patient);
+Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token, Now now, bool delayed_ack) {
+  return forward(slot, envelope.message, encode_picks(envelope), token, now, delayed_ack);
 }
 
 Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks,
-                                Token token, Now now, bool patient) {
+                                Token token, Now now, bool delayed_ack) {
   Outbound* out = outbound(slot);
   if (out == nullptr) {
     ++counters_.dropped;
@@ -122,7 +122,7 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
   const std::size_t waiting = out->sender.queued_bytes() + out->transport_bytes;
   if (waiting > config_.link_bytes_max) congested_ = true;
   if (message->qos() != mqtt::QoS::at_most_once) {
-    if (!patient) out->urgent = true;
+    if (!delayed_ack) out->urgent = true;
     out->has_tokens = true;
     out->sender.push_numbered(token, now, message, std::string(picks));
     count_sent(*out);
@@ -303,7 +303,7 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
   if (frame.kind != cluster::ForwardFrame::Kind::messages || in.origin == nullptr) return;
   const std::uint64_t before = in.origin->last_seq();
   receive(in, frame, received);
-  if (in.origin->last_seq() != before) in.delay.note_frame(frame.patient, now.mono);
+  if (in.origin->last_seq() != before) in.delay.note_frame(frame.delayed_ack, now.mono);
 }
 
 void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Envelope>& received) {

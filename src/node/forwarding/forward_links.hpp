@@ -72,10 +72,10 @@ class ForwardLinks {
 
   // --- outgoing
   /// `token` 0: nobody waits. `patient`: see AckDelay.
-  Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now, bool patient = false);
+  Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now, bool delayed_ack = false);
   /// Forwards without an Envelope, whose reference costs two locked instructions. `picks`: encoded.
   Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
-                    bool patient);
+                    bool delayed_ack);
   /// Queues a QoS 1 or 2 message for an unreachable node, to be sent when it returns. False: dropped.
   /// `guaranteed`: the caller enforces cluster.forward_keep_bytes by refusing publishers.
   bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);

@@ -28,9 +28,9 @@ class FailoverPolicy {
       node.since = now.mono;
     if (const auto* missed = std::get_if<PeerMissed>(&event.what)) {
       node.closed = node.closed || (node.lost && missed->error == LinkError::closed);
-      const bool nobody_there =
+      const bool no_listener =
           missed->error == LinkError::unreachable || missed->error == LinkError::not_registered;
-      node.dead = node.closed && nobody_there;
+      node.dead = node.closed && no_listener;
     }
   }
   /// A client needs one of the node's sessions. False: a recent request is still valid.

@@ -44,7 +44,7 @@ class Promotion {
   void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
   void handle(const BacklogStaged& m);
-  std::uint64_t sessions_woken() const { return sessions_promoted_; }
+  std::uint64_t promoted_sessions() const { return sessions_promoted_; }
 
  private:
   enum class Stage : std::uint8_t { idle, waiting, handing, routes, late };

@@ -50,7 +50,7 @@ class SessionReplication final : public ControlPart {
   void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
 
   const ReplicationStreams& streams() const { return streams_; }
-  std::uint64_t sessions_woken() const { return promotion_.sessions_woken(); }
+  std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
 
  private:
   enum class Stage : std::uint8_t { off, asking, giving_up, serving };

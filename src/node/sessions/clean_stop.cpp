@@ -24,11 +24,11 @@ void CleanStop::enter(Stage stage, Now now) {
 }
 
 void CleanStop::handle(const SessionsSnapshotted& m, Now) {
-  if (stage_ != Stage::sessions || m.worker.value != resting_) return;
+  if (stage_ != Stage::sessions || m.worker.value != saving_worker_) return;
   asked_ = false;
-  if (m.sessions.empty()) ++resting_;
+  if (m.sessions.empty()) ++saving_worker_;
   handed_ += m.sessions.size();
-  for (const broker::SessionSnapshot& session : m.sessions) keeper_.keep(session);
+  for (const broker::SessionSnapshot& session : m.sessions) shutdown_snapshots_.keep(session);
 }
 
 bool CleanStop::links_are_down() const {
@@ -38,14 +38,14 @@ bool CleanStop::links_are_down() const {
 }
 
 bool CleanStop::ask_for_sessions(Now now) {
-  if (resting_ == config_.workers) return true;
+  if (saving_worker_ == config_.workers) return true;
   if (since_ + (asked_ ? worker_wait : disk_timeout()) <= now.mono) return true;
   if (store_.idle()) kept_ += std::exchange(handed_, 0);
   // One batch at a time: the next one when the disk has this one.
   if (asked_ || !store_.idle()) return false;
   asked_ = true;
   since_ = now.mono;
-  ports_.to_worker(WorkerIndex(resting_), SnapshotSessions{sessions_per_batch});
+  ports_.to_worker(WorkerIndex(saving_worker_), SnapshotSessions{sessions_per_batch});
   return false;
 }
 

@@ -40,7 +40,7 @@ class CleanStop final : public ControlPart {
         ports_(ports),
         cluster_(cluster),
         moves_(sessions.moves()),
-        keeper_(sessions.keeper()),
+        shutdown_snapshots_(sessions.shutdown_snapshots()),
         journal_(journal),
         store_(store),
         disk_(disk),
@@ -77,7 +77,7 @@ class CleanStop final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;
-  ShutdownSnapshots& keeper_;
+  ShutdownSnapshots& shutdown_snapshots_;
   JournalStore& journal_;
   StoreWriter& store_;
   const DiskWatch& disk_;
@@ -87,7 +87,7 @@ class CleanStop final : public ControlPart {
   Stage stage_ = Stage::none;
   TimePoint since_{};                    ///< this stage
   std::set<std::uint16_t> waiting_for_;  ///< workers
-  std::uint16_t resting_ = 0;            ///< the worker whose sessions are being saved
+  std::uint16_t saving_worker_ = 0;      ///< the worker whose sessions are being saved
   bool asked_ = false;
   std::size_t handed_ = 0;  ///< sessions of the batch that the disk may not have yet
   std::size_t kept_ = 0;

@@ -69,7 +69,7 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
     }
   }
   restore(std::move(replayed.sessions), grace);
-  enable_worker_acks(size() + sessions_.keeper().size() != 0);
+  enable_worker_acks(size() + sessions_.shutdown_snapshots().size() != 0);
   // Apparent orphans may belong to a row that a later version can read.
   if (!readable_) replayed.garbage.clear();
   for (const std::string& key : replayed.garbage) writer_.erase(StoreArea::journal, key);
@@ -87,7 +87,7 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
 void JournalStore::open_workers(broker::Replayed& replayed) {
   const std::uint16_t workers = config_.workers;
   const broker::RowNumber first = (replayed.row_max / workers + 1) * workers;
-  const bool restoring = !replayed.sessions.empty() || sessions_.keeper().size() != 0;
+  const bool restoring = !replayed.sessions.empty() || sessions_.shutdown_snapshots().size() != 0;
   for (std::uint16_t i = 0; i < workers; ++i) {
     JournalOpened opened{first + i, restoring};
     const auto is_own = [&](const broker::JournalHint& envelope) { return envelope.row % workers == i; };
@@ -171,7 +171,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
   }
   for (broker::JournalBatch::Head& head : changes.heads) {
     write_head(head);
-    if (sessions_.keeper().has(head.client_id)) batch.saved.push_back(head.client_id);
+    if (sessions_.shutdown_snapshots().has(head.client_id)) batch.saved.push_back(head.client_id);
   }
   for (const auto& [message, readers] : changes.readers) readers_.set(message, readers);
   message_bytes_ += changes.message_bytes;
@@ -230,7 +230,7 @@ bool JournalStore::answer_waiting(Now now) {
   for (; !batches_.empty() && batches_.front().change <= replication_->committed(); batches_.pop_front()) {
     const Batch& batch = batches_.front();
     keeping_times_.add_ms((now.mono - batch.since).count());
-    for (const std::string& client_id : batch.saved) sessions_.keeper().changed(client_id);
+    for (const std::string& client_id : batch.saved) sessions_.shutdown_snapshots().changed(client_id);
     ports_.to_worker(batch.worker, JournalWritten{batch.number});
   }
   return false;
@@ -251,7 +251,7 @@ void JournalStore::tick(Now now) {
   disk_.tick(now);
   reads_.tick(now);
   erase_garbage();
-  if (size() + sessions_.keeper().size() == 0) enable_worker_acks(false);
+  if (size() + sessions_.shutdown_snapshots().size() == 0) enable_worker_acks(false);
   if (!cluster_.everybody_runs() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
   for (; !taken_.empty(); taken_.pop_front()) {
     const Taken& oldest = taken_.front();

@@ -13,9 +13,11 @@ Sessions::Sessions(const Config& config, ControlPorts& ports, cluster::Cluster& 
       cluster_(cluster),
       flush_barriers_(flush_barriers),
       moves_(*this, config.client_key_seed, log),
-      keeper_(*this, moves_, store),
+      shutdown_snapshots_(*this, moves_, store),
       connacks_(cluster) {
-  moves_.directory().on_change = [this](std::string_view client_id) { keeper_.changed(client_id); };
+  moves_.directory().on_change = [this](std::string_view client_id) {
+    shutdown_snapshots_.changed(client_id);
+  };
   moves_.on_kick = [this](const std::string& client_id) {
     tell_workers(ports_, config_.workers, Query{QueryId(), QueryKind::kick, client_id});
   };

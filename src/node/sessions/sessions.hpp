@@ -36,7 +36,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
 
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
-  ShutdownSnapshots& keeper() { return keeper_; }
+  ShutdownSnapshots& shutdown_snapshots() { return shutdown_snapshots_; }
   /// Kicks a client on another node. False: no other node has it.
   bool kick_elsewhere(const std::string& client_id);
 
@@ -106,7 +106,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   cluster::Cluster& cluster_;
   FlushBarriers& flush_barriers_;
   SessionMoves moves_;
-  ShutdownSnapshots keeper_;
+  ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
 };
 

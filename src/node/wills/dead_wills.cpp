@@ -96,11 +96,11 @@ void DeadWills::peer_up(Slot slot, const std::string& node, std::uint64_t incarn
   // new peer may know more than the current heirs, so it is told of them.
   for (const auto& [life, dead_node] : dead_nodes_) {
     const auto own = dead_node.heirs.find(self_);
-    if (own != dead_node.heirs.end()) say_heir(life, own->second);
+    if (own != dead_node.heirs.end()) send_heir(life, own->second);
   }
 }
 
-DeadWills::DeadNode* DeadWills::mourned(const std::string& node) {
+DeadWills::DeadNode* DeadWills::awaiting_wills(const std::string& node) {
   const auto life = lives_.find(node);
   if (life == lives_.end()) return nullptr;
   const auto it = dead_nodes_.find(*life);
@@ -108,16 +108,16 @@ DeadWills::DeadNode* DeadWills::mourned(const std::string& node) {
 }
 
 void DeadWills::link_down(const std::string& node, cluster::LinkError error) {
-  DeadNode* dead_node = mourned(node);
+  DeadNode* dead_node = awaiting_wills(node);
   if (dead_node == nullptr) return;
   if (error == cluster::LinkError::closed) dead_node->closed = true;
-  const bool nobody_there =
+  const bool no_listener =
       error == cluster::LinkError::unreachable || error == cluster::LinkError::not_registered;
-  if (dead_node->closed && nobody_there) dead_node->dead = true;
+  if (dead_node->closed && no_listener) dead_node->dead = true;
 }
 
 void DeadWills::peer_gone(const std::string& node, Now now) {
-  DeadNode* dead_node = mourned(node);
+  DeadNode* dead_node = awaiting_wills(node);
   if (dead_node == nullptr) return;
   // Other nodes reached it until now, so it keeps running outside this cluster, with its clients.
   const bool lives_on =
@@ -137,7 +137,7 @@ void DeadWills::message(const std::string& node, std::string_view bytes) {
   life.first = r.bytes16();
   life.second = r.u64();
   if (!r.ok()) return;
-  if (kind == PeerFrame::heir) return hear_heir(node, life, r);
+  if (kind == PeerFrame::heir) return handle_heir(node, life, r);
   const auto it = dead_nodes_.find(life);
   if (kind == PeerFrame::settled) {
     if (it != dead_nodes_.end()) settle(life, it->second);
@@ -158,7 +158,7 @@ void DeadWills::settle(const Life& life, DeadNode& dead_node) {
   note_over(life, UINT64_MAX);
 }
 
-void DeadWills::hear_heir(const std::string& node, const Life& life, ByteReader& r) {
+void DeadWills::handle_heir(const std::string& node, const Life& life, ByteReader& r) {
   const Heir heir{.position = r.u64(), .incarnation = r.u64()};
   if (!r.ok()) return;
   if (const auto it = dead_nodes_.find(life); it != dead_nodes_.end()) {
@@ -245,7 +245,7 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
     ++count;
   }
   // Announced only after they have arrived: a duplicate is better than a loss.
-  if (!taken.empty()) dead_node.unsaid.push_back({now.mono, published_, std::move(taken)});
+  if (!taken.empty()) dead_node.not_reported.push_back({now.mono, published_, std::move(taken)});
   if (count > 0)
     log_.info("Published {} will messages for the clients of the failed node {}", count, life.first);
 }
@@ -253,15 +253,15 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
 void DeadWills::open(const Life& life, DeadNode& dead_node, Now now) {
   dead_node.opened = now.mono;
   const Heir& own = dead_node.heirs[self_] = {dead_node.position, incarnation_};
-  say_heir(life, own);
+  send_heir(life, own);
 }
 
 void DeadWills::close(const Life& life, DeadNode& dead_node) {
-  if (dead_node.heirs.erase(self_) > 0) say_heir(life, {});
+  if (dead_node.heirs.erase(self_) > 0) send_heir(life, {});
   dead_node.opened = {};
 }
 
-void DeadWills::say_heir(const Life& life, const Heir& heir) {
+void DeadWills::send_heir(const Life& life, const Heir& heir) {
   std::string bytes = begin_message(PeerFrame::heir, life);
   ByteWriter w(bytes);
   w.u64(heir.position);
@@ -270,10 +270,10 @@ void DeadWills::say_heir(const Life& life, const Heir& heir) {
 }
 
 void DeadWills::say_arrived(const Life& life, DeadNode& dead_node, Now now) {
-  while (!dead_node.unsaid.empty() && dead_node.unsaid.front().at + arrival_wait <= now.mono &&
-         dead_node.unsaid.front().published <= ports_.committed()) {
-    say_taken(life, dead_node.unsaid.front().clients);
-    dead_node.unsaid.pop_front();
+  while (!dead_node.not_reported.empty() && dead_node.not_reported.front().at + arrival_wait <= now.mono &&
+         dead_node.not_reported.front().published <= ports_.committed()) {
+    say_taken(life, dead_node.not_reported.front().clients);
+    dead_node.not_reported.pop_front();
   }
 }
 
@@ -289,7 +289,7 @@ void DeadWills::tick(Now now) {
   for (auto it = dead_nodes_.begin(); it != dead_nodes_.end();) {
     auto& [life, dead_node] = *it;
     say_arrived(life, dead_node, now);
-    const bool done = dead_node.pending.empty() && dead_node.unsaid.empty();
+    const bool done = dead_node.pending.empty() && dead_node.not_reported.empty();
     // The DeadNode also ends if this node has left the cluster.
     if (done || dead_node.cluster != ports_.cluster_id()) {
       const bool was_heir = dead_node.opened != TimePoint{} && heir(dead_node) == self_;

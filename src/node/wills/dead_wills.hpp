@@ -131,14 +131,14 @@ class DeadWills {
     std::map<std::string, Heir> heirs;
     bool listed = false;
     std::vector<std::pair<TimePoint, std::string>> due;  ///< the next one last
-    std::deque<Unannounced> unsaid;
+    std::deque<Unannounced> not_reported;
   };
 
   void note_over(const Life& life, std::uint64_t position);
   void settle(const Life& life, DeadNode& dead_node);
-  void hear_heir(const std::string& node, const Life& life, ByteReader& r);
+  void handle_heir(const std::string& node, const Life& life, ByteReader& r);
   /// Returns nullptr if the node is running, or left no wills.
-  DeadNode* mourned(const std::string& node);
+  DeadNode* awaiting_wills(const std::string& node);
   bool may_open(const std::string& node, DeadNode& dead_node, Now now) const;
   void open(const Life& life, DeadNode& dead_node, Now now);
   void close(const Life& life, DeadNode& dead_node);
@@ -146,7 +146,7 @@ class DeadWills {
   void list(DeadNode& dead_node) const;
   const std::string* find(const DeadNode& dead_node, const std::string& client_id) const;
   void publish_due(const Life& life, DeadNode& dead_node, Now now);
-  void say_heir(const Life& life, const Heir& heir);
+  void send_heir(const Life& life, const Heir& heir);
   void say_arrived(const Life& life, DeadNode& dead_node, Now now);
   void say_taken(const Life& life, const std::vector<ClientKey>& clients);
 

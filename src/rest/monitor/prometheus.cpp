@@ -112,7 +112,7 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
              "Replication lag of the slowest replica of this node's durable sessions",
              std::chrono::duration<double>(stats.copy_lag).count());
   page.counter("meshmq_sessions_woken_total",
-               "Sessions promoted from a replica on this node after a failover", stats.sessions_woken);
+               "Sessions promoted from a replica on this node after a failover", stats.promoted_sessions);
   page.gauge("meshmq_session_store_bytes", "Size of the messages stored on disk for durable sessions",
              stats.session_store_bytes);
   page.counter(

@@ -109,7 +109,7 @@ Result<long> DataDir::find_holder(const std::string& path) {
   return held ? pid_in(lock.get()) : 0;
 }
 
-std::string DataDir::last_word(const std::string& path) {
+std::string DataDir::read_exit_note(const std::string& path) {
   std::ifstream file(path + "/" + lock_name);
   std::string pid;
   std::string word;
@@ -118,7 +118,7 @@ std::string DataDir::last_word(const std::string& path) {
   return word;
 }
 
-void DataDir::leave_word(const std::string& line) const {
+void DataDir::write_exit_note(const std::string& line) const {
   const std::string text = std::to_string(::getpid()) + "\n" + line + "\n";
   // There is nobody left to tell if this fails.
   [[maybe_unused]] const ssize_t written = ::pwrite(lock_, text.data(), text.size(), 0);

@@ -1,5 +1,5 @@
 #pragma once
-// What a node keeps on disk, and the lock that makes it the only one there.
+// A node's data directory, and the lock that gives one process exclusive use of it.
 
 #include <string>
 #include <string_view>
@@ -15,10 +15,10 @@ class DataDir {
   static Result<DataDir> open(const std::string& path);
   /// The process that holds the directory; 0: none. Fails if one may not look.
   static Result<long> find_holder(const std::string& path);
-  /// The same; 0 also if one may not look.
+  /// Like find_holder(), but returns 0 instead of failing.
   static long holder(const std::string& path) { return find_holder(path).value_or(0); }
-  /// What the last process that held it has left behind with leave_word(); empty: nothing.
-  static std::string last_word(const std::string& path);
+  /// The line that the last holder recorded with write_exit_note(); empty if none.
+  static std::string read_exit_note(const std::string& path);
 
   DataDir(DataDir&& other) noexcept;
   DataDir& operator=(DataDir&&) = delete;
@@ -27,11 +27,11 @@ class DataDir {
   const std::string& path() const { return path_; }
   /// The whole file, or an empty text if there is none.
   Result<std::string> read(const std::string& name) const;
-  /// Either the old content or the new one is there after a crash; the new one once this has returned.
+  /// Replaces a file atomically. The new content is durable when this returns.
   Result<void> replace(const std::string& name, std::string_view content, unsigned mode) const;
   void remove(const std::string& name) const;
-  /// One line for whoever has waited for the end of this process. Needs no room on a full disk.
-  void leave_word(const std::string& line) const;
+  /// Records one line for a process that waits for this one to end. Works on a full disk.
+  void write_exit_note(const std::string& line) const;
 
  private:
   DataDir(std::string path, int lock) : path_(std::move(path)), lock_(lock) {}

@@ -1,5 +1,5 @@
 #pragma once
-// Where a node has written down which cluster it is in.
+// The file in which a node stores its cluster membership.
 
 #include <cstdint>
 #include <string>
@@ -19,13 +19,14 @@ class MembershipFile {
   MembershipFile(const DataDir& data, std::string node, Logger log)
       : data_(data), node_(std::move(node)), log_(log) {}
 
-  /// Empty: there is none. With a `former` name the node takes the place that it had as that.
+  /// Reads the image; empty if there is none. With a `former` name, the node takes over that name's
+  /// membership.
   Result<std::string> read(const std::string& former) const;
   /// The other members of the cluster that the node was in as `former`.
   std::vector<std::string> peers_of(const std::string& former) const;
   /// Instead of read(): the node is a copy of `former`, and stays out until an operator decides.
   Result<std::string> detach_from(const std::string& former, std::uint64_t cluster_id) const;
-  /// Whose copy the node is, while it stays out; empty: nobody's.
+  /// The node of which this one is a copy, while it stays out of the cluster; otherwise empty.
   std::string copy_of() const { return data_.read(copy_note).value_or(""); }
   void forget_copy() const { data_.remove(copy_note); }
   void replace(const std::string& image) const;

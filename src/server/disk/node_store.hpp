@@ -13,27 +13,28 @@
 
 namespace meshmq::server {
 
-/// Of a damaged store the files are kept, and a new one begins with all that could be read; it says of itself
-/// that it was damaged, and the core lets nobody in until that is mended. Thread rule: the control thread.
+/// If the store is damaged, its files are preserved and a new store begins with all that could be read. The
+/// new one is marked as damaged, and the core refuses all clients until that is repaired.
+/// Thread rule: the control thread.
 class NodeStore {
  public:
-  /// Fails with one line for the operator.
+  /// Opens the store. The error is one line for operators.
   static Result<std::unique_ptr<NodeStore>> open(const config::Config& config, Logger log);
 
-  /// An operator says that node.name is the new name of the node whose data are there; returns its old one.
-  /// The next start takes them over.
+  /// Records that node.name is the new name of the node that owns the data, and returns the old name. The
+  /// next start takes the data over.
   static Result<std::string> adopt(const config::Config& config);
 
   /// The node whose data this one takes over; empty: they are its own.
   std::string former() const { return database_->owner() == node_ ? std::string() : database_->owner(); }
-  /// Everything into the core, which must be new. From here on the data are this node's.
+  /// Loads all rows into the core, which must be new. From here on the data belong to this node.
   Result<void> load(node::Control& control);
-  /// From here on batches are written. After load().
+  /// Starts writing batches. Call it after load().
   void begin(const config::Config& config);
   /// `done` is called on the store's thread.
   void put(node::StoreBatch batch, store::CommitThread::Done done);
   SessionDatabase& sessions() { return sessions_; }
-  /// Writes what was put, and lets go of the disk.
+  /// Writes the pending batches and closes the database.
   void close();
 
  private:
@@ -44,10 +45,10 @@ class NodeStore {
         sessions_(data_dir + "/sessions", node_, log) {}
   /// `known`: the node has been here before.
   Result<void> open(bool known);
-  /// Whose data they are, or were until an address or an operator changed the name.
+  /// Whether the data belong to this node, or did until a new address or an operator changed its name.
   bool may_have(const store::Database& database) const;
   Result<void> note(const std::string& damage);
-  /// Another one in the place of one that is damaged.
+  /// Replaces a damaged database with a repaired one.
   Result<void> repair(const std::string& damage);
   Result<bool> load(node::Control& control, node::StoreArea area);
 

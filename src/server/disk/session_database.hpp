@@ -12,19 +12,19 @@
 
 namespace meshmq::server {
 
-/// It lies beside the node's store, belongs to whom that belongs, and has a thread of its own. Thread rule:
-/// the control thread.
+/// It lies next to the node's store, has the same owner, and has a thread of its own.
+/// Thread rule: the control thread.
 class SessionDatabase {
  public:
-  /// Makes a damage known for good: no client comes in before it has been looked at.
+  /// Records damage permanently: no client is accepted until it has been dealt with.
   using NoteDamage = std::function<Result<void>(const std::string& damage)>;
 
   SessionDatabase(const std::string& directory, std::string node, Logger log)
       : path_(directory + "/store"), reserve_(directory + "/reserve"), node_(std::move(node)), log_(log) {}
 
-  /// The files get another name, because clients have gone on without them. Before load().
+  /// Renames the files, because clients have continued without them. Call it before load().
   Result<void> set_aside();
-  /// Opens it, and gives all rows to the core: of a damaged one those that can be had.
+  /// Opens the database and loads all rows into the core; from a damaged one, those that can be read.
   Result<void> load(node::Control& control, const NoteDamage& note);
   void begin(store::CommitOptions options);
   /// `done` is called on the database's thread.
@@ -39,7 +39,7 @@ class SessionDatabase {
   }
 
  private:
-  /// Goes on behind the key `last`, and keeps it up to date.
+  /// Continues reading after the key `last`, and updates `last`.
   Result<void> read(node::Control& control, std::string& last);
 
   std::string path_;

@@ -1,5 +1,5 @@
 #pragma once
-// A thread that writes lines for others, so that a slow disk or terminal holds up nobody.
+// A thread that writes log lines, so that a slow disk or terminal blocks no other thread.
 
 #include <condition_variable>
 #include <cstddef>

@@ -1,5 +1,5 @@
 #pragma once
-// How lines of logs and traces look.
+// The formats of log and trace lines.
 
 #include <string>
 #include <string_view>
@@ -10,7 +10,7 @@ namespace meshmq::server {
 
 /// `2021-07-28T16:15:39.528+00:00`, local time, now.
 std::string log_time();
-/// A line of the log says what happened and to whom, however long the names are that somebody has chosen.
+/// Shortens a log line so that it still shows what happened and to whom, however long the client's names are.
 std::string short_text(std::string_view text, const LogContext& about);
 /// `<time> [error] text`. Control characters of a peer's making must not begin a line or colour a terminal.
 std::string text_line(std::string_view time, LogLevel level, std::string_view text);

@@ -124,9 +124,9 @@ LogOutput::~LogOutput() {
 }
 
 void LogOutput::write(LogLevel level, std::string_view text, const LogContext& about) {
-  const bool of_stranger = level >= LogLevel::warning && !(about.client_id.empty() && about.peer.empty());
+  const bool is_about_peer = level >= LogLevel::warning && !(about.client_id.empty() && about.peer.empty());
   const std::string line = short_text(text, about);
-  if (of_stranger) {
+  if (is_about_peer) {
     const std::lock_guard lock(mutex_);
     if (!repeats_.is_new(level, line, about, monotonic())) return;
   }

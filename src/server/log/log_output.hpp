@@ -23,16 +23,17 @@ struct LogOutputOptions {
   std::string console_file{};                  ///< where the output of a daemon goes; empty: it is none
   bool syslog = false;                         ///< of the system: syslogd or journald
   LogLevel level = LogLevel::warning;          ///< of the handlers
-  std::optional<LogLevel> primary_level = {};  ///< for all of them; missing: the same
+  std::optional<LogLevel> primary_level = {};  ///< for all of them; unset: `level`
   bool json = false;
   std::string node{};              ///< its name, in JSON
   std::size_t rotation_bytes = 0;  ///< 0: the file grows for ever
   unsigned rotation_count = 1;
 };
 
-/// Lines are `2021-07-28T16:15:39.528+00:00 [error] text`, or objects. A thread of its own writes them; what
-/// it cannot keep up with is dropped, and a line says how many. Warnings about strangers are bounded by
-/// Repeats. Thread rule: any; attach() before others write.
+/// Lines are `2021-07-28T16:15:39.528+00:00 [error] text`, or JSON objects. A separate thread writes them;
+/// lines that it cannot keep up with are dropped, and their number is logged. Repeats rate-limits warnings
+/// about unauthenticated peers.
+/// Thread rule: any; call attach() before others write.
 class LogOutput final : public LogSink {
  public:
   static Result<std::unique_ptr<LogOutput>> open(LogOutputOptions options);
@@ -47,21 +48,21 @@ class LogOutput final : public LogSink {
   /// A notice that is written whatever the log level is.
   void announce(std::string_view text);
 
-  /// Who keeps traces.
+  /// Receives the lines of traces.
   using Trace = std::function<void(std::string_view, LogLevel, std::string_view, const LogContext&)>;
   void attach(Trace trace) { on_trace_ = std::move(trace); }
 
-  /// The files are opened again: logrotate has moved them.
+  /// Reopens the files, after logrotate has moved them.
   void reopen();
-  /// Says what was left out; to be called now and then.
+  /// Logs how many lines were suppressed. Call it periodically.
   void tell_repeats() { tell_repeats(false); }
 
   LogLevel level() const { return primary_.load(std::memory_order_relaxed); }
-  /// Of everything.
+  /// Sets the level of all handlers.
   void set_level(LogLevel level);
   void set_primary_level(LogLevel level);
   std::vector<admin::LogHandler> handlers() const;
-  /// False: there is no such handler.
+  /// Sets the level of one handler. Returns false if there is no such handler.
   bool set_handler_level(std::string_view id, LogLevel level);
   bool start_handler(std::string_view id, bool on);
 

@@ -1,5 +1,5 @@
 #pragma once
-// What the process writes down besides its data: log, traces, audit log.
+// What the process writes besides its data: log, traces and audit log.
 
 #include <memory>
 #include <string>
@@ -18,7 +18,8 @@ namespace meshmq::server {
 /// Thread rule: one owner; lines of traces come from any thread.
 class ProcessRecords final : public admin::Records {
  public:
-  /// Fails if the audit log cannot be written. `log` must outlive it, and whoever writes traces must not.
+  /// Fails if the audit log cannot be written. `log` must outlive this object, and the writers of traces must
+  /// not.
   static Result<std::unique_ptr<ProcessRecords>> open(LogOutput& log, const config::Config& config);
   ~ProcessRecords() override;
 
@@ -36,9 +37,9 @@ class ProcessRecords final : public admin::Records {
   }
   void write_audit(const std::string& line) override;
 
-  /// Log and audit log are opened again: logrotate has moved them.
+  /// Reopens the log and the audit log, after logrotate has moved them.
   void reopen();
-  /// Those of other traces go.
+  /// Deletes the files of all other traces.
   void keep_traces(const std::vector<std::string>& names) { traces_.keep(names); }
 
  private:

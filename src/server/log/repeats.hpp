@@ -1,5 +1,6 @@
 #pragma once
-// Strangers may knock as often as they like: the log names each of them, and counts the rest.
+// Rate limiting of log lines that unauthenticated peers can cause: each peer is named, and repeats are
+// counted.
 
 #include <cstddef>
 #include <functional>
@@ -13,9 +14,9 @@
 
 namespace meshmq::server {
 
-/// Lines that differ only in whom they are about are of one kind. Of each kind everybody is named once in ten
-/// minutes, while there is room: `kind_bytes_max` for all, `peer_bytes_max` for those who come from one
-/// address. What is left out is counted, and a line says so once a minute. Limits: `kinds_max` kinds.
+/// Lines that differ only in their peer are of one kind. For each kind, each peer is logged once in ten
+/// minutes, within `kind_bytes_max` in total and `peer_bytes_max` per address. Suppressed lines are counted
+/// and reported once a minute. Limit: `kinds_max` kinds.
 /// Thread rule: one owner.
 class Repeats {
  public:
@@ -27,7 +28,7 @@ class Repeats {
 
   /// Whether the line is to be written.
   bool is_new(LogLevel level, std::string_view text, const LogContext& about, TimePoint now);
-  /// What has been left out and not told yet; `all`: also if a minute has not passed.
+  /// Reports the suppressed lines that are not yet reported; with `all`, even before a minute has passed.
   using Tell = std::function<void(LogLevel, const std::string& text)>;
   void tell(TimePoint now, bool all, const Tell& tell);
 

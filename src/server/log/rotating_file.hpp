@@ -1,5 +1,5 @@
 #pragma once
-// A file that lines are added to; when it is full another one begins.
+// A log file that is rotated when it is full.
 
 #include <atomic>
 #include <cstddef>
@@ -12,11 +12,11 @@
 
 namespace meshmq::server {
 
-/// All bytes, whatever it takes. False: it could not be written whole.
+/// Writes all bytes, retrying as needed. Returns false if they could not all be written.
 bool write_out(int fd, std::string_view bytes);
 
-/// What the process prints from now on goes to the end of this file. False: it cannot be opened, nothing
-/// has changed.
+/// Appends the process's output to this file from now on. Returns false, and changes nothing, if it cannot be
+/// opened.
 bool redirect_output(const std::string& path);
 
 /// Makes the line that says how many are missing.
@@ -32,16 +32,16 @@ class RotatingFile {
   RotatingFile(const RotatingFile&) = delete;
   RotatingFile& operator=(const RotatingFile&) = delete;
 
-  /// Makes its directory too. Fails with `cannot write <what> <path>: <reason>`.
+  /// Opens the file, and creates its directory. Fails with `cannot write <what> <path>: <reason>`.
   Result<void> open(std::string_view what);
-  /// What does not fit on the disk is counted, and told by a line when there is room again.
+  /// Writes a line. Lines that do not fit on the disk are counted, and reported when there is space again.
   void write(std::string_view line);
-  /// The next write() goes to the file that has the name by then: the old one was taken away. Any thread.
+  /// Makes the next write() reopen the path, because the file was moved. Any thread.
   void reopen() { moved_.store(true, std::memory_order_relaxed); }
   const std::string& path() const { return path_; }
 
  private:
-  /// What is open stays if there is no other.
+  /// Opens the path; on failure, the current file stays open.
   bool open_file();
   /// file -> file.1 -> file.2 ...; the oldest goes.
   void rotate();

@@ -24,7 +24,7 @@ class TraceFiles {
   ~TraceFiles();
 
   void write(std::string_view name, LogLevel level, std::string_view text, const LogContext& about);
-  /// Files of other traces go.
+  /// Deletes the files of all other traces.
   void keep(const std::vector<std::string>& names);
 
   std::string path(std::string_view name) const;

@@ -7,7 +7,7 @@
 
 namespace meshmq::server {
 
-/// What the child says, once.
+/// The pipe through which the child reports, once, whether it has started.
 class ReadyPipe {
  public:
   explicit ReadyPipe(int fd) : fd_(fd) {}

@@ -1,5 +1,5 @@
 #pragma once
-// Memory of a peak goes back to the system.
+// Returns memory to the system after a peak.
 
 #include <cstdint>
 #include <future>

@@ -175,7 +175,7 @@ int run_node(const Options& options, Configured configured, bool to_console,
   const HeapTrimmer trimmer;
   ready();
   const std::string lost = process.run();
-  if (!lost.empty()) data->leave_word(lost);
+  if (!lost.empty()) data->write_exit_note(lost);
   data->remove(config::RunFile::name);
   if (!pid_file.empty()) ::unlink(pid_file.c_str());
   return lost.empty() ? success : exit_failure;
@@ -236,7 +236,7 @@ int start(const Options& options) {
 
 /// The node has ended: whether it has kept everything.
 int tell_last_word(const config::Config& config) {
-  const std::string lost = DataDir::last_word(config.data_dir);
+  const std::string lost = DataDir::read_exit_note(config.data_dir);
   return lost.empty() ? success : complain("The node stopped with an error: " + lost);
 }
 
@@ -345,8 +345,8 @@ Result<void> ask(const config::Config& config, const config::RunFile& node) {
                          .port_here = node.dist_port,
                          .local = {node.local_port, node.local_key}};
   if (!node.tls_file.empty()) {
-    net::DistTls::Warnings unsaid;  // the node says them
-    auto tls = net::DistTls::open(node.tls_file, unsaid);
+    net::DistTls::Warnings not_reported;  // the node says them
+    auto tls = net::DistTls::open(node.tls_file, not_reported);
     if (!tls && node.local_port == 0) return tl::unexpected<Error>(std::move(tls.error()));
     if (tls) target.tls = std::move(*tls);
   }

@@ -1,5 +1,5 @@
 #pragma once
-// What `meshmq` does with a node: run it here or in the background, stop it, ask after it. Results are exit
+// The verbs of `meshmq`: run a node in the foreground or background, stop it, query it. They return exit
 // statuses.
 
 #include "server/settings/options.hpp"

@@ -1,5 +1,5 @@
 #pragma once
-// Where the rules of acl_file come from, at start and later.
+// Loads the rules of acl_file, at the start and on reload.
 
 #include <cstddef>
 #include <functional>
@@ -30,14 +30,14 @@ class AclSource {
  public:
   AclSource(std::string path, Logger log) : path_(std::move(path)), log_(log) {}
 
-  /// Second half of construction: who gets the rules; must outlive the last load().
+  /// Completes construction. `admin` receives the rules and must outlive the last load().
   void attach(node::AccessAdmin& admin) { admin_ = &admin; }
-  /// Reads the file and lets its rules hold; returns how many there are. Fails with a line for each mistake;
-  /// the rules stay as they are then.
+  /// Reads the file, applies its rules and returns their number. On failure there is a line for each mistake,
+  /// and the rules are unchanged.
   Result<std::size_t> load();
   /// Called with the path of rules that have been put in force.
   std::function<void(const std::string&)> on_loaded;
-  /// Another file; load() follows.
+  /// Changes the path; load() must follow.
   void set_path(std::string path) {
     path_ = std::move(path);
     had_rules_ = false;

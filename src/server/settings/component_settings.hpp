@@ -1,5 +1,5 @@
 #pragma once
-// What of the configuration each component is given.
+// Derives each component's settings from the configuration.
 
 #include "admin/context/audit.hpp"
 #include "admin/monitor/os_monitor.hpp"
@@ -15,7 +15,7 @@ struct ListenAddress {
   std::string host;
   std::uint16_t port = 0;
 };
-/// Of all TCP listeners, for clients and for management.
+/// The addresses of all TCP listeners, for clients and for management.
 std::vector<ListenAddress> listen_addresses(const config::Config& config);
 
 discovery::Options discovery_options(const config::Config& config);

@@ -65,8 +65,8 @@ void put_for_cluster(config::Saved& saved, const ConfigValues& values) {
 
 }  // namespace
 
-ConfKeeper::ConfKeeper(config::Request request, config::Merged running, std::string node, const DataDir& data,
-                       Logger log, Apply apply)
+RuntimeConfig::RuntimeConfig(config::Request request, config::Merged running, std::string node,
+                             const DataDir& data, Logger log, Apply apply)
     : request_(std::move(request)),
       node_(std::move(node)),
       data_(data),
@@ -78,7 +78,7 @@ ConfKeeper::ConfKeeper(config::Request request, config::Merged running, std::str
 
 // ---------------------------------------------------------------- what holds
 
-std::vector<admin::ConfigEntry> ConfKeeper::entries() const {
+std::vector<admin::ConfigEntry> RuntimeConfig::entries() const {
   std::vector<admin::ConfigEntry> result;
   for (const config::Holding& holding : config::load(running_, request_.environment).holdings) {
     const config::Key& row = *holding.row;
@@ -105,14 +105,14 @@ std::vector<admin::ConfigEntry> ConfKeeper::entries() const {
   return result;
 }
 
-std::string ConfKeeper::hint(std::string_view key) const {
+std::string RuntimeConfig::hint(std::string_view key) const {
   const std::string near = config::nearest_key(key);
   return near.empty() ? "" : "; did you mean " + near + "?";
 }
 
 // ---------------------------------------------------------------- changes
 
-ConfKeeper::Plan ConfKeeper::plan(config::Layers layers) const {
+RuntimeConfig::Plan RuntimeConfig::plan(config::Layers layers) const {
   Plan plan;
   plan.layers = std::move(layers);
   plan.desired = config::merge(plan.layers);
@@ -142,13 +142,13 @@ ConfKeeper::Plan ConfKeeper::plan(config::Layers layers) const {
   return plan;
 }
 
-std::vector<ConfigChange> ConfKeeper::refused(const std::vector<std::string>& errors) const {
+std::vector<ConfigChange> RuntimeConfig::refused(const std::vector<std::string>& errors) const {
   std::vector<ConfigChange> result;
   for (const std::string& error : errors) result.push_back({"", node_, ConfigResult::refused, error});
   return result;
 }
 
-std::vector<ConfigChange> ConfKeeper::outcome(const Plan& plan, const ConfigValues& values) const {
+std::vector<ConfigChange> RuntimeConfig::outcome(const Plan& plan, const ConfigValues& values) const {
   std::vector<ConfigChange> result;
   for (const auto& [key, value] : values) {
     ConfigChange change{key, node_, ConfigResult::changed, ""};
@@ -168,7 +168,7 @@ std::vector<ConfigChange> ConfKeeper::outcome(const Plan& plan, const ConfigValu
   return result;
 }
 
-std::string ConfKeeper::obstacle(const std::string& key, const std::string& value) const {
+std::string RuntimeConfig::obstacle(const std::string& key, const std::string& value) const {
   const config::Key* row = config::find_key(key);
   if (row == nullptr || key.find('*') != std::string::npos) return "unknown key" + hint(key);
   if (config::effect_of(key) == Effect::file_only)
@@ -188,7 +188,7 @@ std::string ConfKeeper::obstacle(const std::string& key, const std::string& valu
   return "";
 }
 
-std::vector<ConfigChange> ConfKeeper::unusable(const ConfigValues& values) const {
+std::vector<ConfigChange> RuntimeConfig::unusable(const ConfigValues& values) const {
   std::vector<ConfigChange> result;
   bool any = false;
   for (const auto& [key, value] : values) {
@@ -201,7 +201,7 @@ std::vector<ConfigChange> ConfKeeper::unusable(const ConfigValues& values) const
   return result;
 }
 
-std::vector<ConfigChange> ConfKeeper::change(const ConfigValues& values) {
+std::vector<ConfigChange> RuntimeConfig::change(const ConfigValues& values) {
   if (auto wrong = unusable(values); !wrong.empty()) return wrong;
   config::Layers layers = layers_;
   for (const auto& [key, value] : values) put(layers.saved.node, key, value);
@@ -212,14 +212,14 @@ std::vector<ConfigChange> ConfKeeper::change(const ConfigValues& values) {
   return result;
 }
 
-std::vector<ConfigChange> ConfKeeper::try_for_cluster(const ConfigValues& values) const {
+std::vector<ConfigChange> RuntimeConfig::try_for_cluster(const ConfigValues& values) const {
   if (auto wrong = unusable(values); !wrong.empty()) return wrong;
   config::Layers layers = layers_;
   put_for_cluster(layers.saved, values);
   return outcome(plan(std::move(layers)), values);
 }
 
-std::vector<ConfigChange> ConfKeeper::reload() {
+std::vector<ConfigChange> RuntimeConfig::reload() {
   if (on_reload) on_reload();
   config::Layers layers = config::read_layers(request_);
   layers.saved = layers_.saved;
@@ -247,7 +247,7 @@ std::vector<ConfigChange> ConfKeeper::reload() {
   return result;
 }
 
-void ConfKeeper::cluster_changed(const ConfigValues& values) {
+void RuntimeConfig::cluster_changed(const ConfigValues& values) {
   ConfigValues fresh;
   for (const auto& [key, value] : values) {
     const auto known = layers_.saved.cluster.find(key);
@@ -259,7 +259,7 @@ void ConfKeeper::cluster_changed(const ConfigValues& values) {
   for (const auto& one : fresh) take_for_cluster({one});
 }
 
-bool ConfKeeper::take_for_cluster(const ConfigValues& values) {
+bool RuntimeConfig::take_for_cluster(const ConfigValues& values) {
   for (const auto& [key, value] : values) {
     const std::string why = obstacle(key, value);
     if (!why.empty() && values.size() == 1)
@@ -282,7 +282,7 @@ bool ConfKeeper::take_for_cluster(const ConfigValues& values) {
 
 // ---------------------------------------------------------------- carrying out
 
-Result<void> ConfKeeper::save(const config::Saved& saved) const {
+Result<void> RuntimeConfig::save(const config::Saved& saved) const {
   // Either may hold a password.
   constexpr unsigned owner_only = 0600;
   if (saved.node != layers_.saved.node) {
@@ -293,7 +293,7 @@ Result<void> ConfKeeper::save(const config::Saved& saved) const {
   return data_.replace(config::Saved::cluster_file, config::format_saved(saved.cluster), owner_only);
 }
 
-void ConfKeeper::tell(const Plan& plan) const {
+void RuntimeConfig::tell(const Plan& plan) const {
   const auto value_or_default = [](const config::Merged& merged, const std::string& key) {
     return merged.settings.contains(key) ? shown(key, value_in(merged, key)) : std::string("(default)");
   };
@@ -316,7 +316,7 @@ void ConfKeeper::tell(const Plan& plan) const {
   }
 }
 
-Result<void> ConfKeeper::carry_out(Plan plan) {
+Result<void> RuntimeConfig::carry_out(Plan plan) {
   if (auto saved = save(plan.layers.saved); !saved) return saved;
   tell(plan);
   if (std::ranges::any_of(plan.hot, [](const std::string& key) { return key.ends_with("acl_nomatch"); })) {

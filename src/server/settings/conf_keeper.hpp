@@ -19,14 +19,15 @@ struct SettingChange {
   std::string key{};
   std::string before{};
   std::string after{};
-  std::string origin{};  ///< of what counts now: a line of a file, ..., `default`
+  std::string origin{};  ///< of the value in effect: a line of a file, ..., `default`
   bool now = false;
 };
 
-/// Keeps the sources of the configuration and what of them holds. A change is a change of a source: all
-/// sources are put together and checked as at the start; what counts while the node runs is given to it, the
-/// rest waits for a restart. Whatever is wrong changes nothing. Thread rule: one owner, the control thread.
-class ConfKeeper final : public admin::Configuration {
+/// Holds the configuration's sources and the values in effect. A change modifies one source; all sources are
+/// then merged and validated as at the start. Settings that can change at run time are applied, and the rest
+/// wait for a restart. An invalid change has no effect.
+/// Thread rule: one owner, the control thread.
+class RuntimeConfig final : public admin::Configuration {
  public:
   struct Applied {
     const config::Config& config;
@@ -36,13 +37,13 @@ class ConfKeeper final : public admin::Configuration {
   using Apply = std::function<void(const Applied&)>;
 
   /// `running`: what the node was started with, of `request`. `data` must outlive it.
-  ConfKeeper(config::Request request, config::Merged running, std::string node, const DataDir& data,
-             Logger log, Apply apply);
+  RuntimeConfig(config::Request request, config::Merged running, std::string node, const DataDir& data,
+                Logger log, Apply apply);
 
-  /// Told of each change that is kept.
+  /// Called for each accepted change.
   std::function<void(const SettingChange&)> on_change;
 
-  /// Before files are read again: there may be more to do then.
+  /// Called before the files are reloaded.
   std::function<void()> on_reload;
 
   const config::Merged& running() const { return running_; }
@@ -52,12 +53,12 @@ class ConfKeeper final : public admin::Configuration {
   std::vector<admin::ConfigChange> reload() override;
   std::string hint(std::string_view key) const override;
 
-  /// Values of these keys for the whole cluster have changed; an empty one: there is none any more. What this
-  /// node cannot do is logged, and left out.
+  /// Applies changed cluster-wide values; an empty one was removed. Values that this node cannot apply are
+  /// logged and skipped.
   void cluster_changed(const admin::ConfigValues& values);
 
  private:
-  /// What would become of other sources.
+  /// The outcome of a change of sources, before it is applied.
   struct Plan {
     config::Layers layers;
     config::Merged desired;
@@ -70,7 +71,7 @@ class ConfKeeper final : public admin::Configuration {
   Plan plan(config::Layers layers) const;
   std::vector<admin::ConfigChange> outcome(const Plan& plan, const admin::ConfigValues& values) const;
   std::vector<admin::ConfigChange> refused(const std::vector<std::string>& errors) const;
-  /// Those that no source can make hold; empty: all can.
+  /// The values that cannot take effect from any source; empty if all can.
   std::vector<admin::ConfigChange> unusable(const admin::ConfigValues& values) const;
   std::string obstacle(const std::string& key, const std::string& value) const;
   void tell(const Plan& plan) const;
@@ -84,8 +85,8 @@ class ConfKeeper final : public admin::Configuration {
   const Logger log_;
   const Apply apply_;
   config::Layers layers_;
-  config::Merged running_;  ///< what holds
-  config::Merged desired_;  ///< what would after a restart
+  config::Merged running_;  ///< in effect
+  config::Merged desired_;  ///< in effect after a restart
 };
 
 }  // namespace meshmq::server

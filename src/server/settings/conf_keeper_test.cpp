@@ -15,23 +15,23 @@ using admin::ConfigChange;
 using admin::ConfigResult;
 using admin::ConfigValues;
 
-class ConfKeeperTest : public ::testing::Test {
+class RuntimeConfigTest : public ::testing::Test {
  protected:
-  ConfKeeperTest() {
+  RuntimeConfigTest() {
     std::filesystem::remove_all(directory_);
     std::filesystem::create_directories(directory_);
     write("listener.tcp.external = 127.0.0.1:0\nlog.level = info\n");
     start();
   }
-  ~ConfKeeperTest() override {
-    keeper_.reset();
+  ~RuntimeConfigTest() override {
+    shutdown_snapshots_.reset();
     data_.reset();
     std::filesystem::remove_all(directory_);
   }
   void write(const std::string& text) const { std::ofstream(directory_ / "f.conf") << text; }
   /// Again, as after a restart.
   void start(std::vector<std::string> arguments = {}) {
-    keeper_.reset();
+    shutdown_snapshots_.reset();
     data_.reset();
     data_.emplace(std::move(*DataDir::open(directory_.string())));
     config::Request request{.file = (directory_ / "f.conf").string(), .environment = {}, .arguments = {}};
@@ -41,14 +41,14 @@ class ConfKeeperTest : public ::testing::Test {
     config::Loaded loaded = config::load(request);
     ASSERT_TRUE(loaded.errors.empty()) << loaded.errors.front();
     config_ = loaded.config;
-    keeper_.emplace(request, std::move(loaded.merged), "n@127.0.0.1", *data_, Logger(),
-                    [this](const ConfKeeper::Applied& applied) {
-                      config_ = applied.config;
-                      keys_ = applied.keys;
-                    });
+    shutdown_snapshots_.emplace(request, std::move(loaded.merged), "n@127.0.0.1", *data_, Logger(),
+                                [this](const RuntimeConfig::Applied& applied) {
+                                  config_ = applied.config;
+                                  keys_ = applied.keys;
+                                });
   }
   admin::ConfigEntry entry(const std::string& key) const {
-    for (admin::ConfigEntry& one : keeper_->entries()) {
+    for (admin::ConfigEntry& one : shutdown_snapshots_->entries()) {
       if (one.key == key) return one;
     }
     return {};
@@ -58,19 +58,19 @@ class ConfKeeperTest : public ::testing::Test {
     return changes.empty() ? ConfigChange{} : changes.front();
   }
   ConfigChange set(const std::string& key, const std::string& value) {
-    return only(keeper_->change({{key, value}}));
+    return only(shutdown_snapshots_->change({{key, value}}));
   }
   bool saved(const std::string& name) const { return std::filesystem::exists(directory_ / name); }
 
   std::filesystem::path directory_ = std::filesystem::path(::testing::TempDir()) /
                                      ::testing::UnitTest::GetInstance()->current_test_info()->name();
   std::optional<DataDir> data_;
-  std::optional<ConfKeeper> keeper_;
+  std::optional<RuntimeConfig> shutdown_snapshots_;
   config::Config config_;  ///< what the node was given last
   std::set<std::string> keys_;
 };
 
-TEST_F(ConfKeeperTest, GivesWhatIsHotToTheNodeAndKeepsIt) {
+TEST_F(RuntimeConfigTest, GivesWhatIsHotToTheNodeAndKeepsIt) {
   const ConfigChange change = set("zone.external.max_inflight", "64");
   EXPECT_EQ(change.result, ConfigResult::changed);
   EXPECT_EQ(change.node, "n@127.0.0.1");
@@ -87,7 +87,7 @@ TEST_F(ConfKeeperTest, GivesWhatIsHotToTheNodeAndKeepsIt) {
   EXPECT_EQ(entry("zone.external.max_inflight").source, "default");
 }
 
-TEST_F(ConfKeeperTest, LetsTheRestWaitForARestart) {
+TEST_F(RuntimeConfigTest, LetsTheRestWaitForARestart) {
   keys_.clear();
   EXPECT_EQ(set("node.workers", "3").result, ConfigResult::restart);
   EXPECT_TRUE(keys_.empty());
@@ -103,9 +103,9 @@ TEST_F(ConfKeeperTest, LetsTheRestWaitForARestart) {
   EXPECT_FALSE(config_.node.autoheal);
 }
 
-TEST_F(ConfKeeperTest, TellsWhatWasAndWhatIs) {
+TEST_F(RuntimeConfigTest, TellsWhatWasAndWhatIs) {
   std::vector<SettingChange> told;
-  keeper_->on_change = [&](const SettingChange& change) { told.push_back(change); };
+  shutdown_snapshots_->on_change = [&](const SettingChange& change) { told.push_back(change); };
   set("log.level", "debug");
   set("node.workers", "3");
   set("log.level", "debug");
@@ -121,7 +121,7 @@ TEST_F(ConfKeeperTest, TellsWhatWasAndWhatIs) {
   EXPECT_EQ(told.back().after, "******");
 }
 
-TEST_F(ConfKeeperTest, RefusesAsTheFileDoes) {
+TEST_F(RuntimeConfigTest, RefusesAsTheFileDoes) {
   EXPECT_EQ(set("zone.external.max_inflght", "1").message,
             "unknown key; did you mean zone.external.max_inflight?");
   EXPECT_EQ(set("zone.external.max_inflight", "many").message,
@@ -134,19 +134,19 @@ TEST_F(ConfKeeperTest, RefusesAsTheFileDoes) {
   EXPECT_FALSE(saved(config::Saved::node_file));
 }
 
-TEST_F(ConfKeeperTest, TakesAllOfACallOrNothing) {
-  const auto changes = keeper_->change({{"log.level", "debug"}, {"log.lvl", "debug"}});
+TEST_F(RuntimeConfigTest, TakesAllOfACallOrNothing) {
+  const auto changes = shutdown_snapshots_->change({{"log.level", "debug"}, {"log.lvl", "debug"}});
   ASSERT_EQ(changes.size(), 2U);
   EXPECT_EQ(changes[0].message, "not applied because another key in the request was rejected");
   EXPECT_TRUE(admin::any_refused(changes));
   EXPECT_EQ(config_.log.level, LogLevel::info);
   // Each alone would be refused.
-  EXPECT_FALSE(
-      admin::any_refused(keeper_->change({{"cluster.redial_min", "10s"}, {"cluster.redial_max", "20s"}})));
+  EXPECT_FALSE(admin::any_refused(
+      shutdown_snapshots_->change({{"cluster.redial_min", "10s"}, {"cluster.redial_max", "20s"}})));
   EXPECT_EQ(config_.node.redial_max, std::chrono::seconds(20));
 }
 
-TEST_F(ConfKeeperTest, DoesNotPretendToOverrideTheCommandLine) {
+TEST_F(RuntimeConfigTest, DoesNotPretendToOverrideTheCommandLine) {
   start({"log.level=error"});
   EXPECT_EQ(set("log.level", "debug").message, "the key is set by --set, which takes precedence");
   EXPECT_FALSE(entry("log.level").editable);
@@ -154,10 +154,10 @@ TEST_F(ConfKeeperTest, DoesNotPretendToOverrideTheCommandLine) {
   EXPECT_TRUE(entry("alarm.size_limit").editable);
 }
 
-TEST_F(ConfKeeperTest, ReloadSaysWhatBecameOfEachKey) {
+TEST_F(RuntimeConfigTest, ReloadSaysWhatBecameOfEachKey) {
   set("zone.external.max_inflight", "64");
   write("listener.tcp.external = 127.0.0.1:0\nzone.external.max_inflight = 8\nnode.workers = 2\n");
-  const auto changes = keeper_->reload();
+  const auto changes = shutdown_snapshots_->reload();
   ASSERT_EQ(changes.size(), 3U);
   EXPECT_EQ(changes[2].key, "zone.external.max_inflight");
   EXPECT_EQ(changes[2].result, ConfigResult::overridden);
@@ -169,42 +169,43 @@ TEST_F(ConfKeeperTest, ReloadSaysWhatBecameOfEachKey) {
   EXPECT_EQ(config_.node.broker.inflight_max, 64) << "what was set comes after the file";
 }
 
-TEST_F(ConfKeeperTest, ABrokenFileChangesNothing) {
+TEST_F(RuntimeConfigTest, ABrokenFileChangesNothing) {
   write("listener.tcp.external = 127.0.0.1:0\nlog.level = debug\nzone.external.max_inflight = x\n");
-  const ConfigChange change = only(keeper_->reload());
+  const ConfigChange change = only(shutdown_snapshots_->reload());
   EXPECT_EQ(change.result, ConfigResult::refused);
   EXPECT_TRUE(change.message.ends_with(
       "f.conf:3: zone.external.max_inflight = x: expected an integer from 1 to 65535"))
       << change.message;
   EXPECT_EQ(config_.log.level, LogLevel::info);
   std::filesystem::remove(directory_ / "f.conf");
-  EXPECT_EQ(only(keeper_->reload()).result, ConfigResult::refused);
+  EXPECT_EQ(only(shutdown_snapshots_->reload()).result, ConfigResult::refused);
 }
 
-TEST_F(ConfKeeperTest, WhatIsSetForAllNodesTakesThePlaceOfItsOwn) {
+TEST_F(RuntimeConfigTest, WhatIsSetForAllNodesTakesThePlaceOfItsOwn) {
   set("log.level", "debug");
-  EXPECT_EQ(only(keeper_->try_for_cluster({{"log.level", "error"}})).result, ConfigResult::changed);
+  EXPECT_EQ(only(shutdown_snapshots_->try_for_cluster({{"log.level", "error"}})).result,
+            ConfigResult::changed);
   EXPECT_EQ(config_.log.level, LogLevel::debug) << "it was only a question";
-  keeper_->cluster_changed({{"log.level", "error"}});
+  shutdown_snapshots_->cluster_changed({{"log.level", "error"}});
   EXPECT_EQ(config_.log.level, LogLevel::error);
   EXPECT_EQ(entry("log.level").source, "conf set --cluster");
   set("log.level", "debug");
   start();
   // The table comes back from the disk: nothing new.
-  keeper_->cluster_changed({{"log.level", "error"}});
+  shutdown_snapshots_->cluster_changed({{"log.level", "error"}});
   EXPECT_EQ(entry("log.level").value, "debug");
-  keeper_->cluster_changed({{"log.level", ""}});
+  shutdown_snapshots_->cluster_changed({{"log.level", ""}});
   EXPECT_EQ(entry("log.level").value, "info");
 }
 
-TEST_F(ConfKeeperTest, LeavesOutWhatThisNodeCannotDo) {
-  keeper_->cluster_changed({{"log.level", "error"}, {"some.later.key", "1"}});
+TEST_F(RuntimeConfigTest, LeavesOutWhatThisNodeCannotDo) {
+  shutdown_snapshots_->cluster_changed({{"log.level", "error"}, {"some.later.key", "1"}});
   EXPECT_EQ(config_.log.level, LogLevel::error);
   start();
   EXPECT_EQ(config_.log.level, LogLevel::error);
 }
 
-TEST_F(ConfKeeperTest, HidesSecrets) {
+TEST_F(RuntimeConfigTest, HidesSecrets) {
   EXPECT_EQ(entry("node.cookie").value, "******");
   set("management.default_application.secret", "hush");
   EXPECT_EQ(config_.management.application_secret, "hush");

@@ -6,10 +6,11 @@
 
 namespace meshmq::server {
 
-/// With what was saved in the data directory; what cannot be read of that is added to `errors`.
+/// Builds the request, including the settings saved in the data directory. Failures to read those are added
+/// to `errors`.
 config::Request request_of(const Options& options, std::vector<std::string>& errors);
 
-/// What follows from other settings and from the machine.
+/// Fills in the values that follow from other settings and from the machine.
 void complete(config::Config& config);
 
 /// Adds what is wrong with files that it names: certificates, rules.

@@ -1,5 +1,5 @@
 #pragma once
-// Which descriptors are for whom.
+// The division of file descriptors between clients and other uses.
 
 namespace meshmq::server {
 
@@ -7,13 +7,13 @@ namespace meshmq::server {
 /// 1024 at most, is kept for operators, other nodes and files.
 struct DescriptorMarks {
   int clients;  ///< no client is accepted with a descriptor of this number or above
-  int scarce;   ///< from here on silent callers of the other ports make room
+  int scarce;   ///< from here on, other ports evict silent connections
 };
-/// By the limit that this process has now.
+/// The marks for the process's current descriptor limit.
 DescriptorMarks descriptor_marks();
 
-/// Has the kernel make room for the descriptors of clients. Once a process has threads, each doubling of that
-/// table stops the worker that accepts for some 10 ms.
+/// Grows the kernel's descriptor table in advance. Once a process has threads, each doubling of that table
+/// stalls the accepting worker for some 10 ms.
 void reserve_descriptors();
 
 }  // namespace meshmq::server

@@ -39,7 +39,7 @@ struct ExitStatus {
 
 std::variant<Options, ExitStatus> parse_options(int argc, const char* const* argv);
 
-/// The options that this process of ours was started with, and behind them those given now. Its paths are
+/// The options with which that MeshMQ process was started, followed by those given now. Its paths are
 /// relative to its own directory.
 std::vector<std::string> running_options(long pid, const Options& given);
 

@@ -11,7 +11,7 @@
 
 namespace meshmq::server {
 
-/// Of the rules in an ACL file, without comment lines and indentation; nothing for the default rules.
+/// The hash of an ACL file's rules, without comment lines and indentation; nothing for the default rules.
 std::optional<std::uint64_t> acl_file_hash(const std::string& path);
 
 /// `acl`: acl_file_hash() of the rules in force. `ignore`: cluster.drift_ignore.

@@ -5,9 +5,9 @@
 
 namespace meshmq::server {
 
-/// Prints the translation, and on standard error a line for everything that it could not take along, first
-/// what would have let somebody in. The exit status: 0 if there is nothing of that kind and a node would
-/// start with it.
+/// Prints the translation, and on standard error a line for everything that it could not translate, starting
+/// with what restricted access. Returns 0 if there is nothing of that kind and a node would start with the
+/// result.
 int translate_config(const Options& options);
 
 }  // namespace meshmq::server

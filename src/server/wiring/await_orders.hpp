@@ -9,7 +9,7 @@
 namespace meshmq::server {
 
 /// Returns when all workers have handled what they were sent. A connection overtakes orders, so a worker that
-/// has not run yet would admit it without knowing that anybody is to be checked.
+/// has not run yet would accept it without knowing that clients must be authenticated.
 inline void await_orders(const std::vector<net::WorkerThread*>& workers) {
   for (net::WorkerThread* worker : workers) {
     // The first task may be taken in a turn that has already looked for orders.

@@ -1,5 +1,5 @@
 #pragma once
-// Writes down what operators do by commands, and which settings change.
+// Writes operators' commands and changes of settings to the audit log.
 
 #include <string>
 #include <utility>
@@ -13,7 +13,7 @@
 
 namespace meshmq::server {
 
-/// Nothing if the words only look at something. `caller` is the Erlang node that asked.
+/// Audits a command, unless it is read-only. `caller` is the Erlang node that sent it.
 inline void audit_command(admin::Audit& audit, const std::string& caller,
                           const std::vector<std::string>& words, const admin::Answer& answer, Now now) {
   if (!audit.on() || admin::only_reads(words) || answer.outcome == admin::Outcome::usage) return;
@@ -27,7 +27,7 @@ inline void audit_command(admin::Audit& audit, const std::string& caller,
                 .result = std::move(result)});
 }
 
-/// Beside the command or call that did it, whose outcome says nothing of what was there before.
+/// Audits a changed setting. The entry of the command or call that changed it lacks the previous value.
 inline void audit_setting(admin::Audit& audit, const admin::Author& author, const SettingChange& change,
                           Now now) {
   audit.record({.at = now.wall,
@@ -38,7 +38,7 @@ inline void audit_setting(admin::Audit& audit, const admin::Author& author, cons
                 .result = change.now ? "ok" : "after a restart"});
 }
 
-/// As the audit of `here` names whoever has set something for all nodes.
+/// The author of a cluster-wide setting, as the audit log of the node `here` names it.
 inline admin::Author author_here(node::SettingAuthor author, const std::string& here) {
   if (author.who.empty()) return {"cluster", "conf set --cluster"};
   if (author.node != here) author.from += " at " + author.node;

@@ -1,6 +1,6 @@
 #pragma once
-// The control thread's shell: carries what happens to node::Control and what it wants to mesh, workers and
-// disk.
+// The control thread's shell: passes events to node::Control, and its requests to the mesh, the workers and
+// the disk.
 
 #include <functional>
 #include <memory>
@@ -40,7 +40,7 @@ class ControlShell final : public node::ControlPorts {
   void attach(NodeStore& store) { store_ = &store; }
   /// nullptr: there is no discovery.
   void attach(discovery::Provider* provider) { provider_ = provider; }
-  /// Who hears of finished operations; always from the loop.
+  /// Called for each finished operation, always from the loop.
   std::function<void(node::OperationId, Result<void>)> on_operation_done;
   std::function<void(node::OperationId, std::vector<node::QueryReply>)> on_query_done;
   std::function<void(node::OperationId, const cluster::VerifyReport&)> on_verified;
@@ -56,7 +56,7 @@ class ControlShell final : public node::ControlPorts {
     if (on_event) on_event();
     routine(run);
   }
-  /// The same for what an idle node does too.
+  /// Like event(), for routine work that an idle node does too.
   template <class Event>
   void routine(Event&& run) {
     run(*control_);
@@ -103,7 +103,7 @@ class ControlShell final : public node::ControlPorts {
     ControlShell& shell;
   };
 
-  /// Orders share a wake of their worker until the turn ends, or until they are so many.
+  /// Orders share one wake-up of their worker until the iteration ends, or until there are this many.
   static constexpr std::size_t unannounced_max = 16;
 
   void wake_workers();

@@ -40,7 +40,7 @@ class ControlTicker {
  private:
   using Clock = std::chrono::steady_clock;
 
-  /// Messages of clients and nodes pass this thread by, but it watches the memory that they take.
+  /// Whether messages are flowing. They bypass this thread, but it monitors the memory that they use.
   bool has_traffic() {
     std::uint64_t received = 0;
     for (const net::WorkerThread* worker : workers_) {

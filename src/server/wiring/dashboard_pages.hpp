@@ -1,5 +1,5 @@
 #pragma once
-// The dashboard's pages on the doors of the management API.
+// Serves the dashboard's pages on the listeners of the management API.
 
 #include <filesystem>
 #include <optional>
@@ -16,8 +16,8 @@ class DashboardPages {
   /// `directory`: empty: where packages have it, share/meshmq/dashboard beside the directory of the program.
   DashboardPages(bool on, const std::string& directory);
 
-  /// Its files. `/` always has an answer: without files it says what is here instead. Other paths that a
-  /// browser is sent to, as bookmarks of pages, lead to the page of that name. Nothing: it is for the API.
+  /// Serves the dashboard's files. `/` always gets a response, which without files describes the API. Other
+  /// browser paths, such as bookmarks, lead to the page of that name. Returns nothing for an API request.
   std::optional<http::Response> answer(const http::Request& request);
 
  private:

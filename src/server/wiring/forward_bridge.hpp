@@ -27,9 +27,10 @@ using ForwardOptions = mesh::ForwardSocket::Options;
 class ForwardBridge final : public net::ForwardTransport {
  public:
   ForwardBridge(boost::asio::io_context& control, ForwardOptions options, Logger log);
-  /// Before workers start.
+  /// Completes construction. Call it before the workers start.
   void attach(mesh::Mesh& mesh) { mesh_ = &mesh; }
-  /// Who hears whether links could be opened, and of those that others have opened; on the control thread.
+  /// Called on the control thread with the outcome of each dial, and for each link that another node has
+  /// opened.
   std::function<void(const std::string& node, const std::optional<cluster::LinkFailure>&)> on_called;
   std::function<void(const std::string& node)> on_accepted;
   /// Any worker thread.

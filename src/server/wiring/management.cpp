@@ -78,20 +78,20 @@ Management::Management(boost::asio::io_context& io, const config::Config& config
       feed_timer_(io),
       history_timer_(io) {
   const config::Management& from = config.management;
-  add_door("dashboard", from.dashboard, false);
-  add_door("dashboard", from.dashboard_tls, true);
-  add_door("management", from.api, false);
-  add_door("management", from.api_tls, true);
+  add_http_listener("dashboard", from.dashboard, false);
+  add_http_listener("dashboard", from.dashboard_tls, true);
+  add_http_listener("management", from.api, false);
+  add_http_listener("management", from.api_tls, true);
 }
 
-void Management::add_door(std::string_view name, const config::HttpListener& listener, bool tls) {
+void Management::add_http_listener(std::string_view name, const config::HttpListener& listener, bool tls) {
   const std::string_view protocol = tls ? "https" : "http";
   if (!listener.on) return;
-  doors_.push_back({.id = fmt::format("{}:{}", protocol, name),
-                    .key = fmt::format("{}.listener.{}", name, protocol),
-                    .config = listener,
-                    .pages = name == "dashboard",
-                    .port = listener.port});
+  http_listeners_.push_back({.id = fmt::format("{}:{}", protocol, name),
+                             .key = fmt::format("{}.listener.{}", name, protocol),
+                             .config = listener,
+                             .pages = name == "dashboard",
+                             .port = listener.port});
 }
 
 void Management::attach(admin::Context& context, Event event) {
@@ -136,62 +136,63 @@ Result<void> Management::read_secret(const std::function<void(const std::string&
 
 Result<void> Management::start(const std::function<void(const std::string&)>& say, bool dashboard_asked) {
   if (auto read = read_secret(say); !read) return read;
-  for (HttpListener& door : doors_) {
-    if (auto opened = open(door); !opened) {
-      if (!dashboard_asked && door.id == "http:dashboard") {
+  for (HttpListener& entry_point : http_listeners_) {
+    if (auto opened = open(entry_point); !opened) {
+      if (!dashboard_asked && entry_point.id == "http:dashboard") {
         log_.warning(
             "The dashboard and the API are disabled: cannot listen on {}: {}. Set {} to another address",
-            address(door.config.host, door.port), opened.error().message, door.key);
+            address(entry_point.config.host, entry_point.port), opened.error().message, entry_point.key);
         continue;
       }
       return fail(opened.error().code,
-                  fmt::format("Failed to start {} listener on {}: {}", door.id,
-                              address(door.config.host, door.port), opened.error().message));
+                  fmt::format("Failed to start {} listener on {}: {}", entry_point.id,
+                              address(entry_point.config.host, entry_point.port), opened.error().message));
     }
-    say(fmt::format("Start {} listener on {} successfully.", door.id, door.port));
+    say(fmt::format("Start {} listener on {} successfully.", entry_point.id, entry_point.port));
   }
   arm_history();
   return {};
 }
 
-Result<void> Management::open(HttpListener& door) {
-  if (auto read = read_certificates(door); !read) return read;
-  http::ServerOptions options{.host = door.config.host,
-                              .port = door.port,
-                              .connections_max = door.config.connections_max,
+Result<void> Management::open(HttpListener& entry_point) {
+  if (auto read = read_certificates(entry_point); !read) return read;
+  http::ServerOptions options{.host = entry_point.config.host,
+                              .port = entry_point.port,
+                              .connections_max = entry_point.config.connections_max,
                               .body_bytes_max = config_.management.body_bytes_max,
                               .scarce_from = descriptor_marks().scarce};
   options.upgrade = [this](const http::Request& request) { return upgrade(request); };
-  if (door.tls) {
-    options.make_tls = [tls = door.tls] {
+  if (entry_point.tls) {
+    options.make_tls = [tls = entry_point.tls] {
       auto [ssl, tls_context] = tls->make_ssl();
       return http::TlsSession{ssl, std::move(tls_context)};
     };
   }
-  const auto serve = [this, &door](const http::Request& request, http::Respond respond) {
-    handle(door, request, std::move(respond));
+  const auto serve = [this, &entry_point](const http::Request& request, http::Respond respond) {
+    handle(entry_point, request, std::move(respond));
   };
   auto server = http::Server::start(io_, options, serve, log_);
   if (!server) return tl::unexpected<Error>(std::move(server.error()));
-  door.server = std::move(*server);
+  entry_point.server = std::move(*server);
   // The next start takes the same port.
-  door.port = door.server->port();
+  entry_point.port = entry_point.server->port();
   return {};
 }
 
 /// Those of a start are new, those of a restart too.
-Result<void> Management::read_certificates(HttpListener& door) {
-  if (!door.id.starts_with("https:")) return {};
+Result<void> Management::read_certificates(HttpListener& entry_point) {
+  if (!entry_point.id.starts_with("https:")) return {};
   std::vector<std::string> warnings;
-  auto opened = net::TlsListener::open(door.config.tls, warnings);
+  auto opened = net::TlsListener::open(entry_point.config.tls, warnings);
   for (const std::string& warning : warnings) log_.warning("{}", warning);
   if (!opened) return tl::unexpected<Error>(std::move(opened.error()));
-  door.tls = std::move(*opened);
+  entry_point.tls = std::move(*opened);
   return {};
 }
 
-void Management::handle(const HttpListener& door, const http::Request& request, http::Respond respond) {
-  if (door.pages) {
+void Management::handle(const HttpListener& entry_point, const http::Request& request,
+                        http::Respond respond) {
+  if (entry_point.pages) {
     if (auto page = pages_.answer(request)) return respond(std::move(*page));
   }
   event_([&] { api_->handle(request, net::read_clock(), std::move(respond)); });
@@ -237,32 +238,32 @@ void Management::arm_history() {
 void Management::stop() {
   feed_timer_.cancel();
   history_timer_.cancel();
-  for (HttpListener& door : doors_) door.server.reset();
+  for (HttpListener& entry_point : http_listeners_) entry_point.server.reset();
 }
 
 void Management::for_each_tls(
     const std::function<void(const std::string& id, net::TlsListener&)>& act) const {
-  for (const HttpListener& door : doors_) {
-    if (door.tls && door.server) act(door.id, *door.tls);
+  for (const HttpListener& entry_point : http_listeners_) {
+    if (entry_point.tls && entry_point.server) act(entry_point.id, *entry_point.tls);
   }
 }
 
 Management::HttpListener* Management::find(std::string_view id) {
-  for (HttpListener& door : doors_) {
-    if (door.id == id) return &door;
+  for (HttpListener& entry_point : http_listeners_) {
+    if (entry_point.id == id) return &entry_point;
   }
   return nullptr;
 }
 
 std::vector<admin::ListenerInfo> Management::listeners() const {
   std::vector<admin::ListenerInfo> result;
-  for (const HttpListener& door : doors_) {
-    if (!door.server) continue;
-    result.push_back({.id = door.id,
-                      .listen_on = address(door.config.host, door.port),
+  for (const HttpListener& entry_point : http_listeners_) {
+    if (!entry_point.server) continue;
+    result.push_back({.id = entry_point.id,
+                      .listen_on = address(entry_point.config.host, entry_point.port),
                       .acceptors = 1,
-                      .connections_max = door.config.connections_max,
-                      .connections = door.server->connections(),
+                      .connections_max = entry_point.config.connections_max,
+                      .connections = entry_point.server->connections(),
                       .shutdown_counts = {}});
   }
   return result;
@@ -270,12 +271,12 @@ std::vector<admin::ListenerInfo> Management::listeners() const {
 
 std::vector<admin::ListenerInfo> Management::stopped_listeners() const {
   std::vector<admin::ListenerInfo> result;
-  for (const HttpListener& door : doors_) {
-    if (door.server) continue;
-    result.push_back({.id = door.id,
-                      .listen_on = address(door.config.host, door.port),
+  for (const HttpListener& entry_point : http_listeners_) {
+    if (entry_point.server) continue;
+    result.push_back({.id = entry_point.id,
+                      .listen_on = address(entry_point.config.host, entry_point.port),
                       .acceptors = 1,
-                      .connections_max = door.config.connections_max,
+                      .connections_max = entry_point.config.connections_max,
                       .connections = 0,
                       .shutdown_counts = {},
                       .running = false});
@@ -284,23 +285,23 @@ std::vector<admin::ListenerInfo> Management::stopped_listeners() const {
 }
 
 Result<void> Management::start_listener(std::string_view id) {
-  HttpListener* door = find(id);
-  if (door == nullptr) return fail(Errc::not_found, "no such listener");
-  if (door->server) return fail(Errc::already_exists, "the listener is already running");
-  return open(*door);
+  HttpListener* entry_point = find(id);
+  if (entry_point == nullptr) return fail(Errc::not_found, "no such listener");
+  if (entry_point->server) return fail(Errc::already_exists, "the listener is already running");
+  return open(*entry_point);
 }
 
 Result<void> Management::stop_listener(std::string_view id) {
-  HttpListener* door = find(id);
-  if (door == nullptr || !door->server) return fail(Errc::not_found, "no such listener");
-  door->server.reset();
+  HttpListener* entry_point = find(id);
+  if (entry_point == nullptr || !entry_point->server) return fail(Errc::not_found, "no such listener");
+  entry_point->server.reset();
   return {};
 }
 
 std::vector<std::pair<std::string, std::uint16_t>> Management::ports() const {
   std::vector<std::pair<std::string, std::uint16_t>> result;
-  for (const HttpListener& door : doors_) {
-    if (door.server) result.emplace_back(door.key, door.port);
+  for (const HttpListener& entry_point : http_listeners_) {
+    if (entry_point.server) result.emplace_back(entry_point.key, entry_point.port);
   }
   return result;
 }

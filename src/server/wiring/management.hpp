@@ -31,15 +31,15 @@ class Management {
 
   /// `config` must outlive it.
   Management(boost::asio::io_context& io, const config::Config& config, Logger log);
-  /// Before anything else; `context` must outlive it.
+  /// Completes construction, before any other call. `context` must outlive this object.
   void attach(admin::Context& context, Event event);
 
-  /// What may change while it runs.
+  /// Applies the settings that can change at run time.
   void reconfigure(const config::Config& config);
 
-  /// Opens what is configured; `say` hears of each. Fails with `Failed to start <id> listener on ...`.
-  /// `dashboard_asked`: whether the configuration names its listener; a default one is done without where
-  /// another node of this machine has the port.
+  /// Opens the configured listeners and reports each to `say`. Fails with `Failed to start <id> listener on
+  /// ...`. `dashboard_asked`: the configuration names the dashboard's listener; a default one is skipped if
+  /// another node on this machine has the port.
   Result<void> start(const std::function<void(const std::string&)>& say, bool dashboard_asked);
   void stop();
   rest::ApiServer& api() { return *api_; }
@@ -50,9 +50,9 @@ class Management {
   std::vector<admin::ListenerInfo> stopped_listeners() const;
   Result<void> start_listener(std::string_view id);
   Result<void> stop_listener(std::string_view id);
-  /// Of those that run, by their keys: dashboard.listener.http.
+  /// The ports of the running listeners, by key, such as dashboard.listener.http.
   std::vector<std::pair<std::string, std::uint16_t>> ports() const;
-  /// What is called for the certificates of each listener with TLS.
+  /// Calls `act` for the certificates of each TLS listener.
   void for_each_tls(const std::function<void(const std::string& id, net::TlsListener&)>& act) const;
 
  private:
@@ -66,12 +66,12 @@ class Management {
     std::unique_ptr<http::Server> server{};
   };
   admin::Defaults defaults_of(const config::Config& config) const;
-  /// Reads the file, or makes it.
+  /// Reads the secret file, or creates it.
   Result<void> read_secret(const std::function<void(const std::string&)>& say);
-  void add_door(std::string_view name, const config::HttpListener& listener, bool tls);
-  Result<void> open(HttpListener& door);
-  Result<void> read_certificates(HttpListener& door);
-  void handle(const HttpListener& door, const http::Request& request, http::Respond respond);
+  void add_http_listener(std::string_view name, const config::HttpListener& listener, bool tls);
+  Result<void> open(HttpListener& entry_point);
+  Result<void> read_certificates(HttpListener& entry_point);
+  void handle(const HttpListener& entry_point, const http::Request& request, http::Respond respond);
   http::WebSocketOpened upgrade(const http::Request& request);
   void arm_feed();
   void arm_history();
@@ -87,8 +87,8 @@ class Management {
   boost::asio::steady_timer feed_timer_;
   bool feeding_ = false;
   boost::asio::steady_timer history_timer_;
-  std::string made_secret_;         ///< of management.default_application.secret_file
-  std::deque<HttpListener> doors_;  ///< do not move: their requests know them
+  std::string made_secret_;                  ///< of management.default_application.secret_file
+  std::deque<HttpListener> http_listeners_;  ///< stable addresses: requests refer to them
 };
 
 }  // namespace meshmq::server

@@ -1,5 +1,5 @@
 #pragma once
-// What a running node writes down for those who look for it.
+// Files through which other programs find a running node.
 
 #include <cstdint>
 #include <string>
@@ -13,11 +13,11 @@
 
 namespace meshmq::server {
 
-/// For the programs on this machine: config::RunFile.
+/// Writes config::RunFile, for the programs on this machine.
 Result<void> write_run_file(const DataDir& data, const config::Config& config, const mesh::Mesh& mesh);
 
-/// For whoever let the system choose the ports. One JSON object: the port of each listener, of the API, and
-/// of `dist_port` for other nodes.
+/// Writes the ports that the system chose, as one JSON object: those of each listener, of the API, and
+/// `dist_port` for other nodes.
 Result<void> write_ports_file(const std::string& path, const config::Config& config, const ProcessHost& host,
                               const Management& management, std::uint16_t dist_port);
 

@@ -103,7 +103,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
         shell_(io_, worker_pointers_, pool_,
                [this](const std::string& image) { membership_.replace(image); }),
         conf_(options_.request, options_.settings, config_.node.name, data, log_,
-              [this](const ConfKeeper::Applied& applied) { reconfigure(applied); }) {
+              [this](const RuntimeConfig::Applied& applied) { reconfigure(applied); }) {
     bridge_.attach(mesh_);
     shell_.attach(mesh_);
     conf_.on_reload = [&records] { records.reopen(); };
@@ -156,7 +156,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   bool is_damaged() const { return control_->alarms().is_active(node::store_damaged_alarm); }
   Result<void> write_ports() const;
 
-  void reconfigure(const ConfKeeper::Applied& applied);
+  void reconfigure(const RuntimeConfig::Applied& applied);
   void take_cluster_settings();
   admin::Author author_of(const SettingChange& change) const;
   void handle(std::vector<node::ToControl>& batch);
@@ -209,7 +209,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   SinkWiring sinks_{io_, shell_, config_.node.name, log_};
   Management management_{io_, config_, log_};
   ServiceManager service_{io_, [this] { return turns(); }};
-  ConfKeeper conf_;
+  RuntimeConfig conf_;
   DriftSource drift_{config_, conf_.running(), acl_};
   BackupDirectory backups_{config_.data_dir, config_.management.import_bytes_max};
   StatsdPush statsd_{io_, config_, log_};
@@ -404,7 +404,7 @@ Result<void> NodeProcess::Impl::write_ports() const {
 
 // ---------------------------------------------------------------- settings that change
 
-void NodeProcess::Impl::reconfigure(const ConfKeeper::Applied& applied) {
+void NodeProcess::Impl::reconfigure(const RuntimeConfig::Applied& applied) {
   const config::Config& config = applied.config;
   shell_.event([&](node::Control& control) {
     control.reconfigure(config.node);

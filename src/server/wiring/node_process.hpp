@@ -1,5 +1,5 @@
 #pragma once
-// One node: all rooms wired together, from start to a clean stop.
+// One node: all modules wired together, from start to graceful shutdown.
 
 #include <functional>
 #include <memory>
@@ -29,10 +29,10 @@ class NodeProcess {
   NodeProcess(NodeOptions options, const DataDir& data, LogOutput& log, ProcessRecords& records);
   ~NodeProcess();
 
-  /// Everything until clients are accepted. Fails with one line for the operator; destroy it then.
+  /// Starts the node, up to accepting clients. The error is one line for operators; destroy the object then.
   Result<void> start();
-  /// Until SIGTERM, SIGINT or the end of its terminal has led to a clean stop; a second signal ends the
-  /// process at once. Returns what could not be kept, for operators; empty: nothing.
+  /// Runs until SIGTERM, SIGINT or a terminal hang-up has led to a graceful shutdown; a second signal ends
+  /// the process at once. Returns a description of what could not be saved, or an empty string.
   std::string run();
 
  private:

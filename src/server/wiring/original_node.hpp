@@ -12,7 +12,7 @@ namespace meshmq::server {
 
 /// A random name for the data in a directory, which its copies share. Empty if it has none yet.
 std::string read_data_id(const DataDir& data);
-/// The same, made if there is none.
+/// Like read_data_id(), but creates the id if there is none.
 std::string ensure_data_id(const DataDir& data);
 
 struct Original {

@@ -50,9 +50,9 @@ class ProcessHost final : public admin::Host {
   /// Limits that may change while a listener runs.
   void reconfigure(const std::vector<config::Listener>& listeners);
   void stop_listeners();
-  /// Says so from now on.
+  /// Reports the node as stopping from now on.
   void set_stopping() { stopping_ = true; }
-  /// Of one that runs; 0 otherwise.
+  /// The port of a running listener; otherwise 0.
   std::uint16_t port_of(std::string_view id) const;
   std::string address_of(std::string_view id) const;
   /// Reads the certificates whose files look different, and logs it.
@@ -79,7 +79,7 @@ class ProcessHost final : public admin::Host {
   LogLevel log_level() const override { return log_.level(); }
   void set_log_level(LogLevel level) override { log_.set_level(level); }
   admin::Records& records() override { return records_; }
-  /// A tick of the control thread came so late.
+  /// Records how late a tick of the control thread was.
   void note_lateness(std::chrono::microseconds late) {
     lateness_.add(static_cast<std::uint64_t>(std::max<std::int64_t>(late.count(), 0)));
   }

@@ -35,7 +35,7 @@ class RemoteCalls {
  public:
   using Done = std::function<void(RemoteAnswer)>;
 
-  /// All must outlive it.
+  /// All arguments must outlive this object.
   RemoteCalls(admin::CommandTable& commands, node::Control& control, admin::Audit& audit)
       : commands_(commands), control_(control), audit_(audit) {}
   std::string data_id;

@@ -1,5 +1,5 @@
 #pragma once
-// What systemd, or whoever else sets NOTIFY_SOCKET, is told of this process: sd_notify(3).
+// Notifications to systemd, or any service manager that sets NOTIFY_SOCKET: sd_notify(3).
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -11,7 +11,7 @@
 
 namespace meshmq::server {
 
-/// Whether threads go on: each has a number that grows while it does. Thread rule: one owner.
+/// Detects stalled threads: each has a counter that grows while it makes progress. Thread rule: one owner.
 class Pulse {
  public:
   /// True if every number has changed since the last call; the first call has nothing to compare with.
@@ -21,8 +21,8 @@ class Pulse {
   std::vector<std::uint64_t> last_;
 };
 
-/// Says nothing if nobody listens. The watchdog (WatchdogSec=) is fed from the control thread's loop, and
-/// only while all workers go on: a stalled thread of either kind ends in a restart by the service manager.
+/// Does nothing without a service manager. The watchdog (WatchdogSec=) is fed from the control thread's loop,
+/// and only while all workers make progress, so a stalled thread of either kind leads to a restart.
 /// Thread rule: one owner, the control thread.
 class ServiceManager {
  public:

@@ -21,7 +21,7 @@ class StatsdPush {
   /// `context` must outlive the last event of the loop.
   void start(admin::Context& context);
   void stop();
-  /// Other settings: from the next push on.
+  /// Applies changed settings from the next push on.
   void reconfigure(const config::Config& config);
 
  private:

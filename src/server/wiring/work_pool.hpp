@@ -11,7 +11,8 @@
 
 namespace meshmq::server {
 
-/// Bounded by who asks (auth.max_pending). Thread rule: used by the control thread, whose loop is `io`.
+/// Its queue is bounded by the callers (auth.max_pending).
+/// Thread rule: used by the control thread, whose loop is `io`.
 class WorkPool {
  public:
   WorkPool(boost::asio::io_context& io, std::size_t threads) : io_(io), pool_(threads) {}
@@ -26,7 +27,7 @@ class WorkPool {
       boost::asio::post(io_, std::move(done));
     });
   }
-  /// What has not begun is dropped.
+  /// Stops the threads; work that has not begun is dropped.
   void stop() {
     pool_.stop();
     pool_.join();

@@ -52,7 +52,7 @@ TestAuthority::~TestAuthority() {
   std::filesystem::remove_all(directory_, ignored);
 }
 
-X509Ptr TestAuthority::make(const CertificateWish& wish, EVP_PKEY* key, bool authority) {
+X509Ptr TestAuthority::make(const CertificateSpec& wish, EVP_PKEY* key, bool authority) {
   X509Ptr certificate(X509_new());
   X509* x = certificate.get();
   X509* issuer = authority ? x : certificate_.get();
@@ -78,7 +78,7 @@ X509Ptr TestAuthority::make(const CertificateWish& wish, EVP_PKEY* key, bool aut
   return certificate;
 }
 
-CertificateFiles TestAuthority::issue(const CertificateWish& wish) {
+CertificateFiles TestAuthority::issue(const CertificateSpec& wish) {
   const KeyPtr key(EVP_EC_gen("P-256"));
   issued_.push_back({wish.cn, serial_});
   const X509Ptr certificate = make(wish, key.get(), false);

@@ -9,7 +9,7 @@
 
 namespace meshmq::tls::testing {
 
-struct CertificateWish {
+struct CertificateSpec {
   std::string cn;
   std::vector<std::string> dns = {};
   long valid_from_s = -3600;  ///< from now
@@ -31,12 +31,12 @@ class TestAuthority {
   TestAuthority& operator=(const TestAuthority&) = delete;
 
   /// A certificate with key; files named after the common name.
-  CertificateFiles issue(const CertificateWish& wish);
+  CertificateFiles issue(const CertificateSpec& wish);
   /// The certificate of the authority.
   std::string cacert() const { return path("ca.pem"); }
-  /// A list that takes back what was issued with these common names.
+  /// Writes a CRL that revokes the certificates with these common names.
   std::string revoke(const std::vector<std::string>& cns);
-  /// What the authority says of the certificate in a file: that it is good, for so long.
+  /// Writes an OCSP response that declares the certificate in a file good for `valid_s`.
   std::string ocsp_response(const std::string& cert, long valid_s = 3600);
   std::string write(const std::string& name, const std::string& content) const;
   std::string path(const std::string& name) const { return (directory_ / name).string(); }
@@ -47,7 +47,7 @@ class TestAuthority {
     long serial;
   };
 
-  X509Ptr make(const CertificateWish& wish, EVP_PKEY* key, bool authority);
+  X509Ptr make(const CertificateSpec& wish, EVP_PKEY* key, bool authority);
 
   std::filesystem::path directory_;
   KeyPtr key_;
