@@ -65,7 +65,7 @@ inline void answer_rows(const Call& call, const rule::Value& rows, std::string (
   if (single && rows.size() == 0) return call.refuse("Cannot find " + call.words[1]);
   std::string text;
   for (const rule::Value& row : rows.items()) text += line_of(row);
-  for (const std::string& node : unanswered) text += "No answer from " + node + "\n";
+  for (const std::string& node : unanswered) text.append("No answer from ").append(node).append("\n");
   call.answer(text, Json::raw(rule::to_json(single ? rows.items().front() : rows)));
 }
 

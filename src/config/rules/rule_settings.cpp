@@ -112,11 +112,11 @@ class SettingWriter {
   void put_params(const std::string& group, std::string_view json) {
     const rule::Value params = rule::parse_json(json).value_or(rule::Value());
     for (const rule::Member& param : params.members()) {
-      const std::string key =
-          group + "." + name_to_level(param.name().substr(param.name().starts_with('$') ? 1 : 0));
+      const std::string key = fmt::format(
+          "{}.{}", group, name_to_level(param.name().substr(param.name().starts_with('$') ? 1 : 0)));
       if (!param.value.is_object()) put_value(key, param.value);
       for (const rule::Member& member : param.value.members())
-        put_value(key + "." + name_to_level(member.name()), member.value);
+        put_value(fmt::format("{}.{}", key, name_to_level(member.name())), member.value);
     }
   }
 

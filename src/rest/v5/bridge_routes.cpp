@@ -163,7 +163,7 @@ class BridgeCall {
     const auto applied = made.and_then([&](const auto& one) { return apply(one.definitions, stored); });
     if (!applied) return call_.fail(Code::bad_request, applied.error().message);
     rule::Value warnings = rule::Value::list();
-    for (const auto& note : made->warnings) warnings.push(note.path + " " + note.message);
+    for (const auto& note : made->warnings) warnings.push(fmt::format("{} {}", note.path, note.message));
     answer(warnings);
   }
 

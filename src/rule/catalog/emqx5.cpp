@@ -153,7 +153,7 @@ class Translator {
       } else if (member.value.is_object() && std::ranges::any_of(fields, is_below)) {
         read_members(member.value, path + ".", fields, params);
       } else if (has_no_effect(path)) {
-        result_.warnings.push_back({path_ + "." + path, "has no effect"});
+        result_.warnings.push_back({fmt::format("{}.{}", path_, path), "has no effect"});
       } else {
         refuse(path + ": unknown or unsupported member");
       }
