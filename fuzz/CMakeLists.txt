@@ -27,7 +27,7 @@ if(MESHMQ_FUZZ)
   # Only what the fuzzers need of the larger rooms is compiled by clang.
   file(GLOB_RECURSE config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
-  target_sources(fuzzed_config INTERFACE ${config_sources})
+  target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp ${CMAKE_SOURCE_DIR}/cmake/boost_url.cpp)
   target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
                                       ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(
@@ -57,7 +57,7 @@ meshmq_fuzzer(rule_sql DEPS meshmq_rule)
 meshmq_fuzzer(journal DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
-meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_topic fuzzed_config)
+meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY
 add_executable(

@@ -1,5 +1,6 @@
 #include "hocon/reader.hpp"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <map>
@@ -124,13 +125,10 @@ TEST(HoconTest, ErrorsNameTheLine) {
 
 TEST(HoconTest, Limits) {
   std::string doubling = "k0 = \"" + std::string(1000, 'x') + "\"\n";
-  for (int i = 0; i < 20; ++i) {
-    const std::string previous = "${k" + std::to_string(i) + "}";
-    doubling += "k" + std::to_string(i + 1) + " = " + repeated(previous, 2) + "\n";
-  }
+  for (int i = 0; i < 20; ++i) doubling += fmt::format("k{0} = ${{k{1}}}${{k{1}}}\n", i + 1, i);
   EXPECT_NE(shown(doubling).find("exceeds the limit of 16 MB"), std::string::npos);
   std::string wide;
-  for (std::size_t i = 0; i <= members_max; ++i) wide += "k" + std::to_string(100'000 + i) + " = 1,";
+  for (std::size_t i = 0; i <= members_max; ++i) wide += fmt::format("k{} = 1,", 100'000 + i);
   expect_errors(
       {{"a = " + repeated("[", 100'000), "f:1: values are nested more than 64 deep"},
        {repeated("a.", 64) + "a = 1", "f:1: values are nested more than 64 deep"},

@@ -142,8 +142,8 @@ TEST_F(Emqx5Test, TlsListenersOpenOnlyWithACertificateOfTheOperator) {
                               mqtt.peer_cert_as_username = cn)";
   run(text);
   expect_values({{"listener.ssl.external", ""}, {"listener.ssl.external.verify", ""}});
-  for (const std::string name : {"cert", "key", "cacert"})
-    files["/opt/emqx/etc/certs/" + name + ".pem"] = "x";
+  for (const char* name : {"cert.pem", "key.pem", "cacert.pem"})
+    files[std::string("/opt/emqx/etc/certs/") + name] = "x";
   run(text);
   expect_values({{"listener.ssl.external", "0.0.0.0:8883"},
                  {"listener.ssl.external.cacertfile", "/opt/emqx/etc/certs/cacert.pem"},
@@ -194,18 +194,23 @@ TEST_F(Emqx5Test, TheChainOfAListenerAppliesToItAlone) {
 TEST_F(Emqx5Test, WhatMayRestrictAccessAndIsNotAppliedIsNamedWithItsLine) {
   const std::string built_in = "{mechanism = password_based, backend = built_in_database}";
   const std::string sql = "server = h, database = d, query = q";
-  for (const std::string& text :
-       Texts{"listeners.tcp.default.only_from = x", "listeners.tcp.default.enable = no",
-             "listeners.udp.a.bind = 1", "listeners.ssl.default.ssl_options.enable_crl_check = true",
-             "zones.default.mqtt.new_limit = 1", "mqtt.clientid_override = \"cn\"",
-             "authentcation = [" + built_in + "]", "allow_anonymous = false",
-             "authentication = [{mechanism = password_based, backend = ldap}]",
-             "authentication = [{mechanism = jwt, secret = s, precondition = x}]",
-             "authorization.sources = [{type = http}]", "authorization.sources = x",
-             "plugins.states = [{name_vsn = a}]",
-             "authentication = " + built_in + ", listeners.tcp.a.authentication = " + built_in,
-             "authentication {mechanism = password_based, backend = mysql, password = p, " + sql +
-                 "}, authorization.sources = [{type = mysql, " + sql + "}]"}) {
+  const Texts texts = {"listeners.tcp.default.only_from = x",
+                       "listeners.tcp.default.enable = no",
+                       "listeners.udp.a.bind = 1",
+                       "listeners.ssl.default.ssl_options.enable_crl_check = true",
+                       "zones.default.mqtt.new_limit = 1",
+                       "mqtt.clientid_override = \"cn\"",
+                       "authentcation = [" + built_in + "]",
+                       "allow_anonymous = false",
+                       "authentication = [{mechanism = password_based, backend = ldap}]",
+                       "authentication = [{mechanism = jwt, secret = s, precondition = x}]",
+                       "authorization.sources = [{type = http}]",
+                       "authorization.sources = x",
+                       "plugins.states = [{name_vsn = a}]",
+                       "authentication = " + built_in + ", listeners.tcp.a.authentication = " + built_in,
+                       "authentication {mechanism = password_based, backend = mysql, password = p, " + sql +
+                           "}, authorization.sources = [{type = mysql, " + sql + "}]"};
+  for (const std::string& text : texts) {
     run("node {}\n" + text, false);
     ASSERT_FALSE(result.unsupported.empty()) << text;
     EXPECT_TRUE(result.unsupported[0].starts_with("/opt/emqx/etc/emqx.conf:2: ")) << result.unsupported[0];

@@ -106,12 +106,12 @@ TEST(EmqxEnvironmentTest, WhatHasNoEffectIsOneLine) {
   const Loaded loaded = load_with({{"EMQX_RPC__MODE", "async"},
                                    {"EMQX_NODE__PROCESS_LIMIT", "2097152"},
                                    {"EMQX_LOADED_PLUGINS", "emqx_management,emqx_recon"},
-                                   {"EMQX_WEB__HOOK__URL", "http://h"}});
+                                   {"EMQX_COAP__PORT", "5683"}});
   EXPECT_EQ(loaded.errors, std::vector<std::string>());
   EXPECT_EQ(
       loaded.warnings,
       std::vector<std::string>(
-          {"environment: ignored variables: EMQX_WEB__HOOK__URL, EMQX_RPC__MODE, EMQX_NODE__PROCESS_LIMIT"}));
+          {"environment: ignored variables: EMQX_COAP__PORT, EMQX_RPC__MODE, EMQX_NODE__PROCESS_LIMIT"}));
   EXPECT_TRUE(anonymous_comes_in(loaded));
 }
 
