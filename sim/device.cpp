@@ -106,9 +106,14 @@ void Device::handle(const mqtt::Publish& packet) {
   const bool once = packet.qos == mqtt::QoS::exactly_once;
   send(mqtt::Ack{.type = once ? mqtt::PacketType::pubrec : mqtt::PacketType::puback,
                  .packet_id = packet.packet_id});
-  if (!once || unreleased_.try_emplace(packet.packet_id, message).second) return listener_.received(message);
+  if (!once || unreleased_.try_emplace(packet.packet_id, message).second) {
+    if (once) received_once_.insert(message);
+    return listener_.received(message);
+  }
   const MessageId known = unreleased_[packet.packet_id];
-  if (known != message) listener_.violated(fmt::format("gets {} under the packet id of {}", message, known));
+  // An outdated replica may repeat a message that was completed, under an id that is in use again.
+  if (known != message && !received_once_.contains(message))
+    listener_.violated(fmt::format("gets {} under the packet id of {}", message, known));
 }
 
 void Device::handle(const mqtt::Ack& packet) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/client.hpp"
@@ -92,6 +93,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
   bool subscribed_ = false;
   std::list<Sent> sent_;
   std::map<mqtt::PacketId, MessageId> unreleased_;
+  std::set<MessageId> received_once_;
 };
 
 }  // namespace meshmq::sim

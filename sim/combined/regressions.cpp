@@ -150,6 +150,15 @@ void isolate_beyond_autoclean(Combined& run) {
   run.wait(320_s);
 }
 
+/// Fallbacks publish while the node of their subscriber is down.
+void reject_records_during_failover(Combined& run) {
+  run.take_sinks_down(1_s);
+  run.wait(900_ms);
+  run.pause(run.node_of(0), 2_s);
+  run.wait(1500_ms);
+  lose_subscribers_node(run);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -168,6 +177,7 @@ std::vector<Regression> regressions() {
       {"hints_long_after_failover", {{"small_hints"}, "losses", 3}, replay_long_after_failover},
       {"acknowledgement_at_node_loss", {{"qos0"}, "losses", 3}, lose_node_promptly},
       {"sinks_on_lost_node", {{"sink", "bridge", "qos2"}, "losses", 3}, lose_node_while_sinks_are_down},
+      {"fallback_during_failover", {{"sink"}, "losses", 3}, reject_records_during_failover},
       {"hints_after_autoclean", {{"shared"}, "losses", 3, 0}, isolate_beyond_autoclean},
   };
 }

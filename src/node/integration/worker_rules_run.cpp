@@ -75,7 +75,8 @@ bool WorkerRules::run_fallbacks(const rule::Record& record, std::string_view res
   const Step step{.id = record.id, .key = record.key};
   bool handled = false;
   for (const rule::CompiledAction& fallback : action->fallbacks) {
-    if (run_action(found->second, fallback, {*columns, nullptr, record.id, config_.name}, step))
+    // A new id: under the record's own, nodes would take the message for a duplicate of the record.
+    if (run_action(found->second, fallback, {*columns, nullptr, random_.next(), config_.name}, step))
       handled = true;
   }
   run_republished(step.key);
