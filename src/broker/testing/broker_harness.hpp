@@ -79,6 +79,7 @@ class TestRouter : public Router,
   void arrived(std::string_view client_id, std::string_view name) override {
     calls_ += std::string(client_id) + " holds " + std::string(name) + "\n";
   }
+  using Router::release;
   void release(std::string_view client_id, std::string_view name) override {
     calls_ += std::string(client_id) + " releases " + std::string(name) + "\n";
   }
@@ -94,7 +95,7 @@ class TestRouter : public Router,
 
   /// What was called since the last take().
   std::string take() { return std::exchange(calls_, {}); }
-  bool has_route(std::string_view filter) const { return routes_.contains(std::string(filter)); }
+  bool has_route(std::string_view filter) override { return routes_.contains(std::string(filter)); }
   std::size_t route_count() const { return routes_.size(); }
 
   bool hold_subscribes = false;  ///< SUBACKs wait for Harness::release_subscribes()
