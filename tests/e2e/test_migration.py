@@ -93,7 +93,8 @@ class FilesOfEmqx(SceneTest):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("valid address", self.translate("listener.tcp.external = no.such.host.invalid:1883\n").stderr)
         five = self.translate("node {\n  name = \"emqx@127.0.0.1\"\n}\nlisteners.tcp.default {\n  bind = 1883\n}\n")
-        self.assertEqual((five.returncode, len(five.stderr.splitlines())), (1, 1), five.stderr)
+        self.assertEqual(five.returncode, 0, five.stderr)
+        self.assertIn("listener.tcp.external = 0.0.0.0:1883", five.stdout.splitlines())
 
 
 class RetainedMessages(SceneTest):
