@@ -188,8 +188,8 @@ class CrowdedNode(MeshNode):
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--seconds", type=int, default=3, help="of a paced round")
-    parser.add_argument("--messages", type=int, default=40_000, help="of a round at full speed")
+    parser.add_argument("--seconds", type=int, default=2, help="of a paced round")
+    parser.add_argument("--messages", type=int, default=20_000, help="of a round at full speed")
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     add_out(parser)
     options = parser.parse_args()

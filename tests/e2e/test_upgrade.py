@@ -4,7 +4,7 @@ import json
 import os
 import pathlib
 
-from harness import BIN, SceneTest, main, wait_running
+from harness import BIN, SceneTest, eventually, main, wait_running
 from test_built_in_access import connack, login, publishes, rule
 from test_durable import sleeper, waiting
 from test_failover import wait_for_replica
@@ -84,6 +84,19 @@ class Upgrade(SceneTest):
         self.assertIn("upgrade it first", str(first.ctl("banned", "add", "clientid_re", "^x", code=1)))
         self.switch(second, BIN)
         self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [True, True, True])
+
+    def test_rules_wait_for_all_members_and_survive_a_downgrade(self):
+        first, second = nodes = self.cluster_of([BIN, EARLIER], {})
+        create = ("rules", "create", 'SELECT * FROM "t"', '[{"name": "do_nothing"}]', "-i", "kept")
+        self.assertIn("upgrade all members first", str(first.ctl(*create, code=1)))
+        self.switch(second, BIN)
+        wait_running(nodes)
+        first.ctl(*create)
+        self.switch(second, EARLIER)
+        eventually(lambda: "rules_unsupported" in first.ctl("alarms", "list", "activated").out, "the alarm")
+        first.stop()
+        self.switch(second, BIN)
+        self.assertIn("kept", second.ctl("rules", "list").out)
 
 
 if __name__ == "__main__":
