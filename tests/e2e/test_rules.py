@@ -366,7 +366,7 @@ class Version5(RulesTest):
         eventually_equal(lambda: self.service.asked("/c"), [{"clientid": "c", "temp": 31}], "the request")
         self.assertEqual(self.service.requests[-1].headers["authorization"], "key")
         eventually(lambda: self.call("GET", "actions/http:send/metrics", 200)["metrics"]["success"], "it counts")
-        self.assertEqual(self.call("GET", "rules/r/metrics", 200)["metrics"]["passed"], 1)
+        eventually_equal(lambda: self.call("GET", "rules/r/metrics", 200)["metrics"]["passed"], 1, "the counter")
         (listed,) = self.call("GET", "actions", 200)
         self.assertEqual((listed["status"], listed["rules"]), ("connected", ["r"]))
         self.call("PUT", "actions/http:send/enable/false", 204)

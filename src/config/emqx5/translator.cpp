@@ -30,7 +30,7 @@ std::string unlimited(const Key& key) {
 }
 
 std::string duration_for(const Key& key, const std::string& written) {
-  const std::string value = is_number(written) ? written + "ms" : key_of_words(written);  // in lower case
+  std::string value = is_number(written) ? written + "ms" : key_of_words(written);  // in lower case
   if (value.find_first_of("123456789") != std::string::npos || !value.starts_with('0')) return value;
   return key.type == Type::duration_or_integer
              ? "0"

@@ -64,8 +64,8 @@ class BridgeConfigReader {
       refuse("address",
              "RPC bridges to an Erlang node are not supported; use host:port of its MQTT listener");
     auto servers = parse_servers(config_, "address", config_["ssl"].boolean() ? 8883 : 1883);
-    if (servers) settings_.addresses = *std::move(servers);
     if (!servers && error_.empty()) error_ = servers.error().message;
+    if (servers) settings_.addresses = *std::move(servers);
     settings_.round_robin = config_["round_robin"].boolean();
   }
 
