@@ -150,6 +150,8 @@ class MysqlConnection final : public Connection {
       mysql_stmt_free_result(*statement);
       if (mysql_stmt_next_result(*statement) > 0) return statement_error(*statement);
     }
+    // A function that the server's time limit interrupts returns a wrong value instead of an error.
+    if (network().time_left() == Duration(0)) return fail(Errc::timed_out, "timed out");
     return rows;
   }
 
