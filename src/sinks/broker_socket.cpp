@@ -90,9 +90,9 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
 
   void close() {
     ended_ = true;
-    if (output_.empty()) return lockout();
+    if (output_.empty()) return close_now();
     timer_.expires_after(std::chrono::milliseconds(200));
-    timer_.async_wait([self = shared_from_this()](Code) { self->lockout(); });
+    timer_.async_wait([self = shared_from_this()](Code) { self->close_now(); });
   }
 
  private:
@@ -168,7 +168,7 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
     const bool partly = total < output_.size();
     partly ? write_from(total) : output_.clear();
     if (!ended_) return callbacks_.sent(partly);
-    if (!partly) lockout();
+    if (!partly) close_now();
   }
 
   void fail(Code error) {
@@ -178,11 +178,11 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
   }
 
   void fail(const std::string& error) {
-    lockout();
+    close_now();
     if (!std::exchange(ended_, true)) callbacks_.failed(error);
   }
 
-  void lockout() {
+  void close_now() {
     open_ = false;
     Code ignored;
     resolver_.cancel();

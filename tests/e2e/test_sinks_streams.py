@@ -61,7 +61,7 @@ class Kafka(SinkChecks, SceneTest):
     def test_a_resource_test_never_falls_back_to_plain_text(self):
         self.assertEqual(self.resource_test(), "ok")
         self.assertIn("Connection refused", self.resource_test(servers="127.0.0.1:1"))
-        self.assertRegex(self.resource_test(ssl=True, request_timeout="1s"), "SSL|timed out")
+        self.assertRegex(self.resource_test(ssl=True, request_timeout="1s"), "ssl://|timed out")
         self.assertIn("SASL", self.resource_test(sasl_mechanism="scram_sha_256", username="ann", password="public"))
 
 

@@ -39,6 +39,8 @@ SinkStatus SinkWriter::status() const {
 
 void SinkWriter::set_connected(bool connected, std::string error, Now now) {
   const bool is_back = connected && unreachable_;
+  // The alarm is logged once, possibly before the first connection attempt has found the cause.
+  if (!connected && !unreachable_) context_.log.warning("sink '{}' is unreachable: {}", status_.id, error);
   connected_ = connected;
   unreachable_ = !connected;
   if (!connected) note_error(std::move(error), now);
