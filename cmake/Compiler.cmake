@@ -19,6 +19,11 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverl
 add_compile_definitions(
   BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_REGEX BOOST_ASIO_DISABLE_BOOST_DATE_TIME FMT_ENFORCE_COMPILE_STRING=0)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # g++ collects its own garbage from 128 MB on, which every unit here exceeds several times.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
+endif()
+
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 sees overruns in std::string where there are none, depending on what it inlines. ASan finds the real ones.
   add_compile_options(-Wno-restrict -Wno-error=array-bounds -Wno-error=stringop-overread -Wno-error=stringop-overflow)

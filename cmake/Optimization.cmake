@@ -45,8 +45,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   meshmq_split_hot(cluster "^(forwarding|routing)/")
   meshmq_optimize_less(1 meshmq_access meshmq_admin meshmq_boost_json meshmq_db meshmq_server meshmq_tls)
   # These run once, or wait for an operator or the network.
-  meshmq_optimize_less(g meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery meshmq_http meshmq_manual
-                       meshmq_rest)
+  meshmq_optimize_less(g meshmq_boost_url meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery meshmq_http
+                       meshmq_manual meshmq_rest)
   set_target_properties(meshmq_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   foreach(program meshmq meshmq_portable)
     if(TARGET ${program})
