@@ -40,6 +40,7 @@ class Combined final : public Scenario {
 
   // --- steps: faults.cpp
   void wait(Micros time) { scheduler.run_until(scheduler.now_us() + time); }
+  Micros up_to(Micros time) { return static_cast<Micros>(random_.below(static_cast<std::uint64_t>(time))); }
   void start(const std::string& node);
   /// The process dies; the disk keeps what it had confirmed.
   void crash(const std::string& node);
@@ -49,6 +50,7 @@ class Combined final : public Scenario {
   void lose(const std::string& node, Micros until_removed);
   /// No packet passes between the node and the others.
   void isolate(const std::string& node, Micros time);
+  void partition(const std::string& a, const std::string& b, Micros time);
   void pause(const std::string& node, Micros time);
   /// The client disconnects, and connects to the next node.
   void move_client(std::size_t client);
@@ -83,7 +85,6 @@ class Combined final : public Scenario {
   void form_cluster();
   void come_to_rest();
   const std::string& any_node() { return names_[random_.below(names_.size())]; }
-  Micros up_to(Micros time) { return static_cast<Micros>(random_.below(static_cast<std::uint64_t>(time))); }
   /// Null unless the node accepts clients.
   std::shared_ptr<Process> serving(const std::string& node);
 
@@ -107,7 +108,6 @@ class Combined final : public Scenario {
   void stop_and_restart(const std::string& node);
   void return_with(const std::string& node, const Disk::Rows& rows);
   void make_unreachable(const std::string& node, Micros time);
-  void partition(const std::string& a, const std::string& b, Micros time);
   void remove(const std::string& node);
   bool all_are_replicated();
 

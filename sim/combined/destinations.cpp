@@ -57,8 +57,9 @@ rule::Definitions definitions_of(const Plan& plan) {
     add_rule("forward", "t/#",
              {"send", "data_to_mqtt_broker", R"({"$resource":"bridge","payload_tmpl":"${payload}"})"});
   }
-  if (plan.republishing)
-    add_rule("copy", "t/1", {"again", "republish", R"({"target_topic":"copy","target_qos":1})"});
+  const char* const copy = plan.delaying ? R"({"target_topic":"$delayed/1/copy","target_qos":1})"
+                                         : R"({"target_topic":"copy","target_qos":1})";
+  if (plan.republishing) add_rule("copy", "t/1", {"again", "republish", copy});
   return all;
 }
 

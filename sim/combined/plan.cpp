@@ -60,7 +60,7 @@ constexpr Feature all_features[] = {
      },
      nullptr},
     {"small_hints", 25, shrink_hint_limits, nullptr},
-    {"delayed", 35, nullptr,
+    {"delayed", 35, [](Plan& p, Random&) { p.delaying = true; },
      [](Publication& p, Random& r) { p.delay_s = r.percent(25) ? 1 + r.percent(50) : 0; }},
     {"retained", 30, nullptr, [](Publication& p, Random& r) { p.retain = r.percent(15); }},
     {"expiry", 30, nullptr,

@@ -67,6 +67,7 @@ struct Plan {
   bool sink = false;       ///< a rule writes every message to a sink
   bool bridge = false;
   bool republishing = false;
+  bool delaying = false;         ///< rules delay what they republish
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages
 
   std::uint16_t zone_of(const ClientPlan& client, const broker::Config& zones) const;

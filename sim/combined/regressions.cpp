@@ -16,6 +16,12 @@ struct Regression {
   void (*script)(Combined&);
 };
 
+/// In the ring of names, where a node's replica is on the next one.
+std::string node_after(const Combined& run, const std::string& node, std::size_t steps) {
+  const auto position = static_cast<std::size_t>(std::ranges::find(run.nodes(), node) - run.nodes().begin());
+  return run.nodes()[(position + steps) % run.nodes().size()];
+}
+
 /// In all scripts client 0 is the first client of the feature under test.
 void lose_subscribers_node(Combined& run) {
   run.lose(std::string(run.node_of(0)), 3_s);
@@ -67,8 +73,7 @@ void lose_node_promptly(Combined& run) {
 /// The node restarts after its failover, cannot learn of it because a member is down, and crashes again.
 void crash_before_learning_of_failover(Combined& run) {
   const std::string node = run.node_of(0);
-  const auto position = static_cast<std::size_t>(std::ranges::find(run.nodes(), node) - run.nodes().begin());
-  const std::string uninvolved = run.nodes()[(position + 2) % run.nodes().size()];
+  const std::string uninvolved = node_after(run, node, 2);
   run.expect_duplicates();
   run.take_offline(0, 5_s);
   run.crash(uninvolved);
@@ -125,8 +130,7 @@ void end_session_after_two_moves(Combined& run) {
 /// The publisher's node is paused for longer than cluster.forward_keep after the subscriber has failed over.
 void replay_long_after_failover(Combined& run) {
   const std::string node = run.node_of(0);
-  const auto position = static_cast<std::size_t>(std::ranges::find(run.nodes(), node) - run.nodes().begin());
-  const std::string publishers = run.nodes()[(position + 2) % run.nodes().size()];
+  const std::string publishers = node_after(run, node, 2);
   run.take_offline(0, 30_s);
   run.visit(1, publishers, true);
   run.wait(500_ms);
@@ -159,6 +163,80 @@ void reject_records_during_failover(Combined& run) {
   lose_subscribers_node(run);
 }
 
+void crash_with_full_disk(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.take_offline(0, 10_s);
+  run.disk(node).set_full(true);
+  run.wait(7_s);
+  run.crash(node);
+  run.disk(node).set_full(false);
+  run.start(node);
+}
+
+void crash_with_slow_disk(Combined& run) {
+  run.disk(run.nodes()[0]).set_delay(60_ms);
+  crash_repeatedly(run);
+}
+
+/// The publisher's node resumes with routes to a node that has handed its sessions over, and is about to end.
+void stop_while_publishers_node_is_paused(Combined& run) {
+  const std::string node = run.node_of(0);
+  const std::string publishers = node_after(run, node, 2);
+  run.take_offline(0, 30_s);
+  run.visit(1, publishers, true);
+  run.visit(2, node, true);
+  run.wait(2_s);
+  run.pause(publishers, 9_s);
+  run.wait(700_ms);
+  run.stop(node, [&run, node] { run.start(node); });
+  run.wait(12_s);
+}
+
+/// The publisher's node hears of a failover, but cannot reach the new owner. Then the messenger fails too.
+void fail_over_behind_partition(Combined& run) {
+  const std::string node = run.node_of(0);
+  const std::string publishers = node_after(run, node, 2);
+  const std::string messenger = node_after(run, node, 3);
+  run.take_offline(0, 30_s);
+  run.visit(1, publishers, true);
+  run.wait(500_ms);
+  run.partition(publishers, node_after(run, node, 1), 22_s);
+  run.wait(10_s);
+  run.crash(node);
+  run.wait(500_ms);
+  // Each change of the membership makes the messenger repeat what it knows.
+  run.partition(publishers, node, 1_s);
+  run.start(node);
+  run.wait(5_ms);
+  run.crash(node);
+  run.wait(500_ms);
+  run.crash(messenger);
+  run.wait(10_s);
+  run.start(node);
+  run.start(messenger);
+}
+
+/// The snapshot arrives, but the former owner never learns of it and takes the session back.
+void partition_during_move(Combined& run) {
+  const std::string next = node_after(run, run.node_of(0), 1);
+  run.visit(0, next, true);
+  run.wait(1_ms + run.up_to(4_ms));
+  run.isolate(next, 12_s);
+  run.wait(300_ms);
+  // The client stays connected from here on; another CONNECT would look for duplicates.
+  run.stop_publishing();
+  run.wait(13_s);
+}
+
+/// On resuming, a node publishes many delayed messages at the moment when it finds its links closed.
+void resume_with_due_messages(Combined& run) {
+  const std::string publishers = node_after(run, run.node_of(0), 1);
+  for (std::size_t client = 1; client < 3; ++client) run.visit(client, publishers, true);
+  run.wait(2_s);
+  run.pause(publishers, 7_s);
+  run.wait(8_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -179,6 +257,16 @@ std::vector<Regression> regressions() {
       {"sinks_on_lost_node", {{"sink", "bridge", "qos2"}, "losses", 3}, lose_node_while_sinks_are_down},
       {"fallback_during_failover", {{"sink"}, "losses", 3}, reject_records_during_failover},
       {"hints_after_autoclean", {{"shared"}, "losses", 3, 0}, isolate_beyond_autoclean},
+      {"delayed_on_full_disk", {{"delayed", "bridge"}, "crashes", 1}, crash_with_full_disk},
+      {"delayed_by_rule", {{"delayed", "republish"}, "crashes", 1}, crash_with_slow_disk},
+      {"stop_beside_paused_node",
+       {{"sink", "delayed"}, "crashes", 3, 2},
+       stop_while_publishers_node_is_paused},
+      {"failover_behind_partition", {{"small_hints"}, "crashes", 4, 1}, fail_over_behind_partition},
+      {"partition_during_move", {{"qos0"}, "crashes", 2, 0}, partition_during_move},
+      {"group_hints_after_pause",
+       {{"exclusive", "delayed", "small_hints"}, "losses", 3},
+       resume_with_due_messages},
   };
 }
 

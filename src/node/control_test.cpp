@@ -288,7 +288,7 @@ TEST_F(ControlTest, ADelayedPublishIsRefusedIfTheDiskDoesNotTakeIt) {
   now.mono += config.forward_ack_wait;
   turns();
   ASSERT_TRUE(std::holds_alternative<DelayDone>(ports.workers[1].back()));
-  EXPECT_EQ(std::get<DelayDone>(ports.workers[1].back()).refusal, broker::PublishRefusal::disk);
+  EXPECT_EQ(std::get<DelayDone>(ports.workers[1].back()).refusal, broker::PublishRefusal::delayed_disk);
 }
 
 TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenTheDiskHasIt) {

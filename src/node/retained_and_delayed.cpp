@@ -74,7 +74,7 @@ bool RetainedAndDelayed::answer_waiting(Now now) {
   delaying_.open(
       now, [this](const Delaying& one) { delayed_here_.wait(one.publisher, one.change, one.deadline); });
   delayed_here_.open(now, [this](const Publisher& publisher, bool durable) {
-    const PublishRefusal refusal = durable ? PublishRefusal::none : PublishRefusal::disk;
+    const PublishRefusal refusal = durable ? PublishRefusal::none : PublishRefusal::delayed_disk;
     ports_.to_worker(publisher.worker, DelayDone{publisher.token, refusal});
   });
   return false;

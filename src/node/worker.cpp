@@ -55,7 +55,7 @@ struct Worker::Parts {
   const WorkerContext context;
   WorkerRouting routing;
   WorkerIntegration integration;
-  WorkerRetained retained{context};
+  WorkerRetained retained{context, [this](Token token) { routing.wait_for_delayed(token); }};
   WorkerAccess access{context};
   WorkerSessions sessions{context};
   WorkerWills wills{context};
@@ -88,9 +88,9 @@ void Worker::handle(ToWorker message, Now now) {
     return;
   std::visit(
       [&](auto& m) {
-        hand_out(m, now,
-                 std::tie(p, p.routing, p.retained, p.access, p.sessions, p.exclusive, p.quotas, p.reports,
-                          p.integration));
+        hand_out(
+            m, now,
+            std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration));
       },
       message);
 }

@@ -44,10 +44,14 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void redispatch(const mqtt::MessagePtr& message, std::string_view group) override;
   void slow_down(std::string_view client_id, std::uint16_t origin) override;
 
+  /// The token is not settled before DelayDone.
+  void wait_for_delayed(Token token) { waits_.wait_for_delayed(token); }
+
   // --- from Control
   void handle(SubscribeDone& m, Now now);
   void handle(const PublishRequest& m, Now now);
-  void handle(const Retained& m, Now now) { waits_.retained(m, now); }
+  void handle(const Retained& m, Now) { waits_.retained(m); }
+  void handle(const DelayDone& m, Now) { waits_.delayed(m); }
   void handle(const MembersChanged& m, Now) { complete_ = m.complete; }
   void handle(const PeerUp& m, Now now);
   void handle(const PeerDown& m, Now now);
@@ -125,7 +129,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   ForwardLinks links_;
   HintReplay hint_replay_{worker_, links_, [this](const Envelope& envelope) { return offer_here(envelope); }};
   HintedHandoff handoff_{worker_, links_, hint_replay_};
-  PublishWaits waits_{worker_, handoff_};
+  PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
   Now now_;

@@ -24,9 +24,9 @@ bool WorkerRouting::keep(const mqtt::MessagePtr& message, broker::RouteResult& r
     if (handoff_.save(slot)) saved = true;
   });
   for (const std::string& group : match_.away_groups) {
-    // When no durable session is missing, the members of such a group have clean sessions.
+    // Routes are disabled before this worker learns whether durable sessions are missing.
     const bool is_full = shared_.hints().bytes() >= worker_.config.forward_keep_bytes;
-    if (is_full && !hint_replay_.sessions_are_missing()) continue;
+    if (is_full && !shared_.hints().durable()) continue;
     shared_.park(message, group, now_);
     result.matched = true;
   }

@@ -228,7 +228,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   const auto [channel, ack] = take(token);
   complete(token, why);
   if (channel == nullptr || ack == nullptr) return nullptr;
-  // MQTT 3 cannot report this. The message is in memory, and the write is retried until there is space.
+  // MQTT 3 cannot report this. Subscribers have the message, and the write is retried until there is space.
   if (why == PublishRefusal::disk && channel->version != mqtt::Version::v5) {
     flush(*channel);
     return nullptr;

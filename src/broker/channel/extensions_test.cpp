@@ -67,9 +67,9 @@ TEST(DelayedPublish, ThatTheDiskDoesNotTakeIsRefusedWhereMqttHasAWordForIt) {
   Harness h;
   auto& a = h.connect("a").publishes("$delayed/1/t", "", 1);
   auto& old = h.connect("old", Version::v3_1_1).publishes("$delayed/1/t", "", 1);
-  h.refuse_all(PublishRefusal::disk);
+  h.refuse_all(PublishRefusal::delayed_disk);
   EXPECT_EQ(a.receives(), "PUBACK id=1 reason=97\n");
-  EXPECT_EQ(old.receives(), "PUBACK id=1\n") << "its messages go on";
+  EXPECT_EQ(old.receives(), "closed: limit\n") << "so it sends the message again";
 }
 
 TEST(DelayedPublish, MustSayWhenAndWhere) {

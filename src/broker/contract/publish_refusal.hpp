@@ -10,7 +10,8 @@ enum class PublishRefusal : std::uint8_t {
   none,
   delayed_full,
   memory,
-  disk,
+  disk,          ///< the message is routed, but its retained copy is not on disk
+  delayed_disk,  ///< a delayed message is not on disk
   session_store,
   session_store_max,
   hints_full,
@@ -30,6 +31,7 @@ constexpr std::string_view to_string(PublishRefusal why) {
     case PublishRefusal::memory:
       return "memory limit reached (node.memory_mark): the message is not retained";
     case PublishRefusal::disk:
+    case PublishRefusal::delayed_disk:
       return "disk writes are failing (alarm store_failing)";
     case PublishRefusal::session_store:
       return "the session store cannot be written (alarm session_store_full, zone.*.session_store), or there "

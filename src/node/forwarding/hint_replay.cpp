@@ -31,7 +31,7 @@ void HintReplay::assume_durable() {
 }
 
 bool HintReplay::is_guaranteed(const std::string& node) const {
-  return placement_->any_durable && !is_among(node, placement_->promoted);
+  return placement_->any_durable && !(is_among(node, placement_->promoted) && is_among(node, located_));
 }
 
 std::size_t HintReplay::bytes(const std::string& node) const {
@@ -65,9 +65,23 @@ void HintReplay::park(broker::JournalHint hint) {
   parked_[hint.node].push_back(std::move(hint));
 }
 
+/// News of a failover can come through a third node while the new owner is unreachable. The new owner's own
+/// report, which follows its routes, shows as a node that is promoted and still missing.
+void HintReplay::update_located() {
+  const SessionPlacement& known = *placement_;
+  std::erase_if(located_, [&](const std::string& node) {
+    return !is_among(node, known.promoted) && !is_among(node, known.missing);
+  });
+  for (const std::string& node : known.promoted) {
+    if ((known.complete || is_among(node, known.missing)) && !is_among(node, located_))
+      located_.push_back(node);
+  }
+}
+
 void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
   placement_ = std::move(placement);
   placed_ = true;
+  update_located();
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;
   for (auto& [node, hints] : parked_) {

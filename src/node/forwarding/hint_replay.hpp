@@ -74,6 +74,7 @@ class HintReplay {
     std::size_t offered = 0;  ///< how many were offered since the placement changed
   };
 
+  void update_located();
   void erase_first(Box& box);
   void park(broker::JournalHint hint);
   void offer(Box& box, Now now);
@@ -84,6 +85,8 @@ class HintReplay {
   std::function<bool(const Envelope&)> deliver_here_;
   std::shared_ptr<const SessionPlacement> placement_ =
       std::make_shared<const SessionPlacement>(SessionPlacement{.complete = false});
+  /// Nodes that have failed over, and whose sessions' new routes are known here.
+  std::vector<std::string> located_;
   std::map<std::string, Box> boxes_;
   /// For the sessions that are still on an autocleaned node, until it returns or is removed.
   std::map<std::string, std::vector<broker::JournalHint>> parked_;

@@ -5,11 +5,14 @@
 
 namespace meshmq::node {
 
+/// A refusal waits for the rest too: some publishers are acknowledged although their message is not retained.
 void PublishWaits::conclude(Pending::iterator it) {
-  if (it->second.confirmations != 0 || it->second.commits != 0) return;
+  const PendingPublish pending = it->second;
+  if (pending.confirmations + pending.commits + pending.retained + pending.delayed != 0) return;
   const broker::PublishToken token(it->first);
   pending_.erase(it);
-  worker_.broker.publishing().settled(token);
+  if (pending.refusal == broker::PublishRefusal::none) return worker_.broker.publishing().settled(token);
+  worker_.broker.publish_refused(token, pending.refusal, now_);
 }
 
 void PublishWaits::add_nodes(Token token, std::uint32_t nodes) {
@@ -25,10 +28,20 @@ void PublishWaits::confirm(Token token) {
   conclude(it);
 }
 
-void PublishWaits::retained(const Retained& m, Now now) {
-  if (const auto it = pending_.find(m.token); it != pending_.end()) it->second.retaining = false;
-  if (m.refusal == broker::PublishRefusal::none) return confirm(m.token);
-  worker_.broker.publish_refused(broker::PublishToken(m.token), m.refusal, now);
+void PublishWaits::retained(const Retained& m) {
+  const auto it = pending_.find(m.token);
+  if (it == pending_.end() || it->second.retained == 0) return;
+  --it->second.retained;
+  if (it->second.refusal == broker::PublishRefusal::none) it->second.refusal = m.refusal;
+  conclude(it);
+}
+
+void PublishWaits::delayed(const DelayDone& m) {
+  const auto it = pending_.find(m.token);
+  MESHMQ_ASSERT(it != pending_.end() && it->second.delayed != 0, "a publish waits for its delayed messages");
+  --it->second.delayed;
+  if (m.refusal != broker::PublishRefusal::none) it->second.refusal = m.refusal;
+  conclude(it);
 }
 
 void PublishWaits::wait_for_handoff(Token token, Now now) {
@@ -48,11 +61,9 @@ void PublishWaits::time_out(Pending::iterator it, Now now) {
   PendingPublish& pending = it->second;
   const bool journal_is_late = pending.commits != 0;
   // If the journal is late too, its rule applies: an MQTT 3 publisher gets no answer.
-  if (pending.retaining && !journal_is_late) {
-    pending_.erase(it);
-    return worker_.broker.publish_refused(broker::PublishToken(token), broker::PublishRefusal::disk, now);
-  }
-  pending.retaining = false;
+  if (std::exchange(pending.retained, 0) != 0 && !journal_is_late &&
+      pending.refusal == broker::PublishRefusal::none)
+    pending.refusal = broker::PublishRefusal::disk;
   if (std::exchange(pending.confirmations, 0) != 0 && handoff_.save_overdue(now)) {
     wait_for_handoff(token, now);
     if (!journal_is_late) deadlines_.emplace_back(now.mono + worker_.config.forward_ack_wait, token);

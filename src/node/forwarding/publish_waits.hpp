@@ -12,23 +12,28 @@
 namespace meshmq::node {
 
 /// After cluster.forward_ack_wait a hint in this node's journal replaces the confirmation of a node that has
-/// not answered. Nothing replaces a commit of the journal. Thread rule: one owner.
+/// not answered. Nothing replaces a commit of the journal. The results of rules share their message's token,
+/// so a token can wait for several of each kind. Thread rule: one owner.
 class PublishWaits {
  public:
-  PublishWaits(const WorkerContext& worker, HintedHandoff& handoff) : worker_(worker), handoff_(handoff) {}
+  PublishWaits(const WorkerContext& worker, HintedHandoff& handoff, const Now& now)
+      : worker_(worker), handoff_(handoff), now_(now) {}
 
   /// Waits for this many other nodes and, with `retained`, for the table of retained messages. False: there
   /// is nothing to wait for.
   bool wait_for(Token token, std::uint32_t nodes, bool retained, Now now) {
     if (nodes == 0 && !retained) return false;
     PendingPublish& pending = pending_for(token, now);
-    pending.confirmations += nodes + (retained ? 1 : 0);
-    pending.retaining = pending.retaining || retained;
+    pending.confirmations += nodes;
+    pending.retained += retained ? 1 : 0;
     return true;
   }
   void add_nodes(Token token, std::uint32_t nodes);
   void confirm(Token token);
-  void retained(const Retained& m, Now now);
+  void retained(const Retained& m);
+  /// Waits for the table of delayed messages, which has a time-out of its own.
+  void wait_for_delayed(Token token) { ++pending_for(token, now_).delayed; }
+  void delayed(const DelayDone& m);
 
   /// Waits until committed() is called.
   void wait_for_sessions(Token token, Now now) { ++pending_for(token, now).commits; }
@@ -40,9 +45,11 @@ class PublishWaits {
 
  private:
   struct PendingPublish {
-    std::uint32_t confirmations = 0;  ///< of other nodes, and of the table of retained messages
+    std::uint32_t confirmations = 0;  ///< of other nodes
     std::uint32_t commits = 0;        ///< of this node's journal
-    bool retaining = false;
+    std::uint32_t retained = 0;
+    std::uint32_t delayed = 0;
+    broker::PublishRefusal refusal = broker::PublishRefusal::none;
   };
   using Pending = std::unordered_map<Token, PendingPublish>;
 
@@ -56,6 +63,7 @@ class PublishWaits {
 
   const WorkerContext worker_;
   HintedHandoff& handoff_;
+  const Now& now_;
   Pending pending_;
   std::deque<std::pair<TimePoint, Token>> deadlines_;
 };

@@ -1,7 +1,9 @@
 #pragma once
 // The worker's side of retained and delayed messages.
 
-#include "broker/channel/publishing.hpp"
+#include <functional>
+#include <utility>
+
 #include "broker/contract/retain_port.hpp"
 #include "node/contract/worker_context.hpp"
 
@@ -9,7 +11,9 @@ namespace meshmq::node {
 
 class WorkerRetained final : public broker::RetainPort {
  public:
-  explicit WorkerRetained(const WorkerContext& worker) : worker_(worker) {}
+  /// `on_delay` gets each token that a DelayDone will answer.
+  WorkerRetained(const WorkerContext& worker, std::function<void(Token)> on_delay)
+      : worker_(worker), on_delay_(std::move(on_delay)) {}
 
   bool retain(const mqtt::MessagePtr& message, broker::PublishToken token) override {
     const Token waits = worker_.config.retained_durable ? token.value : 0;
@@ -17,16 +21,13 @@ class WorkerRetained final : public broker::RetainPort {
     return waits != 0;
   }
   void delay(const mqtt::MessagePtr& message, WallMillis due, broker::PublishToken token) override {
+    if (token.value != 0) on_delay_(token.value);
     worker_.ports.to_control(DelayRequest{worker_.self, token.value, message, due});
-  }
-  void handle(const DelayDone& m, Now now) {
-    const broker::PublishToken token(m.token);
-    if (m.refusal == broker::PublishRefusal::none) return worker_.broker.publishing().settled(token);
-    worker_.broker.publish_refused(token, m.refusal, now);
   }
 
  private:
   const WorkerContext worker_;
+  const std::function<void(Token)> on_delay_;
 };
 
 }  // namespace meshmq::node

@@ -29,11 +29,14 @@ std::string Arrivals::end_source(const MoveId& source, Now now) {
   return client_id;
 }
 
-void Arrivals::peer_down(const std::string& node, Now now) {
+std::vector<std::string> Arrivals::peer_down(const std::string& node, Now now) {
   std::vector<MoveId> ended;
   for (auto it = clients_.lower_bound({node, 0}); it != clients_.end() && it->first.node == node; ++it)
     ended.push_back(it->first);
-  for (const MoveId& source : ended) end_source(source, now);
+  std::vector<std::string> clients;
+  clients.reserve(ended.size());
+  for (const MoveId& source : ended) clients.push_back(end_source(source, now));
+  return clients;
 }
 
 void Arrivals::handle(const SessionImported& m, Now now) {

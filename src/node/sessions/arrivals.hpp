@@ -21,7 +21,8 @@ class Arrivals {
   void add(const std::string& client_id, MoveId source, RowStamp stamp, Now now);
   /// Nothing more will be relayed by this source. Returns the client id; empty: the source is unknown.
   std::string end_source(const MoveId& source, Now now);
-  void peer_down(const std::string& node, Now now);
+  /// Returns the clients whose sessions were arriving from that node.
+  std::vector<std::string> peer_down(const std::string& node, Now now);
 
   void handle(const SessionImported& m, Now now);
   /// Tells the sources that all nodes know the session's new routes.

@@ -211,10 +211,15 @@ void OutgoingMoves::handle(const std::string& node, const wire::Committed& f, No
 
 /// A node that hangs, or cannot reach the new owner, still sends here.
 bool OutgoingMoves::forwarder_is_needed(Export& out, Now now) {
-  if (closing_) return now.mono - out.since < MoveTimeouts::last_tail_wait;
-  if (!context_.ports.seen_by_all(out.to.node)) out.since = now.mono;
+  const bool durable = out.flush_barrier != 0;
+  if ((durable || !closing_) && !context_.ports.seen_by_all(out.to.node)) out.since = now.mono;
   const bool flushed = out.flush_barrier <= passed_barrier_;
   if (!flushed) context_.ports.request_flush_barrier();
+  if (closing_) {
+    // Only the handover's deadline ends this wait. The peer then keeps the route, and stores hints for it.
+    if (!flushed) out.since = now.mono;
+    return now.mono - out.since < MoveTimeouts::last_tail_wait;
+  }
   return now.mono - out.since < (flushed ? MoveTimeouts::tail_wait : MoveTimeouts::unflushed_tail_wait);
 }
 

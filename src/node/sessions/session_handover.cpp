@@ -60,7 +60,8 @@ void SessionHandover::offer_more(Now now) {
 void SessionHandover::report(Now now) {
   if (now.mono < next_report_) return;
   next_report_ = now.mono + report_interval;
-  log_.warning("Handed over {} sessions, {} remain", moved_, moves_.client_ids().size());
+  log_.warning("Handed over {} sessions, {} remain", moved_,
+               moves_.client_ids().size() + moves_.leaving_count());
 }
 
 bool SessionHandover::advance(Now now) {

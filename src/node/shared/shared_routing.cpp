@@ -140,12 +140,14 @@ void SharedRouting::retry(const std::string& group, std::deque<GroupHints::Hint>
                           Now now) {
   group_match_.clear();
   const bool may_exist = routes_.match_group(group, group_match_) || !complete;
-  const Duration lifetime = may_exist ? config_.forward_keep : unknown_wait;
   for (std::size_t left = hints.size(); left > 0; --left, hints.pop_front()) {
     if (const std::optional<SharedChoice> choice = any_member(group_match_)) {
       send(*choice, std::move(hints.front()));
       continue;
     }
+    // With no durable session missing, the members have clean sessions, and the limit drops the oldest.
+    const bool is_full = hints_.durable() && hints_.bytes() > config_.forward_keep_bytes;
+    const Duration lifetime = may_exist && !is_full ? config_.forward_keep : unknown_wait;
     if (sessions_are_missing_ || now.mono < std::max(hints.front().since, missing_at_) + lifetime) return;
     if (sessions_may_return_ && hints.front().since <= missing_at_) return;
     hints_.erase(hints.front());
