@@ -114,6 +114,10 @@ Result<CsvTable> read_csv(std::string_view bytes) {
       auto names = column_names(*std::move(row));
       if (!names) return tl::unexpected(names.error());
       table.columns = *std::move(names);
+    } else if (row->cells.size() > table.columns.size() && table.rows.empty()) {
+      return csv_error(row->line,
+                       "more cells than the first row has; remove any title above the column names, "
+                       "and put a cell with a separator in quotes");
     } else if (row->cells.size() > table.columns.size()) {
       return csv_error(row->line, "more cells than the first row has; put a cell with a separator in quotes");
     } else {

@@ -29,6 +29,10 @@ void skip_blanks(std::string_view& rest, bool lines) {
       rest.remove_prefix(1);
     } else if (rest.starts_with("\xC2\xA0")) {  // no-break space
       rest.remove_prefix(2);
+    } else if (rest.starts_with("\xEF\xBB\xBF")) {  // the byte-order mark of a file that was appended
+      rest.remove_prefix(3);
+    } else if (rest == "\x1A") {  // `copy` on Windows ends a file with it
+      rest.remove_prefix(1);
     } else if (rest.starts_with('#') || rest.starts_with("//")) {
       rest.remove_prefix(std::min(rest.find('\n'), rest.size()));
     } else {
@@ -117,6 +121,10 @@ class Parser {
     const auto keys = take_key(after);
     if (!keys) {
       after = rest_;
+      if (depth == 0 && object.items.empty() && rest_.starts_with('"'))
+        return error(
+            "expected `key = value`; if the lines are quoted, as in a spreadsheet export: save it as plain "
+            "text");
       if (take_word(after) != "include")
         return error("expected `key = value`; paths, addresses and URLs need double quotes");
       rest_ = after;

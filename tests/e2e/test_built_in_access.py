@@ -86,6 +86,8 @@ class Bootstrap(WithFiles):
             (users, "user_id,password\nzoë,hunter2\n".encode("latin-1"), "line 2: not UTF-8"),
             (users, '[\n{"user_id": "ann" "password": "hunter2"}]', "line 2: invalid JSON"),
             (users, '[{"password": "hunter2"}]', "entry 1: user_id must be"),
+            (users, "Our users\nuser_id,password\n", "line 2: more cells than the first row has; remove any title"),
+            (users, '// users\n[{"user_id": "ann"}]', "line 1: invalid JSON"),
             (keys, "# keys\nhunter2\n", "line 2: expected id:secret"),
             (keys, "app:hunter2:publisher\n", "line 1: role must be"),
             (bans, "as,who\nclientid_re,(\n", "line 2: who is not a valid regular expression"),

@@ -117,6 +117,10 @@ class SavedFiles(SceneTest):
         ):
             self.each(text, self.asks_a_program(f"{name}.conf", BIN / "meshmq", "check-config", f"--from-{name}"), "#")
 
+    def test_configuration_of_emqx5(self):
+        text = 'listeners.tcp.default {\n  bind = "127.0.0.1:1883"\n  mountpoint = "küche/"\n}\n'
+        self.each(text, self.asks_a_program("emqx.conf", BIN / "meshmq", "check-config", "--from-emqx"), "#")
+
     def test_rules(self):
         user = {"auth.user.1.username": "müller", "auth.user.1.password": "x"}
         for text, comment in (

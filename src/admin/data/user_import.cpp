@@ -131,7 +131,9 @@ void write_users(node::AccessTables& tables, ImportedUsers& users, const UserImp
 Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserImport& how) {
   const std::string text = plain_text(bytes);
   const std::size_t first = text.find_first_not_of(" \t\n");
-  const bool is_json = first != std::string::npos && (text[first] == '[' || text[first] == '{');
+  // A leading comment is reported as invalid JSON.
+  const bool is_json =
+      first != std::string::npos && (text[first] == '[' || text[first] == '{' || text[first] == '/');
   return is_json ? users_of_json(text, how) : users_of_csv(text, how);
 }
 
