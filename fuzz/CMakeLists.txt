@@ -57,6 +57,9 @@ meshmq_fuzzer(rule_sql DEPS meshmq_rule)
 meshmq_fuzzer(journal DEPS meshmq_broker)
 meshmq_fuzzer(jwt DEPS meshmq_broker meshmq_sasl fuzzed_jwt)
 meshmq_fuzzer(hocon DEPS meshmq_hocon)
+meshmq_fuzzer(emqx5_export DEPS meshmq_broker meshmq_erldist meshmq_hocon meshmq_sasl ZLIB::ZLIB
+              SOURCES ${src}/admin/data/emqx5_export.cpp ${src}/admin/data/emqx5_tables.cpp
+                      ${src}/admin/data/mnesia_backup.cpp ${src}/admin/data/tar_archive.cpp)
 meshmq_fuzzer(config DEPS meshmq_front meshmq_hocon meshmq_rule meshmq_topic fuzzed_config)
 
 # Writes first inputs, in the encoders' own words: fuzz_seeds DIRECTORY

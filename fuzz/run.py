@@ -11,15 +11,18 @@ once broke something are in fuzz/findings/NAME: put a new one there together wit
 
 import argparse
 import concurrent.futures
+import gzip
 import os
 import pathlib
 import re
 import subprocess
 import sys
+import tarfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 NAMES = (
-    "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config rule_sql"
+    "codec topics session proxy_header scram websocket erlang cluster_wire journal jwt hocon config rule_sql "
+    "emqx5_export"
 ).split()
 INPUT_BYTES_MAX = 4096
 # Where long inputs only cost time.
@@ -56,6 +59,17 @@ def run(build, name, seconds):
     return name, False, f"{name}: {counted}, FOUND SOMETHING:\n{done.stderr[-6000:]}"
 
 
+def write_export_seeds(directory):
+    """The sample export of EMQX 5: compressed, uncompressed, and each of its files."""
+    sample = next((HERE.parent / "tests/emqx5").glob("16-*/*.tar.gz"))
+    directory.mkdir(parents=True, exist_ok=True)
+    (directory / "gzip").write_bytes(sample.read_bytes())
+    (directory / "tar").write_bytes(gzip.decompress(sample.read_bytes()))
+    with tarfile.open(sample) as archive:
+        for entry in archive:
+            (directory / pathlib.Path(entry.name).name).write_bytes(archive.extractfile(entry).read())
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=pathlib.Path)
@@ -65,6 +79,7 @@ def main():
     parser.add_argument("--only", action="append", choices=NAMES)
     options = parser.parse_args()
     subprocess.run([options.build / "bin" / "fuzz_seeds", options.build / "seeds"], check=True)
+    write_export_seeds(options.build / "seeds/emqx5_export")
     good = True
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         seconds = 0 if options.replay else options.seconds

@@ -2,5 +2,5 @@ meshmq_module(
   NAME admin
   LAYER 4
   UNTHREADED
-  DEPS node erldist
-  LIBS meshmq_boost_json)
+  DEPS node erldist hocon
+  LIBS meshmq_boost_json ZLIB::ZLIB)

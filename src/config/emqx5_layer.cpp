@@ -55,6 +55,11 @@ std::string host_address() {
   return ::inet_ntop(AF_INET, &address->sin_addr, text.data(), text.size()) != nullptr ? text.data() : "";
 }
 
+std::optional<std::string> with_absolute_path(const std::optional<std::string>& file) {
+  std::error_code error;
+  return file ? std::optional(std::filesystem::absolute(*file, error).lexically_normal().string()) : file;
+}
+
 bool is_from_environment(const Setting& setting) {
   return setting.origin.starts_with(emqx5::variable_origin);
 }
@@ -137,9 +142,7 @@ bool is_emqx5_file(const std::string& path) {
 void read_environment_and_emqx5(const std::optional<std::string>& file, const Variables& variables,
                                 Layers& layers) {
   const emqx5::Host host{variables, read_bytes, may_exist, host_name, host_address};
-  std::error_code error;
-  const auto found = emqx5::find_deployment(
-      file ? std::optional(std::filesystem::absolute(*file, error).lexically_normal().string()) : file, host);
+  const auto found = emqx5::find_deployment(with_absolute_path(file), host);
   if (!found) layers.file.errors.push_back(found.error().message);
   layers.emqx5.found = !found || found->has_value();
   if (!found || !found->has_value()) {
@@ -180,6 +183,13 @@ Translation translate_emqx5(const std::string& file, Variables variables) {
                            "dashboard are not included");
   }
   return result;
+}
+
+Result<emqx5::TranslatedExport> translate_emqx5_export(std::string_view cluster_hocon,
+                                                       const Request& request) {
+  const bool names_emqx5 = request.file && is_emqx5_file(*request.file);
+  return emqx5::translate_export(cluster_hocon, names_emqx5 ? with_absolute_path(request.file) : std::nullopt,
+                                 {request.environment, read_bytes, may_exist, host_name, host_address});
 }
 
 }  // namespace meshmq::config

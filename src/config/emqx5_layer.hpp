@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "config/emqx5/export.hpp"
 #include "config/layers.hpp"
 #include "config/translate/translation.hpp"
 
@@ -20,5 +21,9 @@ void read_environment_and_emqx5(const std::optional<std::string>& file, const Va
 
 /// The deployment as a configuration file of MeshMQ.
 Translation translate_emqx5(const std::string& file, Variables variables);
+
+/// The cluster.hocon of an export, as part of the deployment of the node that `request` describes.
+Result<emqx5::TranslatedExport> translate_emqx5_export(std::string_view cluster_hocon,
+                                                       const Request& request);
 
 }  // namespace meshmq::config

@@ -109,7 +109,9 @@ std::variant<CtlRequest, ExitStatus> find_node(const Arguments& arguments) {
 void make_import_path_absolute(std::vector<std::string>& words) {
   if (words.size() < 3 || words[1] != "import") return;
   std::error_code error;
-  if (words[2].find('/') != std::string::npos && std::filesystem::exists(words[2], error))
+  // The node writes no archives, so one in the working directory cannot be mistaken for its own.
+  if ((words[2].find('/') != std::string::npos || words[2].ends_with(".tar.gz")) &&
+      std::filesystem::exists(words[2], error))
     words[2] = std::filesystem::absolute(words[2], error).string();
 }
 

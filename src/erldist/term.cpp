@@ -57,7 +57,7 @@ std::string latin1_to_utf8(std::string_view text) {
 /// Recursive descent with a depth limit. Counts are never trusted: every element takes at least one byte.
 class TermReader {
  public:
-  explicit TermReader(std::string_view bytes) : r_(bytes) {}
+  TermReader(std::string_view bytes, std::size_t terms_max) : r_(bytes), terms_max_(terms_max) {}
 
   Result<Term> read_one() {
     if (r_.u8() != version_byte) return fail(Errc::malformed, "term does not begin with 131");
@@ -74,7 +74,9 @@ class TermReader {
   }
 
   bool read(Term& out, int depth) {
-    if (depth > term_depth_max) return bad("nested too deeply");
+    if (depth > term_depth_max)
+      return bad("nested too deeply: more than " + std::to_string(term_depth_max) + " levels");
+    if (++terms_ > terms_max_) return bad("more than " + std::to_string(terms_max_) + " values");
     const std::string_view from = r_.rest();
     const std::uint8_t tag = r_.u8();
     if (!r_.ok()) return bad("truncated");
@@ -218,6 +220,8 @@ class TermReader {
   }
 
   ByteReader r_;
+  std::size_t terms_max_;
+  std::size_t terms_ = 0;
   std::string why_;
 };
 
@@ -311,11 +315,11 @@ void write(ByteWriter& w, const Term& term) {
 
 }  // namespace
 
-Result<Term> decode_term(std::string_view& bytes) {
+Result<Term> decode_term(std::string_view& bytes, std::size_t terms_max) {
   if (bytes.size() > 1 && static_cast<std::uint8_t>(bytes[1]) == tag_compressed) {
     return fail(Errc::unsupported, "compressed terms are not accepted");
   }
-  TermReader reader(bytes);
+  TermReader reader(bytes, terms_max);
   auto term = reader.read_one();
   if (term) bytes = reader.rest();
   return term;

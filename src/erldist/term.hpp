@@ -55,7 +55,8 @@ inline constexpr int term_depth_max = 64;
 inline constexpr std::size_t term_inflated_bytes_max = 16 * 1024 * 1024;
 
 /// Decodes one term behind its version byte 131 from the front of `bytes` and removes it from there.
-Result<Term> decode_term(std::string_view& bytes);
+/// `terms_max` counts the term and everything in it.
+Result<Term> decode_term(std::string_view& bytes, std::size_t terms_max = SIZE_MAX);
 /// Appends 131 and the term.
 void encode_term(const Term& term, std::string& out);
 

@@ -13,9 +13,10 @@ namespace {
 
 constexpr UsageLine data_usage[] = {
     {"data import <File> [--env '<json>']",
-     "Import a MeshMQ or EMQ X 4 export. Skipped rows are listed and set the exit status to 1. With --env "
+     "Import a MeshMQ, EMQ X 4 or EMQX 5 export. Skipped rows are listed and set the exit status to 1. With "
+     "--env "
      "'{\"auth.mnesia.as\":\"clientid\"}', logins from EMQ X before 4.3 are imported as client IDs instead "
-     "of usernames"},
+     "of usernames. With --env '{\"settings\":false}', the settings in an EMQX 5 export are not applied"},
     {"data import mqtt[s]://[<User>[:<Password>]@]<Host>[:<Port>][/<Filter>]",
      "Import the retained messages of a running broker, all or those that match the filter. Topics that "
      "begin with $ require a filter that does too. Prompts for a missing password"},

@@ -1,6 +1,6 @@
 #pragma once
 // What operators have entered, as one JSON document: users, rules, bans, accounts, settings, retained
-// messages. Reads exports of EMQ X 4 too, where they mean the same.
+// messages. Reads exports of EMQ X 4 and EMQX 5 too, where they mean the same.
 
 #include <boost/json/fwd.hpp>
 #include <cstddef>
@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "admin/context/context.hpp"
+#include "admin/data/emqx5_settings.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 
@@ -37,6 +38,10 @@ class BackupFiles {
   virtual Result<void> remove(const std::string& name) = 0;
   /// Where a file is, for people.
   virtual std::string path_of(const std::string& name) const = 0;
+  /// management.max_import_size
+  virtual std::size_t bytes_max() const = 0;
+  /// Reads the cluster.hocon of an EMQX 5 export together with this node's configuration files.
+  virtual Result<Emqx5Settings> translate_emqx5(std::string_view cluster_hocon) const = 0;
 };
 /// Of letters, digits, `-`, `_` and `.`, not beginning with one of these, ending in `.json`.
 bool is_backup_name(std::string_view name);

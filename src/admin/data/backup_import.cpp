@@ -13,10 +13,12 @@
 #include "admin/context/configuration.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
+#include "admin/data/emqx5_import.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/data/tar_archive.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
@@ -351,6 +353,8 @@ ConfigValues settings_of(const json::object& document) {
 
 void import_data(Context& context, std::string_view document, Now now,
                  std::function<void(const Result<ImportReport>&)> done, std::string_view overrides) {
+  if (context.backups != nullptr && (is_gzip(document) || is_tar(document)))
+    return import_emqx5(context, document, now, std::move(done), overrides);
   if (auto report = import_mosquitto(context, document, now)) return done(*std::move(report));
   const auto value = parse_document(document, overrides);
   if (!value) return done(tl::unexpected<Error>(value.error()));

@@ -28,6 +28,8 @@ using node::SubjectKind;
 
 class FilesInMemory final : public BackupFiles {
  public:
+  std::size_t bytes_max() const override { return SIZE_MAX; }
+  Result<Emqx5Settings> translate_emqx5(std::string_view) const override { return Emqx5Settings(); }
   std::vector<File> list() const override {
     std::vector<File> all;
     for (const auto& [name, content] : files_) all.push_back({name, content.size(), 0});

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "config/emqx5/sections.hpp"
 
 namespace meshmq::config::emqx5 {
@@ -39,9 +40,15 @@ void pass_over_failures(Translator& t, const std::vector<std::string>& order, co
   }
 }
 
+std::string chain_of(const Place& authenticator) {
+  const std::vector<std::string> keys = words_of(replace_all(authenticator.path, ".", " "));
+  return keys[0] == "listeners" ? fmt::format("{}:{}", keys[1], keys[2]) : std::string(global_chain);
+}
+
 void translate_built_in_users(Translator& t, const Place& place) {
   if (t.has("auth.mnesia.lookup"))
     return t.refuse(place, "there is one table of built-in users, so only one chain can use it");
+  t.result().user_chain = chain_of(place);
   t.set("auth.mnesia.lookup", t.text(place["user_id_type"], "username"), place["user_id_type"]);
   t.set("auth.mnesia.require_password", "on", place);
   const std::string scheme = hash_scheme(t, place["password_hash_algorithm"]);
@@ -68,6 +75,7 @@ std::string translate_authenticator(Translator& t, const Place& place) {
     return "mnesia";
   }
   if (mechanism == "scram" && backend == "built_in_database") {
+    t.result().scram_chain = chain_of(place);
     t.copy(place["iteration_count"], "auth.scram.iterations");
     t.accept(place["algorithm"]);
     return {};
@@ -89,15 +97,29 @@ std::string translate_authenticator(Translator& t, const Place& place) {
 std::string inline_rules(std::string_view text) {
   while (true) {
     text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
-    if (!text.starts_with('%')) return text.empty() ? "none" : std::string(text);
+    if (text.empty()) return "none";
+    if (!text.starts_with('%')) return std::string(text.substr(0, text.find_last_not_of(" \t\n") + 1));
     text.remove_prefix(std::min(text.find('\n'), text.size()));
   }
 }
 
+void warn_of_other_placeholders(Translator& t, const Place& source, const std::string& rules) {
+  for (const char* text : {"/%u", "/%c", "\"%u", "\"%c"}) {
+    if (rules.find(text) != std::string::npos)
+      t.warn(source, "%u and %c in ACL topics are replaced by the user name and client ID, unlike in EMQX 5");
+  }
+  if (rules.find("${zone}") != std::string::npos)
+    t.warn(source, "${zone} in ACL topics is MeshMQ's name of the zone: `external` instead of `default`");
+}
+
 /// `source` is unset if there is no list of sources.
 void translate_acl_file(Translator& t, const Place& source) {
-  if (source["rules"]) return t.set("acl_file", inline_rules(t.text(source["rules"])), source["rules"]);
+  warn_of_other_placeholders(t, source["rules"], t.text(source["rules"]));
+  if (source["rules"])
+    return t.set("acl_file", inline_rules(plain_text(t.text(source["rules"]))), source["rules"]);
   const std::string file = t.path(source["path"], default_acl_path);
+  warn_of_other_placeholders(t, {.path = "acl_file", .origin = file},
+                             plain_text(t.host.read(file).value_or("")));
   if (t.host.exists(file) || file != t.deployment.locate(std::string(default_acl_path), t.host))
     return t.set("acl_file", file, source["path"]);
   if (source) t.warn(source["path"], file + " does not exist, so the default rules of EMQX apply");

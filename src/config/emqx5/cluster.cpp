@@ -19,6 +19,11 @@ std::string translate_discovery(Translator& t, const Place& cluster) {
     strategy = "static";
     seeds = cluster["core_nodes"];
   }
+  if (strategy == "static" && t.text(seeds).empty() &&
+      t.host.variable("MESHMQ_CLUSTER__STATIC__SEEDS").empty()) {
+    t.warn(written, "cluster.static.seeds is empty, so this node joins no cluster");
+    strategy = "manual";
+  }
   if (strategy != "manual") t.set("cluster.discovery", strategy, written.or_else(seeds));
   t.copy(seeds, "cluster.static.seeds");
   t.copy_each(cluster, "cluster.",
@@ -78,9 +83,9 @@ void translate_data_directory(Translator& t) {
   if (written && written.origin.starts_with(variable_origin) && !has_database && t.deployment.layers.empty())
     t.leave_to_v4(written);
   if (!has_database) return;
-  t.lose(
-      {.path = "mnesia", .origin = t.deployment.data},
-      "EMQX's database is not read: the users, ACL rules and bans in it apply only once they are added here");
+  t.lose({.path = "mnesia", .origin = t.deployment.data},
+         "EMQX's database is not read: its users, ACL rules and bans apply only after `emqx ctl data export` "
+         "and `meshmq_ctl data import`");
 }
 
 }  // namespace

@@ -72,7 +72,9 @@ struct Variable {
 std::map<std::string, Variable> settings_among(const Host& host) {
   constexpr std::string_view prefix = "EMQX_";
   std::map<std::string, Variable> found;
-  for (const auto& [name, value] : host.variables) {
+  for (auto [name, value] : host.variables) {
+    // A file of variables was saved on Windows.
+    if (value.ends_with('\r')) value.pop_back();
     if (!name.starts_with(prefix) || value.empty()) continue;
     std::string key = key_of_words(std::string_view(name).substr(prefix.size()));
     if (key == "node_name" || key == "node_cookie") key[key.find('_')] = '.';
@@ -165,6 +167,15 @@ class Finder {
     return std::move(found_);
   }
 
+  Result<Deployment> read_with_export(std::string_view cluster_hocon) {
+    exported_ = {"cluster.hocon", std::string(cluster_hocon)};
+    if (is_there()) return read();
+    auto tree = hocon::read(*exported_);
+    if (!tree) return tl::unexpected<Error>(std::move(tree.error()));
+    found_.tree = std::move(*tree);
+    return make_lists(found_.tree).map([this] { return std::move(found_); });
+  }
+
  private:
   Path configs(std::string_view name) const { return found_.data / "configs" / name; }
 
@@ -186,6 +197,7 @@ class Finder {
   Result<void> add(const std::vector<Path>& paths) {
     std::vector<hocon::File> files;
     for (const Path& path : paths) {
+      if (exported_ && path == main_) files.push_back(*exported_);
       auto bytes = host_.read(path);
       if (!bytes && bytes.error().code != Errc::not_found) return tl::unexpected<Error>(bytes.error());
       if (!bytes || bytes->empty()) continue;
@@ -213,6 +225,7 @@ class Finder {
   const Host& host_;
   bool is_named_;
   Path main_;
+  std::optional<hocon::File> exported_;
   Deployment found_;
 };
 
@@ -270,6 +283,11 @@ Result<std::optional<Deployment>> find_deployment(const std::optional<std::strin
   auto deployment = finder.read();
   if (!deployment) return tl::unexpected<Error>(std::move(deployment.error()));
   return std::optional(std::move(*deployment));
+}
+
+Result<Deployment> deployment_with_export(std::string_view cluster_hocon,
+                                          const std::optional<std::string>& file, const Host& host) {
+  return Finder(file, host).read_with_export(cluster_hocon);
 }
 
 }  // namespace meshmq::config::emqx5

@@ -50,5 +50,9 @@ bool is_configuration(std::string_view text);
 /// `file` is an EMQX 5 configuration that the operator has named. Without one, the result is empty unless
 /// there are files where EMQX's image has them, or variables that only EMQX 5 has.
 Result<std::optional<Deployment>> find_deployment(const std::optional<std::string>& file, const Host& host);
+/// The same with the cluster.hocon of an export as a further layer, which is the only one if there is no
+/// deployment.
+Result<Deployment> deployment_with_export(std::string_view cluster_hocon,
+                                          const std::optional<std::string>& file, const Host& host);
 
 }  // namespace meshmq::config::emqx5

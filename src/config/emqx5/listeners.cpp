@@ -32,6 +32,17 @@ std::string rate_of(const std::string& written) {
   return fmt::format("{},{}{}", written.substr(0, slash), has_count ? "" : "1", period);
 }
 
+/// Whether a client chooses a part of some mountpoint, and could so enter the topics of another with a `/`.
+bool clients_choose_mountpoints(const Translator& t) {
+  for (const Place& kind : t.root["listeners"].items()) {
+    for (const Place& listener : kind.items()) {
+      const std::string text = listener["mountpoint"] ? listener["mountpoint"].value->text : "";
+      if (text.find("${clientid}") != text.npos || text.find("${username}") != text.npos) return true;
+    }
+  }
+  return !t.root["mqtt.client_attrs_init"].items().empty();
+}
+
 class ListenerTranslator {
  public:
   ListenerTranslator(Translator& translator, Place place, std::string_view kind, const std::string& name)
@@ -106,6 +117,7 @@ class ListenerTranslator {
     if (needs_zone && t_.root["zones"][own])
       t_.refuse(t_.root["zones"][own], fmt::format("rename this zone: {} needs its name", place_.path));
     const std::string name = needs_zone ? own : own_name(zone_);
+    translate_mountpoint(name);
     if (name == default_name) return;
     translate_zone(t_, zone_, name);
     t_.set(key_ + ".zone", name, place_["zone"]);
@@ -124,15 +136,27 @@ class ListenerTranslator {
     if (is_quick) t_.set(prefix + "allow_anonymous", "false_quick_deny", mode);
     if (!is_quick && word != "true") t_.refuse(mode, "expected true, false or quick_deny_anonymous");
     const Place chain = place_["authentication"];
-    if (!translate_authenticators(t_, chain, prefix)) return is_quick;
+    if (!translate_authenticators(t_, chain, prefix)) {
+      if (is_quick && !t_.has("allow_anonymous"))
+        t_.warn(mode, "there is no authenticator, so clients with an unknown user name are refused too");
+      return is_quick;
+    }
     // Its backends must not be asked about the clients of other listeners.
     if (!t_.has("auth_order")) set_auth_order(t_, {}, "", chain);
     return true;
   }
 
+  void translate_mountpoint(const std::string& own_zone) {
+    const Place written = place_["mountpoint"];
+    const std::string mountpoint = t_.text(written);
+    if (!mountpoint.empty()) t_.set(key_ + ".mountpoint", with_literal_percent(mountpoint), written);
+    if (mountpoint.find("${") == std::string::npos) return;
+    const std::string key = fmt::format("zone.{}.mountpoint_allow_slash", own_zone);
+    if (!clients_choose_mountpoints(t_)) return t_.imply(key, "on");
+    t_.warn(written, fmt::format("a client that would put a / into it is refused, unless {} is on", key));
+  }
+
   void translate_identity(bool has_tls) {
-    if (const std::string mountpoint = t_.text(place_["mountpoint"]); !mountpoint.empty())
-      t_.set(key_ + ".mountpoint", with_literal_percent(mountpoint), place_["mountpoint"]);
     if (!has_tls && !t_.flag(place_["proxy_protocol"], false)) return;
     for (const std::string& option : words_of("peer_cert_as_username peer_cert_as_clientid"))
       t_.copy(in_zone(t_, zone_, "mqtt." + option), fmt::format("{}.{}", key_, option));
@@ -188,7 +212,7 @@ void translate_listeners(Translator& t) {
            "not opened with EMQX's example certificate; set ssl_options.certfile and keyfile");
   }
   for (const Place& listener : t.root["listeners.quic"].items()) {
-    if (is_enabled(t, listener)) t.warn(listener, "QUIC is not supported, so this listener is not opened");
+    if (is_enabled(t, listener)) t.omit(listener, "QUIC is not supported, so this listener is not opened");
     t.accept(listener);
   }
   for (const Place& zone : t.root["zones"].items()) {

@@ -22,6 +22,13 @@ void resolve_files(Translator& t, const Place& place, hocon::Value& copy) {
   }
 }
 
+/// A note may name a member without the `parameters` around it, and then has the line of its object.
+Place place_of_note(const Translator& t, const std::string& path) {
+  Place place = t.root;
+  for (const std::string& key : words_of(replace_all(path, ".", " "))) place = place[key];
+  return place;
+}
+
 /// Where the object with this id was written.
 Place place_of_definition(Translator& t, std::string_view kind, const std::string& id) {
   if (Place rule = t.root["rule_engine.rules"][id]; rule && kind == "rule") return rule;
@@ -51,8 +58,9 @@ void translate_rules(Translator& t) {
   }
   if (objects.items.empty()) return;
   const rule::Emqx5Translation result = rule::from_emqx5(hocon::to_json(objects));
-  for (const auto& note : result.errors) t.lose(t.root[note.path], "does not run: " + note.message);
-  for (const auto& note : result.warnings) t.warn(t.root[note.path], note.message);
+  for (const auto& note : result.errors) t.lose(place_of_note(t, note.path), "does not run: " + note.message);
+  for (const auto& note : result.warnings) t.warn(place_of_note(t, note.path), note.message);
+  t.result().definitions = result.definitions;
   std::string owner;
   Place cause;
   for (auto& [key, value] : settings_of(result.definitions)) {

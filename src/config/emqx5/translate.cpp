@@ -21,7 +21,7 @@ void report_missing_features(Translator& t) {
   refuse_enabled(t, t.root["cluster.links"], "cluster linking is not supported; use an MQTT bridge");
   for (const Place& gateway : t.root["gateway"].items()) {
     if (t.flag(gateway["enable"], true))
-      t.warn(gateway, "gateways are not supported, so this one does not run");
+      t.omit(gateway, "gateways are not supported, so this one does not run");
     t.accept(gateway);
   }
   const std::pair<std::string_view, std::string_view> switched[] = {
@@ -29,7 +29,7 @@ void report_missing_features(Translator& t) {
       {"file_transfer", "file transfer is not supported"},
       {"prometheus.push_gateway", "metrics are not pushed; let Prometheus scrape the nodes"}};
   for (const auto& [name, consequence] : switched) {
-    if (t.flag(t.root[name]["enable"], false)) t.warn(t.root[name], consequence);
+    if (t.flag(t.root[name]["enable"], false)) t.omit(t.root[name], consequence);
     t.accept(t.root[name]);
   }
 }

@@ -7,8 +7,12 @@
 
 #include "config/emqx5/deployment.hpp"
 #include "config/source/source.hpp"
+#include "rule/contract/definitions.hpp"
 
 namespace meshmq::config::emqx5 {
+
+/// As EMQX's tables name it. The chain of a listener is named like `tcp:default`.
+inline constexpr std::string_view global_chain = "mqtt:global";
 
 /// All lines begin with a file and line, or with the name of a variable.
 struct Translated {
@@ -19,8 +23,14 @@ struct Translated {
   std::vector<std::string> errors{};
   std::vector<std::string> unsupported{};  ///< may restrict access or form the cluster, and is not applied
   std::vector<std::string> warnings{};
+  std::vector<std::string> omitted{};  ///< the warnings about something that does not run
   /// Origins of the variables that EMQX 5 does not have, but EMQ X 4 does.
   std::set<std::string> left_to_v4{};
+
+  // For the import of an export.
+  rule::Definitions definitions{};       ///< they are also among the settings
+  std::string user_chain{global_chain};  ///< the authentication chain that uses the built-in database
+  std::string scram_chain{};
 };
 
 Translated translate(const Deployment& deployment, const Host& host);

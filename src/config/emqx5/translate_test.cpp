@@ -183,6 +183,17 @@ TEST_F(Emqx5Test, Backends) {
       Texts{"environment EMQX_AUTHENTICATION__1__SECRET: authentication.1.secret: cannot read /run/secret"});
 }
 
+TEST_F(Emqx5Test, TwoCopiesOfACertificateAreNoConflict) {
+  const std::string text = R"(
+    authentication {mechanism = password_based, backend = http, url = "https://h", ssl.cacertfile = "/a"}
+    authorization.sources = [{type = http, url = "https://h", ssl.cacertfile = "/b"}])";
+  files = {{"/a", "one"}, {"/b", "one"}};
+  run(text);
+  files["/b"] = "another";
+  run(text, false);
+  EXPECT_EQ(result.unsupported.size(), 1U);
+}
+
 TEST_F(Emqx5Test, TheChainOfAListenerAppliesToItAlone) {
   run("listeners.ws.default.authentication {mechanism = jwt, secret = s}");
   expect_values({{"zone.ws_default.allow_anonymous", "false"},

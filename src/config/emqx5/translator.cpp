@@ -65,6 +65,13 @@ bool may_restrict_access(const Place& place) {
          (!is_variable(place) && (top == "mqtt" || top == "dashboard"));
 }
 
+/// EMQX's dashboard stores a copy of a certificate for each backend that uses it.
+bool have_same_contents(const Host& host, const std::string& path, const std::string& other_path) {
+  const auto bytes = host.read(path);
+  const auto other = host.read(other_path);
+  return bytes && other && *bytes == *other;
+}
+
 void add_once(std::vector<std::string>& lines, std::string line) {
   if (std::ranges::count(lines, line) == 0) lines.push_back(std::move(line));
 }
@@ -140,7 +147,8 @@ void Translator::set(const std::string& key, std::string value, const Place& cau
   const auto [known, is_new] = settings_.try_emplace(key, Setting{key, {}, cause.origin});
   if (is_new) {
     known->second.value = std::move(value);
-  } else if (known->second.value != value) {
+  } else if (known->second.value != value &&
+             !(key.ends_with("file") && have_same_contents(host, known->second.value, value))) {
     refuse(cause,
            fmt::format("MeshMQ has only one {}, and {} sets another value", key, known->second.origin));
   }
@@ -195,9 +203,13 @@ void Translator::warn(const Place& place, std::string_view what) {
   add_once(result_.warnings, fmt::format("{}: {}: {}", place.origin, place.path, what));
 }
 
+void Translator::omit(const Place& place, std::string_view what) {
+  warn(place, what);
+  add_once(result_.omitted, fmt::format("{}: {}: {}", place.origin, place.path, what));
+}
+
 void Translator::lose(const Place& place, std::string_view what) {
-  accept(place);
-  add_once(result_.warnings, fmt::format("!!!! {}: {}: {}", place.origin, place.path, what));
+  omit({place.value, place.path, "!!!! " + place.origin}, what);
 }
 
 void Translator::refuse(const Place& place, std::string_view why) {

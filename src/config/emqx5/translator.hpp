@@ -57,6 +57,8 @@ class Translator {
   void copy_largest(const Place& place, const std::string& key, std::string_view fallback);
   void imply(const std::string& key, std::string value, bool keeps_default_listener = false);
   bool has(const std::string& key) const { return settings_.contains(key); }
+  /// For results that are neither settings nor messages.
+  Translated& result() { return result_; }
 
   // ---- reporting; each marks the place as read
 
@@ -66,6 +68,8 @@ class Translator {
   /// The same for whatever at or below `place` nobody reads.
   void ignore_rest(const Place& place);
   void warn(const Place& place, std::string_view what);
+  /// A warning that the feature at `place` does not run.
+  void omit(const Place& place, std::string_view what);
   /// A prominent warning: something that the deployment relied on is missing.
   void lose(const Place& place, std::string_view what);
   void refuse(const Place& place, std::string_view why);

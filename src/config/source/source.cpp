@@ -86,6 +86,11 @@ std::string_view without_comment(std::string_view line) {
 
 constexpr std::string_view block_quotes = R"(""")";
 
+/// Elsewhere three quotes are an ordinary value, such as a password.
+bool takes_block(std::string_view key) {
+  return is_definition_key(key) || key == "acl_file" || key == "auth.jwt.pubkey" || key.ends_with("_query");
+}
+
 /// Takes the lines up to one that is `delimiter` off the text. Nothing if there is none.
 std::optional<std::string> take_block(std::string_view& text, std::string_view delimiter,
                                       std::size_t& number) {
@@ -128,8 +133,7 @@ void parse_lines(std::string_view text, const std::string& path, const Include& 
           fmt::format("{}: {} has no value; comment the line out with # to use the default", origin, key));
       continue;
     }
-    if (!is_definition_key(key) || !value.starts_with(block_quotes) ||
-        value.find_first_not_of('"') != value.npos) {
+    if (!takes_block(key) || !value.starts_with(block_quotes) || value.find_first_not_of('"') != value.npos) {
       source.settings.push_back({key, std::string(canonical_spelling(key, value)), origin});
     } else if (auto block = take_block(text, value, number)) {
       source.settings.push_back({key, *std::move(block), origin});
@@ -213,7 +217,7 @@ std::string_view trim(std::string_view text) {
 }
 
 std::string format_line(std::string_view key, std::string_view value) {
-  if (is_definition_key(key) && (value.find('\n') != value.npos || trim(value) != value)) {
+  if (takes_block(key) && (value.find('\n') != value.npos || trim(value) != value)) {
     std::string delimiter(block_quotes);
     while (value.find(delimiter) != value.npos) delimiter += '"';
     return fmt::format("{0} = {1}\n{2}\n{1}\n", key, delimiter, value);

@@ -38,7 +38,7 @@ std::string_view trim(std::string_view text);
 /// The line that parse_file() reads as this setting.
 std::string format_line(std::string_view key, std::string_view value);
 /// `key = value`, where `#` begins a comment, or `key := value`, whose value runs to the end of the line.
-/// A key of a rule, resource or action may have the value `"""`: the lines up to the next `"""`.
+/// A key of a rule, query, ACL or public key may have the value `"""`: the lines up to the next `"""`.
 Source parse_file(std::string_view text, const std::string& path);
 /// With what it includes: `include FILE` stands for the lines of that file, or of those files if it has `*`,
 /// `?` or `[` in it; a relative one is beside the file that includes it. Fails if the file cannot be read.

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "admin/data/mosquitto_import.hpp"
+#include "admin/data/tar_archive.hpp"
 #include "server/disk/data_dir.hpp"
 
 namespace meshmq::server {
@@ -51,11 +52,11 @@ Result<std::string> BackupDirectory::read(const std::string& name) const {
 Result<std::string> BackupDirectory::read_path(const std::string& path) const {
   const std::filesystem::path whole = path_ / path;
   auto content = read_limited(whole);
-  if (content && whole.extension() != ".json" && whole.extension() != ".csv" &&
-      !admin::is_of_mosquitto(*content)) {
+  if (content && whole.extension() != ".json" && whole.extension() != ".csv" && !admin::is_gzip(*content) &&
+      !admin::is_tar(*content) && !admin::is_of_mosquitto(*content)) {
     return fail(Errc::malformed, whole.string() +
-                                     " is not an export file (.json), a file of users (.csv), a mosquitto.db "
-                                     "or a mosquitto password file");
+                                     " is not an export file (.json, .tar.gz), a file of users (.csv), "
+                                     "a mosquitto.db or a mosquitto password file");
   }
   return content;
 }

@@ -46,6 +46,7 @@ class RuntimeConfig final : public admin::Configuration {
   /// Called before the files are reloaded.
   std::function<void()> on_reload;
 
+  const config::Request& sources() const { return request_; }
   const config::Merged& running() const { return running_; }
   std::vector<admin::ConfigEntry> entries() const override;
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;

@@ -34,6 +34,7 @@
 #include "server/disk/node_store.hpp"
 #include "server/settings/component_settings.hpp"
 #include "server/settings/conf_keeper.hpp"
+#include "server/settings/exported_settings.hpp"
 #include "server/settings/listener_setup.hpp"
 #include "server/wiring/auth_backends.hpp"
 #include "server/wiring/await_orders.hpp"
@@ -211,7 +212,9 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   ServiceManager service_{io_, [this] { return turns(); }};
   RuntimeConfig conf_;
   DriftSource drift_{config_, conf_.running(), acl_};
-  BackupDirectory backups_{config_.data_dir, config_.management.import_bytes_max};
+  BackupDirectory backups_{
+      config_.data_dir, config_.management.import_bytes_max,
+      [this](std::string_view text) { return exported_settings(text, conf_.sources(), conf_.running()); }};
   StatsdPush statsd_{io_, config_, log_};
   std::ptrdiff_t links_ = 0;  ///< open control links
   bool stopping_ = false;
