@@ -7,6 +7,7 @@
 
 #include "tls/certificate_names.hpp"
 #include "tls/ciphers.hpp"
+#include "tls/session_tickets.hpp"
 
 namespace meshmq::tls {
 
@@ -52,6 +53,12 @@ bool issues_tickets(const Options& options) {
   return options.reuse_sessions && (options.psk_file.empty() || !names_clients);
 }
 
+/// Without a chain in `certfile`, OpenSSL would build one from `cacertfile` and verify it in every handshake.
+void build_chain_once(SSL_CTX* context) {
+  SSL_CTX_build_cert_chain(context, SSL_BUILD_CHAIN_FLAG_IGNORE_ERROR);
+  ERR_clear_error();
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- loading
@@ -82,15 +89,16 @@ std::vector<std::string> files_of(const Options& options) {
   return result;
 }
 
-Result<Context::Loaded> Context::load(Options options) {
+Result<Context::Loaded> Context::load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys) {
   std::shared_ptr<Context> context(new Context(std::move(options)));
   Loaded result;
-  if (auto loaded = context->load_all(result.warnings); !loaded) return tl::unexpected(loaded.error());
+  if (auto loaded = context->load_all(ticket_keys, result.warnings); !loaded)
+    return tl::unexpected(loaded.error());
   result.context = std::move(context);
   return result;
 }
 
-Result<void> Context::load_all(Warnings& warnings) {
+Result<void> Context::load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, Warnings& warnings) {
   if (!options_.psk_file.empty()) {
     const PskKeys keys = options_.psk_keys_are_text ? PskKeys::text : PskKeys::hex;
     if (auto read = read_psk_file({setting("psk_file"), options_.psk_file}, keys, psk_); !read) return read;
@@ -113,6 +121,7 @@ Result<void> Context::load_all(Warnings& warnings) {
     if (!other) return tl::unexpected(other.error());
     others_.push_back(std::move(*other));
   }
+  if (auto shared = share_tickets(ticket_keys, *trust); !shared) return shared;
   SSL_CTX* context = main_->context.get();
   SSL_CTX_set_tlsext_servername_callback(context, choose_host);
   SSL_CTX_set_tlsext_servername_arg(context, this);
@@ -120,6 +129,15 @@ Result<void> Context::load_all(Warnings& warnings) {
   SSL_CTX_set_psk_server_callback(context, find_psk);
   SSL_CTX_set_client_hello_cb(context, PskPreference::on_client_hello,
                               &psk_preference_.emplace(context, psk_));
+  return {};
+}
+
+Result<void> Context::share_tickets(const std::shared_ptr<const TicketKeys>& keys, const Trust& trust) {
+  if (!keys || !issues_tickets(options_)) return {};
+  TicketScope scope{options_, {main_->context.get()}, trust.authorities, trust.revocations, psk_};
+  for (const auto& other : others_) scope.identities.push_back(other->context.get());
+  tickets_ = use_ticket_keys(scope, keys);
+  if (!tickets_) return tl::unexpected(setting_error(setting("reuse_sessions"), take_openssl_error()));
   return {};
 }
 
@@ -230,6 +248,7 @@ Result<void> Context::use_certificate(Identity& identity, const Certificate& cer
     return tl::unexpected(
         setting_error(cert_file.setting, fmt::format("{}: {}", cert_file.path, take_openssl_error())));
   }
+  if (options_.role == Role::server && chain->intermediates.empty()) build_chain_once(context);
   if (compare_with_now(X509_get0_notAfter(leaf)) < 0) {
     warnings.push_back(fmt::format("{}: {}: the certificate expired on {}: clients will refuse it",
                                    cert_file.setting, cert_file.path, day(X509_get0_notAfter(leaf))));

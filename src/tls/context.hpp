@@ -17,14 +17,17 @@
 
 namespace meshmq::tls {
 
+class SessionTickets;
+class TicketKeys;
+
 /// Everything that the connections of a TLS listener (or of a client) share: certificates, whom to trust,
 /// protocols. Immutable once loaded; a reload makes another one, and connections keep theirs. Thread rule:
 /// any thread.
 class Context {
  public:
   struct Loaded;
-  /// Loads the files. The error names the key and the file.
-  static Result<Loaded> load(Options options);
+  /// Loads the files. The error names the key and the file. Without `ticket_keys`, only this context accepts its session tickets.
+  static Result<Loaded> load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys = nullptr);
 
   /// Creates the SSL of a new connection, which must not outlive this object. For a client, `host` is the
   /// name or address that the server's certificate must match.
@@ -57,7 +60,8 @@ class Context {
 
   explicit Context(Options options) : options_(std::move(options)) {}
 
-  Result<void> load_all(Warnings& warnings);
+  Result<void> load_all(const std::shared_ptr<const TicketKeys>& ticket_keys, Warnings& warnings);
+  Result<void> share_tickets(const std::shared_ptr<const TicketKeys>& keys, const Trust& trust);
   Result<Trust> load_trust(Warnings& warnings) const;
   Result<std::unique_ptr<Identity>> load_identity(const Certificate& certificate, const Trust& trust,
                                                   Warnings& warnings) const;
@@ -82,6 +86,7 @@ class Context {
   PskTable psk_;
   std::vector<Expiry> trust_expiries_;
   std::optional<PskPreference> psk_preference_;
+  std::shared_ptr<const SessionTickets> tickets_;
 };
 
 struct Context::Loaded {

@@ -5,9 +5,11 @@ import os
 import pathlib
 
 from harness import BIN, SceneTest, eventually, main, wait_running
+from pki import Authority
 from test_built_in_access import connack, login, publishes, rule
 from test_durable import sleeper, waiting
 from test_failover import wait_for_replica
+from test_tls_tickets import FULL, MAIN, Ticket, listener
 from workload import UNLIMITED_QUEUES, Workload
 
 EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
@@ -56,6 +58,12 @@ class Upgrade(SceneTest):
         payloads = [str(n) for n in range(50)]
         later.client("publisher").publish_all("q", payloads)
         self.assertEqual(waiting(later, 50), payloads)
+
+    def test_tls_tickets_fall_back_to_a_full_handshake_between_the_versions(self):
+        certificate = Authority(self.scene.directory / "ca").issue("server")
+        earlier, later, other = self.cluster_of([EARLIER, BIN, BIN], listener(MAIN, certificate))
+        Ticket(later).wait_until_resumed(other)
+        self.assertEqual((Ticket(later).at(earlier), Ticket(earlier).at(later)), (FULL, FULL))
 
     def test_sessions_fail_over_between_the_versions(self):
         for programs in ([EARLIER, BIN], [BIN, EARLIER]):

@@ -7,8 +7,9 @@
 
 namespace meshmq::net {
 
-Result<std::shared_ptr<TlsListener>> TlsListener::open(tls::Options options, Warnings& warnings) {
-  std::shared_ptr<TlsListener> listener(new TlsListener(std::move(options)));
+Result<std::shared_ptr<TlsListener>> TlsListener::open(tls::Options options, Warnings& warnings,
+                                                       std::shared_ptr<const tls::TicketKeys> ticket_keys) {
+  std::shared_ptr<TlsListener> listener(new TlsListener(std::move(options), std::move(ticket_keys)));
   if (auto loaded = listener->reload(warnings); !loaded) return tl::unexpected(loaded.error());
   return listener;
 }
@@ -38,7 +39,7 @@ std::vector<tls::Expiry> TlsListener::expiries() const {
 
 Result<void> TlsListener::reload(Warnings& warnings) {
   stamps_.take(tls::files_of(options_));
-  auto loaded = tls::Context::load(options_);
+  auto loaded = tls::Context::load(options_, ticket_keys_);
   if (!loaded) return tl::unexpected(loaded.error());
   for (std::string& warning : loaded->warnings) warnings.push_back(std::move(warning));
   const std::lock_guard lock(mutex_);

@@ -18,7 +18,8 @@ struct ssl_st;
 
 namespace meshmq::tls {
 class Context;
-}
+class TicketKeys;
+}  // namespace meshmq::tls
 
 namespace meshmq::net {
 
@@ -30,7 +31,8 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
   using Warnings = std::vector<std::string>;
 
   /// Loads the files. The error names the key and the file.
-  static Result<std::shared_ptr<TlsListener>> open(tls::Options options, Warnings& warnings);
+  static Result<std::shared_ptr<TlsListener>> open(
+      tls::Options options, Warnings& warnings, std::shared_ptr<const tls::TicketKeys> ticket_keys = nullptr);
 
   /// For ListenerOptions::make_stage. Keeps this alive.
   StageFactory factory();
@@ -47,9 +49,11 @@ class TlsListener : public std::enable_shared_from_this<TlsListener> {
  private:
   std::shared_ptr<const tls::Context> context() const;
 
-  explicit TlsListener(tls::Options options) : options_(std::move(options)) {}
+  TlsListener(tls::Options options, std::shared_ptr<const tls::TicketKeys> ticket_keys)
+      : options_(std::move(options)), ticket_keys_(std::move(ticket_keys)) {}
 
   const tls::Options options_;
+  const std::shared_ptr<const tls::TicketKeys> ticket_keys_;
   tls::FileStamps stamps_;
   mutable std::mutex mutex_;
   std::shared_ptr<const tls::Context> context_;  ///< guarded by mutex_

@@ -121,12 +121,13 @@ std::string listener_id(const config::Listener& listener) {
   return fmt::format("mqtt:{}:{}", listener.kind, listener.name);
 }
 
-Result<ListenerSetup> prepare_listener(const config::Listener& listener, std::vector<std::string>& warnings) {
+Result<ListenerSetup> prepare_listener(const config::Listener& listener, std::vector<std::string>& warnings,
+                                       std::shared_ptr<const tls::TicketKeys> ticket_keys) {
   ListenerSetup setup{.options = plain_options(listener), .tls = nullptr};
   setup.options.descriptors_max = descriptor_marks().clients;
   net::StageFactory tls;
   if (listener.has_tls()) {
-    auto opened = net::TlsListener::open(listener.tls, warnings);
+    auto opened = net::TlsListener::open(listener.tls, warnings, std::move(ticket_keys));
     if (!opened) return tl::unexpected(opened.error());
     setup.tls = std::move(*opened);
     tls = setup.tls->factory();

@@ -20,6 +20,7 @@ struct ListenerSetup {
 /// `mqtt:ssl:external`, as operators name it.
 std::string listener_id(const config::Listener& listener);
 /// Reads the certificates; fails with a sentence for the operator, and adds others to `warnings`.
-Result<ListenerSetup> prepare_listener(const config::Listener& listener, std::vector<std::string>& warnings);
+Result<ListenerSetup> prepare_listener(const config::Listener& listener, std::vector<std::string>& warnings,
+                                       std::shared_ptr<const tls::TicketKeys> ticket_keys = nullptr);
 
 }  // namespace meshmq::server

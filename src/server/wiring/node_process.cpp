@@ -1,7 +1,6 @@
 #include "server/wiring/node_process.hpp"
 
 #include <fmt/format.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -18,7 +17,6 @@
 #include "admin/monitor/metrics.hpp"
 #include "admin/monitor/os_monitor.hpp"
 #include "admin/monitor/sys_topics.hpp"
-#include "base/assert.hpp"
 #include "cluster/contract/routine_frame.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
@@ -55,6 +53,8 @@
 #include "server/wiring/statsd_push.hpp"
 #include "server/wiring/status_line.hpp"
 #include "server/wiring/system_load.hpp"
+#include "server/wiring/ticket_key_exchange.hpp"
+#include "server/wiring/unpredictable.hpp"
 
 namespace meshmq::server {
 
@@ -69,18 +69,6 @@ constexpr auto certificate_interval = std::chrono::seconds(10);
 /// How long a stopping node waits for its goodbyes to be written, and how often it looks.
 constexpr auto goodbye_wait = std::chrono::seconds(5);
 constexpr auto goodbye_interval = std::chrono::milliseconds(20);
-
-std::uint64_t unpredictable() {
-  std::uint64_t value = 0;
-  const ssize_t got = getrandom(&value, sizeof value, 0);
-  MESHMQ_ASSERT(got == static_cast<ssize_t>(sizeof value), "the kernel has no randomness");
-  return value;
-}
-
-/// Grows with every start, and differs even if the clock stands still.
-std::uint64_t new_incarnation() {
-  return static_cast<std::uint64_t>(net::read_clock().wall) << 20 | (unpredictable() & 0xFFFFF);
-}
 
 }  // namespace
 
@@ -127,6 +115,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   // --- mesh::MeshHandler
   void link_up(const std::string& node) override {
     ++links_;
+    tickets_.link_up(node);
     shell_.event([&](node::Control& c) { c.link_up(node, net::read_clock()); });
   }
   void link_frame(const std::string& node, std::string_view frame) override {
@@ -216,6 +205,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
       config_.data_dir, config_.management.import_bytes_max,
       [this](std::string_view text) { return exported_settings(text, conf_.sources(), conf_.running()); }};
   StatsdPush statsd_{io_, config_, log_};
+  TicketKeyExchange tickets_{config_, net::read_clock()};
   std::ptrdiff_t links_ = 0;  ///< open control links
   bool stopping_ = false;
   bool clients_wait_ = false;  ///< for the end of a quarantine
@@ -342,6 +332,7 @@ Result<void> NodeProcess::Impl::start_control() {
   shell_.on_peer_asks = [this](const node::PeerCall& call, const std::string& question) {
     const auto answered = [this, call](const std::string& answer) { control_->calls().answer(call, answer); };
     if (rest::is_question(question)) return management_.api().serve(question, net::read_clock(), answered);
+    if (TicketKeyExchange::is_request(question)) return answered(tickets_.serve(question, net::read_clock()));
     commands_->serve(question, net::read_clock(), answered);
   };
   shell_.on_query_done = [this](node::OperationId operation, std::vector<node::QueryReply> replies) {
@@ -388,7 +379,7 @@ Result<void> NodeProcess::Impl::let_clients_in() {
   for (const config::Listener& listener : config_.listeners) {
     const std::string id = listener_id(listener);
     std::vector<std::string> warnings;
-    auto setup = prepare_listener(listener, warnings);
+    auto setup = prepare_listener(listener, warnings, tickets_.keys());
     for (const std::string& warning : warnings) log_.warning("{}", warning);
     if (!setup) {
       return fail(setup.error().code, fmt::format("Failed to start {} listener on {}:{}: {}", id,
@@ -473,6 +464,7 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
     control.tick(now);
     sys_topics_->tick(now);
     os_monitor_->tick(now);
+    tickets_.tick(*context_, now);
   });
   let_clients_in_late();
   former_.tick(*context_);
