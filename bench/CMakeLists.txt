@@ -16,6 +16,7 @@ add_executable(
   meshmq_bench/sequence_check.cpp
   meshmq_bench/subscriber.cpp
   meshmq_bench/tls_client.cpp
+  meshmq_bench/tls_setup.cpp
   meshmq_bench/websocket_client.cpp)
 target_include_directories(meshmq_bench PRIVATE ${CMAKE_SOURCE_DIR})
 target_link_libraries(meshmq_bench PRIVATE meshmq_mqtt meshmq_base fmt::fmt CLI11::CLI11 OpenSSL::SSL
@@ -36,6 +37,12 @@ add_test(NAME bench.exit_codes COMMAND Python3::Interpreter
                                        ${CMAKE_CURRENT_SOURCE_DIR}/meshmq_bench/exit_codes_test.py)
 set_tests_properties(
   bench.exit_codes PROPERTIES LABELS e2e TIMEOUT 300 ENVIRONMENT "MESHMQ_BENCH=$<TARGET_FILE:meshmq_bench>")
+
+if(NOT MESHMQ_SANITIZE)
+  add_test(NAME bench.workloads COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/workloads_test.py
+                                        ${CMAKE_BINARY_DIR}/bin)
+  set_tests_properties(bench.workloads PROPERTIES LABELS e2e TIMEOUT 300)
+endif()
 
 add_executable(bare_relay EXCLUDE_FROM_ALL bare_relay.cpp)
 

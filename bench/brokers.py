@@ -65,6 +65,9 @@ class Broker:
         self.log_path = self.directory / "log.txt"
         self.process = None
 
+    def start(self) -> None:
+        raise NotImplementedError
+
     def _spawn(self, command, env=None):
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(
@@ -127,9 +130,15 @@ class AnyBroker(Broker):
         super().__init__(directory)
         self.name, self.line = name, line
 
+    def placeholders(self) -> dict[str, object]:
+        return {"port": self.port, "dir": self.directory}
+
     def start(self) -> None:
         self.port = free_port()
-        self._spawn(["bash", "-c", self.line.replace("{port}", str(self.port)).replace("{dir}", str(self.directory))])
+        line = self.line
+        for name, value in self.placeholders().items():
+            line = line.replace(f"{{{name}}}", str(value))
+        self._spawn(["bash", "-c", line])
         wait_until(self._answers, f"{self.name} listens")
 
 

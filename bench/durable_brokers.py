@@ -19,19 +19,25 @@ class RabbitMQ(Broker):
 
     name = "RabbitMQ"
     program = "/usr/lib/rabbitmq/bin/rabbitmq-server"
+    start_seconds = START_SECONDS
     epmd: subprocess.Popen[bytes] | None = None
 
     def start(self) -> None:
         self.stop()
-        self.port, epmd_port = free_port(), str(free_port())
+        epmd_port = str(free_port())
         self.epmd = subprocess.Popen(["epmd", "-address", "127.0.0.1", "-port", epmd_port])
+        self.launch("bench@localhost", epmd_port, self.directory, "mqtt.prefetch = 32\n")
+
+    def launch(self, node: str, epmd_port: str, home: pathlib.Path, config: str) -> None:
+        """Nodes with the same `home` have the same cookie."""
+        self.port = free_port()
         (self.directory / "plugins").write_text("[rabbitmq_mqtt].")
         (self.directory / "rabbitmq.conf").write_text(
-            f"listeners.tcp = none\nmqtt.listeners.tcp.1 = 127.0.0.1:{self.port}\nmqtt.prefetch = 32\n"
+            f"listeners.tcp = none\nmqtt.listeners.tcp.1 = 127.0.0.1:{self.port}\n{config}"
             "log.connection.level = error\n"
         )
         settings = {
-            "NODENAME": "bench@localhost",
+            "NODENAME": node,
             "DIST_PORT": free_port(),
             "CONFIG_FILE": self.directory / "rabbitmq.conf",
             "ENABLED_PLUGINS_FILE": self.directory / "plugins",
@@ -41,11 +47,11 @@ class RabbitMQ(Broker):
             "SERVER_ADDITIONAL_ERL_ARGS": "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}",
         }
         environment = {f"RABBITMQ_{key}": str(value) for key, value in settings.items()}
-        environment |= {"HOME": str(self.directory), "ERL_EPMD_PORT": epmd_port, "ERL_EPMD_ADDRESS": "127.0.0.1"}
+        environment |= {"HOME": str(home), "ERL_EPMD_PORT": epmd_port, "ERL_EPMD_ADDRESS": "127.0.0.1"}
         self.log_path.write_text("")
         # Only so does the script become the broker's process.
         self._spawn([self.program], env={**os.environ, **environment, "RUNNING_UNDER_SYSTEMD": "true"})
-        wait_until(self._has_started, "RabbitMQ has started", START_SECONDS)
+        wait_until(self._has_started, "RabbitMQ has started", self.start_seconds)
 
     def _has_started(self) -> bool:
         """The log is asked, because a start may fail if the port is polled."""

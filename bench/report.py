@@ -78,12 +78,16 @@ class Report:
     def row(self, *cells: object) -> None:
         self.add("| " + " | ".join(map(str, cells)) + " |")
 
+    def save(self, path: pathlib.Path) -> None:
+        """Writes what has been measured so far."""
+        path.write_text("\n".join(self.lines).rstrip("\n") + "\n")
+
     def write(self, path: pathlib.Path | None) -> None:
         """`path`: None if only a part was measured, which would take the place of the whole."""
         if path is None:
             print("\nNot written: this was not the whole run (--out FILE writes it all the same).")
             return
-        path.write_text("\n".join(self.lines).rstrip("\n") + "\n")
+        self.save(path)
         print(f"\nWritten to {path}")
 
 

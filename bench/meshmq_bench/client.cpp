@@ -20,8 +20,9 @@ Result<void> Client::dial(Nanos now) {
 
 bool Client::handle_writable() {
   if (state_ != State::dialling) return true;
-  const Result<void> done = connection_.finish_dial(options_.tls, options_.websocket);
+  const Result<void> done = connection_.finish_dial(options_.websocket);
   if (!done) return give_up(fmt::format("{}: {}", plan_.endpoint->text, done.error().message));
+  if (options_.tls) connection_.start_tls(thread_.tls().make_ssl(plan_.client_id));
   state_ = State::awaiting_connack;
   send_connect();
   return true;
@@ -76,6 +77,10 @@ bool Client::handle_connack(const mqtt::Connack& connack) {
   if (is_error(connack.reason)) {
     return give_up(fmt::format("{}: refused: {}", plan_.endpoint->text, to_string(connack.reason)));
   }
+  if (options_.tls) thread_.tls().record(plan_.client_id, connection_.ssl());
+  // On a reconnect, a session that is present still has its subscriptions.
+  if (!connack.session_present) subscribed_ = 0;
+  if (connack.session_present) ++thread_.counters().sessions_present;
   receive_maximum_ = connack.receive_maximum;
   state_ = State::awaiting_suback;
   subscribe_or_become_ready();
@@ -114,7 +119,7 @@ void Client::send_subscribe() {
   constexpr std::size_t filters_per_packet = 100;
   std::vector<mqtt::Subscription> subscriptions;
   while (subscribed_ < plan_.filters.size() && subscriptions.size() < filters_per_packet) {
-    subscriptions.push_back(mqtt::Subscription{plan_.filters[subscribed_++], options_.qos});
+    subscriptions.push_back(mqtt::Subscription{plan_.filters[subscribed_++], options_.subscription_qos});
   }
   mqtt::Subscribe subscribe;
   subscribe.packet_id = 1;

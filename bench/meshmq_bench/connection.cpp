@@ -64,12 +64,11 @@ Result<void> Connection::dial(const Endpoint& endpoint, unsigned source) {
   return {};
 }
 
-Result<void> Connection::finish_dial(bool tls, bool websocket) {
+Result<void> Connection::finish_dial(bool websocket) {
   int error = 0;
   socklen_t size = sizeof error;
   getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
   if (error != 0) return fail(Errc::unreachable, std::strerror(error));
-  if (tls) tls_ = std::make_unique<TlsClient>(fd_);
   if (websocket) {
     websocket_ = std::make_unique<WebSocketClient>();
     wire_ = WebSocketClient::request("localhost");

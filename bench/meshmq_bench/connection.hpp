@@ -41,7 +41,10 @@ class Connection {
   /// Begins to connect. `source` picks 127.0.0.<1 + source> as own address, where one has not enough ports.
   Result<void> dial(const Endpoint& endpoint, unsigned source);
   /// After the first EPOLLOUT: whether the connection stands.
-  Result<void> finish_dial(bool tls, bool websocket);
+  Result<void> finish_dial(bool websocket);
+  /// Takes ownership of `ssl`.
+  void start_tls(SSL* ssl) { tls_ = std::make_unique<TlsClient>(fd_, ssl); }
+  SSL* ssl() const { return tls_->ssl(); }
   void close();
 
   std::string& out() { return out_; }

@@ -162,6 +162,17 @@ class ExitCodes(unittest.TestCase):
         self.assertEqual((code, result["disconnects"]), (1, 1))
         self.assertIn("closed by the broker", result["failure"])
 
+    def test_a_backlog_that_the_broker_drops_is_lost(self):
+        with FaultyBroker() as broker:
+            broker.publish = lambda client, packet: client.sendall(b"\x40\x02" + broker.packet_id(packet))
+            code, result = self.p2p(broker, "-q", 1, "--catch-up")
+        self.assertEqual((code, result["acknowledged"], result["lost"]), (1, 50, 50))
+
+    def test_a_request_without_a_response_is_lost(self):
+        with FaultyBroker(lambda n, packet: []) as broker:
+            code, result = self.p2p(broker, "-q", 1, "--respond")
+        self.assertEqual((code, result["lost"]), (1, 50))
+
     def test_nobody_listens(self):
         with socket.create_server(("127.0.0.1", 0)) as taken:
             port = taken.getsockname()[1]

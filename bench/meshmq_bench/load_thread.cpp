@@ -30,6 +30,8 @@ void Counters::add(const Counters& other) {
   foreign += other.foreign;
   lost += other.lost;
   disconnects += other.disconnects;
+  sessions_present += other.sessions_present;
+  offline += other.offline;
   ready += other.ready;
   finished_sending += other.finished_sending;
   last_progress_at = std::max(last_progress_at, other.last_progress_at);
@@ -152,7 +154,7 @@ void LoadThread::handle(Client& client, std::uint32_t events) {
 }
 
 void LoadThread::dial_some() {
-  while (phase_ == Phase::connecting && dialled_ < clients_.size() && dialling_ < connect_parallel_) {
+  while (dialled_ < clients_.size() && dialling_ < connect_parallel_) {
     if (connect_rate_ != 0 &&
         static_cast<double>(dialled_) / connect_rate_ > to_seconds(now_ - first_dial_at_))
       return;
@@ -198,6 +200,14 @@ void LoadThread::enter_phase(Phase phase) {
       if (run_.options.rate > 0) schedule_.emplace(publisher->next_due(), publisher.get());
       pump_later(*publisher);
     }
+  } else if (phase == Phase::offline) {
+    for (const auto& subscriber : subscribers_) subscriber->disconnect();
+    counters_.offline = subscribers_.size();
+  } else if (phase == Phase::catching_up) {
+    // The subscribers were dialled first; now they are the ones that remain to be dialled.
+    std::rotate(clients_.begin(), clients_.begin() + std::ssize(subscribers_), clients_.end());
+    dialled_ = publishers_.size();
+    schedule_ = {};
   } else {
     for (const auto& publisher : publishers_) publisher_finished(*publisher);
     schedule_ = {};

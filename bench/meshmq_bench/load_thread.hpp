@@ -47,6 +47,7 @@ class LoadThread {
 
   // --- for the clients of this thread
   mqtt::Decoder& decoder() { return decoder_; }
+  TlsSetup& tls() { return run_.tls; }
   Nanos now() const { return now_; }
   Counters& counters() { return counters_; }
   Histogram& latencies() { return latencies_; }

@@ -16,6 +16,7 @@ struct Raw {
   std::vector<std::string> publish_to;
   std::vector<std::string> subscribe_to;
   unsigned qos = 0;
+  std::optional<unsigned> subscription_qos;
   unsigned version = 4;
 };
 
@@ -37,6 +38,15 @@ Address parse_address(const std::string& text, std::uint16_t default_port) {
   return address;
 }
 
+void add_tls(CLI::App& app, Options& o) {
+  auto* tls = app.add_flag("--tls", o.tls, "TLS; the broker's certificate is not checked");
+  app.add_option("--tls-group", o.tls_group, "key-exchange group, such as X25519")->needs(tls);
+  auto* cert = app.add_option("--cert", o.cert, "client certificate (PEM)")->needs(tls);
+  cert->needs(app.add_option("--key", o.key, "its private key (PEM)")->needs(cert));
+  app.add_option("--tls-sessions", o.tls_sessions, "file of TLS sessions to resume; rewritten at the end")
+      ->needs(tls);
+}
+
 void add_common(CLI::App& app, Options& o, Raw& raw) {
   app.add_option("--host", o.broker.host, "broker")->capture_default_str();
   app.add_option("-p,--port", o.broker.port)->check(CLI::Range(1, 65535))->capture_default_str();
@@ -48,11 +58,14 @@ void add_common(CLI::App& app, Options& o, Raw& raw) {
   app.add_option("--keepalive", o.keepalive_s, "seconds, 0 = off")->capture_default_str();
   app.add_option("--clean", o.clean, "clean session / clean start")->capture_default_str();
   app.add_option("--session-expiry", o.session_expiry_s, "seconds (MQTT 5)")->capture_default_str();
-  app.add_flag("--tls", o.tls, "TLS; the broker's certificate is not checked");
+  add_tls(app, o);
   app.add_flag("--ws", o.websocket, "MQTT over WebSocket, at /mqtt; with --tls: wss");
   app.add_option("-u,--username", o.username);
   app.add_option("--password", o.password);
   app.add_option("--topic-prefix", o.topic_prefix, "first level of all topics")->capture_default_str();
+  app.add_option("--topic-id", o.topic_id, "second level of all topics; default: random");
+  app.add_option("--sub-qos", raw.subscription_qos, "QoS of subscriptions; default: that of the messages")
+      ->check(CLI::Range(0, 2));
   app.add_option("--id-prefix", o.id_prefix, "begin of all client ids")->capture_default_str();
   app.add_option("--connect-rate", o.connect_rate, "connections per second, 0 = no limit")
       ->check(CLI::NonNegativeNumber)
@@ -69,6 +82,7 @@ void add_common(CLI::App& app, Options& o, Raw& raw) {
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
   app.add_option("--pid", o.pids, "broker's process(es): measure CPU and memory")->delimiter(',');
+  app.add_option("--ready-file", o.ready_file, "created when all clients are connected");
   app.add_flag("--json", o.json, "one JSON object instead of text");
 }
 
@@ -88,6 +102,11 @@ void add_traffic(CLI::App& app, Options& o, Raw& raw) {
       ->check(CLI::PositiveNumber)
       ->capture_default_str()
       ->excludes(messages);
+  app.add_flag("--retain", o.retain, "publish retained messages");
+  app.add_option("--topics", o.topics, "per publisher, used in turn")->check(CLI::Range(1, 100'000));
+  app.add_flag("--catch-up", o.catch_up,
+               "publish while the subscribers are offline, then measure their return")
+      ->needs(messages);
   app.add_option("--stall", o.stall_s, "seconds without progress until missing messages count as lost")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
@@ -104,6 +123,7 @@ void add_modes(CLI::App& app, Options& o, Raw& raw) {
 
   auto* p2p = app.add_subcommand("p2p", "pairs of a publisher and a subscriber, each with its own topic");
   p2p->add_option("-c,--pairs", o.publishers)->check(CLI::PositiveNumber)->capture_default_str();
+  p2p->add_flag("--respond", o.respond, "subscribers send each message back; latency is the round trip");
   p2p->callback([&o] {
     o.mode = Mode::p2p;
     o.subscribers = o.publishers;
@@ -131,6 +151,10 @@ void check(Options& o, const Raw& raw) {
   if (o.subscribe_to.empty()) o.subscribe_to.push_back(o.broker);
   o.qos = static_cast<mqtt::QoS>(raw.qos);
   o.version = static_cast<mqtt::Version>(raw.version);
+  o.subscription_qos = static_cast<mqtt::QoS>(raw.subscription_qos.value_or(raw.qos));
+  if (o.catch_up && raw.qos == 0) throw CLI::ValidationError("--catch-up needs --qos 1 or 2");
+  if (o.respond && o.topics > 1) throw CLI::ValidationError("--respond excludes --topics");
+  if (!o.tls_sessions.empty() && o.clean) throw CLI::ValidationError("--tls-sessions needs --clean false");
   if (o.window == 0 && o.rate == 0) throw CLI::ValidationError("--window 0 needs a --rate");
   if (o.session_expiry_s != 0 && raw.version != 5)
     throw CLI::ValidationError("--session-expiry needs --mqtt 5");

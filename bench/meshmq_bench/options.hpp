@@ -19,6 +19,9 @@ inline constexpr int exit_broken_promise = 1;  ///< lost, doubled or disconnecte
 inline constexpr int exit_usage = 2;
 inline constexpr int exit_cannot_connect = 3;
 
+/// With --topics, a topic ends with a number of this many digits.
+inline constexpr std::size_t topic_digits = 5;
+
 enum class Mode : std::uint8_t {
   connect,  ///< idle connections
   p2p,      ///< pairs: each publisher has its own topic and subscriber
@@ -46,6 +49,11 @@ struct Options {
   bool wildcard = false;             ///< connect: subscribe to filters with a wildcard
 
   mqtt::QoS qos = mqtt::QoS::at_most_once;
+  mqtt::QoS subscription_qos = mqtt::QoS::at_most_once;
+  bool retain = false;
+  std::uint32_t topics = 1;  ///< of each publisher, used in turn
+  bool respond = false;      ///< p2p: subscribers send each message back
+  bool catch_up = false;     ///< subscribers are offline during publishing; only their return is measured
   std::size_t payload_bytes = 100;
   double rate = 0;             ///< messages per second and publisher; 0: as fast as the window allows
   std::uint32_t window = 256;  ///< messages of one publisher on their way; 0: no limit (needs a rate)
@@ -60,10 +68,15 @@ struct Options {
   bool clean = true;
   std::uint32_t session_expiry_s = 0;
   bool tls = false;
+  std::string tls_group;  ///< empty: those of the OpenSSL configuration
+  std::string cert;
+  std::string key;
+  std::string tls_sessions;  ///< a file
   bool websocket = false;
   std::string username;
   std::string password;
   std::string topic_prefix = "bench";
+  std::string topic_id;  ///< second level of all topics; empty: random
   std::string id_prefix = "bench";
 
   double connect_rate = 0;  ///< connections per second; 0: no limit
@@ -71,6 +84,7 @@ struct Options {
   double connect_timeout_s = 10;  ///< without any client becoming ready
   unsigned threads = 1;
   std::vector<pid_t> pids;
+  std::string ready_file;
   bool json = false;
 };
 

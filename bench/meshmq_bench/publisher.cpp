@@ -1,5 +1,7 @@
 #include "bench/meshmq_bench/publisher.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -11,7 +13,11 @@ namespace meshmq::bench {
 
 Publisher::Publisher(RunState& run, ClientPlan plan, LoadThread& thread, std::uint32_t index,
                      std::string topic)
-    : Client(run.options, std::move(plan), thread), run_(run), lane_(*run.lanes[index]), index_(index) {
+    : Subscriber(run, std::move(plan), thread, index, run.options.respond ? 1 : 0),
+      run_(run),
+      lane_(*run.lanes[index]),
+      index_(index) {
+  if (run.options.topics > 1) topic.append("/").append(topic_digits, '0');
   make_packet(topic);
   if (run.options.qos == mqtt::QoS::at_most_once) return;
   const std::uint32_t ids = run.options.window == 0 ? 65535 : run.options.window;
@@ -24,9 +30,11 @@ void Publisher::make_packet(const std::string& topic) {
   publish.topic = topic;
   publish.payload = payload;
   publish.qos = run_.options.qos;
+  publish.retain = run_.options.retain;
   const mqtt::PublishEncoder encoder(publish, run_.options.version);
   packet_.resize(encoder.size());
   packet_id_at_ = encoder.write(packet_.data());
+  topic_end_ = packet_.find(topic) + topic.size();
   stamp_at_ = packet_.size() - payload.size();
 }
 
@@ -65,6 +73,8 @@ void Publisher::send_one(Nanos now) {
     out()[at + packet_id_at_] = static_cast<char>(id >> 8);
     out()[at + packet_id_at_ + 1] = static_cast<char>(id & 0xFF);
   }
+  if (const std::uint32_t topics = run_.options.topics; topics > 1)
+    fmt::format_to(out().data() + at + topic_end_ - topic_digits, "{:0{}}", next_ % topics, topic_digits);
   Stamp{next_, now, index_, run_.run}.write(out().data() + at + stamp_at_);
   ++next_;
   ++thread().counters().published;
@@ -95,7 +105,7 @@ void Publisher::handle_ack(const mqtt::Ack& ack) {
       acknowledged(ack.packet_id);
       break;
     default:
-      break;
+      Subscriber::handle_ack(ack);
   }
 }
 

@@ -5,14 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "bench/meshmq_bench/client.hpp"
 #include "bench/meshmq_bench/run_state.hpp"
+#include "bench/meshmq_bench/subscriber.hpp"
 
 namespace meshmq::bench {
 
 /// Sends copies of one encoded packet in which only the packet id and the stamp change. Two windows hold it
 /// back: messages without acknowledgement (QoS 1 and 2) and messages that some receiver does not have yet.
-class Publisher final : public Client {
+/// It subscribes only to the responses of --respond.
+class Publisher final : public Subscriber {
  public:
   Publisher(RunState& run, ClientPlan plan, LoadThread& thread, std::uint32_t index, std::string topic);
 
@@ -45,6 +46,7 @@ class Publisher final : public Client {
   bool sending_ = true;
   std::string packet_;
   std::size_t packet_id_at_ = 0;
+  std::size_t topic_end_ = 0;
   std::size_t stamp_at_ = 0;
   std::vector<mqtt::PacketId> free_ids_;
 };

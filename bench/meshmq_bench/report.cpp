@@ -119,6 +119,8 @@ void print_ready(const Options& options, const RunResult& result) {
 void print_text(const Options& options, const RunResult& result) {
   if (result.exit_code != exit_cannot_connect) {
     options.mode == Mode::connect ? print_idle(result) : print_traffic(options, result);
+    if (options.tls)
+      fmt::print("  {}; {} resumed\n", result.handshakes.parameters, result.handshakes.resumed);
   }
   std::fflush(stdout);
   if (result.failure.empty()) return;
@@ -159,6 +161,8 @@ void print_json(const Options& o, const RunResult& r) {
       fmt::print("  \"connect_cpu_seconds\": {:.6f},\n",
                  r.before->cpu_seconds - r.before_connect->cpu_seconds);
   }
+  fmt::print("  \"sessions_present\": {}, \"tls\": \"{}\", \"tls_resumed\": {},\n", c.sessions_present,
+             r.handshakes.parameters, r.handshakes.resumed);
   fmt::print("  \"failure\": \"{}\", \"exit_code\": {}\n}}\n", escaped(r.failure), r.exit_code);
 }
 

@@ -15,6 +15,7 @@ struct RunResult {
   Counters counters;
   Histogram latencies;      ///< publish to receipt
   Histogram connect_times;  ///< dialling to CONNACK or SUBACK
+  Handshakes handshakes;
   std::size_t clients = 0;
   double connect_seconds = 0;  ///< until all clients were ready
   double seconds = 0;          ///< first publish to last receipt or acknowledgement; connect: the time held

@@ -39,6 +39,8 @@ void handle_interrupts() {
   action.sa_handler = [](int) { interrupted = true; };
   sigaction(SIGINT, &action, nullptr);
   sigaction(SIGTERM, &action, nullptr);
+  // OpenSSL writes without MSG_NOSIGNAL.
+  signal(SIGPIPE, SIG_IGN);
 }
 
 void sleep_for_seconds(double seconds) {
@@ -73,6 +75,9 @@ class Coordinator {
   bool connect();
   void hold();
   void measure();
+  void take_subscribers_offline();
+  void start_catching_up();
+  bool all_published(const Counters& counters) const;
   bool is_complete(const Counters& counters) const;
   void enter(Phase phase);
   Counters total() const;
@@ -82,6 +87,7 @@ class Coordinator {
   const Options& options_;
   RunState state_;
   RunResult result_;
+  std::string topic_id_;
   std::vector<Endpoint> publish_to_;
   std::vector<Endpoint> subscribe_to_;
   std::map<std::string, std::size_t> connections_;  ///< by endpoint
@@ -99,6 +105,7 @@ RunResult Coordinator::run(const std::function<void(const RunResult&)>& ready) {
   for (const auto& thread : threads_) thread->start();
   const bool connected = connect();
   if (connected) {
+    if (options_.catch_up) take_subscribers_offline();
     ready(result_);
     sleep_for_seconds(options_.settle_s);
     result_.before = sample(options_);
@@ -108,6 +115,10 @@ RunResult Coordinator::run(const std::function<void(const RunResult&)>& ready) {
   for (const auto& thread : threads_) thread->join();
   finish();
   result_.exit_code = connected ? judge() : exit_cannot_connect;
+  if (const Result<void> saved = state_.tls.save_sessions(); !saved) {
+    result_.failure = saved.error().message;
+    result_.exit_code = exit_usage;
+  }
   return std::move(result_);
 }
 
@@ -115,6 +126,7 @@ Result<void> Coordinator::prepare() {
   const bool idle = options_.mode == Mode::connect;
   result_.clients = idle ? options_.connections : std::size_t{options_.publishers} + options_.subscribers;
   if (auto raised = raise_file_limit(result_.clients, options_.threads); !raised) return raised;
+  if (auto loaded = state_.tls.load(options_); !loaded) return loaded;
   auto publish_to = resolve_all(options_.publish_to);
   if (!publish_to) return tl::unexpected(publish_to.error());
   auto subscribe_to = resolve_all(options_.subscribe_to);
@@ -125,6 +137,7 @@ Result<void> Coordinator::prepare() {
   publish_to_ = std::move(*publish_to);
   subscribe_to_ = std::move(*subscribe_to);
   state_.run = static_cast<std::uint32_t>(now_ns() / 1000) ^ static_cast<std::uint32_t>(getpid()) << 16;
+  topic_id_ = options_.topic_id.empty() ? fmt::format("{:08x}", state_.run) : options_.topic_id;
   state_.receivers = options_.mode == Mode::p2p || options_.shared ? 1 : options_.subscribers;
   for (unsigned i = 0; i < options_.threads; ++i) {
     threads_.push_back(std::make_unique<LoadThread>(state_, options_.connect_rate / options_.threads,
@@ -160,7 +173,7 @@ ClientPlan Coordinator::plan(char kind, std::size_t index, const std::vector<End
 }
 
 std::string Coordinator::topic(std::size_t publisher) const {
-  const std::string base = fmt::format("{}/{:08x}", options_.topic_prefix, state_.run);
+  const std::string base = fmt::format("{}/{}", options_.topic_prefix, topic_id_);
   return options_.mode == Mode::fan_out ? base + "/all" : fmt::format("{}/{}", base, publisher);
 }
 
@@ -172,9 +185,10 @@ std::vector<std::string> Coordinator::filters(std::size_t subscriber) const {
     }
     return filters;
   }
-  const std::string base = fmt::format("{}/{:08x}", options_.topic_prefix, state_.run);
-  const std::string plain = options_.mode == Mode::fan_in ? base + "/+" : topic(subscriber);
-  return {options_.shared ? fmt::format("$share/bench-{:08x}/{}", state_.run, plain) : plain};
+  const std::string base = fmt::format("{}/{}", options_.topic_prefix, topic_id_);
+  std::string plain = options_.mode == Mode::fan_in ? base + "/+" : topic(subscriber);
+  if (options_.topics > 1) plain += "/+";
+  return {options_.shared ? fmt::format("$share/bench-{}/{}", topic_id_, plain) : plain};
 }
 
 void Coordinator::add_subscribers() {
@@ -182,7 +196,9 @@ void Coordinator::add_subscribers() {
   const std::size_t count = idle ? options_.connections : options_.subscribers;
   for (std::size_t i = 0; i < count; ++i) {
     const auto first = options_.mode == Mode::p2p ? static_cast<std::uint32_t>(i) : 0;
-    const std::uint32_t publishers = idle ? 0 : options_.mode == Mode::p2p ? 1 : options_.publishers;
+    const std::uint32_t publishers = idle || options_.respond     ? 0
+                                     : options_.mode == Mode::p2p ? 1
+                                                                  : options_.publishers;
     ClientPlan subscriber = plan('s', i, subscribe_to_);
     subscriber.filters = filters(i);
     thread_for(i).add_subscriber(std::move(subscriber), first, publishers);
@@ -193,10 +209,12 @@ void Coordinator::add_publishers() {
   for (std::uint32_t i = 0; i < options_.publishers; ++i) {
     Lane& lane = *state_.lanes[i];
     LoadThread& thread = thread_for(i);
-    if (options_.window != 0)
+    if (options_.window != 0 && !options_.catch_up)
       lane.window = std::make_unique<DeliveryWindow>(options_.window, state_.receivers);
     lane.thread = &thread;
-    lane.publisher = &thread.add_publisher(plan('p', i, publish_to_), i, topic(i));
+    ClientPlan publisher = plan('p', i, publish_to_);
+    if (options_.respond) publisher.filters.push_back(topic(i) + response_suffix);
+    lane.publisher = &thread.add_publisher(std::move(publisher), i, topic(i));
   }
 }
 
@@ -243,10 +261,11 @@ void Coordinator::measure() {
     const bool publishing = state_.phase.load(std::memory_order_relaxed) == Phase::publishing;
     if (publishing && ((options_.messages == 0 && now >= end) || interrupted)) enter(Phase::draining);
     if (is_complete(counters)) break;
+    if (options_.catch_up && publishing && all_published(counters)) start_catching_up();
     if (counters.published != last.published || counters.delivered != last.delivered ||
         counters.acknowledged != last.acknowledged) {
       last = counters;
-      changed_at = now;
+      changed_at = now_ns();
     } else if (now - changed_at > stall && (options_.rate == 0 || !publishing)) {
       result_.stalled = true;
       break;
@@ -255,10 +274,25 @@ void Coordinator::measure() {
   result_.after = sample(options_);
 }
 
-bool Coordinator::is_complete(const Counters& counters) const {
+void Coordinator::take_subscribers_offline() {
+  enter(Phase::offline);
+  while (total().offline < options_.subscribers) std::this_thread::sleep_for(poll_interval);
+}
+
+void Coordinator::start_catching_up() {
+  sleep_for_seconds(options_.settle_s);
+  result_.before = sample(options_);
+  state_.returned_at = now_ns();
+  enter(Phase::catching_up);
+}
+
+bool Coordinator::all_published(const Counters& counters) const {
   return counters.finished_sending == options_.publishers &&
-         (options_.qos == mqtt::QoS::at_most_once || counters.acknowledged >= counters.published) &&
-         counters.delivered >= counters.published * state_.receivers;
+         (options_.qos == mqtt::QoS::at_most_once || counters.acknowledged >= counters.published);
+}
+
+bool Coordinator::is_complete(const Counters& counters) const {
+  return all_published(counters) && counters.delivered >= counters.published * state_.receivers;
 }
 
 void Coordinator::enter(Phase phase) {
@@ -273,6 +307,7 @@ Counters Coordinator::total() const {
 }
 
 void Coordinator::finish() {
+  result_.handshakes = state_.tls.handshakes();
   result_.counters = total();
   for (const auto& thread : threads_) {
     result_.latencies.add(thread->latencies());
@@ -284,17 +319,20 @@ void Coordinator::finish() {
   }
   if (options_.mode == Mode::connect) return;
   for (const auto& lane : state_.lanes) {
+    result_.counters.lost += lane->publisher->lost();
     if (options_.shared) result_.counters.lost += lane->shared_check.lost(lane->publisher->published());
   }
   const Nanos last = result_.counters.last_progress_at;
-  result_.seconds =
-      last > state_.started_at && state_.started_at != 0 ? to_seconds(last - state_.started_at) : 0;
+  const Nanos begin = std::max(state_.started_at, state_.returned_at.load());
+  result_.seconds = last > begin && begin != 0 ? to_seconds(last - begin) : 0;
 }
 
 int Coordinator::judge() const {
   const Counters& c = result_.counters;
-  const bool loss = c.lost != 0 && options_.qos != mqtt::QoS::at_most_once;
-  const bool doubled = c.duplicates != 0 && options_.qos != mqtt::QoS::at_least_once;
+  const mqtt::QoS delivery_qos = std::min(options_.qos, options_.subscription_qos);
+  const bool loss = c.lost != 0 && delivery_qos != mqtt::QoS::at_most_once;
+  const bool doubled = c.duplicates != 0 && options_.qos != mqtt::QoS::at_least_once &&
+                       delivery_qos != mqtt::QoS::at_least_once;
   const bool unanswered = options_.qos != mqtt::QoS::at_most_once && c.acknowledged < c.published;
   return loss || doubled || unanswered || c.disconnects != 0 ? exit_broken_promise : exit_ok;
 }

@@ -12,13 +12,15 @@
 #include "bench/meshmq_bench/histogram.hpp"
 #include "bench/meshmq_bench/options.hpp"
 #include "bench/meshmq_bench/sequence_check.hpp"
+#include "bench/meshmq_bench/tls_setup.hpp"
 
 namespace meshmq::bench {
 
 class LoadThread;
 class Publisher;
 
-enum class Phase : std::uint8_t { connecting, publishing, draining, done };
+/// `offline` and `catching_up` occur only with --catch-up.
+enum class Phase : std::uint8_t { connecting, offline, publishing, draining, catching_up, done };
 
 /// The way of one publisher's messages. Written by its publisher's and its receivers' threads.
 struct Lane {
@@ -36,7 +38,9 @@ struct RunState {
   std::uint32_t run = 0;        ///< see Stamp
   std::uint32_t receivers = 1;  ///< of each message
   std::vector<std::unique_ptr<Lane>> lanes;
-  Nanos started_at = 0;  ///< set before the phase becomes publishing
+  Nanos started_at = 0;               ///< set before the phase becomes publishing
+  std::atomic<Nanos> returned_at{0};  ///< when the subscribers began to catch up
+  TlsSetup tls;
   std::atomic<Phase> phase{Phase::connecting};
 };
 
@@ -50,6 +54,8 @@ struct Counters {
   std::uint64_t foreign = 0;  ///< not of this run
   std::uint64_t lost = 0;     ///< known at the end
   std::uint64_t disconnects = 0;
+  std::uint64_t sessions_present = 0;
+  std::uint64_t offline = 0;           ///< subscribers that have left for --catch-up
   std::uint64_t ready = 0;             ///< clients that are connected and subscribed
   std::uint64_t finished_sending = 0;  ///< publishers
   Nanos last_progress_at = 0;          ///< last delivery or acknowledgement

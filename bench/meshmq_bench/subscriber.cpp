@@ -1,10 +1,12 @@
 #include "bench/meshmq_bench/subscriber.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "bench/meshmq_bench/load_thread.hpp"
 #include "bench/meshmq_bench/publisher.hpp"
 #include "bench/meshmq_bench/stamp.hpp"
+#include "mqtt/encoder.hpp"
 
 namespace meshmq::bench {
 
@@ -13,13 +15,27 @@ Subscriber::Subscriber(RunState& run, ClientPlan plan, LoadThread& thread, std::
     : Client(run.options, std::move(plan), thread), run_(run), first_(first), checks_(publishers) {}
 
 void Subscriber::handle_publish(const mqtt::Publish& publish) {
-  count(publish);
+  options().respond&& checks_.empty() ? respond(publish) : count(publish);
   if (publish.qos == mqtt::QoS::at_least_once) send_ack(mqtt::PacketType::puback, publish.packet_id);
   if (publish.qos == mqtt::QoS::exactly_once) send_ack(mqtt::PacketType::pubrec, publish.packet_id);
 }
 
 void Subscriber::handle_ack(const mqtt::Ack& ack) {
   if (ack.type == mqtt::PacketType::pubrel) send_ack(mqtt::PacketType::pubcomp, ack.packet_id);
+  if (ack.type == mqtt::PacketType::pubrec && !is_error(ack.reason))
+    send_ack(mqtt::PacketType::pubrel, ack.packet_id);
+}
+
+void Subscriber::respond(const mqtt::Publish& request) {
+  const std::string topic = std::string(request.topic) + response_suffix;
+  mqtt::Publish response;
+  response.topic = topic;
+  response.payload = request.payload;
+  response.qos = options().qos;
+  response_id_ = static_cast<mqtt::PacketId>(response_id_ % 65535 + 1);
+  response.packet_id = response_id_;
+  mqtt::encode_packet(response, options().version, out());
+  flush_later();
 }
 
 void Subscriber::count(const mqtt::Publish& publish) {
@@ -38,7 +54,8 @@ void Subscriber::count(const mqtt::Publish& publish) {
   }
   if (verdict == SequenceCheck::Verdict::late) ++counters.late;
   const Nanos now = thread().now();
-  thread().latencies().record(now > stamp.sent_at ? now - stamp.sent_at : 0);
+  const Nanos since = std::max(stamp.sent_at, run_.returned_at.load(std::memory_order_relaxed));
+  thread().latencies().record(now > since ? now - since : 0);
   ++counters.delivered;
   counters.last_progress_at = now;
   Lane& lane = *run_.lanes[stamp.publisher];

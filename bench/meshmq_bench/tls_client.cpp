@@ -2,27 +2,14 @@
 
 #include <openssl/err.h>
 
-#include "base/assert.hpp"
-
 namespace meshmq::bench {
 namespace {
 
 constexpr std::size_t record_bytes_max = 16 * 1024;
 
-SSL_CTX* shared_context() {
-  static SSL_CTX* context = [] {
-    SSL_CTX* made = SSL_CTX_new(TLS_client_method());
-    MESHMQ_ASSERT(made != nullptr, "OpenSSL has no TLS");
-    SSL_CTX_set_mode(
-        made, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
-    return made;
-  }();
-  return context;
-}
-
 }  // namespace
 
-TlsClient::TlsClient(int fd) : ssl_(SSL_new(shared_context())) {
+TlsClient::TlsClient(int fd, SSL* ssl) : ssl_(ssl) {
   SSL_set_fd(ssl_.get(), fd);
   SSL_set_connect_state(ssl_.get());
 }

@@ -20,7 +20,9 @@ class TlsClient {
     broken,
   };
 
-  explicit TlsClient(int fd);
+  /// Takes ownership of `ssl`.
+  TlsClient(int fd, SSL* ssl);
+  SSL* ssl() const { return ssl_.get(); }
 
   /// Sends the front of `bytes`, removes what was taken.
   Outcome write(std::string_view& bytes);
