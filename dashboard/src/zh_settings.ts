@@ -53,8 +53,8 @@ export const zhSettings: Record<string, string> = {
   "Number of worker threads; 0: one per CPU core": "工作线程数；0：每个 CPU 核一个",
   "Batch socket reads and writes with io_uring, if the kernel allows it":
     "内核允许 io_uring 时，多个小的读写共用一次系统调用",
-  "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency and defers reading PUBACKs":
-    "繁忙的客户端共用工作线程的唤醒：CPU 时间更少，延迟最多增加 0.2 毫秒，PUBACK 稍后读取",
+  "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency":
+    "繁忙的客户端共用工作线程的唤醒：CPU 时间更少，延迟最多增加 0.2 毫秒",
   "Messages queued for one worker before backpressure is applied to publishers":
     "等待同一个工作线程处理的消息数，超过后发布者会被减速",
   "Bytes queued for one worker before backpressure is applied to publishers":

@@ -77,8 +77,6 @@ void SessionLife::update_journal(Session& session) {
   if (!durable && !session.has_paged()) return close_journal(session);
   const bool is_new = !session.journal;
   is_new ? journal.open(session) : journal.change_head(session);
-  // A publisher's acknowledgement waits for this client's.
-  if (session.online) world_.output.read_promptly(session.conn);
   session.journal->zone = static_cast<std::uint16_t>(world_.zones.index_of(*session.zone));
   if (!is_new) return;
   for_each_subscription(session, [&](std::string_view filter, SubscriptionOptions options) {

@@ -65,8 +65,6 @@ class Output {
   /// again on resumption, whether or not more has arrived.
   virtual void pause_reading(ConnId conn) = 0;
   virtual void resume_reading(ConnId conn) = 0;
-  /// A publisher waits for this client's acknowledgements, so reading is never deferred to save wake-ups.
-  virtual void read_promptly(ConnId) {}
   /// Queued output is not written until resume_writing() or close().
   virtual void pause_writing(ConnId conn) = 0;
   virtual void resume_writing(ConnId conn) = 0;

@@ -127,8 +127,7 @@ constexpr Key node_table[] = {
     {"node.io_uring", Type::flag, restart, "on",
      "Batch socket reads and writes with io_uring, if the kernel allows it", top<&Config::io_uring>},
     {"node.wake_moderation", Type::flag, restart, "on",
-     "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency and defers reading "
-     "PUBACKs",
+     "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency",
      top<&Config::wake_moderation>},
     {"node.mailbox_messages",
      Type::integer,

@@ -8,7 +8,6 @@
 #include "base/time.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/traffic.hpp"
-#include "net/connection/client_habit.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/unread.hpp"
@@ -64,9 +63,7 @@ struct Connection {
   bool known : 1 = false;      ///< to the broker
   bool choked : 1 = false;     ///< not read, because it does not read its stage's responses
   bool bulky : 1 = false;      ///< its last read was too large for a batch
-  bool deferred : 1 = false;   ///< is watched by DeferredAcks
-  Habit habit : 2 = Habit::unknown;
-  Readiness watched{};  ///< at least what it waits for
+  Readiness watched{};         ///< at least what it waits for
 };
 static_assert(ShutdownCause::count <= 32, "Connection::cause holds five bits");
 // Every idle connection pays for a larger one.

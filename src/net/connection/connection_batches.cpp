@@ -9,8 +9,6 @@ namespace meshmq::net {
 // ---------------------------------------------------------------- in
 
 void ConnectionTable::read_soon(Connection& c) {
-  // A client's last words on its old connection come before its new CONNECT.
-  if (c.habit == Habit::unknown) read_deferred();
   // A handshake takes long, and a turn may end behind each. Nobody overtakes those that are gathered.
   if (c.bulky || c.state != State::open) {
     read_gathered();

@@ -13,7 +13,7 @@ namespace meshmq::net {
 
 void ConnectionTable::wait_readable(Connection& c) {
   c.reading = true;
-  if (!c.watched.read || c.deferred != may_defer(c)) watch(c);
+  if (!c.watched.read) watch(c);
 }
 
 void ConnectionTable::wait_writable(Connection& c) {
@@ -22,9 +22,7 @@ void ConnectionTable::wait_writable(Connection& c) {
 }
 
 void ConnectionTable::watch(Connection& c) {
-  if (c.deferred != may_defer(c) && watcher_of(c).watch(c.socket.get(), c.id.value, c.watched, {}))
-    c.deferred = !c.deferred;
-  if (watcher_of(c).watch(c.socket.get(), c.id.value, c.watched, {c.reading, c.writing})) return;
+  if (watcher_.watch(c.socket.get(), c.id.value, c.watched, {c.reading, c.writing})) return;
   log_.error("Closed a connection that could not be added to the event loop: {} (fs.epoll.max_user_watches)",
              std::generic_category().message(errno));
   // In the other states it ends anyway, by its deadline at the latest.
@@ -86,7 +84,6 @@ bool ConnectionTable::count_read(Connection& c, ssize_t result) {
     c.bulky = size >= SocketBatch::call_bytes_max;
     turn_read_ += size;
     turn_reads_.add(c.id);
-    if (c.deferred) counters_.deferred_reads.add();
     return true;
   }
   // A connection that takes no input any more finds its end with the next read, or has one already.
@@ -120,7 +117,6 @@ void ConnectionTable::receive(Connection& c, std::string_view bytes) {
 }
 
 std::size_t ConnectionTable::handle(Connection& c, std::string_view bytes) {
-  const std::size_t output_before = c.output.bytes();
   std::size_t done = 0;
   std::size_t window = slice_bytes;
   while (done < bytes.size() && c.state == State::open && !c.paused) {
@@ -131,7 +127,6 @@ std::size_t ConnectionTable::handle(Connection& c, std::string_view bytes) {
     done += used;
     if (write_is_due()) write_all_dirty();
   }
-  if (c.habit != Habit::speaks) note_habit(c, bytes.substr(0, done), c.output.bytes() != output_before);
   return done;
 }
 
@@ -211,8 +206,6 @@ ssize_t ConnectionTable::count_write(Connection& c, ssize_t result) {
   }
   if (result == -EAGAIN || result == -EINTR) return 0;
   drop_output(c);
-  // A DISCONNECT may lie unread. The reads behind it find the end.
-  if (c.deferred && (result == -EPIPE || result == -ECONNRESET)) return -1;
   if (c.state == State::open || c.state == State::opening) {
     c.state = State::gone;
     c.cause = ShutdownCause::tcp_error;

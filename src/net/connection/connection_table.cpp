@@ -12,13 +12,9 @@ namespace meshmq::net {
 
 ConnectionTable::ConnectionTable(Poller& poller, ConnectionHost& host, const Options& options, Logger log)
     : watcher_(poller, [this](std::uint32_t id, Readiness ready) { on_ready(id, ready); }),
-      deferred_(
-          poller, [this](std::uint32_t id, Readiness ready) { on_ready(id, ready); },
-          [this] { poll_deferred(); }),
       host_(host),
       pressure_bytes_(options.output_bytes_max / 2),
       linger_(options.linger),
-      defers_acks_(options.defers_acks),
       log_(log),
       batch_(options.io_uring) {}
 
@@ -77,7 +73,6 @@ Connection& ConnectionTable::open(UniqueFd fd, ListenerLedgerPtr ledger) {
 void ConnectionTable::adopt(MovedConnection connection) {
   // A client's last words on its old connection come before its new CONNECT.
   read_gathered();
-  read_deferred();
   turn_reads_.newcomers = true;
   if (connection.ledger->ended.load(std::memory_order_relaxed)) {
     connection.ledger->connections.fetch_sub(1, std::memory_order_relaxed);
@@ -137,7 +132,7 @@ void ConnectionTable::hand_over(Connection& c, std::string_view unread) {
                         .ledger = std::move(c.ledger),
                         .transport = std::move(c.transport),
                         .traffic = c.traffic};
-  watcher_of(c).watch(c.socket.get(), c.id.value, c.watched, {});
+  watcher_.watch(c.socket.get(), c.id.value, c.watched, {});
   moved.fd = std::move(c.socket);
   moved.peername = moved.transport ? moved.transport->peer.name : adopted_name_;
   if (moved.peername.empty()) moved.peername = peer_name(moved.fd.get());
@@ -341,8 +336,6 @@ bool ConnectionTable::flush() {
     });
   flushing_.clear();
   reap();
-  // Acknowledgements come last: the turn's deliveries do not wait for them.
-  if (deferred_.due(host_.turn().mono) && poll_deferred()) called = true;
   return called;
 }
 

@@ -15,7 +15,6 @@
 #include "broker/broker.hpp"
 #include "broker/contract/ports.hpp"
 #include "net/connection/connection.hpp"
-#include "net/connection/deferred_acks.hpp"
 #include "net/connection/listener_ledger.hpp"
 #include "net/connection/output_queue.hpp"
 #include "net/connection/turn_reads.hpp"
@@ -53,7 +52,6 @@ struct ConnectionCounters {
   Counter bytes_received;
   Counter bytes_sent;
   Counter receive_calls;
-  Counter deferred_reads;
   Counter send_calls;
   Counter packets_sent;
 };
@@ -69,7 +67,6 @@ class ConnectionTable final : public broker::Output {
     std::size_t output_bytes_max;
     Duration linger;
     bool io_uring;
-    bool defers_acks;
   };
 
   ConnectionTable(Poller& poller, ConnectionHost& host, const Options& options, Logger log);
@@ -80,11 +77,6 @@ class ConnectionTable final : public broker::Output {
 
   /// Reads the readable connections that wait for a batch. Call it after the poller's events.
   void read_gathered();
-  /// Reads what DeferredAcks holds back. Call it before anything that may detach a session from its
-  /// connection.
-  void read_deferred() {
-    if (deferred_.active()) poll_deferred();
-  }
 
   /// Resumes paused connections, writes queued output and closes finished connections. Each of these calls
   /// the broker, which may queue more; returns whether it was called.
@@ -125,7 +117,6 @@ class ConnectionTable final : public broker::Output {
   void close(broker::ConnId conn, broker::CloseReason reason) override;
   void pause_reading(broker::ConnId conn) override;
   void resume_reading(broker::ConnId conn) override;
-  void read_promptly(broker::ConnId conn) override { at(conn).habit = Habit::speaks; }
   void pause_writing(broker::ConnId conn) override { at(conn).writing_paused = true; }
   void resume_writing(broker::ConnId conn) override;
   void move(broker::ConnId conn, broker::WorkerIndex home) override;
@@ -200,16 +191,6 @@ class ConnectionTable final : public broker::Output {
   void write_together(std::span<Connection* const> connections);
   void write_batch();
 
-  // --- subscribers that only acknowledge (connection_deferral.cpp)
-  void note_habit(Connection& c, std::string_view packets, bool answered);
-  /// Polls the deferred connections; returns whether any was read.
-  bool poll_deferred();
-  bool may_defer(const Connection& c) const {
-    return c.habit == Habit::acknowledges && deferred_.active() && c.state == State::open && c.reading &&
-           !c.writing;
-  }
-  Poller::Watcher& watcher_of(const Connection& c) { return c.deferred ? deferred_.watcher() : watcher_; }
-
   // --- bytes of connections with a stage (connection_stage.cpp)
   void feed(Connection& c, std::string_view bytes);
   StageStatus feed_once(Connection& c, std::string_view& bytes);
@@ -225,11 +206,9 @@ class ConnectionTable final : public broker::Output {
   static bool all_written(const Connection& c);
 
   Poller::Watcher watcher_;
-  DeferredAcks deferred_;
   ConnectionHost& host_;
   const std::size_t pressure_bytes_;  ///< half of the limit
   const Duration linger_;
-  const bool defers_acks_;
   Logger log_;
 
   std::vector<std::unique_ptr<Connection>> connections_;  ///< by ConnId

@@ -36,8 +36,7 @@ WorkerLoop::WorkerLoop(WorkerThread& owner, WorkerThreadOptions options, const S
       connections_(poller_, *this,
                    {.output_bytes_max = options_.node.broker.output_bytes_max,
                     .linger = options_.linger,
-                    .io_uring = options_.io_uring,
-                    .defers_acks = options_.wake_moderation},
+                    .io_uring = options_.io_uring},
                    log),
       links_(poller_, *this, options_.node.link_bytes_max),
       doorbell_([this] {
@@ -153,7 +152,6 @@ void WorkerLoop::read_mail() {
 
   // Control gives tasks in the order of its orders: they do not overtake what is left of those.
   if (orders_at_ == taken_orders_.size()) tasks_.take(taken_tasks_);
-  if (!taken_tasks_.empty()) connections_.read_deferred();
   for (Task& task : taken_tasks_) {
     turn();
     stir();
@@ -174,7 +172,6 @@ void WorkerLoop::read_orders() {
   }
   if (taken_orders_.empty()) return;
   turn();
-  connections_.read_deferred();
   has_chores_ = true;
   const std::uint64_t began = monotonic_us();
   // One answer of a backend may be for thousands of clients, whose CONNECTs are handled at the turn's end.
@@ -331,7 +328,6 @@ WorkerThreadStats WorkerLoop::stats() const {
           .bytes_received = c.bytes_received.get(),
           .bytes_sent = c.bytes_sent.get(),
           .receive_calls = c.receive_calls.get(),
-          .deferred_reads = c.deferred_reads.get(),
           .send_calls = c.send_calls.get(),
           .packets_sent = c.packets_sent.get()};
 }

@@ -55,7 +55,6 @@ struct WorkerThreadStats {
   std::uint64_t bytes_received = 0;
   std::uint64_t bytes_sent = 0;
   std::uint64_t receive_calls = 0;
-  std::uint64_t deferred_reads = 0;  ///< of subscribers that only acknowledge
   std::uint64_t send_calls = 0;
   std::uint64_t packets_sent = 0;
 };
