@@ -190,7 +190,7 @@ ALL_PEERS = ("mosquitto", "RabbitMQ", "NATS")
 CONNECTS = "1,000 clients with clean sessions make a full handshake and subscribe, 64 at a time."
 STORM = """The node of 1,000 clients with persistent sessions is killed. As soon as the other nodes, or the restarted
     single node, deliver messages, the clients reconnect, 200 at a time, offer their session tickets, and subscribe.
-    Meanwhile ten connected pairs exchange 400 messages per second, whose CPU time is included."""
+    Meanwhile ten connected pairs exchange 400 messages per second, whose CPU time is included. No client retries."""
 WORKLOADS = {
     "telemetry": Workload(
         "Telemetry", telemetry, "message",
@@ -199,7 +199,8 @@ WORKLOADS = {
     ),
     "commands": Workload(
         "Commands", commands, "round trip",
-        "20 controllers each send a request to a device and wait for its response. All sessions are persistent.",
+        "20 controllers each send a request to a device and wait for its response. All sessions are persistent. "
+        "mosquitto ships with `set_tcp_nodelay` off.",
         equals=("RabbitMQ",), weight=1.5,
     ),
     "home-updates": Workload(
