@@ -15,7 +15,8 @@ inline constexpr const char* response_suffix = "/response";
 
 class Subscriber : public Client {
  public:
-  /// It gets the messages of `publishers` publishers from number `first` on; 0: of none (an idle connection, or one that responds).
+  /// It gets the messages of `publishers` publishers from number `first` on; 0: of none (an idle connection,
+  /// or one that responds).
   Subscriber(RunState& run, ClientPlan plan, LoadThread& thread, std::uint32_t first,
              std::uint32_t publishers);
 

@@ -26,7 +26,8 @@ class TicketKeys;
 class Context {
  public:
   struct Loaded;
-  /// Loads the files. The error names the key and the file. Without `ticket_keys`, only this context accepts its session tickets.
+  /// Loads the files. The error names the key and the file. Without `ticket_keys`, only this context accepts
+  /// its session tickets.
   static Result<Loaded> load(Options options, const std::shared_ptr<const TicketKeys>& ticket_keys = nullptr);
 
   /// Creates the SSL of a new connection, which must not outlive this object. For a client, `host` is the

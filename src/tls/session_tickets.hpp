@@ -1,5 +1,6 @@
 #pragma once
-// Session tickets that the same listener accepts on every node: docs/adr/0024-session-tickets.md. Includes OpenSSL.
+// Session tickets that the same listener accepts on every node: docs/adr/0024-session-tickets.md.
+// Includes OpenSSL.
 
 #include <memory>
 #include <vector>

@@ -63,6 +63,12 @@ class TlsTest(SceneTest):
 
 
 class Protocol(TlsTest):
+    def test_cacertfile_completes_the_chain_of_the_server_certificate(self):
+        for cacertfile, length in ((self.ca.cert, 2), (None, 1)):
+            node = self.start(cacertfile=cacertfile)
+            self.assertEqual(self.s_client(node, "-showcerts").count("BEGIN CERTIFICATE"), length)
+            node.stop()
+
     def test_mosquitto_publishes_and_subscribes_with_tls_12_and_13(self):
         node = self.start()
         for version in ("tlsv1.2", "tlsv1.3"):
