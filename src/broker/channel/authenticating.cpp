@@ -45,10 +45,11 @@ const Admission* Authenticating::admission(Channel& channel, const mqtt::Connect
     if (channel.auth->admission->rights) complete_authorization(channel, packet, client_id);
     return channel.auth->admission.get();
   }
-  ++world_.metrics.client_authenticate;
+  // In a cluster, CONNECT is handled a second time once the session has been claimed.
+  if (!channel.claimed) ++world_.metrics.client_authenticate;
   if (!packet.authentication_method && !world_.access.asks()) {
     const Admission& admission = channel.zone->allow_anonymous ? anonymous : unknown_peer;
-    count(admission);
+    if (!channel.claimed) count(admission);
     return &admission;
   }
   channel.auth = std::make_unique<Authentication>();
