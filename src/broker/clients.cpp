@@ -63,14 +63,14 @@ std::vector<SubscriptionInfo> Clients::subscriptions() const {
   for (const Session* session : world_.sessions.sorted()) {
     if (is_lane(session->client_id)) continue;
     const std::size_t first = result.size();
-    for (const SubscriptionRef& ref : session->subscriptions) {
-      result.push_back({session->client_id.str(), std::string(SubscriptionTable::filter_of(*ref.list)),
-                        (*ref.list)[ref.index].options.qos()});
-    }
-    for (const SharedRef& ref : session->shared ? *session->shared : std::vector<SharedRef>()) {
-      result.push_back({session->client_id.str(), std::string(ref.group->name->text()),
-                        ref.group->members[ref.index].options.qos()});
-    }
+    const auto add = [&](std::string_view filter, const SubscriptionOptions& options) {
+      result.push_back({session->client_id.str(), std::string(filter), options.qos(), options.no_local != 0,
+                        options.retain_as_published != 0});
+    };
+    for (const SubscriptionRef& ref : session->subscriptions)
+      add(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options);
+    for (const SharedRef& ref : session->shared ? *session->shared : std::vector<SharedRef>())
+      add(ref.group->name->text(), ref.group->members[ref.index].options);
     std::sort(result.begin() + static_cast<std::ptrdiff_t>(first), result.end(),
               [](const SubscriptionInfo& a, const SubscriptionInfo& b) { return a.filter < b.filter; });
   }

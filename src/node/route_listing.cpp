@@ -139,6 +139,12 @@ MatchedRoutes RouteListing::match(std::string_view topic) const {
   return result;
 }
 
+bool RouteListing::has_route(std::string_view topic) const {
+  cluster::RouteMatch found;
+  routes_.match(topic, found);
+  return !found.slots.empty() || !found.away.empty() || found.has_groups();
+}
+
 std::vector<std::string> RouteListing::trie() const {
   std::set<std::string> filters;
   for_each([&](std::string_view key, std::string_view) {

@@ -59,6 +59,8 @@ class RouteListing {
   std::vector<Route> away() const;
   /// Where a message to this topic would go.
   MatchedRoutes match(std::string_view topic) const;
+  /// Whether it would go anywhere. Costs one lookup.
+  bool has_route(std::string_view topic) const;
   /// The wildcard filters, sorted.
   std::vector<std::string> trie() const;
   /// Walks only the groups, because it is called every few seconds.

@@ -129,7 +129,7 @@ IntrusivePtr<ClientAcl> ClientAcl::all() {
 ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const AclClient& client,
                                      AclAction action, bool otherwise, Topics topics) {
   Side side;
-  side.otherwise = otherwise;
+  side.otherwise = {.allowed = otherwise, .matched = false};
   for (const AclRulesPtr& rules : layers) {
     if (!rules) continue;
     for (const AclRule& rule : *rules) {
@@ -152,17 +152,18 @@ ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const 
         continue;
       }
       // Later rules are unreachable.
-      side.otherwise = rule.allow;
+      side.otherwise = {rule.allow};
       drop_idle_entries(side);
       return side;
     }
   }
-  drop_idle_entries(side);
+  side.entries.shrink_to_fit();
   return side;
 }
 
 void ClientAcl::drop_idle_entries(Side& side) {
-  while (!side.entries.empty() && side.entries.back().allow == side.otherwise) side.entries.pop_back();
+  while (!side.entries.empty() && side.entries.back().allow == side.otherwise.allowed)
+    side.entries.pop_back();
   side.entries.shrink_to_fit();
 }
 
@@ -172,12 +173,12 @@ bool ClientAcl::Entry::applies_to(AclFlags flags) const {
   return allow ? qos == every_qos : qos != 0;
 }
 
-bool ClientAcl::search(const Side& side, std::string_view topic, AclFlags flags) {
+AclDecision ClientAcl::search(const Side& side, std::string_view topic, AclFlags flags) {
   for (const Entry& entry : side.entries) {
     const bool takes = entry.exact                    ? entry.filter == topic
                        : is_of_messages(entry.filter) ? messages_take(entry.filter, topic, entry.allow)
                                                       : acl_filter_takes(entry.filter, topic, entry.allow);
-    if (takes && entry.applies_to(flags)) return entry.allow;
+    if (takes && entry.applies_to(flags)) return {entry.allow};
   }
   return side.otherwise;
 }

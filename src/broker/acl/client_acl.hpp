@@ -21,6 +21,11 @@ bool acl_filter_takes(std::string_view filter, std::string_view topic, bool allo
 /// Whether the topics that it matches may depend on the client.
 bool has_placeholder(const AclTopic& topic);
 
+struct AclDecision {
+  bool allowed = false;
+  bool matched = true;  ///< false: no rule matches, so acl_nomatch has decided
+};
+
 /// A client's identity is fixed while it is connected, so only the topic is left to check for each PUBLISH.
 /// Most clients share a few instances. Immutable. Thread rule: one owner (its worker).
 class ClientAcl {
@@ -32,11 +37,17 @@ class ClientAcl {
   static IntrusivePtr<ClientAcl> all();
 
   /// `$SYS/...` is reserved for the nodes: a rule must name it explicitly to allow it.
-  bool may_publish(std::string_view topic, AclFlags flags = {}) const {
+  AclDecision decide_publish(std::string_view topic, AclFlags flags) const {
     return topic::is_system(topic) ? search(publish_system_, topic, flags) : may(publish_, topic, flags);
   }
-  bool may_subscribe(std::string_view filter, AclFlags flags = {}) const {
+  AclDecision decide_subscribe(std::string_view filter, AclFlags flags) const {
     return may(subscribe_, filter, flags);
+  }
+  bool may_publish(std::string_view topic, AclFlags flags = {}) const {
+    return decide_publish(topic, flags).allowed;
+  }
+  bool may_subscribe(std::string_view filter, AclFlags flags = {}) const {
+    return decide_subscribe(filter, flags).allowed;
   }
 
   void add_ref() { ++references_; }
@@ -57,7 +68,7 @@ class ClientAcl {
   /// The entries for one action, up to the first that matches every topic.
   struct Side {
     std::vector<Entry> entries;
-    bool otherwise = true;
+    AclDecision otherwise{.allowed = true};
   };
 
   ClientAcl() = default;
@@ -65,16 +76,16 @@ class ClientAcl {
   enum class Topics : std::uint8_t { all, system };
   static Side make_side(std::span<const AclRulesPtr> layers, const AclClient& client, AclAction action,
                         bool otherwise, Topics topics = Topics::all);
-  /// Removes trailing entries that only repeat the default.
+  /// Removes trailing entries that only repeat the rule for all topics after them.
   static void drop_idle_entries(Side& side);
-  static bool may(const Side& side, std::string_view topic, AclFlags flags) {
+  static AclDecision may(const Side& side, std::string_view topic, AclFlags flags) {
     return side.entries.empty() ? side.otherwise : search(side, topic, flags);
   }
-  static bool search(const Side& side, std::string_view topic, AclFlags flags);
+  static AclDecision search(const Side& side, std::string_view topic, AclFlags flags);
 
   std::uint32_t references_ = 1;
   Side publish_;
-  Side publish_system_{.entries = {}, .otherwise = false};
+  Side publish_system_{.entries = {}, .otherwise = {.allowed = false}};
   Side subscribe_;
 };
 

@@ -58,11 +58,12 @@ bool Access::may_leave_will(const Channel& channel, std::string_view client_id, 
   ++metrics_.client_check_acl;
   const AclIdentity who(channel, client_id, username);
   CachedAuthorization* cached_auth = authorization_of(channel);
-  if (cached_auth == nullptr) return count(make(*channel.zone, who.client())->may_publish(topic, flags));
+  if (cached_auth == nullptr) return count(make(*channel.zone, who.client())->decide_publish(topic, flags));
   const Rights& rights = cached_auth->rights;
   const auto said = verdict_on(*cached_auth, AclAction::publish, topic, flags);
-  if (said && !rights.unchecked_will) return count(*said);
-  return count(make(*channel.zone, who.client(), rights, rights.unchecked_will)->may_publish(topic, flags));
+  if (said && !rights.unchecked_will) return count({*said});
+  return count(make(*channel.zone, who.client(), rights, rights.unchecked_will)->decide_publish(topic, flags),
+               rights.unchecked_will);
 }
 
 bool Access::may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos) {

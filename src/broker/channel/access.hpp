@@ -53,25 +53,21 @@ class Access {
   bool may_publish(Channel& channel, std::string_view topic, AclFlags flags) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
     ++metrics_.client_check_acl;
-    return count(would_publish(channel, topic, flags));
+    return count(decide_publish(channel, topic, flags), is_superuser(channel));
   }
   bool may_subscribe(Channel& channel, std::string_view filter, mqtt::QoS qos) {
     if (!channel.zone->enable_acl) return true;
     ++metrics_.client_check_acl;
-    return count(would_subscribe(channel, filter, {qos}));
+    return count(decide_subscribe(channel, filter, {qos}), is_superuser(channel));
   }
   // --- the same for operators, without updating metrics
   bool would_publish(Channel& channel, std::string_view topic, AclFlags flags) {
     if (!channel.zone->enable_acl) return !topic::is_system(topic);
-    if (channel.auth) [[unlikely]] {
-      if (const auto said = overruled(channel, AclAction::publish, topic, flags)) return *said;
-    }
-    return acl_of(channel).may_publish(topic, flags);
+    return decide_publish(channel, topic, flags).allowed;
   }
   bool would_subscribe(Channel& channel, std::string_view filter, AclFlags flags) {
     if (!channel.zone->enable_acl) return true;
-    return overruled(channel, AclAction::subscribe, filter, flags)
-        .value_or(acl_of(channel).may_subscribe(filter, flags));
+    return decide_subscribe(channel, filter, flags).allowed;
   }
   /// For what a session holds from an earlier client: a topic that a backend was not queried about is denied.
   bool may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos);
@@ -108,9 +104,29 @@ class Access {
     if (!channel.acl || channel.acl_generation != generation_) renew(channel);
     return *channel.acl;
   }
-  bool count(bool allowed) {
-    ++(allowed ? metrics_.client_acl_allow : metrics_.client_acl_deny);
-    return allowed;
+  AclDecision decide_publish(Channel& channel, std::string_view topic, AclFlags flags) {
+    if (channel.auth) [[unlikely]] {
+      if (const auto said = overruled(channel, AclAction::publish, topic, flags)) return {*said};
+    }
+    return acl_of(channel).decide_publish(topic, flags);
+  }
+  AclDecision decide_subscribe(Channel& channel, std::string_view filter, AclFlags flags) {
+    const AclDecision by_rules = acl_of(channel).decide_subscribe(filter, flags);
+    const auto said = overruled(channel, AclAction::subscribe, filter, flags);
+    return said ? AclDecision{*said} : by_rules;
+  }
+  static bool is_superuser(const Channel& channel) {
+    const CachedAuthorization* cached_auth = authorization_of(channel);
+    return cached_auth != nullptr && cached_auth->rights.superuser;
+  }
+  bool count(AclDecision decision, bool superuser = false) {
+    ++(decision.allowed ? metrics_.client_acl_allow : metrics_.client_acl_deny);
+    if (!decision.matched) {
+      ++(decision.allowed ? metrics_.client_acl_nomatch_allow : metrics_.client_acl_nomatch_deny);
+    } else if (superuser && decision.allowed) {
+      ++metrics_.client_acl_superuser;
+    }
+    return decision.allowed;
   }
   AclRulesPtr file_for(const Config& zone) const {
     return policy_.file_is_built_in && !zone.acl_nomatch_allow ? nullptr : policy_.file;

@@ -97,8 +97,11 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
   for (const auto& [topic, flags] : topics) {
     CachedAuthorization::KnownTopic* known = cached_auth.find(action, {topic, flags});
     // An uncacheable response is still valid for the packet that has waited for it.
-    if (known != nullptr && (now.mono < known->ask_at || heard == CachedAuthorization::LookupResult::answer))
+    if (known != nullptr &&
+        (now.mono < known->ask_at || heard == CachedAuthorization::LookupResult::answer)) {
+      if (heard == CachedAuthorization::LookupResult::nothing) ++world_.metrics.client_acl_cache_hit;
       continue;
+    }
     if (known != nullptr && heard == CachedAuthorization::LookupResult::failure &&
         !is_too_old(known->verdict.fresh_until, now)) {
       known->ask_at = now.mono + ask_again_after;
@@ -121,6 +124,7 @@ bool Authorizing::awaits_topics(Channel& channel, AclAction action, std::span<co
     closing_.fail(channel, backend_away, now);
     return true;
   }
+  world_.metrics.client_acl_cache_miss += open.size();
   ask(channel, AdmissionPurpose::topics, std::move(open));
   world_.sender.pause(channel, PauseReason::access);
   return true;

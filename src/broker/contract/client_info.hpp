@@ -56,6 +56,8 @@ struct SubscriptionInfo {
   std::string client_id;
   std::string filter;
   mqtt::QoS qos = mqtt::QoS::at_most_once;
+  bool no_local = false;
+  bool retain_as_published = false;
 };
 
 /// Current sizes, for `broker stats`.

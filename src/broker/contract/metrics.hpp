@@ -86,6 +86,11 @@ struct Metrics {
   std::uint64_t client_check_acl = 0;
   std::uint64_t client_acl_allow = 0;
   std::uint64_t client_acl_deny = 0;
+  std::uint64_t client_acl_nomatch_allow = 0;
+  std::uint64_t client_acl_nomatch_deny = 0;
+  std::uint64_t client_acl_superuser = 0;
+  std::uint64_t client_acl_cache_hit = 0;  ///< of backends that are queried per topic
+  std::uint64_t client_acl_cache_miss = 0;
   std::uint64_t client_connected = 0;
   std::uint64_t client_too_slow = 0;  ///< slow subscribers that were disconnected
   std::uint64_t client_disconnected = 0;

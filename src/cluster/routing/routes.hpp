@@ -40,6 +40,8 @@ class RouteWriter {
       const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;
   /// The slots of one filter; empty if it has no route.
   virtual SlotSet slots_of(std::string_view filter) const = 0;
+  /// As RouteReader::match(), uncommitted changes included.
+  virtual void match(std::string_view topic, RouteMatch& out) const = 0;
   /// Sets a destination's member counts for a shared group; a total of 0 removes them. Returns whether
   /// anything changed. A name that is not `$share/<group>/<filter>` changes nothing.
   virtual bool set_group(std::string_view group, const GroupSlot& slot) = 0;

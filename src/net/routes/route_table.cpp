@@ -109,6 +109,10 @@ void SharedRouteTable::for_each_set(
   unread().for_each_set(visit);
 }
 
+void SharedRouteTable::match(std::string_view topic, cluster::RouteMatch& out) const {
+  unread().match(topic, out);
+}
+
 cluster::SlotSet SharedRouteTable::slots_of(std::string_view filter) const {
   return unread().slots_of(filter);
 }

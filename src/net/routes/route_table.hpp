@@ -75,6 +75,7 @@ class SharedRouteTable final : public cluster::RouteWriter {
   void for_each(const std::function<void(std::string_view, const cluster::SlotSet&)>& visit) const override;
   void for_each_set(const std::function<void(const cluster::SlotSet&, std::size_t)>& visit) const override;
   cluster::SlotSet slots_of(std::string_view filter) const override;
+  void match(std::string_view topic, cluster::RouteMatch& out) const override;
   bool set_group(std::string_view group, const cluster::GroupSlot& slot) override;
   topic::GroupWeight group_weight(std::string_view group, cluster::Slot slot) const override;
   void for_each_group(
