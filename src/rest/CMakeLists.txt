@@ -4,7 +4,7 @@ meshmq_module(
   NAME rest
   LAYER 6
   UNTHREADED
-  DEPS admin config http
+  DEPS admin config hocon http
   LIBS meshmq_boost_json ${RE2_LIBRARY})
 # Its rows are named as what they describe, as the functions of the others are.
 set_source_files_properties(shapes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -10,7 +10,7 @@ import jsonschema
 
 from harness import PATIENCE, Failed
 
-# test_rules.py calls these, and test_rest.py all others.
+# test_rules.py calls these, test_api_v5.py those of /api/v5, and test_rest.py all others.
 RULE_OPERATIONS = set(
     """list_rules create_rule show_rule update_rule delete_rule reset_metrics list_actions show_action list_events
     list_resources create_resource show_resource update_resource start_resource delete_resource get_resource_status
@@ -79,11 +79,14 @@ class Api:
         answer = self.raw(method, target, body, credentials="security" not in operation)
         if answer.status != status:
             raise Failed(f"{method} {target}: {answer}")
+        if status == 204 and "204" in operation["responses"]:
+            return None
         media = answer.headers["Content-Type"].split(";")[0]
         if media != "application/json":
             return answer.body
-        if status == 200:
-            content = operation["responses"]["200"]["content"]["application/json"]
+        described = operation["responses"].get(str(status)) or operation["responses"].get("default", {})
+        if "content" in described:
+            content = described["content"]["application/json"]
             self.check(content["schema"], answer.json, f"{method} {target}")
         return answer.json
 

@@ -1,6 +1,7 @@
-"""The EMQX 5 deployments of tests/emqx5 behave as their EXPECT.md says. /api/v5 and exports are not covered."""
+"""The EMQX 5 deployments of tests/emqx5 behave as their EXPECT.md says."""
 
 import base64
+import functools
 import hashlib
 import hmac
 import json
@@ -13,6 +14,7 @@ from mqtt_client import MqttError
 from pki import Authority
 from web_service import WebService
 
+USERS = "authentication/password_based:built_in_database/users"
 JSON = {"Content-Type": "application/json"}
 
 
@@ -30,6 +32,26 @@ class SampleTest(DeploymentTest):
         service.start()
         self.addCleanup(service.stop)
         return service
+
+    def v5(self, node, login, request, status=200, body=None):
+        """`request` is a method and a path below /api/v5."""
+        method, path = request.split()
+        answer = node.request(method, f"/api/v5/{path}", body, login)
+        self.assertEqual(answer.status, status, f"{request}: {answer}")
+        return answer.json if answer.body.startswith(("{", "[")) else answer.body
+
+    def new_key(self, node):
+        return "test:" + node.ctl("mgmt", "insert", "test", "Test").out.split()[-1]
+
+    def assert_chains(self, node, authenticators, sources):
+        """The API shows them, and accepts them back as they are."""
+        key = self.new_key(node)
+        shown = {f"authentication/{one['id']}": one for one in self.v5(node, key, "GET authentication")}
+        for one in self.v5(node, key, "GET authorization/sources")["sources"]:
+            shown[f"authorization/sources/{one['type']}"] = one
+        self.assertEqual([path.rpartition("/")[2] for path in shown], authenticators + sources)
+        for path, one in shown.items():
+            self.v5(node, key, f"PUT {path}", 204, one)
 
     def start_together(self, nodes):
         for node in nodes:
@@ -51,6 +73,12 @@ class Samples(SampleTest):
             answer = node.request("POST", "/api/v4/auth", {"username": name, "password": password})
             self.assertEqual("token" in answer.body, works, answer)
         self.assertEqual(node.status()[0], ["emqx@127.0.0.1"])
+        self.v5(node, None, "POST login", 401, {"username": "admin", "password": "public"})
+        login = self.v5(node, None, "POST login", 200, {"username": "keeper", "password": "sample-pass-01"})
+        self.assertEqual([one["node"] for one in self.v5(node, login["token"], "GET nodes")], ["emqx@127.0.0.1"])
+        for path in ("/status", "/api/v5/status"):
+            self.assertEqual(str(node.request("GET", path)), "200 Node emqx@127.0.0.1 is started\nemqx is running")
+        self.assert_chains(node, [], ["built_in_database", "file"])
 
     def test_02_users_from_csv(self):
         node = self.deploy(2).start()
@@ -66,6 +94,7 @@ class Samples(SampleTest):
         self.assertEqual(viewer.try_subscribe("site/+/flow", qos=2), [NOT_AUTHORIZED])
         self.assert_rights(node.login("viewer", "viewer-pass", source="127.0.0.1"), cannot_subscribe=["site/+/flow"])
         self.assert_rights(node.login("chief", "chief-pass"), ["site/pump7/approved"], ["#"])
+        self.assert_chains(node, ["password_based:built_in_database"], ["built_in_database", "file"])
 
     def test_03_operator_at_home(self):
         hosts = [self.scene.host() for _ in range(3)]
@@ -86,7 +115,7 @@ class Samples(SampleTest):
         cam.publish("cam/door", "live", qos=1)
         eventually(lambda: hub.receive().payload == b"live", "the message crosses the cluster")
         self.assertEqual(len(third.ctl("user", "list").lines), 3)
-        first.ctl("user", "update", "cam", "new")
+        self.v5(first, self.new_key(first), f"PUT {USERS}/cam", 200, {"password": "new"})
         eventually_equal(lambda: [node.connack("cam", "new") for node in nodes], [0] * 3, "the new password")
         for node in nodes:
             node.stop()
@@ -100,11 +129,13 @@ class Samples(SampleTest):
             node.ip = f"127.0.0.1{i + 1}"
         self.start_together(nodes)
         self.assertEqual(nodes[0].connack("ann", "p"), NOT_AUTHORIZED)
-        user = {"username": "ann", "password": "p"}
-        made = nodes[0].request("POST", "/api/v4/auth_username", user, "deploy:deploy-secret")
-        self.assertEqual(made.json["code"], 0, made)
+        key = "deploy:deploy-secret"
+        for node in nodes:
+            self.assertEqual([one["node_status"] for one in self.v5(node, key, "GET nodes")], ["running"] * 3)
+        self.v5(nodes[0], key, f"POST {USERS.replace(':', '%3A')}", 201, {"user_id": "ann", "password": "p"})
         eventually_equal(lambda: [node.connack("ann", "p") for node in nodes], [0] * 3, "the user on all nodes")
-        self.assertEqual(nodes[0].request("GET", "/api/v4/nodes", login="admin:sample-pass-04").status, 401)
+        self.v5(nodes[0], "admin:sample-pass-04", "GET nodes", 401)
+        self.assertIn("emqx_cluster_nodes_running 3", self.v5(nodes[0], None, "GET prometheus/stats").splitlines())
         members = [nodes[2].login("ann", "p", f"member-{i}") for i in range(2)]
         for member in members:
             member.subscribe("$share/g/t", qos=1)
@@ -116,6 +147,7 @@ class Samples(SampleTest):
         node = self.deploy(6)
         service = self.serve(node, lambda request: answers[request.path])
         node.start()
+        self.assert_chains(node, ["password_based:http"], ["http", "built_in_database"])
         ann = node.login("ann", "p", "c")
         self.assertEqual(service.asked("/door"), [{"id": "c", "name": "ann", "secret": "p", "from": "ip:127.0.0.77"}])
         self.assertEqual(service.requests[0].headers["X-Broker-Key"], "from-the-environment")
@@ -172,6 +204,7 @@ class Samples(SampleTest):
             node.start()
             codes = [node.connack("van1", "wrong"), node.connack("van2", "van2-pass"), node.connack("stranger", "x")]
             self.assertEqual(codes, [BAD_PASSWORD, NOT_AUTHORIZED, NOT_AUTHORIZED])
+            self.assert_chains(node, ["password_based:postgresql"], ["postgresql", "built_in_database"])
             van = node.login("van1", "van1-pass")
             self.assert_rights(van, ["vans/van1/speed"], ["vans/van1/route"], ["vans/van1/route", "vans/van2/speed"])
             self.assert_rights(node.login("depot", "depot-pass"), ["vans/van1/route"], ["#"])
@@ -218,6 +251,44 @@ class Samples(SampleTest):
         for origin in ("etc/base.hocon:1", "data/configs/cluster.hocon:1", "environment EMQX_MQTT__MAX_PACKET_SIZE"):
             self.assertIn(origin, shown)
 
+    def test_14_application_with_api(self):
+        node = self.deploy(14).start()
+        login = self.v5(node, None, "POST login", 200, {"username": "admin", "password": "sample-pass-14"})
+        self.assertEqual(self.v5(node, "shop:wrong", "GET clients", 401)["code"], "BAD_API_KEY_OR_SECRET")
+        for credentials, users in (("shop:shop-secret", USERS), (login["token"], USERS.replace(":", "%3A"))):
+            self.life_of_a_device(node, functools.partial(self.v5, node, credentials), users)
+
+    def life_of_a_device(self, node, call, users):
+        lists = "authorization/sources/built_in_database/rules/users"
+        user = {"user_id": "d1", "password": "a"}
+        self.assertEqual(call(f"POST {users}", 201, user), {"user_id": "d1", "is_superuser": False})
+        self.assertEqual(call(f"POST {users}", 409, user)["code"], "ALREADY_EXISTS")
+        device = node.login("d1", "a")
+        self.assert_rights(device, cannot_publish=["d/d1/x"], cannot_subscribe=["d/d1/#"])
+        rule = {"topic": "d/${username}/#", "permission": "allow", "action": "all"}
+        for status in (204, 409):
+            call(f"POST {lists}", status, [{"username": "d1", "rules": [rule]}])
+        eventually_equal(lambda: device.try_subscribe("d/d1/#", qos=1), [1], "the rule applies")
+        message = {"topic": "d/d1/x", "payload": "aGk=", "payload_encoding": "base64", "qos": 1}
+        self.assertIn("id", call("POST publish", 200, message))
+        self.assertEqual(device.receive_payloads(1), ["hi"])
+        self.assertEqual(call("POST publish", 202, {"topic": "nobody", "payload": "x"})["reason_code"], 16)
+        page = call("GET clients?conn_state=connected&page=1&limit=10")
+        self.assertEqual((page["data"][0]["username"], page["meta"]["hasnext"]), ("d1", False))
+        call("DELETE clients/d1", 204)
+        device.wait_closed()
+        self.assertEqual(call("GET clients/none", 404)["code"], "CLIENTID_NOT_FOUND")
+        call(f"PUT {users}/d1", 200, {"password": "b"})
+        self.assertEqual([node.connack("d1", "a"), node.connack("d1", "b")], [BAD_PASSWORD, 0])
+        self.assertEqual(call("POST banned", 200, {"as": "username", "who": "d1"})["until"], "infinity")
+        self.assertEqual(node.connack("d1", "b"), 0x8A)
+        call("DELETE banned/username/d1", 204)
+        self.assertEqual(node.connack("d1", "b"), 0)
+        for path in (lists, users):
+            call(f"DELETE {path}/d1", 204)
+            self.assertEqual(call(f"DELETE {path}/d1", 404)["code"], "NOT_FOUND")
+        self.assertEqual(node.connack("d1", "b"), NOT_AUTHORIZED)
+
     def test_15_rules_and_webhook(self):
         node = self.deploy(15)
         service = self.serve(node, lambda request: (200,))
@@ -238,6 +309,10 @@ class Samples(SampleTest):
         eventually_equal(lambda: [one["event"] for one in service.asked("/presence/c1")], events, "the events")
         self.assertEqual(service.asked("/presence/c1")[1]["reason"], "normal")
         self.assertEqual({one.headers["x-hook-key"] for one in service.requests if "presence" in one.path}, {"sample"})
+        key = self.new_key(node)
+        self.assertEqual(len(self.v5(node, key, "GET rules")["data"]), 2)
+        self.v5(node, key, "GET actions/http:presence")
+        self.v5(node, key, "GET connectors/http:none", 404)
 
 
 class Operation(SampleTest):
@@ -259,6 +334,16 @@ class Operation(SampleTest):
         for command, expected in checks.items():
             done = run(command)
             self.assertEqual((done.returncode, expected in done.stdout), (0, True), done)
+
+    def test_a_node_has_the_name_that_the_image_of_emqx_gives_it(self):
+        for variables, name in (
+            ({"EMQX_HOST": "127.0.0.5"}, "emqx@127.0.0.5"),
+            ({"EMQX_NAME": "mq", "EMQX_HOST": "127.0.0.5"}, "mq@127.0.0.5"),
+            ({"EMQX_NODE_NAME": "one@127.0.0.6", "EMQX_HOST": "127.0.0.5"}, "one@127.0.0.6"),
+        ):
+            node = self.deploy(1, environment=variables).start()
+            self.assertEqual(self.v5(node, None, "GET status?format=json")["node_name"], name)
+            self.assertRegex(node.ctl("status").out, f"{name}.* is started")
 
     def test_a_reload_applies_changes_and_opens_nothing(self):
         node = self.deploy(None)

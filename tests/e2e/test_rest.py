@@ -59,7 +59,7 @@ class RestApi(SceneTest):
         described = {
             operation["operationId"] for methods in api.document["paths"].values() for operation in methods.values()
         }
-        self.assertEqual(described - api.called, RULE_OPERATIONS)
+        self.assertEqual({name for name in described - api.called if not name.startswith("v5_")}, RULE_OPERATIONS)
 
     def exported_data(self, api):
         made = api.data("export_data")

@@ -20,7 +20,7 @@ SETTINGS = {
     "auth.http.auth_req.headers.x-key": "hush-header",
 }
 # Said once more here, so that a route cannot be opened to viewers unnoticed.
-OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery"}
+OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery", "v5_login", "v5_change_pwd"}
 SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "list_audit"}
 
 
@@ -71,8 +71,8 @@ class Roles(SceneTest):
             return
         answer = viewer.raw(method, target, None if method == "GET" else {}, headers)
         # The password in the path is not the viewer's own.
-        self.assertEqual(answer.status == 403, not is_open or name == "change_pwd", f"{name}: {answer}")
-        self.assertNotEqual(answer.status, 401, name)
+        self.assertEqual(answer.status == 403, not is_open or name.endswith("change_pwd"), f"{name}: {answer}")
+        self.assertEqual(answer.status == 401, name == "v5_login", name)
         self.assertNotRegex(answer.body, rf"{MARK}|\$argon2|sha256\$", name)
 
     def test_a_role_counts_at_once_on_all_nodes_and_outlives_passwords_restarts_and_back_ups(self):

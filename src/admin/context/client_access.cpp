@@ -42,8 +42,7 @@ void put_user(Context& context, const node::Subject& subject, const UserChange& 
   });
 }
 
-Result<void> put_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules,
-                          Now now) {
+Result<void> check_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules) {
   node::AccessAdmin& access = context.control.access();
   if (subject.name.empty() != (subject.kind == node::SubjectKind::everybody) || subject.name.size() > 0xFFFF)
     return fail(Errc::invalid_argument, "the name must be 1 to 65535 bytes long");
@@ -54,11 +53,19 @@ Result<void> put_acl_list(Context& context, const node::Subject& subject, const 
                 fmt::format("{} rules are more than acl_list_max_rules ({})", count, limit));
   if (const std::string member = access.tables().outdated_member(/*or_unknown=*/false); !member.empty())
     return fail(Errc::unsupported, fmt::format("{} does not support ACL lists: upgrade it first", member));
-  access.tables().put_acl_list(subject, rules, now);
+  return {};
+}
+
+Result<void> put_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules,
+                          Now now) {
+  if (auto checked = check_acl_list(context, subject, rules); !checked) return checked;
+  context.control.access().tables().put_acl_list(subject, rules, now);
   return {};
 }
 
 Result<void> put_ban(Context& context, const node::Subject& subject, const node::BanRow& row, Now now) {
+  if (row.by.size() > 0xFFFF || row.reason.size() > 0xFFFF)
+    return fail(Errc::invalid_argument, "by or reason is longer than 65535 bytes");
   node::AccessTables& tables = context.control.access().tables();
   const std::string member =
       subject.is_pattern() ? tables.outdated_member(/*or_unknown=*/true) : std::string();

@@ -26,7 +26,9 @@ struct UserChange {
 void put_user(Context& context, const node::Subject& subject, const UserChange& change, Now now,
               std::function<void(const Result<node::UserRow>&)> done);
 
-/// Replaces the subject's list. Fails above acl_list_max_rules, and while a node of version 0.1 is running.
+/// Fails above acl_list_max_rules, and while a node of version 0.1 is running.
+Result<void> check_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules);
+/// Replaces the subject's list, if it passes that check.
 Result<void> put_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules,
                           Now now);
 /// A pattern is refused unless all members are known to support it.

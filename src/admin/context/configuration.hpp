@@ -60,6 +60,10 @@ class Configuration {
   virtual ~Configuration() = default;
   /// In the order of the schema.
   virtual std::vector<ConfigEntry> entries() const = 0;
+  /// Whether a key whose value entries() hides has this one.
+  virtual bool has_secret(const std::string& /*key*/, std::string_view /*value*/) const { return false; }
+  /// Whether files or variables of EMQX 5 are among the sources.
+  virtual bool has_emqx5() const { return false; }
   /// For this node; kept for its next start.
   virtual std::vector<ConfigChange> change(const ConfigValues& values) = 0;
   /// What would become of them if they held on all nodes; nothing is changed.

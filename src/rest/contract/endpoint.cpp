@@ -58,7 +58,7 @@ Json code_json(Code code) {
 /// `status` is 200 unless the caller has chosen one.
 std::pair<unsigned, std::string_view> v5_error(Code code, unsigned status) {
   if (status == 403) return {403, "FORBIDDEN"};
-  if (status == 503 || code == Code::badrpc) return {503, "SERVICE_UNAVAILABLE"};
+  if (status == 503 || code == Code::badrpc || code == Code::unknown) return {503, "SERVICE_UNAVAILABLE"};
   if (status == 404 || code == Code::not_found || code == Code::no_user) return {404, "NOT_FOUND"};
   if (code == Code::wrong_password || code == Code::empty_password) return {401, "BAD_USERNAME_OR_PWD"};
   if (code == Code::not_online) return {404, "CLIENTID_NOT_FOUND"};
@@ -81,7 +81,7 @@ std::vector<const Endpoint*> all_endpoints() {
 }
 
 std::string full_path(const Endpoint& endpoint) {
-  std::string path(endpoint.outside ? std::string_view() : api_prefix);
+  std::string path(endpoint.v5 ? v5_prefix : endpoint.outside ? std::string_view() : api_prefix);
   if (endpoint.path != "/") path += endpoint.path;
   return path;
 }
@@ -90,8 +90,7 @@ Found find_endpoint(std::string_view method, std::string_view path) {
   static const auto table = [] {
     std::vector<std::pair<std::string, const Endpoint*>> rows;
     for (const Endpoint* endpoint : all_endpoints()) rows.emplace_back(full_path(*endpoint), endpoint);
-    for (const Endpoint* endpoint : v5_endpoints())
-      rows.emplace_back(std::string(v5_prefix).append(endpoint->path), endpoint);
+    for (const Endpoint* endpoint : v5_endpoints()) rows.emplace_back(full_path(*endpoint), endpoint);
     // A literal level is tried before a parameter: ':' comes last.
     std::stable_sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) {
       return std::count(a.first.begin(), a.first.end(), ':') <

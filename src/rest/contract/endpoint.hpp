@@ -44,6 +44,9 @@ enum class Meta : std::uint8_t {
   more,   ///< the same and hasnext
 };
 
+/// The type of a body that is a file, either as it is or in a form. Handlers read Call::body_text.
+inline constexpr std::string_view file_body = "file";
+
 struct Endpoint {
   std::string_view method;
   std::string_view path;  ///< `:name` is a parameter
@@ -55,9 +58,11 @@ struct Endpoint {
   std::string_view body = {};             ///< type of the request's body; empty: none
   Meta meta = Meta::nodes;
   Credentials credentials = Credentials::needed;
-  std::string_view media = {};  ///< not the envelope, but this content type
-  bool outside = false;         ///< `path` is not below /api/v4
-  unsigned status = 200;        ///< of /api/v5: the status of an answer with data
+  std::string_view media = {};                    ///< not the envelope, but this content type
+  bool outside = false;                           ///< `path` is not below /api/v4
+  unsigned status = 200;                          ///< of /api/v5: the status of an answer with data
+  std::span<const unsigned> other_statuses = {};  ///< that come with the same data
+  bool v5 = false;                                ///< `path` is below /api/v5
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
@@ -147,8 +152,10 @@ std::span<const Endpoint> resource_endpoints();
 
 /// All of them, in that order.
 std::vector<const Endpoint*> all_endpoints();
-/// Those below /api/v5 (v5/routes.cpp). They are not part of the OpenAPI document.
+/// Those below /api/v5 (v5/routes.cpp).
 std::vector<const Endpoint*> v5_endpoints();
+/// What to use instead of a route of /api/v5 that is not served.
+std::string_view v5_alternative(std::string_view path);
 bool is_v5_path(std::string_view path);
 /// `/api/v4/nodes/:node`, or /metrics.
 std::string full_path(const Endpoint& endpoint);

@@ -52,7 +52,9 @@ TEST(RouteTest, Queries) {
 TEST(RouteTest, EveryRowIsDescribed) {
   std::set<std::string> names;
   std::set<std::string> paths;
-  for (const Endpoint* endpoint : all_endpoints()) {
+  std::vector<const Endpoint*> endpoints = all_endpoints();
+  for (const Endpoint* endpoint : v5_endpoints()) endpoints.push_back(endpoint);
+  for (const Endpoint* endpoint : endpoints) {
     EXPECT_TRUE(names.insert(std::string(endpoint->name)).second) << endpoint->name;
     EXPECT_TRUE(paths.insert(std::string(endpoint->method) + full_path(*endpoint)).second)
         << full_path(*endpoint);

@@ -60,6 +60,9 @@ std::span<const Reporter> live_reporters();
 std::span<const Reporter> trace_reporters();
 std::span<const Reporter> watch_reporters();
 std::span<const Reporter> module_reporters();
+std::span<const Reporter> v5_client_reporters();
+std::span<const Reporter> v5_node_reporters();
+std::span<const Reporter> v5_prometheus_reporters();
 const Reporter* find_reporter(std::string_view name);
 
 }  // namespace meshmq::rest

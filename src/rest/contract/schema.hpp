@@ -7,8 +7,8 @@
 
 namespace meshmq::rest {
 
-/// Types are words: `string`, `integer`, `number`, `boolean`, `any`, `counters` (an object of integers), the
-/// name of a Shape, `[X]` a list of X, `X|Y` one of both.
+/// Types are words: `string`, `integer`, `number`, `boolean`, `object`, `any`, `counters` (an object of
+/// integers), the name of a Shape, `[X]` a list of X, `X|Y` one of both.
 struct Field {
   std::string_view name;
   std::string_view type;
@@ -25,6 +25,8 @@ struct Shape {
 
 /// All shapes that routes name, sorted by name.
 std::span<const Shape> shapes();
+/// The same for /api/v5. Their names begin with V5.
+std::span<const Shape> v5_shapes();
 
 /// As JSON Schema; shapes are references below `#/components/schemas/`.
 std::string schema_of(std::string_view type);

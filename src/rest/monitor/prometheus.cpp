@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "admin/monitor/metric_help.hpp"
+#include "rest/monitor/emqx_samples.hpp"
 
 namespace meshmq::rest {
 
@@ -23,13 +24,6 @@ std::string escaped(std::string_view text) {
     result += c == '\n' ? std::string("\\n") : std::string(1, c);
   }
   return result;
-}
-
-/// Dots and dashes are none of Prometheus' letters.
-std::string name_of(std::string_view prefix, std::string_view counter) {
-  std::string name(prefix);
-  for (const char c : counter) name += c == '.' || c == '-' ? '_' : c;
-  return name;
 }
 
 /// Writes one family of samples after the other.
@@ -85,7 +79,7 @@ class Exposition {
 
 void add_counters(Exposition& page, const Exposed& exposed) {
   for (const auto& [name, value] : exposed.counters) {
-    page.counter(name_of("meshmq_", name) + "_total", admin::counter_help(name), value);
+    page.counter(prometheus_name("meshmq_", name) + "_total", admin::counter_help(name), value);
   }
 }
 
@@ -95,7 +89,7 @@ void add_sizes(Exposition& page, const Exposed& exposed) {
   for (const auto& [name, value] : exposed.sizes) {
     const bool current = name.ends_with(now);
     const std::string base = current ? name.substr(0, name.size() - now.size()) : name;
-    page.gauge(name_of("meshmq_", base), admin::gauge_help(name), value);
+    page.gauge(prometheus_name("meshmq_", base), admin::gauge_help(name), value);
   }
 }
 
@@ -276,45 +270,34 @@ void add_times(Exposition& page, const Exposed& exposed) {
                  exposed.runtime.control_lateness);
 }
 
-// ---------------------------------------------------------------- EMQ X's names
-
-void add_emqx(Exposition& page, const Exposed& exposed) {
-  for (const auto& [name, value] : exposed.counters) {
-    page.counter(name_of("emqx_", name), admin::counter_help(name), value);
-    // The one name that its plugin shortens.
-    if (name == "packets.connect.received")
-      page.counter("emqx_packets_connect", admin::counter_help(name), value);
-  }
-  for (const auto& [name, value] : exposed.sizes)
-    page.gauge(name_of("emqx_", name), admin::gauge_help(name), value);
-  page.gauge("emqx_vm_cpu_use", "CPU usage of the machine, in percent", exposed.cpu_use);
-  page.gauge("emqx_vm_cpu_idle", "Idle CPU time of the machine, in percent", 100 - exposed.cpu_use);
-  page.gauge("emqx_vm_total_memory", "Total memory of the machine, in bytes", exposed.system.memory_bytes);
-  page.gauge("emqx_vm_used_memory", "Resident memory of the process, in bytes",
-             exposed.runtime.resident_bytes);
-  page.gauge("emqx_cluster_nodes_running", "Cluster members that are running",
-             exposed.cluster.running_nodes.size());
-  page.gauge("emqx_cluster_nodes_stopped", "Cluster members that are stopped or unreachable",
-             exposed.cluster.stopped_nodes.size());
-}
-
 }  // namespace
 
+std::string prometheus_label(std::string_view name, std::string_view value) {
+  return fmt::format("{}=\"{}\"", name, escaped(value));
+}
+
+std::string prometheus_name(std::string_view prefix, std::string_view counter) {
+  std::string name(prefix);
+  for (const char c : counter) name += c == '.' || c == '-' ? '_' : c;
+  return name;
+}
+
 std::string exposition(const Exposed& exposed, PrometheusNames names) {
-  Exposition page(exposed.node);
   if (names == PrometheusNames::emqx) {
-    add_emqx(page, exposed);
-  } else {
-    add_counters(page, exposed);
-    add_sizes(page, exposed);
-    add_cluster(page, exposed);
-    add_health(page, exposed);
-    add_listeners(page, exposed);
-    add_rules(page, exposed);
-    add_sinks(page, exposed);
-    add_process(page, exposed);
-    add_times(page, exposed);
+    std::vector<EmqxSample> samples = emqx_samples(exposed);
+    for (EmqxSample& sample : samples) sample.label_with_node(exposed.node);
+    return exposition(samples);
   }
+  Exposition page(exposed.node);
+  add_counters(page, exposed);
+  add_sizes(page, exposed);
+  add_cluster(page, exposed);
+  add_health(page, exposed);
+  add_listeners(page, exposed);
+  add_rules(page, exposed);
+  add_sinks(page, exposed);
+  add_process(page, exposed);
+  add_times(page, exposed);
   return page.take();
 }
 

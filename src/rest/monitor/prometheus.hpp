@@ -37,6 +37,13 @@ struct Exposed {
   std::vector<node::SinkStatus> sinks{};
 };
 
+inline constexpr std::string_view exposition_type = "text/plain; version=0.0.4; charset=utf-8";
+
+/// `name="value"`
+std::string prometheus_label(std::string_view name, std::string_view value);
+/// Dots and dashes are none of Prometheus' letters.
+std::string prometheus_name(std::string_view prefix, std::string_view counter);
+
 enum class PrometheusNames { own, emqx };
 
 /// Pure. Every sample has the label `node`. Own names: `meshmq_messages_received_total`; EMQ X's:

@@ -91,7 +91,41 @@ Json content(std::string_view media, const Json& schema) {
   return Json::object({{std::string(media), Json::object({{"schema", schema}})}});
 }
 
+Json v5_data(const Endpoint& endpoint) {
+  if (endpoint.meta == Meta::nodes) return of_type(endpoint.data);
+  const Members members = {{"data", of_type(endpoint.data)}, {"meta", meta_schema(endpoint.meta)}};
+  return Json::object({{"type", "object"},
+                       {"properties", Json::object(members)},
+                       {"required", Json::strings({"data", "meta"})}});
+}
+
+/// The status tells the result, and there is no envelope.
+Json v5_answers_of(const Endpoint& endpoint) {
+  Members success = {{"description", endpoint.help}};
+  if (!endpoint.data.empty()) success.emplace_back("content", content("application/json", v5_data(endpoint)));
+  if (!endpoint.media.empty())
+    success.emplace_back("content",
+                         content(endpoint.media.substr(0, endpoint.media.find(';')), of_type("string")));
+  Members answers;
+  answers.emplace_back(std::to_string(success.size() > 1 ? endpoint.status : 204), Json::object(success));
+  for (const unsigned other : endpoint.other_statuses)
+    answers.emplace_back(std::to_string(other), Json::object(success));
+  answers.emplace_back("default",
+                       Json::object({{"description", "An error"},
+                                     {"content", content("application/json", of_type("V5Error"))}}));
+  return Json::object(answers);
+}
+
+Json body_content(const Endpoint& endpoint) {
+  if (endpoint.body != file_body) return content("application/json", of_type(endpoint.body));
+  const Json form = Json::raw(R"({"type":"object","properties":{"filename":{"format":"binary"}}})");
+  return Json::object({{"application/json", Json::object({{"schema", of_type("[object]")}})},
+                       {"text/csv", Json::object({{"schema", of_type("string")}})},
+                       {"multipart/form-data", Json::object({{"schema", form}})}});
+}
+
 Json answers_of(const Endpoint& endpoint) {
+  if (endpoint.v5) return v5_answers_of(endpoint);
   Json schema = endpoint.media.empty() ? envelope(endpoint) : of_type("string");
   if (endpoint.media == "application/json") schema = of_type("any");
   const std::string_view media = endpoint.media.empty() ? "application/json" : endpoint.media;
@@ -115,9 +149,8 @@ Json operation_of(const Endpoint& endpoint, const std::vector<std::string>& in_p
                      {"parameters", parameters_of(endpoint, in_path)},
                      {"responses", answers_of(endpoint)}};
   if (!endpoint.body.empty()) {
-    members.emplace_back(
-        "requestBody",
-        Json::object({{"required", true}, {"content", content("application/json", of_type(endpoint.body))}}));
+    members.emplace_back("requestBody",
+                         Json::object({{"required", true}, {"content", body_content(endpoint)}}));
   }
   if (endpoint.credentials == Credentials::none)
     members.emplace_back("security", Json::array({}));
@@ -135,7 +168,9 @@ std::string small(std::string_view text) {
 Json paths() {
   std::vector<std::string> order;
   std::map<std::string, Members> by_path;
-  for (const Endpoint* endpoint : all_endpoints()) {
+  std::vector<const Endpoint*> endpoints = all_endpoints();
+  for (const Endpoint* endpoint : v5_endpoints()) endpoints.push_back(endpoint);
+  for (const Endpoint* endpoint : endpoints) {
     std::vector<std::string> params;
     const std::string path = template_of(full_path(*endpoint), params);
     if (!by_path.contains(path)) order.push_back(path);
@@ -149,6 +184,7 @@ Json paths() {
 Json components() {
   Members schemas;
   for (const Shape& shape : shapes()) schemas.emplace_back(shape.name, Json::raw(schema_of(shape)));
+  for (const Shape& shape : v5_shapes()) schemas.emplace_back(shape.name, Json::raw(schema_of(shape)));
   constexpr Field failure[] = {{"code", "integer", "Error code, as in EMQ X 4.3"},
                                {"message", "string", "Error message"}};
   schemas.emplace_back("Failure", Json::raw(schema_of(Shape{"Failure", "An error", failure})));
@@ -177,6 +213,25 @@ std::string line_of(const Endpoint& endpoint) {
   return text + " | " + type(endpoint.body) + " | " + data + " | " + least_role(endpoint) + " |\n";
 }
 
+std::string describe_version(const std::vector<const Endpoint*>& endpoints, std::span<const Shape> objects) {
+  std::string text =
+      "| method | path | description | body | data | minimum role |\n|---|---|---|---|---|---|\n";
+  for (const Endpoint* endpoint : endpoints) text += line_of(*endpoint);
+  text += "\n";
+  for (const Shape& shape : objects) {
+    text += "### " + std::string(shape.name) + "\n\n" + std::string(shape.help) + ".\n\n";
+    text += "| field | type | description |\n|---|---|---|\n";
+    for (const Field& field : shape.fields) {
+      std::string type(field.type);
+      if (const std::size_t bar = type.find('|'); bar != std::string::npos) type.replace(bar, 1, " or ");
+      text += "| `" + std::string(field.name) + "` | " + type + (field.optional ? ", optional" : "") + " | " +
+              std::string(field.help) + " |\n";
+    }
+    text += "\n";
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string openapi(std::string_view version) {
@@ -190,22 +245,10 @@ std::string openapi(std::string_view version) {
 }
 
 std::string describe_endpoints() {
-  std::string text =
-      "| method | path | description | body | data | minimum role |\n|---|---|---|---|---|---|\n";
-  for (const Endpoint* endpoint : all_endpoints()) text += line_of(*endpoint);
-  text += "\n";
-  for (const Shape& shape : shapes()) {
-    text += "### " + std::string(shape.name) + "\n\n" + std::string(shape.help) + ".\n\n";
-    text += "| field | type | description |\n|---|---|---|\n";
-    for (const Field& field : shape.fields) {
-      std::string type(field.type);
-      if (const std::size_t bar = type.find('|'); bar != std::string::npos) type.replace(bar, 1, " or ");
-      text += "| `" + std::string(field.name) + "` | " + type + (field.optional ? ", optional" : "") + " | " +
-              std::string(field.help) + " |\n";
-    }
-    text += "\n";
-  }
-  return text;
+  return describe_version(all_endpoints(), shapes()) +
+         "## Routes of EMQX 5\n\nSee [EMQX 5's API](../operate/rest-api-v5.md) for statuses and "
+         "pagination.\n\n" +
+         describe_version(v5_endpoints(), v5_shapes());
 }
 
 }  // namespace meshmq::rest

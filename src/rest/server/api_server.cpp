@@ -12,6 +12,7 @@
 #include "rest/contract/body.hpp"
 #include "rest/server/call_audit.hpp"
 #include "rest/server/redaction.hpp"
+#include "rest/server/v5_request.hpp"
 #include "sasl/same_secret.hpp"
 
 namespace meshmq::rest {
@@ -30,9 +31,9 @@ http::Response not_allowed(const std::string& methods) {
 }
 
 /// Not 400 or 404, which clients of EMQX 5 take for "already exists" and "create it".
-http::Response api_v5_not_implemented() {
-  return {.status = 501,
-          .body = R"({"code":"NOT_IMPLEMENTED","message":"MeshMQ does not serve this route. Use /api/v4."})"};
+http::Response api_v5_not_implemented(std::string_view path) {
+  const std::string message = fmt::format("MeshMQ does not serve this route. Use {}.", v5_alternative(path));
+  return {.status = 501, .body = Json::object({{"code", "NOT_IMPLEMENTED"}, {"message", message}}).text()};
 }
 
 /// As minirest answers.
@@ -45,6 +46,15 @@ http::Response unauthorized() {
 void refuse_credentials(const Call& call) {
   if (!call.v5) return call.respond(unauthorized());
   call.refuse(401, "BAD_API_KEY_OR_SECRET", "Check the API key and its secret.");
+}
+
+void refuse_default_password(const Call& call, std::string_view username) {
+  if (!call.v5) return call.fail(Code::wrong_password, "The default password must be changed first.", 403);
+  call.refuse(
+      403, "FORBIDDEN",
+      fmt::format("The default password must be changed first: call POST /api/v5/users/{}/change_pwd, or "
+                  "start the node with EMQX_DASHBOARD__DEFAULT_PASSWORD.",
+                  username));
 }
 
 http::Response too_many(Duration wait) {
@@ -91,7 +101,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   const std::string_view path = target.substr(0, mark);
   const Found found = find_endpoint(request.method, path);
   if (found.endpoint == nullptr) {
-    if (is_v5_path(path)) return respond(api_v5_not_implemented());
+    if (is_v5_path(path)) return respond(api_v5_not_implemented(path));
     if (!found.allowed.empty()) return respond(not_allowed(found.allowed));
     return respond(plain(path.starts_with("/api/v4") ? 404 : 400, "Not found."));
   }
@@ -105,11 +115,13 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   auto query = parse_query(target.substr(std::min(mark + 1, target.size())));
   if (!query && call.v5) return call.refuse(400, "BAD_REQUEST", "malformed query string");
   if (!query) return call.respond(plain(400, "Bad Request"));
+  // Programs send the filters that they do not use as empty ones.
+  if (call.v5) std::erase_if(*query, [](const auto& parameter) { return parameter.second.empty(); });
   call.params.merge(*query);
   if (comes_from_elsewhere(request))
     return call.respond(plain(403, "Cross-origin requests are not allowed.\n"));
   const bool harmless = call.endpoint->credentials == Credentials::none && request.method == "GET";
-  if (!harmless && !is_meant(request)) {
+  if (!harmless && !is_meant(request) && !(call.v5 && needs_private_secret(*call.endpoint, request))) {
     return call.fail(
         Code::unknown,
         fmt::format("{} is not an allowed host name: add it to dashboard.hosts", request.header("host")),
@@ -119,7 +131,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
 }
 
 void ApiServer::admit(const http::Request& request, Call call) {
-  const bool metrics = settings_.metrics_need_login && call.endpoint->name == "prometheus_metrics";
+  const bool metrics = settings_.metrics_need_login && call.endpoint->name.ends_with("prometheus_metrics");
   if (call.endpoint->credentials == Credentials::none && !metrics) return run(request, std::move(call));
   call.token = bearer_token(request.header("authorization"));
   if (!call.token.empty()) {
@@ -152,8 +164,8 @@ bool ApiServer::admit_token(Call& call) {
     http::Response response = unauthorized();
     response.headers.clear();
     call.respond(std::move(response));
-  } else if (session->change_first && call.endpoint->name != "change_pwd") {
-    call.fail(Code::wrong_password, "The default password must be changed first.", 403);
+  } else if (session->change_first && !call.endpoint->name.ends_with("change_pwd")) {
+    refuse_default_password(call, session->username);
   } else {
     call.who = session->username;
     call.all_rights = admin::role_of(context_, call.who) == node::Role::administrator;
@@ -238,7 +250,10 @@ void ApiServer::run(const http::Request& request, Call call) {
       respond(std::move(response));
     };
   }
-  if (!call.endpoint->body.empty()) {
+  if (call.v5) {
+    if (const auto read = read_v5_request(request, call); !read)
+      return call.fail(Code::bad_request, read.error().message);
+  } else if (!call.endpoint->body.empty()) {
     auto body = parse_body(request.body);
     if (!body) return call.fail(Code::not_json, "Bad Request: " + body.error().message, 400);
     call.body = std::move(*body);

@@ -15,7 +15,7 @@ namespace {
 
 class HostileTest : public admin::testing::ContextTest {
  protected:
-  HostileTest() { context_->defaults = {.application = {"admin", "public"}, .user = {"boss", "public"}}; }
+  HostileTest() { context_->defaults = {.application = {"admin", "own"}, .user = {"boss", "public"}}; }
 
   std::size_t below(std::size_t limit) { return static_cast<std::size_t>(random_.below(limit)); }
 
@@ -85,7 +85,7 @@ class HostileTest : public admin::testing::ContextTest {
 
 /// Commands that take their time end otherwise: who joins waits for the other node.
 bool takes_its_time(const Endpoint& endpoint) {
-  return endpoint.path.starts_with("/cluster/") || endpoint.path == "/auth" ||
+  return endpoint.path.starts_with("/cluster/") || endpoint.path == "/auth" || endpoint.path == "/login" ||
          endpoint.path.starts_with("/change_pwd") || endpoint.path.starts_with("/users") ||
          endpoint.path.starts_with("/auth_");
 }
@@ -95,9 +95,11 @@ TEST_F(HostileTest, WhateverComesHasOneAnswer) {
   client.client_id = "known";
   worker_replies_[1].clients.push_back(client);
   worker_replies_[1].subscriptions.push_back({"known", "a/+", mqtt::QoS::at_least_once});
-  const http::Headers headers = {{"authorization", "Basic " + sasl::to_base64("admin:public")}};
+  const http::Headers headers = {{"authorization", "Basic " + sasl::to_base64("admin:own")}};
+  std::vector<const Endpoint*> endpoints = all_endpoints();
+  for (const Endpoint* endpoint : v5_endpoints()) endpoints.push_back(endpoint);
   for (int round = 0; round < 60; ++round) {
-    for (const Endpoint* endpoint : all_endpoints()) {
+    for (const Endpoint* endpoint : endpoints) {
       if (takes_its_time(*endpoint)) continue;
       const http::Request request{.method = std::string(endpoint->method),
                                   .target = target_of(*endpoint),
@@ -107,7 +109,8 @@ TEST_F(HostileTest, WhateverComesHasOneAnswer) {
       int answers = 0;
       api_.handle(request, now_, [&](const http::Response& response) {
         ++answers;
-        if (response.content_type != "application/json") return;
+        EXPECT_NE(response.status, 401U) << request.target;
+        if (response.status == 204 || response.content_type != "application/json") return;
         boost::system::error_code error;
         boost::json::parse(response.body, error);
         EXPECT_FALSE(error) << response.body;

@@ -28,8 +28,22 @@ void status(ApiServer& api, const Call& call) {
   const std::string reason = context.hindrance();
   const bool ready = reason.empty();
   const std::string state = ready ? "started" : context.host.stopping() ? "stopping" : "not ready: " + reason;
-  call.raw(fmt::format("Node {} is {}\nmeshmq is {}", context.name, state, ready ? "running" : "not_running"),
-           ready ? 200 : 503);
+  const std::string_view running = ready ? "running" : "not_running";
+  const unsigned code = ready ? 200 : 503;
+  const std::string_view format = call.get("format");
+  if (format == "json") {
+    const Json body = Json::object({{"node_name", context.name},
+                                    {"rel_vsn", fmt::format("v{}", context.host.version())},
+                                    {"broker_status", state},
+                                    {"app_status", running}});
+    return call.respond({.status = code, .body = body.text()});
+  }
+  if (call.v5 && !format.empty() && format != "text")
+    return call.refuse(400, "BAD_REQUEST", "format must be text or json");
+  // Scripts of EMQX 5 deployments wait for `emqx is running`.
+  const bool as_emqx = call.v5 || (context.configuration != nullptr && context.configuration->has_emqx5());
+  call.raw(fmt::format("Node {} is {}\n{} is {}", context.name, state, as_emqx ? "emqx" : "meshmq", running),
+           code);
 }
 
 void alive(ApiServer& api, const Call& call) {
@@ -42,6 +56,8 @@ void ready(ApiServer& api, const Call& call) {
   if (!reason.empty()) return call.fail(Code::unknown, reason, 503);
   call.ok(Json::object({{"node", context.name}, {"status", "ready"}}));
 }
+
+constexpr Parameter status_parameters[] = {{"format", "string", "text (default) or json"}};
 
 constexpr Endpoint about_rows[] = {
     {.method = "GET",
@@ -63,6 +79,7 @@ constexpr Endpoint about_rows[] = {
      .help = "Plain-text health check for load balancers: status 503 and the reason while the node is "
              "starting, stopping or being evacuated",
      .run = status,
+     .query = status_parameters,
      .credentials = Credentials::none,
      .media = "text/plain",
      .outside = true},

@@ -55,10 +55,15 @@ void log_in(ApiServer& api, const Call& call) {
                       .change_first = change_first},
                      call.now);
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(api.tokens().lifetime());
-    call.ok(Json::object({{"token", token},
-                          {"expires_in", seconds.count()},
-                          {"change_password", change_first},
-                          {"role", to_string(admin::role_of(api.context(), username))}}));
+    Call::Members members = {{"token", token},
+                             {"expires_in", seconds.count()},
+                             {"change_password", change_first},
+                             {"role", to_string(admin::role_of(api.context(), username))}};
+    if (call.v5) {
+      members.emplace_back("version", api.context().host.version());
+      members.emplace_back("license", Json::object({{"edition", "ce"}}));
+    }
+    call.ok(Json::object(members));
   });
 }
 
@@ -93,6 +98,9 @@ void change_password(ApiServer& api, const Call& call) {
                              [&api, call, username, new_password](admin::Login login) {
                                if (login == admin::Login::wrong) {
                                  api.failed(call, username);
+                                 // Not 401, on which programs log in again.
+                                 if (call.v5)
+                                   return call.refuse(400, "ERROR_PWD_NOT_MATCH", "old_pwd is wrong");
                                  return call.fail(Code::wrong_password, "Password Error");
                                }
                                set_password(api, call, username, new_password);

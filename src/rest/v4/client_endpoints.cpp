@@ -6,6 +6,7 @@
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "rest/v4/client_filter.hpp"
+#include "rest/v4/node_reports.hpp"
 
 namespace meshmq::rest {
 
@@ -21,7 +22,7 @@ Json or_undefined(const std::string& text) {
 }
 
 /// EMQ X's members of a process (heap_size, reductions, mailbox_len) are 0.
-Json row_of(const ApiServer& api, const std::string& node, const broker::ClientInfo& c) {
+Call::Members row_of(const ApiServer& api, const std::string& node, const broker::ClientInfo& c) {
   const auto [host, port] = split_peer(c.peername);
   Call::Members row = {{"node", node},
                        {"clientid", c.client_id},
@@ -56,11 +57,11 @@ Json row_of(const ApiServer& api, const std::string& node, const broker::ClientI
   if (c.disconnected_at != 0) row.emplace_back("disconnected_at", admin::format_datetime(c.disconnected_at));
   const auto traffic = admin::traffic_members(c);
   row.insert(row.end(), traffic.begin(), traffic.end());
-  return Json::object(row);
+  return row;
 }
 
 Report rows_of(const ApiServer& api, const std::string& node, const Question& question,
-               const ClientFilter& filter, const std::vector<node::QueryReply>& replies) {
+               const ClientFilter& filter, ClientForm form, const std::vector<node::QueryReply>& replies) {
   std::vector<const broker::ClientInfo*> found;
   for (const node::QueryReply& reply : replies) {
     for (const broker::ClientInfo& client : reply.clients) {
@@ -71,19 +72,16 @@ Report rows_of(const ApiServer& api, const std::string& node, const Question& qu
             [](const auto* a, const auto* b) { return a->client_id < b->client_id; });
   Report report{.total = found.size()};
   found.resize(rows_for(question, found.size()));
-  for (const auto* client : found) report.rows.push_back(row_of(api, node, *client).text());
+  for (const auto* client : found) {
+    Call::Members row = row_of(api, node, *client);
+    if (form != nullptr) form(row, *client, question);
+    report.rows.push_back(Json::object(row).text());
+  }
   return report;
 }
 
 void report_clients(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  auto filter = ClientFilter::of(question.params, api.settings().zones);
-  if (!filter) return done(Report::failure(Code::bad_parameter, filter.error().message));
-  const auto only = question.params.find("clientid");
-  api.context().query(
-      node::QueryKind::clients, only == question.params.end() ? std::string() : only->second, now,
-      [&api, question, filter = std::move(*filter), done](const std::vector<node::QueryReply>& replies) {
-        done(rows_of(api, api.context().name, question, filter, replies));
-      });
+  report_clients_as(nullptr, api, question, now, done);
 }
 
 // ---------------------------------------------------------------- lists
@@ -238,6 +236,19 @@ constexpr Endpoint client_rows[] = {
 constexpr Reporter client_reports[] = {{"clients", report_clients}};
 
 }  // namespace
+
+void report_clients_as(ClientForm form, ApiServer& api, const Question& question, Now now,
+                       const ReportDone& done) {
+  auto filter = ClientFilter::of(question.params, api.settings().zones);
+  if (!filter) return done(Report::failure(Code::bad_parameter, filter.error().message));
+  const auto only = question.params.find("clientid");
+  api.context().query(node::QueryKind::clients, only == question.params.end() ? std::string() : only->second,
+                      now,
+                      [&api, question, filter = std::move(*filter), form,
+                       done](const std::vector<node::QueryReply>& replies) {
+                        done(rows_of(api, api.context().name, question, filter, form, replies));
+                      });
+}
 
 std::span<const Endpoint> client_endpoints() {
   return client_rows;

@@ -4,6 +4,7 @@
 #include "admin/rules/figures.hpp"
 #include "rest/monitor/prometheus.hpp"
 #include "rest/server/api_server.hpp"
+#include "rest/v4/node_reports.hpp"
 
 namespace meshmq::rest {
 
@@ -58,32 +59,10 @@ std::vector<std::pair<std::string, node::RuleCounters>> active_rules(const node:
 }
 
 void expose(ApiServer& api, const Call& call, PrometheusNames names) {
-  admin::Context& context = api.context();
-  context.query(node::QueryKind::stats, {}, call.now,
-                [&api, &context, call, names](const std::vector<node::QueryReply>& replies) {
-                  const admin::SystemLoad system = context.host.system_load();
-                  call.raw(exposition({.node = context.name,
-                                       .version = std::string(context.host.version()),
-                                       .counters = admin::metrics_of(context, replies),
-                                       .sizes = admin::stats_of(context, replies),
-                                       .control = context.control.stats(),
-                                       .cluster = context.control.status(),
-                                       .alarms = context.control.alarms().active().size(),
-                                       .listeners = context.host.listeners(),
-                                       .runtime = context.host.runtime(),
-                                       .system = system,
-                                       .cpu_use = api.cpu_use(system),
-                                       .times = times_of(replies),
-                                       .route_lag = context.control.route_lag(),
-                                       .uptime = call.now.mono - context.started.mono,
-                                       .ready = context.hindrance().empty(),
-                                       .partitioned = context.control.alarms().is_active("partition"),
-                                       .drift = context.control.profiles().drift(),
-                                       .certificates = context.host.certificates(),
-                                       .rules = active_rules(admin::integration_of(context)),
-                                       .sinks = admin::integration_of(context).sinks(call.now)},
-                                      names));
-                });
+  api.context().query(node::QueryKind::stats, {}, call.now,
+                      [&api, call, names](const std::vector<node::QueryReply>& replies) {
+                        call.raw(exposition(exposed_by(api, replies, call.now), names));
+                      });
 }
 
 void prometheus(ApiServer& api, const Call& call) {
@@ -98,7 +77,6 @@ void emqx_prometheus(ApiServer& api, const Call& call) {
 }
 
 constexpr Parameter type_parameters[] = {{"type", "string", "prometheus"}};
-constexpr std::string_view exposition_type = "text/plain; version=0.0.4; charset=utf-8";
 
 constexpr Endpoint counter_rows[] = {
     {.method = "GET",
@@ -145,6 +123,31 @@ constexpr Endpoint counter_rows[] = {
 constexpr Reporter counter_reports[] = {{"stats", report_counters}, {"metrics", report_counters}};
 
 }  // namespace
+
+Exposed exposed_by(ApiServer& api, const std::vector<node::QueryReply>& replies, Now now) {
+  admin::Context& context = api.context();
+  const admin::SystemLoad system = context.host.system_load();
+  return {.node = context.name,
+          .version = std::string(context.host.version()),
+          .counters = admin::metrics_of(context, replies),
+          .sizes = admin::stats_of(context, replies),
+          .control = context.control.stats(),
+          .cluster = context.control.status(),
+          .alarms = context.control.alarms().active().size(),
+          .listeners = context.host.listeners(),
+          .runtime = context.host.runtime(),
+          .system = system,
+          .cpu_use = api.cpu_use(system),
+          .times = times_of(replies),
+          .route_lag = context.control.route_lag(),
+          .uptime = now.mono - context.started.mono,
+          .ready = context.hindrance().empty(),
+          .partitioned = context.control.alarms().is_active("partition"),
+          .drift = context.control.profiles().drift(),
+          .certificates = context.host.certificates(),
+          .rules = active_rules(admin::integration_of(context)),
+          .sinks = admin::integration_of(context).sinks(now)};
+}
 
 std::span<const Endpoint> counter_endpoints() {
   return counter_rows;

@@ -7,6 +7,7 @@
 
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
+#include "rest/v4/node_reports.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -48,26 +49,7 @@ Json row_of(const std::string& node, const broker::SubscriptionInfo& s) {
 }
 
 void report_subscriptions(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  const auto match = question.params.find("_match_topic");
-  if (match != question.params.end() && !topic::is_valid_filter(match->second))
-    return done(Report::failure(Code::bad_parameter, "_match_topic must be a topic name or a topic filter"));
-  api.context().query(node::QueryKind::subscriptions, {}, now,
-                      [&api, question, done](const std::vector<node::QueryReply>& replies) {
-                        Subscriptions found;
-                        for (const node::QueryReply& reply : replies) {
-                          std::copy_if(reply.subscriptions.begin(), reply.subscriptions.end(),
-                                       std::back_inserter(found),
-                                       [&](const auto& s) { return fits(question.params, s); });
-                        }
-                        std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
-                          return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
-                        });
-                        Report report{.total = found.size()};
-                        found.resize(rows_for(question, found.size()));
-                        for (const auto& s : found)
-                          report.rows.push_back(row_of(api.context().name, s).text());
-                        done(std::move(report));
-                      });
+  report_subscriptions_as(row_of, api, question, now, done);
 }
 
 /// For a client that is connected here. `subscribe` and `unsubscribe`: one value if it was.
@@ -153,6 +135,29 @@ constexpr Reporter subscription_reports[] = {
     {"subscriptions", report_subscriptions}, {"subscribe", report_change}, {"unsubscribe", report_change}};
 
 }  // namespace
+
+void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Question& question, Now now,
+                             const ReportDone& done) {
+  const auto match = question.params.find("_match_topic");
+  if (match != question.params.end() && !topic::is_valid_filter(match->second))
+    return done(Report::failure(Code::bad_parameter, "_match_topic must be a topic name or a topic filter"));
+  api.context().query(node::QueryKind::subscriptions, {}, now,
+                      [&api, question, form, done](const std::vector<node::QueryReply>& replies) {
+                        Subscriptions found;
+                        for (const node::QueryReply& reply : replies) {
+                          std::copy_if(reply.subscriptions.begin(), reply.subscriptions.end(),
+                                       std::back_inserter(found),
+                                       [&](const auto& s) { return fits(question.params, s); });
+                        }
+                        std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
+                          return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
+                        });
+                        Report report{.total = found.size()};
+                        found.resize(rows_for(question, found.size()));
+                        for (const auto& s : found) report.rows.push_back(form(api.context().name, s).text());
+                        done(std::move(report));
+                      });
+}
 
 std::span<const Endpoint> subscription_endpoints() {
   return subscription_rows;

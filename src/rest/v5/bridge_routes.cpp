@@ -278,36 +278,46 @@ void run_bridge_call(ApiServer& api, const Call& call) {
   (BridgeCall(api, call).*Handler)();
 }
 
+constexpr Parameter erase_parameters[] = {
+    {"force", "boolean", "Discard the backlog"},
+    {"also_delete_dep_actions", "boolean", "Also remove it from the rules that use it"},
+};
+
 /// Paths and names follow that of the section.
 constexpr Endpoint section_routes[] = {
     {.method = "GET",
      .path = "",
      .name = "list",
      .help = "List all",
-     .run = run_bridge_call<&BridgeCall::list>},
+     .run = run_bridge_call<&BridgeCall::list>,
+     .data = "[object]"},
     {.method = "POST",
      .path = "",
      .name = "create",
      .help = "Create one",
      .run = run_bridge_call<&BridgeCall::create>,
-     .body = "any",
+     .data = "object",
+     .body = "object",
      .status = 201},
     {.method = "GET",
      .path = "/:id",
      .name = "show",
      .help = "Get one",
-     .run = run_bridge_call<&BridgeCall::show>},
+     .run = run_bridge_call<&BridgeCall::show>,
+     .data = "object"},
     {.method = "PUT",
      .path = "/:id",
      .name = "update",
      .help = "Replace one",
      .run = run_bridge_call<&BridgeCall::update>,
-     .body = "any"},
+     .data = "object",
+     .body = "object"},
     {.method = "DELETE",
      .path = "/:id",
      .name = "delete",
      .help = "Delete one",
-     .run = run_bridge_call<&BridgeCall::erase>},
+     .run = run_bridge_call<&BridgeCall::erase>,
+     .query = erase_parameters},
     {.method = "PUT",
      .path = "/:id/enable/:enable",
      .name = "enable",
@@ -322,13 +332,14 @@ constexpr Endpoint section_routes[] = {
      .path = "/:id/metrics",
      .name = "metrics",
      .help = "Get the metrics of its connector",
-     .run = run_bridge_call<&BridgeCall::metrics>},
+     .run = run_bridge_call<&BridgeCall::metrics>,
+     .data = "object"},
     {.method = "POST",
      .path = "_probe",
      .name = "probe",
      .help = "Test the connection",
      .run = run_bridge_call<&BridgeCall::probe>,
-     .body = "any"},
+     .body = "object"},
 };
 
 struct BridgeRoutes {

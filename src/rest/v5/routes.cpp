@@ -1,32 +1,90 @@
 #include "rest/v5/routes.hpp"
 
+#include <utility>
+
 namespace meshmq::rest {
 
 namespace {
 
 /// A route whose handler serves both versions.
-Endpoint as_v5(std::string_view method, std::string_view v4_path, std::string_view path) {
-  Endpoint endpoint;
+struct SharedRoute {
+  std::string_view v4_name;
+  std::string_view name;
+  std::string_view method;
+  std::string_view path;
+  std::string_view data = {};
+};
+
+constexpr SharedRoute shared_routes[] = {
+    {"auth_user", "v5_login", "POST", "/login", "V5Token"},
+    {"change_pwd", "v5_change_pwd", "POST", "/users/:username/change_pwd"},
+    {"status", "v5_status", "GET", "/status"},
+    {"kickout_client", "v5_kick_client", "DELETE", "/clients/:clientid"},
+    {"clean_acl_cache_all", "v5_clean_acl_cache", "DELETE", "/authorization/cache"},
+};
+
+/// By the beginning of the path.
+constexpr std::pair<std::string_view, std::string_view> v5_alternatives[] = {
+    {"/alarms", "/api/v4/alarms"},
+    {"/api_key", "/api/v4/apps, or api_key.bootstrap_file"},
+    {"/auth",
+     "/api/v4/access/chain for the state of backends, and the keys auth_order and acl_order for their order"},
+    {"/clients", "/api/v4/clients, /api/v4/mqtt/subscribe or /api/v4/mqtt/unsubscribe"},
+    {"/cluster", "/api/v4/cluster"},
+    {"/configs", "/api/v4/configs"},
+    {"/data", "/api/v4/data/export or /api/v4/data/import"},
+    {"/listeners", "/api/v4/listeners"},
+    {"/logout", "DELETE /api/v4/auth"},
+    {"/metrics", "/api/v4/metrics"},
+    {"/monitor", "/api/v5/monitor_current"},
+    {"/mqtt/delayed", "/api/v4/delayed"},
+    {"/mqtt/retainer", "/api/v4/retained"},
+    {"/prometheus", "/api/v5/prometheus/stats or /metrics"},
+    {"/stats", "/api/v4/stats"},
+    {"/topics", "/api/v4/routes"},
+    {"/trace", "/api/v4/trace"},
+    {"/users", "/api/v4/users"},
+};
+
+Endpoint as_v5(const SharedRoute& route) {
+  Endpoint endpoint{};
   for (const Endpoint* known : all_endpoints()) {
-    if (known->method == method && known->path == v4_path) endpoint = *known;
+    if (known->name == route.v4_name) endpoint = *known;
   }
-  endpoint.path = path;
+  endpoint.name = route.name;
+  endpoint.method = route.method;
+  endpoint.path = route.path;
+  endpoint.data = route.data;
   return endpoint;
 }
 
-std::span<const Endpoint> common_routes() {
-  static const Endpoint rows[] = {as_v5("POST", "/auth", "/login"), as_v5("GET", "/status", "/status")};
+std::vector<Endpoint> v5_rows() {
+  std::vector<Endpoint> rows;
+  for (const SharedRoute& route : shared_routes) rows.push_back(as_v5(route));
+  for (const auto table :
+       {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes, v5::ban_routes,
+        v5::chain_routes, v5::user_routes, v5::acl_routes, v5::rule_routes, v5::bridge_routes}) {
+    for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
+  }
+  for (Endpoint& endpoint : rows) endpoint.v5 = true;
   return rows;
 }
 
 }  // namespace
 
 std::vector<const Endpoint*> v5_endpoints() {
+  static const std::vector<Endpoint> rows = v5_rows();
   std::vector<const Endpoint*> all;
-  for (const auto table : {common_routes, v5::rule_routes, v5::bridge_routes}) {
-    for (const Endpoint& endpoint : table()) all.push_back(&endpoint);
-  }
+  for (const Endpoint& endpoint : rows) all.push_back(&endpoint);
   return all;
+}
+
+std::string_view v5_alternative(std::string_view path) {
+  path.remove_prefix(std::string_view("/api/v5").size());
+  for (const auto& [beginning, alternative] : v5_alternatives) {
+    if (path.starts_with(beginning)) return alternative;
+  }
+  return "a route that /api/v4/openapi.json lists";
 }
 
 }  // namespace meshmq::rest

@@ -7,6 +7,18 @@
 
 namespace meshmq::rest::v5 {
 
+inline constexpr Parameter page_number = {"page", "integer", "Page number, starting at 1"};
+inline constexpr Parameter page_limit = {"limit", "integer",
+                                         "Rows per page: 100, or up to management.max_row_limit"};
+
+std::span<const Endpoint> node_routes();
+std::span<const Endpoint> prometheus_routes();
+std::span<const Endpoint> client_routes();
+std::span<const Endpoint> publish_routes();
+std::span<const Endpoint> ban_routes();
+std::span<const Endpoint> chain_routes();
+std::span<const Endpoint> user_routes();
+std::span<const Endpoint> acl_routes();
 std::span<const Endpoint> rule_routes();
 std::span<const Endpoint> bridge_routes();
 

@@ -1,8 +1,6 @@
 // /api/v5/rules, /rule_test and /rule_events.
 
-#include <fmt/chrono.h>
-#include <fmt/format.h>
-
+#include "admin/context/rfc3339.hpp"
 #include "rest/v4/rule_calls.hpp"
 #include "rest/v5/routes.hpp"
 #include "rule/catalog/emqx5.hpp"
@@ -20,10 +18,10 @@ const rule::Rule* rule_or_refuse(ApiServer& api, const Call& call) {
   return nullptr;
 }
 
-Json rule_json(const Call& call, const rule::Rule& shown) {
+Json rule_json(const Call& call, const rule::Rule& shown, bool was_named = false) {
   rule::Value object = rule::without_secrets(rule::emqx5::rule_object(shown), hidden_from(call));
-  object.set("created_at", fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}+00:00",
-                                       fmt::gmtime(shown.created_at / 1000), shown.created_at % 1000));
+  object.set("created_at", admin::format_rfc3339(shown.created_at));
+  if (was_named) object.set("warnings", rule::Value::list({"name is not stored; use id or description"}));
   return admin::as_json(object);
 }
 
@@ -57,7 +55,8 @@ void store_rule(ApiServer& api, const Call& call, const rule::Value& request, co
   if (!made) return call.fail(Code::bad_request, made.error().message);
   rule::assign_action_ids(*made);
   const auto stored = admin::integration_of(api.context()).put(*made, call.now);
-  stored ? call.ok(rule_json(call, *made)) : call.fail(Code::bad_request, stored.error().message);
+  if (!stored) return call.fail(Code::bad_request, stored.error().message);
+  call.ok(rule_json(call, *made, !request["name"].text().empty()));
 }
 
 void post_rule(ApiServer& api, const Call& call) {
@@ -146,22 +145,47 @@ void get_rule_events(ApiServer&, const Call& call) {
   call.ok(admin::as_json(admin::event_views(rule::Dialect::v5)));
 }
 
+constexpr Parameter rule_filters[] = {
+    page_number,
+    page_limit,
+    {"enable", "boolean", "Filter by state"},
+    {"from", "string", "Filter by a topic filter of FROM"},
+    {"like_id", "string", "Part of the ID"},
+    {"like_from", "string", "Part of a topic filter of FROM"},
+    {"match_from", "string", "Only rules that read this topic"},
+    {"like_description", "string", "Part of the description"},
+};
+
 constexpr Endpoint rule_route_rows[] = {
-    {.method = "GET", .path = "/rules", .name = "v5_list_rules", .help = "List rules", .run = get_rules},
+    {.method = "GET",
+     .path = "/rules",
+     .name = "v5_list_rules",
+     .help = "List rules",
+     .run = get_rules,
+     .data = "[object]",
+     .query = rule_filters,
+     .meta = Meta::more},
     {.method = "POST",
      .path = "/rules",
      .name = "v5_create_rule",
      .help = "Create a rule",
      .run = post_rule,
-     .body = "any",
+     .data = "object",
+     .body = "object",
      .status = 201},
-    {.method = "GET", .path = "/rules/:id", .name = "v5_show_rule", .help = "Get a rule", .run = get_rule},
+    {.method = "GET",
+     .path = "/rules/:id",
+     .name = "v5_show_rule",
+     .help = "Get a rule",
+     .run = get_rule,
+     .data = "object"},
     {.method = "PUT",
      .path = "/rules/:id",
      .name = "v5_update_rule",
      .help = "Change a rule",
      .run = put_rule,
-     .body = "any"},
+     .data = "object",
+     .body = "object"},
     {.method = "DELETE",
      .path = "/rules/:id",
      .name = "v5_delete_rule",
@@ -171,7 +195,8 @@ constexpr Endpoint rule_route_rows[] = {
      .path = "/rules/:id/metrics",
      .name = "v5_rule_metrics",
      .help = "Get a rule's metrics",
-     .run = get_rule_metrics},
+     .run = get_rule_metrics,
+     .data = "object"},
     {.method = "PUT",
      .path = "/rules/:id/metrics/reset",
      .name = "v5_reset_rule_metrics",
@@ -182,12 +207,14 @@ constexpr Endpoint rule_route_rows[] = {
      .name = "v5_test_rule",
      .help = "Test a statement",
      .run = post_rule_test,
-     .body = "any"},
+     .data = "any",
+     .body = "object"},
     {.method = "GET",
      .path = "/rule_events",
      .name = "v5_rule_events",
      .help = "List events",
-     .run = get_rule_events},
+     .run = get_rule_events,
+     .data = "[object]"},
 };
 
 }  // namespace

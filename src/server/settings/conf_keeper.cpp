@@ -9,6 +9,7 @@
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
+#include "sasl/same_secret.hpp"
 #include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
 
@@ -103,6 +104,10 @@ std::vector<admin::ConfigEntry> RuntimeConfig::entries() const {
          .overrides = overridden == desired_.overridden.end() ? "" : overridden->second.file_line});
   }
   return result;
+}
+
+bool RuntimeConfig::has_secret(const std::string& key, std::string_view value) const {
+  return sasl::same_secret(value_in(running_, key), value);
 }
 
 std::string RuntimeConfig::hint(std::string_view key) const {

@@ -49,6 +49,8 @@ class RuntimeConfig final : public admin::Configuration {
   const config::Request& sources() const { return request_; }
   const config::Merged& running() const { return running_; }
   std::vector<admin::ConfigEntry> entries() const override;
+  bool has_secret(const std::string& key, std::string_view value) const override;
+  bool has_emqx5() const override { return running_.has_emqx5; }
   std::vector<admin::ConfigChange> change(const admin::ConfigValues& values) override;
   std::vector<admin::ConfigChange> try_for_cluster(const admin::ConfigValues& values) const override;
   std::vector<admin::ConfigChange> reload() override;

@@ -1,0 +1,169 @@
+// The objects of /api/v5.
+
+#include <algorithm>
+#include <vector>
+#include "rest/contract/schema.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+constexpr Field v5_acl_fields[] = {{"rules", "[V5AclRule]", "The first matching rule decides"}};
+constexpr Field v5_acl_rule_fields[] = {
+    {"topic", "string",
+     "A topic filter, which may have placeholders; `eq ` before it means exactly this filter"},
+    {"permission", "string", "`allow` or `deny`"},
+    {"action", "string", "`publish`, `subscribe` or `all`"},
+    {"qos", "[integer]", "All levels by default", true},
+    {"retain", "boolean|string", "`all` by default", true},
+};
+constexpr Field v5_acl_settings_fields[] = {
+    {"no_match", "string", "`allow` or `deny`", true},
+    {"deny_action", "string", "`ignore` or `disconnect`", true},
+    {"cache", "object", "`enable`, `max_size`, `ttl` and `excludes`", true},
+};
+constexpr Field v5_ban_fields[] = {
+    {"as", "string", "`clientid`, `username`, `peerhost`, `clientid_re`, `username_re` or `peerhost_net`"},
+    {"who", "string", ""},
+    {"by", "string", "The caller by default", true},
+    {"reason", "string", "", true},
+    {"at", "string|integer", "RFC 3339; a request may also use Unix time in seconds", true},
+    {"until", "string|integer", "The same, or `infinity` (default)", true},
+};
+constexpr Field v5_client_fields[] = {
+    {"inflight_cnt", "integer", "Same as `inflight`"},
+    {"inflight_max", "integer", ""},
+    {"awaiting_rel_cnt", "integer", "Same as `awaiting_rel`"},
+    {"awaiting_rel_max", "integer|string", "May be `infinity`"},
+    {"mqueue_max", "integer|string", "May be `infinity`"},
+    {"subscriptions_max", "integer|string", "May be `infinity`"},
+    {"is_persistent", "boolean", "Whether the session outlives the connection"},
+    {"durable", "boolean", "Whether the session is stored on disk"},
+};
+constexpr Field v5_client_acl_fields[] = {{"clientid", "string", ""}, {"rules", "[V5AclRule]", ""}};
+constexpr Field v5_current_fields[] = {
+    {"connections", "integer", "Including offline sessions"},
+    {"live_connections", "integer", ""},
+    {"subscriptions", "integer", ""},
+    {"shared_subscriptions", "integer", ""},
+    {"topics", "integer", ""},
+    {"retained_msg_count", "integer", ""},
+    {"received_msg_rate", "integer", "Per second"},
+    {"sent_msg_rate", "integer", "Per second"},
+    {"dropped_msg_rate", "integer", "Per second"},
+};
+constexpr Field v5_error_fields[] = {{"code", "string", "Such as `NOT_FOUND`"}, {"message", "string", ""}};
+constexpr Field v5_imported_fields[] = {
+    {"total", "integer", ""},
+    {"success", "integer", "Users that were added"},
+    {"override", "integer", "Users that were replaced"},
+    {"skipped", "integer", "Always 0"},
+    {"failed", "integer", "Always 0: a file with an error is refused"},
+    {"remark", "string", "Present if auth.mnesia.bulk_threshold has applied", true},
+};
+constexpr Field v5_message_fields[] = {
+    {"topic", "string", ""},
+    {"payload", "string", ""},
+    {"payload_encoding", "string", "`plain` (default) or `base64`", true},
+    {"qos", "integer", "0 by default", true},
+    {"retain", "boolean", "", true},
+    {"clientid", "string", "The publisher, as rules see it", true},
+    {"properties", "V5Properties", "", true},
+};
+constexpr Field v5_node_fields[] = {
+    {"node", "string", ""},
+    {"node_status", "string", "`running`, or `stopped` if it is down or does not respond"},
+    {"role", "string", "Always `core`"},
+    {"edition", "string", "Always `Opensource`", true},
+    {"version", "string", "Of MeshMQ", true},
+    {"uptime", "integer", "Milliseconds", true},
+    {"connections", "integer", "Including offline sessions", true},
+    {"live_connections", "integer", "", true},
+    {"load1", "number", "", true},
+    {"load5", "number", "", true},
+    {"load15", "number", "", true},
+    {"max_fds", "integer", "", true},
+    {"memory_total", "string", "Of the machine", true},
+    {"memory_used", "string", "By the process, such as `118.27M`", true},
+};
+constexpr Field v5_properties_fields[] = {
+    {"payload_format_indicator", "integer", "0 or 1", true},
+    {"message_expiry_interval", "integer", "Seconds", true},
+    {"response_topic", "string", "", true},
+    {"correlation_data", "string", "", true},
+    {"content_type", "string", "", true},
+    {"user_properties", "object", "Strings by name", true},
+};
+constexpr Field v5_published_fields[] = {
+    {"id", "string", "A random ID, if the message has subscribers", true},
+    {"reason_code", "integer", "Otherwise 16 (no subscribers) or 151 (refused)", true},
+    {"message", "string", "The reason", true},
+};
+constexpr Field v5_subscription_fields[] = {
+    {"node", "string", ""},
+    {"clientid", "string", ""},
+    {"topic", "string", ""},
+    {"qos", "integer", ""},
+    {"nl", "integer", "No Local: 0 or 1"},
+    {"rap", "integer", "Retain As Published: 0 or 1"},
+    {"rh", "null", "Retain Handling is not stored"},
+};
+constexpr Field v5_token_fields[] = {
+    {"token", "string", "For `Authorization: Bearer`"},
+    {"expires_in", "integer", "Seconds"},
+    {"change_password", "boolean", "true if the password must be changed before any other request"},
+    {"role", "string", "`administrator` or `viewer`"},
+    {"version", "string", "Of MeshMQ"},
+    {"license", "object", "Its `edition` is always `ce`"},
+};
+constexpr Field v5_user_fields[] = {
+    {"user_id", "string", "A username, or a client ID if auth.mnesia.lookup is `clientid`"},
+    {"is_superuser", "boolean", ""}};
+constexpr Field v5_user_acl_fields[] = {{"username", "string", ""}, {"rules", "[V5AclRule]", ""}};
+constexpr Field v5_user_change_fields[] = {
+    {"user_id", "string", "Required for a new user", true},
+    {"password", "string", "Required for a new user", true},
+    {"is_superuser", "boolean", "", true},
+};
+
+/// A client also has the fields of /api/v4.
+std::vector<Field> all_v5_client_fields() {
+  const auto common = std::ranges::find(shapes(), "Client", &Shape::name)->fields;
+  std::vector<Field> fields(common.begin(), common.end());
+  fields.insert(fields.end(), std::begin(v5_client_fields), std::end(v5_client_fields));
+  for (Field& field : fields) {
+    if (field.name == "username" || field.name == "mountpoint") field = {field.name, "string|null", ""};
+    if (field.name == "connected_at") field.help = "RFC 3339, as are the other times";
+    field.optional = true;
+  }
+  return fields;
+}
+
+}  // namespace
+
+std::span<const Shape> v5_shapes() {
+  static const std::vector<Field> client = all_v5_client_fields();
+  static const Shape table[] = {
+      {"V5Acl", "The ACL list for all clients", v5_acl_fields},
+      {"V5AclRule", "An ACL rule", v5_acl_rule_fields},
+      {"V5AclSettings", "Authorization settings", v5_acl_settings_fields},
+      {"V5Ban", "A ban", v5_ban_fields},
+      {"V5Client", "A client; the parameter `fields` selects among its fields", client},
+      {"V5ClientAcl", "The ACL list of a client ID", v5_client_acl_fields},
+      {"V5Current", "Current figures of the cluster", v5_current_fields},
+      {"V5Error", "An error", v5_error_fields},
+      {"V5Imported", "The result of a user import", v5_imported_fields},
+      {"V5Message", "A message to publish", v5_message_fields},
+      {"V5Node", "A node; a stopped one has only the first three fields", v5_node_fields},
+      {"V5Properties", "MQTT 5 properties of a message", v5_properties_fields},
+      {"V5Published", "The result of publishing", v5_published_fields},
+      {"V5Subscription", "A subscription", v5_subscription_fields},
+      {"V5Token", "A login token", v5_token_fields},
+      {"V5User", "A built-in user", v5_user_fields},
+      {"V5UserAcl", "The ACL list of a username", v5_user_acl_fields},
+      {"V5UserChange", "A built-in user to add or change", v5_user_change_fields},
+  };
+  return table;
+}
+
+}  // namespace meshmq::rest

@@ -1,0 +1,48 @@
+#pragma once
+// What the handlers of /api/v5 share.
+
+#include <fmt/format.h>
+#include <string_view>
+#include <vector>
+#include "rest/server/paging.hpp"
+#include "rule/sql/json.hpp"
+
+namespace meshmq::rest::v5 {
+
+inline void bad_request(const Call& call, std::string_view message) {
+  call.refuse(400, "BAD_REQUEST", message);
+}
+
+/// Whether the text contains the value of a `like_` parameter, if that is given.
+inline bool is_like(const Call& call, std::string_view parameter, std::string_view text) {
+  return text.find(call.get(parameter)) != std::string_view::npos;
+}
+
+/// Converts only the items that are on the requested page.
+template <class Item, class Convert>
+void answer_items(ApiServer& api, const Call& call, const std::vector<Item>& items, Convert convert) {
+  const auto page = Page::of(call, api.settings());
+  if (!page) return bad_request(call, page.error().message);
+  std::vector<Json> rows;
+  for (std::size_t i = page->first(); i < page->end() && i < items.size(); ++i)
+    rows.push_back(convert(items[i]));
+  answer_cut_page(call, *page, std::move(rows), items.size());
+}
+
+/// For answers that would be wrong without some node. False: the call has been refused.
+inline bool all_have_answered(const Call& call, const Gathered& gathered) {
+  if (const Report* failed = gathered.failure()) {
+    call.fail(failed->code, failed->message);
+    return false;
+  }
+  if (!gathered.unanswered.empty())
+    call.fail(Code::badrpc, fmt::format("{} did not respond", gathered.unanswered.front()));
+  return gathered.unanswered.empty();
+}
+
+/// A missing value if the node has reported none.
+inline rule::Value first_row(const Report& report) {
+  return report.rows.empty() ? rule::Value() : rule::parse_json(report.rows.front()).value_or(rule::Value());
+}
+
+}  // namespace meshmq::rest::v5

@@ -1,0 +1,118 @@
+// /api/v5/banned.
+
+#include <algorithm>
+#include "admin/context/client_access.hpp"
+#include "admin/context/rfc3339.hpp"
+#include "node/access/access_admin.hpp"
+#include "rest/contract/body.hpp"
+#include "rest/v5/answers.hpp"
+#include "rest/v5/routes.hpp"
+
+namespace meshmq::rest::v5 {
+
+namespace {
+
+using Ban = std::pair<node::Subject, node::BanRow>;
+
+constexpr Parameter ban_filters[] = {
+    page_number,
+    page_limit,
+    {"clientid", "string", "Only the ban of this client ID"},
+    {"username", "string", "Only the ban of this username"},
+    {"peerhost", "string", "Only the ban of this address"},
+    {"like_clientid", "string", "Part of a banned client ID or pattern"},
+    {"like_username", "string", "Part of a banned username or pattern"},
+    {"like_peerhost", "string", "Part of a banned address or network"},
+    {"like_peerhost_net", "string", "Part of a banned network"},
+};
+
+Json ban_object(const Ban& ban) {
+  const auto& [subject, row] = ban;
+  return Json::object({{"as", to_string(subject.kind)},
+                       {"who", subject.name},
+                       {"by", row.by},
+                       {"reason", row.reason},
+                       {"at", admin::format_rfc3339(row.at_s * 1000)},
+                       {"until", row.until_s == 0 ? "infinity" : admin::format_rfc3339(row.until_s * 1000)}});
+}
+
+bool is_wanted_ban(const Call& call, const node::Subject& subject) {
+  const std::string_view kind = to_string(subject.kind);
+  return std::ranges::all_of(call.params, [&](const auto& filter) {
+    const std::string_view name = filter.first;
+    if (name == page_number.name || name == page_limit.name) return true;
+    if (!name.starts_with("like_")) return name == kind && filter.second == subject.name;
+    return kind.starts_with(name.substr(name.find('_') + 1)) && is_like(call, name, subject.name);
+  });
+}
+
+void get_bans(ApiServer& api, const Call& call) {
+  auto bans = api.context().control.access().tables().bans(call.now);
+  std::erase_if(bans, [&](const Ban& ban) { return !is_wanted_ban(call, ban.first); });
+  answer_items(api, call, bans, ban_object);
+}
+
+std::int64_t read_ban_time(Body& body, const std::string& name, std::int64_t otherwise) {
+  if (!body.has(name) || !body.find(name)->is_string())
+    return body.integer(name, otherwise, 1, INT64_MAX / 2000);
+  if (name == "until" && body.text(name) == "infinity") return 0;
+  const std::int64_t seconds = admin::parse_rfc3339(body.text(name)).value_or(0);
+  if (seconds <= 0)
+    body.fail(Code::bad_parameter, name + " must be Unix time in seconds, or like 2030-01-31T12:00:00Z");
+  return seconds;
+}
+
+void post_ban(ApiServer& api, const Call& call) {
+  Body body(call.body.get());
+  const std::string as = body.needed("as");
+  const auto subject = node::Subject::of_ban(as, body.needed("who"));
+  const node::BanRow row{.by = body.has("by") ? body.text("by") : call.who,
+                         .reason = body.text("reason"),
+                         .at_s = read_ban_time(body, "at", call.now.wall / 1000),
+                         .until_s = read_ban_time(body, "until", 0)};
+  if (!body.good()) return bad_request(call, body.problem());
+  if (!subject) return bad_request(call, subject.error().message);
+  if (row.over(call.now.wall)) return bad_request(call, "until is in the past");
+  if (api.context().control.access().tables().ban(*subject, call.now))
+    return call.refuse(400, "ALREADY_EXISTS", subject->name + " is already banned");
+  const auto stored = admin::put_ban(api.context(), *subject, row, call.now);
+  stored ? call.ok(ban_object({*subject, row})) : bad_request(call, stored.error().message);
+}
+
+void erase_ban(ApiServer& api, const Call& call) {
+  const auto subject = node::Subject::of_ban(call.get("as"), call.get("who"));
+  if (!subject) return bad_request(call, subject.error().message);
+  const bool existed = api.context().control.access().tables().remove_ban(*subject, call.now);
+  existed ? call.ok() : call.refuse(404, "NOT_FOUND", subject->name + " is not banned");
+}
+
+constexpr Endpoint ban_route_rows[] = {
+    {.method = "GET",
+     .path = "/banned",
+     .name = "v5_list_bans",
+     .help = "List bans",
+     .run = get_bans,
+     .data = "[V5Ban]",
+     .query = ban_filters,
+     .meta = Meta::more},
+    {.method = "POST",
+     .path = "/banned",
+     .name = "v5_add_ban",
+     .help = "Add a ban",
+     .run = post_ban,
+     .data = "V5Ban",
+     .body = "V5Ban"},
+    {.method = "DELETE",
+     .path = "/banned/:as/:who",
+     .name = "v5_delete_ban",
+     .help = "Remove a ban",
+     .run = erase_ban},
+};
+
+}  // namespace
+
+std::span<const Endpoint> ban_routes() {
+  return ban_route_rows;
+}
+
+}  // namespace meshmq::rest::v5

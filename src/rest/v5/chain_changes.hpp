@@ -1,0 +1,17 @@
+#pragma once
+// Which keys a request for an authenticator, a source or the authorization settings would change.
+
+#include <set>
+#include <string>
+#include "base/result.hpp"
+#include "rest/v5/chain_objects.hpp"
+
+namespace meshmq::rest::v5 {
+
+/// `wanted` replaces `current`. Both are parts of an EMQX 5 configuration, and go through the translator of
+/// its files. Fails with what that cannot translate. The order of a chain is not compared.
+Result<std::set<std::string>> changed_keys(const admin::Configuration& configuration,
+                                           const ChainObjects& running, const rule::Value& wanted,
+                                           const rule::Value& current);
+
+}  // namespace meshmq::rest::v5

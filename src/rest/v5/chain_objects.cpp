@@ -1,0 +1,206 @@
+#include "rest/v5/chain_objects.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include "base/text.hpp"
+#include "config/emqx5/translator.hpp"
+#include "node/access/access_admin.hpp"
+#include "rest/server/redaction.hpp"
+#include "rule/sql/json.hpp"
+
+namespace meshmq::rest::v5 {
+
+namespace {
+
+std::string emqx_backend_name(const std::string& backend) {
+  if (backend == node::built_in_member) return "built_in_database";
+  return backend == "pgsql" ? "postgresql" : backend == "mongo" ? "mongodb" : backend;
+}
+
+/// Of `salt,sha256`, `bcrypt` or `pbkdf2,sha256,4096,32`.
+rule::Value hash_algorithm(const std::string& scheme) {
+  const std::vector<std::string> words = split_list(scheme);
+  if (words.empty()) return rule::Value::null();
+  const auto number = [&](std::size_t i) {
+    return rule::parse_number(words[i]).value_or(rule::Value::null());
+  };
+  if (words.size() == 4)
+    return rule::Value::object(
+        {{"name", words[0]}, {"mac_fun", words[1]}, {"iterations", number(2)}, {"dk_length", number(3)}});
+  const bool salt_first = words.front() == "salt";
+  const std::string& name = salt_first ? words.back() : words.front();
+  if (name == "bcrypt" || name == redacted) return rule::Value::object({{"name", name}});
+  return rule::Value::object({{"name", name},
+                              {"salt_position", words.size() == 1 ? "disable"
+                                                : salt_first      ? "prefix"
+                                                                  : "suffix"}});
+}
+
+rule::Value typed_value(const admin::ConfigEntry& entry) {
+  if (entry.type == "string") return entry.value;
+  if (entry.value == "on" || entry.value == "true") return true;
+  if (entry.value == "off" || entry.value == "false") return false;
+  return rule::parse_number(entry.value).value_or(entry.value);
+}
+
+/// Of `field=value,field=value`.
+rule::Value object_of_pairs(const std::string& pairs) {
+  rule::Value object = rule::Value::object();
+  for (const std::string& pair : split_list(pairs))
+    object.set(pair.substr(0, pair.find('=')), pair.substr(pair.find('=') + 1));
+  return object;
+}
+
+}  // namespace
+
+std::string chain_id(Chain chain, const rule::Value& object) {
+  if (chain == Chain::authorization) return std::string(object["type"].text());
+  const std::string_view backend = object["backend"].text();
+  return fmt::format("{}{}{}", object["mechanism"].text(), backend.empty() ? "" : ":", backend);
+}
+
+ChainObjects::ChainObjects(admin::Context& context, bool for_viewer) : context_(context) {
+  for (admin::ConfigEntry& entry : context.configuration->entries()) {
+    if (for_viewer && is_hidden_from_viewers(entry, entry.value)) entry.value = redacted;
+    if (!entry.value.empty()) entries_[entry.key] = entry;
+  }
+  // The zone's own keys override these.
+  const broker::Config& zone = context.control.access().config().broker;
+  entries_["allow_anonymous"].value = zone.allow_anonymous ? "true" : "false";
+  entries_["acl_nomatch"].value = zone.acl_nomatch_allow || !zone.enable_acl ? "allow" : "deny";
+  entries_["acl_deny_action"].value = zone.acl_deny_disconnect ? "disconnect" : "ignore";
+}
+
+std::string ChainObjects::value(const std::string& key) const {
+  const auto found = entries_.find(key);
+  return found == entries_.end() ? std::string() : found->second.value;
+}
+
+std::vector<std::string> ChainObjects::backends(Chain chain) const {
+  using About = node::AuthQuestion::About;
+  node::AccessAdmin& access = context_.control.access();
+  const broker::Config& zone = access.config().broker;
+  const bool authenticates = chain == Chain::authentication;
+  std::vector<std::string> names;
+  if (authenticates ? zone.bypass_auth : !zone.enable_acl) return names;
+  for (const node::AuthMember* member :
+       in_order(access.chain().members(), authenticates ? zone.auth_order : zone.acl_order)) {
+    // A script that found the built-in authenticator would conclude that clients need a password.
+    const bool checks_logins = member->gate ? !member->sources.empty() : !zone.allow_anonymous;
+    const bool checks_topics =
+        !member->gate || member->is_asked(About::rules) || member->is_asked(About::topic);
+    if (authenticates ? checks_logins : checks_topics) names.push_back(member->name);
+  }
+  if (authenticates || value("acl_file") == "none") return names;
+  const auto follows_file = [&](const std::string& name) {
+    return access.config().access.strict_acl_order && node::is_after_file(zone.acl_order, name);
+  };
+  names.insert(std::ranges::find_if(names, follows_file), "file");
+  return names;
+}
+
+bool ChainObjects::serves_both(std::string_view backend) const {
+  return std::ranges::count(backends(Chain::authentication), backend) > 0 &&
+         std::ranges::count(backends(Chain::authorization), backend) > 0;
+}
+
+void ChainObjects::copy(rule::Value& object, const std::string& prefix, std::string_view names) const {
+  for (const std::string& name : config::emqx5::words_of(names)) {
+    const auto found = entries_.find(prefix + name.substr(name.find('>') + 1));
+    if (found != entries_.end()) object.set(name.substr(0, name.find('>')), typed_value(found->second));
+  }
+}
+
+rule::Value ChainObjects::below(const std::string& prefix) const {
+  rule::Value object = rule::Value::object();
+  for (const auto& [key, entry] : entries_) {
+    if (key.starts_with(prefix)) object.set(key.substr(prefix.size()), entry.value);
+  }
+  return object;
+}
+
+void ChainObjects::add_tls(rule::Value& object, const std::string& backend, bool enabled) const {
+  if (!enabled) return;
+  rule::Value options = rule::Value::object({{"enable", true}});
+  copy(options, fmt::format("auth.{}.ssl.", backend),
+       "verify cacertfile certfile keyfile server_name_indication");
+  object.set("ssl", std::move(options));
+}
+
+void ChainObjects::add_http(rule::Value& object, Chain chain) const {
+  const std::string request = chain == Chain::authentication ? "auth.http.auth_req." : "auth.http.acl_req.";
+  copy(object, request, "url method");
+  object.set("headers", below(request + "headers."));
+  const std::string body = value(request + "body");
+  object.set("body", body.empty() ? object_of_pairs(value(request + "params"))
+                                  : rule::parse_json(body).value_or(body));
+  copy(object, "auth.http.", "request_timeout>timeout connect_timeout pool_size");
+  add_tls(object, "http", value(request + "url").starts_with("https:"));
+}
+
+void ChainObjects::add_jwt(rule::Value& object) const {
+  copy(object, "auth.jwt.",
+       "from secret secret_base64_encoded>secret_base64 public_key>pubkey endpoint>jwks acl_claim_name "
+       "disconnect_after_expire");
+  const std::string endpoint = value("auth.jwt.jwks");
+  object.set("use_jwks", !endpoint.empty());
+  if (endpoint.empty())
+    object.set("algorithm", value("auth.jwt.pubkey").empty() ? "hmac-based" : "public-key");
+  object.set("verify_claims", below("auth.jwt.verify_claims."));
+  add_tls(object, "jwt", endpoint.starts_with("https:"));
+}
+
+void ChainObjects::add_database(rule::Value& object, Chain chain, const std::string& backend) const {
+  const std::string prefix = fmt::format("auth.{}.", backend);
+  const std::string use = prefix + (chain == Chain::authentication ? "auth_" : "acl_");
+  copy(object, prefix,
+       "server servers database username password sentinel auth_source pool_size>pool query_timeout");
+  copy(object, prefix, backend + "_type>type");
+  copy(object, use, "query cmd collection>query.collection");
+  if (backend == "mongo") object.set("filter", object_of_pairs(value(use + "query.selector")));
+  if (chain == Chain::authentication)
+    object.set("password_hash_algorithm",
+               hash_algorithm(value((backend == "mongo" ? use + "query." : prefix) + "password_hash")));
+  add_tls(object, backend, value(prefix + "ssl") == "on" || value(prefix + "ssl") == "true");
+}
+
+rule::Value ChainObjects::object_of(Chain chain, const std::string& backend) const {
+  rule::Value object = rule::Value::object({{"enable", true}});
+  if (chain == Chain::authentication) {
+    object.set("mechanism", backend == "jwt" ? "jwt" : "password_based");
+    if (backend != "jwt") object.set("backend", emqx_backend_name(backend));
+    object.set("id", chain_id(chain, object));
+  } else {
+    object.set("type", emqx_backend_name(backend));
+  }
+  if (backend == "file") {
+    copy(object, "", value("acl_file").starts_with('{') ? "rules>acl_file" : "path>acl_file");
+  } else if (backend == "http") {
+    add_http(object, chain);
+  } else if (backend == "jwt") {
+    add_jwt(object);
+  } else if (backend != node::built_in_member) {
+    add_database(object, chain, backend);
+  } else if (chain == Chain::authentication) {
+    object.set("user_id_type", value("auth.mnesia.lookup") == "clientid" ? "clientid" : "username");
+    object.set("password_hash_algorithm", hash_algorithm(value("auth.mnesia.import_hash")));
+  } else {
+    copy(object, "", "max_rules>acl_list_max_rules");
+  }
+  return object;
+}
+
+std::vector<rule::Value> ChainObjects::list(Chain chain) const {
+  std::vector<rule::Value> objects;
+  for (const std::string& backend : backends(chain)) objects.push_back(object_of(chain, backend));
+  return objects;
+}
+
+rule::Value ChainObjects::settings() const {
+  rule::Value cache = rule::Value::object({{"excludes", rule::Value::list()}});
+  copy(cache, "", "enable>enable_acl_cache max_size>acl_cache_max_size ttl>acl_cache_ttl");
+  return rule::Value::object(
+      {{"no_match", value("acl_nomatch")}, {"deny_action", value("acl_deny_action")}, {"cache", cache}});
+}
+
+}  // namespace meshmq::rest::v5

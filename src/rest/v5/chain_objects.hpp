@@ -1,0 +1,48 @@
+#pragma once
+// The access settings of the default zone as EMQX 5's authenticators, sources and authorization settings.
+
+#include <map>
+#include <string>
+#include <vector>
+#include "admin/context/context.hpp"
+#include "rule/sql/value.hpp"
+
+namespace meshmq::rest::v5 {
+
+enum class Chain : std::uint8_t { authentication, authorization };
+
+/// A snapshot of the settings in effect. Secrets are `******`.
+class ChainObjects {
+ public:
+  /// The context must have a configuration.
+  ChainObjects(admin::Context& context, bool for_viewer);
+
+  /// In the order in which they are queried.
+  std::vector<rule::Value> list(Chain chain) const;
+  /// `no_match`, `deny_action` and `cache`.
+  rule::Value settings() const;
+  /// Empty if the key has neither a value nor a default.
+  std::string value(const std::string& key) const;
+  /// Whether the backend, such as `http`, is in both chains.
+  bool serves_both(std::string_view backend) const;
+
+ private:
+  std::vector<std::string> backends(Chain chain) const;
+  rule::Value object_of(Chain chain, const std::string& backend) const;
+  /// `names` are members of the object and keys after `prefix`, separated by blanks. `theirs>ours` renames.
+  void copy(rule::Value& object, const std::string& prefix, std::string_view names) const;
+  /// All keys that begin with `prefix`.
+  rule::Value below(const std::string& prefix) const;
+  void add_http(rule::Value& object, Chain chain) const;
+  void add_jwt(rule::Value& object) const;
+  void add_database(rule::Value& object, Chain chain, const std::string& backend) const;
+  void add_tls(rule::Value& object, const std::string& backend, bool enabled) const;
+
+  admin::Context& context_;
+  std::map<std::string, admin::ConfigEntry> entries_;
+};
+
+/// `mechanism:backend` or `jwt` for an authenticator, and the type of a source.
+std::string chain_id(Chain chain, const rule::Value& object);
+
+}  // namespace meshmq::rest::v5
