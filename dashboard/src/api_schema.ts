@@ -66,6 +66,36 @@ export interface components {
             auth_order: string[];
             acl_order: string[];
         };
+        AclList: {
+            clientid?: string;
+            username?: string;
+            all?: string;
+            rules: components["schemas"]["AclListRule"][];
+        };
+        AclListRule: {
+            permission: string;
+            action: string;
+            topic: string;
+            qos?: number[];
+            retain?: boolean;
+        };
+        AclRule: {
+            clientid?: string;
+            username?: string;
+            all?: string;
+            topic: string;
+            action: string;
+            access: string;
+        };
+        AclRuleAdded: {
+            clientid?: string;
+            username?: string;
+            all?: string;
+            topic: string;
+            action: string;
+            access: string;
+            result: string;
+        };
         ActionMetrics: {
             node: string;
             taken: number;
@@ -473,6 +503,23 @@ export interface components {
         Rate: {
             rate?: number;
         };
+        RateHistory: {
+            at: number;
+            interval_ms: number;
+            nodes: components["schemas"]["RateSeries"][];
+        };
+        RateSeries: {
+            node: string;
+            connections: (number | null)[];
+            subscriptions: (number | null)[];
+            topics: (number | null)[];
+            received: (number | null)[];
+            sent: (number | null)[];
+            dropped: (number | null)[];
+            forwarded: (number | null)[];
+            bytes_received: (number | null)[];
+            bytes_sent: (number | null)[];
+        };
         Resource: {
             id: string;
             type: string;
@@ -678,6 +725,18 @@ export interface components {
             clientid: string;
             topic?: string;
             topics?: string;
+        };
+        UserFile: {
+            file: string;
+            type?: string;
+            hash_format?: string;
+            overwrite?: boolean;
+        };
+        UserFileReport: {
+            added: number;
+            replaced: number;
+            skipped: number;
+            remark: string;
         };
         Username: {
             username: string;

@@ -5,7 +5,9 @@
 
 #include "broker/contract/traffic.hpp"
 #include "rest/contract/schema.hpp"
+#include "rest/openapi/built_in_shapes.hpp"
 #include "rest/openapi/chain_shapes.hpp"
+#include "rest/openapi/history_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
 
 namespace meshmq::rest {
@@ -433,6 +435,10 @@ constexpr Shape table[] = {
     {"AccessOpinion", "One backend's result for a client", access_opinion},
     {"AccessTrial", "The result of a login test", access_trial},
     {"AccessZone", "The order of backends in a zone", access_zone},
+    {"AclList", "An ordered ACL list", built_in_shapes::acl_list},
+    {"AclListRule", "A rule of an ordered ACL list", built_in_shapes::acl_list_rule},
+    {"AclRule", "A stored ACL rule", built_in_shapes::acl_rule},
+    {"AclRuleAdded", "An ACL rule that was stored", built_in_shapes::acl_rule_added},
     {"ActionMetrics", "The counters of an action on one node", rule_shapes::action_metrics},
     {"ActionType", "An action that rules can have", rule_shapes::action_type},
     {"Administrator", "A dashboard user", administrator},
@@ -493,6 +499,8 @@ constexpr Shape table[] = {
     {"PasswordChange", "The old password and the new one", password_change},
     {"Publish", "A message to publish", publish},
     {"Rate", "The rate of an evacuation or rebalancing", rate},
+    {"RateHistory", "The history of all running nodes", history_shapes::all_nodes},
+    {"RateSeries", "A node's history, oldest first; null without samples", history_shapes::one_node},
     {"Resource", "A destination of rules", rule_shapes::resource},
     {"ResourceRequest", "A resource to create, change or test", rule_shapes::resource_request},
     {"ResourceStatus", "The status of a resource", rule_shapes::resource_status},
@@ -519,6 +527,8 @@ constexpr Shape table[] = {
     {"Trace", "A trace of a client, topic or IP address", trace},
     {"TraceLog", "A chunk of a node's trace log", trace_log},
     {"Unsubscribe", "Subscriptions to remove from a client", unsubscribe},
+    {"UserFile", "MQTT users to import", built_in_shapes::user_file},
+    {"UserFileReport", "The result of a user import", built_in_shapes::user_file_report},
     {"Username", "A username in the built-in database", username},
     {"Verification", "The result of a consistency check", verification},
 };

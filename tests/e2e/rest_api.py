@@ -10,6 +10,12 @@ import jsonschema
 
 from harness import PATIENCE, Failed
 
+# test_rest_access.py and test_rate_history.py call these.
+ACCESS_AND_HISTORY_OPERATIONS = set(
+    """add_acl list_acl_clientid list_acl_username list_acl_all lookup_acl_clientid lookup_acl_username
+    delete_acl_clientid delete_acl_username delete_acl_all add_acl_list set_acl_list list_acl_lists_clientid
+    list_acl_lists_username list_acl_lists_all import_username import_clientid show_rate_history""".split()
+)
 # test_rules.py calls these, test_api_v5.py those of /api/v5, and test_rest.py all others.
 RULE_OPERATIONS = set(
     """list_rules create_rule show_rule update_rule delete_rule reset_metrics list_actions show_action list_events

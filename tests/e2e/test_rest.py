@@ -8,7 +8,7 @@ import subprocess
 import unittest
 
 from harness import SceneTest, eventually, eventually_equal, main
-from rest_api import RULE_OPERATIONS, Api
+from rest_api import ACCESS_AND_HISTORY_OPERATIONS, RULE_OPERATIONS, Api
 
 SETTINGS = {"dashboard.listener.http": "0", "prometheus.emqx_names": "off"}
 # Members of a client in EMQ X 4.3.5.
@@ -59,7 +59,8 @@ class RestApi(SceneTest):
         described = {
             operation["operationId"] for methods in api.document["paths"].values() for operation in methods.values()
         }
-        self.assertEqual({name for name in described - api.called if not name.startswith("v5_")}, RULE_OPERATIONS)
+        uncalled = {name for name in described - api.called if not name.startswith("v5_")}
+        self.assertEqual(uncalled, RULE_OPERATIONS | ACCESS_AND_HISTORY_OPERATIONS)
 
     def exported_data(self, api):
         made = api.data("export_data")

@@ -140,6 +140,8 @@ std::span<const Endpoint> alarm_endpoints();
 std::span<const Endpoint> retained_endpoints();
 std::span<const Endpoint> cluster_endpoints();
 std::span<const Endpoint> access_endpoints();
+std::span<const Endpoint> acl_endpoints();
+std::span<const Endpoint> history_endpoints();
 std::span<const Endpoint> chain_endpoints();
 std::span<const Endpoint> account_endpoints();
 std::span<const Endpoint> config_endpoints();

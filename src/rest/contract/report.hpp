@@ -57,6 +57,7 @@ std::span<const Reporter> counter_reporters();
 std::span<const Reporter> alarm_reporters();
 std::span<const Reporter> chain_reporters();
 std::span<const Reporter> live_reporters();
+std::span<const Reporter> history_reporters();
 std::span<const Reporter> trace_reporters();
 std::span<const Reporter> watch_reporters();
 std::span<const Reporter> module_reporters();

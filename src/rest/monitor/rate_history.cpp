@@ -35,14 +35,15 @@ RatePoint between(const Figures& before, const Figures& now, Duration time) {
 
 }  // namespace
 
-void RateHistory::record(const Figures& figures, TimePoint at) {
+std::optional<RatePoint> RateHistory::record(const Figures& figures, TimePoint at) {
   const std::int64_t step = step_of(at);
-  if (last_ && step <= step_of(last_at_)) return;
+  if (last_ && step <= step_of(last_at_)) return std::nullopt;
   if (last_) entries_.push_back({step, between(*last_, figures, at - last_at_)});
   last_ = figures;
   last_at_ = at;
   while (!entries_.empty() && entries_.front().step + static_cast<std::int64_t>(points_max) <= step)
     entries_.pop_front();
+  return entries_.empty() ? std::nullopt : std::optional(entries_.back().point);
 }
 
 std::vector<std::optional<RatePoint>> RateHistory::points(TimePoint now) const {

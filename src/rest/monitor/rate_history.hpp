@@ -49,7 +49,8 @@ class RateHistory {
   static constexpr std::size_t points_max = 120;
 
   /// Call once in each step; what comes twice is left out. The first call has no rates.
-  void record(const Figures& figures, TimePoint at);
+  /// Returns the new point, if there is one.
+  std::optional<RatePoint> record(const Figures& figures, TimePoint at);
   /// The last one is of the step of `now`, each of the others one step older. Nothing: nobody knows.
   std::vector<std::optional<RatePoint>> points(TimePoint now) const;
 

@@ -18,6 +18,7 @@
 #include "rest/contract/report.hpp"
 #include "rest/monitor/rate_history.hpp"
 #include "rest/monitor/round_trips.hpp"
+#include "rest/monitor/week_history.hpp"
 #include "rest/server/credentials.hpp"
 #include "rest/server/tokens.hpp"
 
@@ -73,6 +74,9 @@ class ApiServer {
   Tokens& tokens() { return tokens_; }
   RoundTrips& round_trips() { return round_trips_; }
   RateHistory& history() { return history_; }
+  WeekHistory& week() { return week_; }
+  /// The latest creation time that this API has given to a stored ACL rule.
+  WallMillis& newest_acl_rule() { return newest_acl_rule_; }
   const admin::Context& context() const { return context_; }
   /// Percent of the machine's processors since the last call; 0 at first.
   double cpu_use(const admin::SystemLoad& load);
@@ -110,6 +114,8 @@ class ApiServer {
   Tokens tokens_;
   RoundTrips round_trips_;
   RateHistory history_;
+  WeekHistory week_;
+  WallMillis newest_acl_rule_ = 0;
   std::optional<admin::SystemLoad> seen_load_;
   TimePoint next_warning_{};  ///< of a secret that everybody knows
 };

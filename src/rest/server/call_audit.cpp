@@ -40,12 +40,13 @@ void hide(boost::json::value& value) {
   }
 }
 
-/// What was exported holds what passwords are checked with, by many names.
+/// Exports and user files contain passwords or their hashes, so only their size is recorded.
 std::string detail_of(const Endpoint& endpoint, std::string_view body) {
-  if (endpoint.body == "ExportedData") return std::to_string(body.size()) + " bytes";
   // A backend may have a key anywhere in its URL, headers or request body.
   const bool is_backend = endpoint.path.starts_with("/auth") && endpoint.body == "object";
-  if (is_backend || endpoint.body == file_body) return std::to_string(body.size()) + " bytes";
+  const bool is_file =
+      endpoint.body == "ExportedData" || endpoint.body == "UserFile" || endpoint.body == file_body;
+  if (is_backend || is_file) return std::to_string(body.size()) + " bytes";
   constexpr std::string_view with_params[] = {"/rules",   "/resources", "/connectors",
                                               "/actions", "/sources",   "/bridges"};
   if (std::ranges::none_of(with_params,

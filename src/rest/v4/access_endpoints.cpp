@@ -1,10 +1,14 @@
 // Bans, and clients that are known: tables that every node has.
 
 #include "admin/context/client_access.hpp"
+#include "admin/data/user_import.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
+#include "rest/contract/strict.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
+#include "sasl/base64.hpp"
+#include "sasl/foreign_hash.hpp"
 
 namespace meshmq::rest {
 
@@ -119,6 +123,39 @@ void delete_user(ApiServer& api, const Call& call) {
   call.ok();
 }
 
+admin::UserImport read_user_import(Body& body, SubjectKind kind) {
+  const std::string type = body.has("type") ? body.text("type") : "plain";
+  if (type != "plain" && type != "hash") body.fail(Code::bad_parameter, "type must be plain or hash");
+  admin::UserImport how{.kind = kind,
+                        .hashed = type == "hash",
+                        .scheme = body.text("hash_format"),
+                        .overwrite = body.boolean("overwrite", false)};
+  if (how.scheme.empty()) return how;
+  if (!how.hashed) body.fail(Code::bad_parameter, "hash_format requires the type hash");
+  if (const auto known = sasl::check_foreign_scheme(how.scheme); !known)
+    body.fail(Code::bad_parameter, "hash_format: expected " + known.error().message);
+  return how;
+}
+
+/// The file comes in base64, because a JSON string cannot hold UTF-16.
+template <SubjectKind kind>
+void import_encoded_users(ApiServer& api, const Call& call) {
+  Body body = strict_body(call.body.get(), "UserFile");
+  const auto bytes = sasl::from_base64(body.needed("file"));
+  if (!bytes) body.fail(Code::bad_parameter, "file must be base64 without line breaks");
+  const admin::UserImport how = read_user_import(body, kind);
+  if (!body.good()) return call.fail(body.code(), body.problem());
+  admin::import_users(
+      api.context(), *bytes, how, call.now, [call](const Result<admin::UserImportReport>& report) {
+        if (!report)
+          return call.fail(Code::bad_parameter, "no users were imported: " + report.error().message);
+        call.ok(Json::object({{"added", report->added},
+                              {"replaced", report->replaced},
+                              {"skipped", report->skipped},
+                              {"remark", report->remark}}));
+      });
+}
+
 constexpr Endpoint access_rows[] = {
     {.method = "GET",
      .path = "/banned",
@@ -171,6 +208,13 @@ constexpr Endpoint access_rows[] = {
      .name = "delete_username",
      .help = "Delete a username",
      .run = delete_user<SubjectKind::username>},
+    {.method = "POST",
+     .path = "/auth_username/import",
+     .name = "import_username",
+     .help = "Import usernames from a CSV or JSON file; a file with an error changes nothing",
+     .run = strictly<import_encoded_users<SubjectKind::username>>,
+     .data = "UserFileReport",
+     .body = "UserFile"},
     {.method = "GET",
      .path = "/auth_clientid",
      .name = "list_clientid",
@@ -202,6 +246,13 @@ constexpr Endpoint access_rows[] = {
      .name = "delete_clientid",
      .help = "Delete a client ID",
      .run = delete_user<SubjectKind::client_id>},
+    {.method = "POST",
+     .path = "/auth_clientid/import",
+     .name = "import_clientid",
+     .help = "Import client IDs from a CSV or JSON file; a file with an error changes nothing",
+     .run = strictly<import_encoded_users<SubjectKind::client_id>>,
+     .data = "UserFileReport",
+     .body = "UserFile"},
 };
 
 }  // namespace

@@ -142,7 +142,8 @@ void record_rates(ApiServer& api, Now now) {
   admin::Context& context = api.context();
   context.query(node::QueryKind::stats, {}, now,
                 [&api, &context, now](const std::vector<node::QueryReply>& replies) {
-                  api.history().record(figures_of(context, replies), now.mono);
+                  const auto point = api.history().record(figures_of(context, replies), now.mono);
+                  if (point) api.week().record(*point, now.wall);
                 });
 }
 

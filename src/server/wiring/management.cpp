@@ -150,6 +150,7 @@ Result<void> Management::start(const std::function<void(const std::string&)>& sa
     }
     say(fmt::format("Start {} listener on {} successfully.", entry_point.id, entry_point.port));
   }
+  history_file_ = std::make_unique<HistoryFile>(config_.data_dir, api_->week(), log_);
   arm_history();
   return {};
 }
@@ -220,13 +221,14 @@ void Management::arm_feed() {
   });
 }
 
-/// Also where no door is: others ask.
+/// Also on a node without an HTTP listener, because other nodes request its history.
 void Management::arm_history() {
   constexpr Duration interval = rest::RateHistory::interval;
   history_timer_.expires_at(
       std::chrono::steady_clock::time_point(net::next_beat(interval).time_since_epoch()));
   history_timer_.async_wait([this](boost::system::error_code error) {
-    if (error) return;
+    if (error || !history_file_) return;
+    history_file_->tick(net::read_clock().wall);
     // No event: this only asks the workers, and an idle node stays idle.
     rest::record_rates(*api_, net::read_clock());
     arm_history();
@@ -238,6 +240,7 @@ void Management::arm_history() {
 void Management::stop() {
   feed_timer_.cancel();
   history_timer_.cancel();
+  history_file_.reset();
   for (HttpListener& entry_point : http_listeners_) entry_point.server.reset();
 }
 

@@ -20,6 +20,7 @@
 #include "rest/server/api_server.hpp"
 #include "rest/server/feed.hpp"
 #include "server/wiring/dashboard_pages.hpp"
+#include "server/wiring/history_file.hpp"
 
 namespace meshmq::server {
 
@@ -85,6 +86,7 @@ class Management {
   std::unique_ptr<rest::ApiServer> api_;
   std::unique_ptr<rest::Feed> feed_;
   boost::asio::steady_timer feed_timer_;
+  std::unique_ptr<HistoryFile> history_file_;
   bool feeding_ = false;
   boost::asio::steady_timer history_timer_;
   std::string made_secret_;                  ///< of management.default_application.secret_file

@@ -1,0 +1,290 @@
+// Stored ACL rules, in the form of EMQ X 4.3's emqx_auth_mnesia, and ordered ACL lists.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "admin/context/acl_json.hpp"
+#include "admin/context/client_access.hpp"
+#include "admin/context/formats.hpp"
+#include "node/access/access_admin.hpp"
+#include "rest/contract/strict.hpp"
+#include "rest/server/api_server.hpp"
+#include "rest/server/paging.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+using node::Subject;
+using node::SubjectKind;
+using StoredAcl = std::pair<node::AclKey, node::AclRow>;
+
+node::AccessTables& stored_acl(ApiServer& api) {
+  return api.context().control.access().tables();
+}
+
+// ---------------------------------------------------------------- whom a rule applies to
+
+std::pair<std::string, Json> acl_subject_member(const Subject& subject) {
+  if (subject.kind == SubjectKind::everybody) return {"all", "$all"};
+  return {std::string(to_string(subject.kind)), subject.name};
+}
+
+/// Without a name, a rule applies to all clients. So a name that is empty or null must be an error.
+Subject read_acl_subject(Body& body) {
+  if (body.has("clientid") + body.has("username") + body.has("all") > 1)
+    body.fail(Code::bad_parameter, "give only one of clientid, username and all");
+  if (body.has("all") && body.text("all") != "$all") body.fail(Code::bad_parameter, "all must be $all");
+  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username}) {
+    if (!body.has(to_string(kind))) continue;
+    Subject subject{kind, body.text(to_string(kind))};
+    if (subject.name.empty() || subject.name.size() > 0xFFFF)
+      body.fail(Code::bad_parameter, "the name must be 1 to 65535 bytes long");
+    return subject;
+  }
+  return {SubjectKind::everybody, {}};
+}
+
+/// A predicate for the names that the call's parameters exclude.
+auto acl_name_excluded(const Call& call, SubjectKind kind) {
+  return [whole = call.get(to_string(kind)),
+          part = call.get(fmt::format("_like_{}", to_string(kind)))](std::string_view name) {
+    return (!whole.empty() && name != whole) || name.find(part) == std::string_view::npos;
+  };
+}
+
+/// Converts only the rows of the requested page.
+template <class Row, class Convert>
+void answer_acl_page(ApiServer& api, const Call& call, const std::vector<Row>& all, Convert convert) {
+  const auto page = Page::of(call, api.settings());
+  if (!page) return call.fail(Code::bad_parameter, page.error().message);
+  std::vector<Json> rows;
+  for (std::size_t i = page->first(); i < std::min(page->end(), all.size()); ++i)
+    rows.push_back(convert(all[i]));
+  answer_cut_page(call, *page, std::move(rows), all.size());
+}
+
+// ---------------------------------------------------------------- single rules
+
+Call::Members stored_acl_members(const StoredAcl& entry) {
+  const auto& [key, row] = entry;
+  return {acl_subject_member(key.subject),
+          {"topic", key.topic},
+          {"action", admin::action_word(row.action)},
+          {"access", row.allow ? "allow" : "deny"}};
+}
+
+Json stored_acl_json(const StoredAcl& entry) {
+  return Json::object(stored_acl_members(entry));
+}
+
+Json added_acl_json(const StoredAcl& entry) {
+  Call::Members members = stored_acl_members(entry);
+  members.emplace_back("result", "ok");
+  return Json::object(members);
+}
+
+template <SubjectKind kind>
+void list_stored_acl(ApiServer& api, const Call& call) {
+  std::vector<StoredAcl> found = stored_acl(api).rules(kind);
+  const auto excluded = acl_name_excluded(call, kind);
+  std::erase_if(found, [&](const StoredAcl& entry) { return excluded(entry.first.subject.name); });
+  if (call.endpoint->meta != Meta::page) return call.ok(Json::array(found, stored_acl_json));
+  answer_acl_page(api, call, found, stored_acl_json);
+}
+
+StoredAcl read_stored_acl(Body& body) {
+  node::AclKey key{read_acl_subject(body), body.needed("topic")};
+  const auto where = broker::AclTopic::from_text(key.topic);
+  if (!topic::is_valid_filter(where.filter))
+    body.fail(Code::bad_parameter, "topic must be a valid topic filter");
+  if (!where.unknown_placeholder().empty()) body.fail(Code::bad_parameter, unknown_placeholder_error(where));
+  const auto action = admin::action_of(body.needed("action"));
+  if (!action) body.fail(Code::bad_parameter, "action must be pub, sub or pubsub");
+  const std::string verdict = body.needed("access");
+  if (verdict != "allow" && verdict != "deny") body.fail(Code::bad_parameter, "access must be allow or deny");
+  return {std::move(key),
+          node::AclRow{.action = action.value_or(broker::AclAction::pubsub), .allow = verdict == "allow"}};
+}
+
+/// The newest rule takes precedence, so rules for one subject need distinct times even within a millisecond.
+void put_stored_acl(ApiServer& api, std::vector<StoredAcl>& entries, Now now) {
+  WallMillis& newest = api.newest_acl_rule();
+  const WallMillis first = std::max(now.wall, newest + 1);
+  std::map<Subject, WallMillis> earlier;
+  for (auto& [key, row] : entries) {
+    row.created_at = first + earlier[key.subject]++;
+    newest = std::max(newest, row.created_at);
+    stored_acl(api).put_acl_rule(key.subject, key.topic, row, now);
+  }
+}
+
+/// A batch is stored entirely or not at all: without one of its deny rules, the rest could allow too much.
+void add_stored_acl(ApiServer& api, const Call& call) {
+  const boost::json::array* batch = call.body->if_array();
+  std::vector<StoredAcl> entries;
+  for (const auto& item : batch ? std::span(batch->data(), batch->size()) : std::span(call.body.get(), 1)) {
+    Body body = strict_body(&item, "AclRule");
+    entries.push_back(read_stored_acl(body));
+    if (body.good()) continue;
+    return call.fail(body.code(),
+                     batch ? fmt::format("rule {}: {}", entries.size(), body.problem()) : body.problem());
+  }
+  put_stored_acl(api, entries, call.now);
+  std::reverse(entries.begin(), entries.end());
+  call.ok(batch ? Json::array(entries, added_acl_json) : added_acl_json(entries.front()));
+}
+
+template <SubjectKind kind>
+void delete_stored_acl(ApiServer& api, const Call& call) {
+  stored_acl(api).remove_acl_rule({kind, std::string(call.get(to_string(kind)))}, call.get("topic"),
+                                  call.now);
+  call.ok();
+}
+
+// ---------------------------------------------------------------- ordered lists
+
+template <SubjectKind kind>
+void list_ordered_acl(ApiServer& api, const Call& call) {
+  auto found = stored_acl(api).acl_lists(kind);
+  const auto excluded = acl_name_excluded(call, kind);
+  std::erase_if(found, [&](const auto& list) { return excluded(list.first); });
+  answer_acl_page(api, call, found, [](const auto& list) {
+    return Json::object(
+        {acl_subject_member({kind, list.first}), {"rules", admin::acl_rules_json(list.second)}});
+  });
+}
+
+void put_ordered_acl(ApiServer& api, const Call& call) {
+  Body body = strict_body(call.body.get(), "AclList");
+  const Subject subject = read_acl_subject(body);
+  if (!body.has("rules")) body.fail(Code::missing_parameter, "rules is missing");
+  if (!body.good()) return call.fail(body.code(), body.problem());
+  const auto list = admin::parse_acl_rules(*body.find("rules"));
+  if (!list) return call.fail(Code::bad_parameter, list.error().message);
+  if (call.endpoint->method == "POST" && stored_acl(api).acl_list(subject))
+    return call.fail(Code::user_exists, "this ACL list already exists");
+  if (list->empty()) {
+    stored_acl(api).remove_acl_list(subject, call.now);
+  } else if (const auto stored = admin::put_acl_list(api.context(), subject, *list, call.now); !stored) {
+    return call.fail(Code::bad_parameter, stored.error().message);
+  }
+  call.ok();
+}
+
+constexpr Parameter acl_clientid_query[] = {page_parameters[0],
+                                            page_parameters[1],
+                                            {"clientid", "string", "The exact client ID"},
+                                            {"_like_clientid", "string", "A part of the client ID"}};
+constexpr Parameter acl_username_query[] = {page_parameters[0],
+                                            page_parameters[1],
+                                            {"username", "string", "The exact username"},
+                                            {"_like_username", "string", "A part of the username"}};
+
+constexpr Endpoint stored_acl_routes[] = {
+    {.method = "POST",
+     .path = "/acl",
+     .name = "add_acl",
+     .help = "Add a stored ACL rule, or an array of them; later rules take precedence",
+     .run = strictly<add_stored_acl>,
+     .data = "AclRuleAdded|[AclRuleAdded]",
+     .body = "AclRule|[AclRule]"},
+    {.method = "GET",
+     .path = "/acl/clientid",
+     .name = "list_acl_clientid",
+     .help = "List the stored ACL rules for client IDs, newest first",
+     .run = strictly<list_stored_acl<SubjectKind::client_id>>,
+     .data = "[AclRule]",
+     .query = acl_clientid_query,
+     .meta = Meta::page},
+    {.method = "GET",
+     .path = "/acl/clientid/:clientid",
+     .name = "lookup_acl_clientid",
+     .help = "List the stored ACL rules for a client ID, newest first",
+     .run = strictly<list_stored_acl<SubjectKind::client_id>>,
+     .data = "[AclRule]"},
+    {.method = "DELETE",
+     .path = "/acl/clientid/:clientid/topic/:topic",
+     .name = "delete_acl_clientid",
+     .help = "Delete a topic's publish and subscribe rules for a client ID",
+     .run = strictly<delete_stored_acl<SubjectKind::client_id>>},
+    {.method = "GET",
+     .path = "/acl/username",
+     .name = "list_acl_username",
+     .help = "List the stored ACL rules for usernames, newest first",
+     .run = strictly<list_stored_acl<SubjectKind::username>>,
+     .data = "[AclRule]",
+     .query = acl_username_query,
+     .meta = Meta::page},
+    {.method = "GET",
+     .path = "/acl/username/:username",
+     .name = "lookup_acl_username",
+     .help = "List the stored ACL rules for a username, newest first",
+     .run = strictly<list_stored_acl<SubjectKind::username>>,
+     .data = "[AclRule]"},
+    {.method = "DELETE",
+     .path = "/acl/username/:username/topic/:topic",
+     .name = "delete_acl_username",
+     .help = "Delete a topic's publish and subscribe rules for a username",
+     .run = strictly<delete_stored_acl<SubjectKind::username>>},
+    {.method = "GET",
+     .path = "/acl/$all",
+     .name = "list_acl_all",
+     .help = "List the stored ACL rules for all clients, newest first",
+     .run = strictly<list_stored_acl<SubjectKind::everybody>>,
+     .data = "[AclRule]",
+     .query = page_parameters,
+     .meta = Meta::page},
+    {.method = "DELETE",
+     .path = "/acl/$all/topic/:topic",
+     .name = "delete_acl_all",
+     .help = "Delete a topic's publish and subscribe rules for all clients",
+     .run = strictly<delete_stored_acl<SubjectKind::everybody>>},
+    {.method = "GET",
+     .path = "/acl_lists/clientid",
+     .name = "list_acl_lists_clientid",
+     .help = "List the ordered ACL lists for client IDs",
+     .run = strictly<list_ordered_acl<SubjectKind::client_id>>,
+     .data = "[AclList]",
+     .query = acl_clientid_query,
+     .meta = Meta::page},
+    {.method = "GET",
+     .path = "/acl_lists/username",
+     .name = "list_acl_lists_username",
+     .help = "List the ordered ACL lists for usernames",
+     .run = strictly<list_ordered_acl<SubjectKind::username>>,
+     .data = "[AclList]",
+     .query = acl_username_query,
+     .meta = Meta::page},
+    {.method = "GET",
+     .path = "/acl_lists/$all",
+     .name = "list_acl_lists_all",
+     .help = "List the ordered ACL lists for all clients",
+     .run = strictly<list_ordered_acl<SubjectKind::everybody>>,
+     .data = "[AclList]",
+     .query = page_parameters,
+     .meta = Meta::page},
+    {.method = "POST",
+     .path = "/acl_lists",
+     .name = "add_acl_list",
+     .help = "Create an ordered ACL list; fails if it exists",
+     .run = strictly<put_ordered_acl>,
+     .body = "AclList"},
+    {.method = "PUT",
+     .path = "/acl_lists",
+     .name = "set_acl_list",
+     .help = "Create or replace an ordered ACL list; empty `rules` delete it",
+     .run = strictly<put_ordered_acl>,
+     .body = "AclList"},
+};
+
+}  // namespace
+
+std::span<const Endpoint> acl_endpoints() {
+  return stored_acl_routes;
+}
+
+}  // namespace meshmq::rest
