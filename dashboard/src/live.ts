@@ -2,6 +2,7 @@
 
 import { useMemo, useSyncExternalStore } from "react";
 import { loginIsOver, onSession, session } from "./session";
+import type { RateHistory } from "./types";
 
 export interface LiveNode {
   node: string;
@@ -48,23 +49,7 @@ export interface Snapshot {
   apart: string[];
 }
 
-/** What comes first: a list for each chart, the newest point last. */
-export interface History {
-  at: number;
-  interval_ms: number;
-  nodes: ({ node: string } & Record<Drawn, (number | null)[]>)[];
-}
-
-type Drawn =
-  | "connections"
-  | "subscriptions"
-  | "topics"
-  | "received"
-  | "sent"
-  | "dropped"
-  | "forwarded"
-  | "bytes_received"
-  | "bytes_sent";
+type Drawn = Exclude<keyof RateHistory["nodes"][number], "node">;
 
 /** Per second, but for sizes. `NaN`: not known yet. */
 export interface Point {
@@ -155,7 +140,7 @@ function total(points: Point[]): Point {
   return {
     connections: sum((p) => p.connections),
     subscriptions: sum((p) => p.subscriptions),
-    topics: Math.max(0, ...points.map((p) => p.topics)),
+    topics: points.length === 0 ? Number.NaN : Math.max(...points.map((p) => p.topics)),
     received: sum((p) => p.received),
     sent: sum((p) => p.sent),
     dropped: sum((p) => p.dropped),
@@ -201,32 +186,48 @@ function take(snapshot: Snapshot): void {
   change({ snapshot, history: [...recent, sampleOf(at, nodes)] });
 }
 
-/** What is not known from having been here. */
-function remember({ at, interval_ms, nodes }: History): void {
+/** The points of the nodes that have one, `back` intervals before the last. */
+function pointsAt(nodes: RateHistory["nodes"], back: number): Map<string, Point> {
+  const points = new Map<string, Point>();
+  for (const node of nodes) {
+    const value = (of: Drawn) => node[of][node[of].length - 1 - back] ?? Number.NaN;
+    if (Number.isNaN(value("connections"))) continue;
+    points.set(node.node, {
+      connections: value("connections"),
+      subscriptions: value("subscriptions"),
+      topics: value("topics"),
+      received: value("received"),
+      sent: value("sent"),
+      dropped: value("dropped"),
+      forwarded: value("forwarded"),
+      bytesIn: value("bytes_received"),
+      bytesOut: value("bytes_sent"),
+      links: new Map(),
+      cpu: Number.NaN,
+      process: Number.NaN,
+      memory: Number.NaN,
+    });
+  }
+  return points;
+}
+
+/** A sample for every interval, so that charts have a gap where no node was running. */
+export function storedSamples({ at, interval_ms, nodes }: RateHistory): Sample[] {
+  const length = nodes[0]?.connections.length ?? 0;
+  const samples = Array.from({ length }, (_, back) =>
+    sampleOf((at - back * interval_ms) / 1000, pointsAt(nodes, back)),
+  ).reverse();
+  // Early in the last interval, some nodes have no sample yet, which would look like a drop.
+  return pointsAt(nodes, 0).size < pointsAt(nodes, 1).size ? samples.slice(0, -1) : samples;
+}
+
+/** Adds the samples from before this page was connected. */
+function remember({ at, interval_ms, nodes }: RateHistory): void {
   const step = interval_ms / 1000;
   const length = Math.max(0, ...nodes.map((node) => node.connections.length));
   const samples: Sample[] = [];
   for (let back = length - 1; back >= 0; back -= 1) {
-    const points = new Map<string, Point>();
-    for (const node of nodes) {
-      const value = (of: Drawn) => node[of][node[of].length - 1 - back] ?? Number.NaN;
-      if (Number.isNaN(value("connections"))) continue;
-      points.set(node.node, {
-        connections: value("connections"),
-        subscriptions: value("subscriptions"),
-        topics: value("topics"),
-        received: value("received"),
-        sent: value("sent"),
-        dropped: value("dropped"),
-        forwarded: value("forwarded"),
-        bytesIn: value("bytes_received"),
-        bytesOut: value("bytes_sent"),
-        links: new Map(),
-        cpu: Number.NaN,
-        process: Number.NaN,
-        memory: Number.NaN,
-      });
-    }
+    const points = pointsAt(nodes, back);
     // The last step has just begun: not every node may have noted it yet.
     if (back === 0 && points.size < nodes.length) continue;
     const then = at / 1000 - Math.max(back, 0.5) * step;
@@ -247,7 +248,9 @@ function connect(): void {
   opened.onopen = () => opened.send(JSON.stringify({ token: login.token }));
   opened.onmessage = (event) => {
     attempts = 0;
-    const message = JSON.parse(event.data) as ({ type: "live" } & Snapshot) | ({ type: "history" } & History);
+    const message = JSON.parse(event.data) as
+      | ({ type: "live" } & Snapshot)
+      | ({ type: "history" } & RateHistory);
     if (message.type === "history") return remember(message);
     if (live.state !== "open") change({ state: "open" });
     take(withoutDoubles(message));

@@ -9,6 +9,7 @@ import {
   Clock,
   Database,
   LayoutDashboard,
+  ListChecks,
   type LucideIcon,
   Network,
   Route as RouteIcon,
@@ -24,6 +25,7 @@ import {
 import { type ComponentType, lazy, type ReactNode } from "react";
 import type { TextKey } from "./i18n";
 import { Access } from "./pages/access";
+import { Acl } from "./pages/acl/acl";
 import { Alarms } from "./pages/alarms";
 import { Backups } from "./pages/backups";
 import { Banned } from "./pages/banned";
@@ -107,6 +109,7 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
     pages: [
       { to: "/listeners", text: "nav.listeners", icon: Cable, view: Listeners },
       { to: "/access", text: "nav.access", icon: ShieldCheck, view: Access },
+      { to: "/acl", text: "nav.acl", icon: ListChecks, view: Acl },
       { to: "/banned", text: "nav.banned", icon: Ban, view: Banned },
       { to: "/users", text: "nav.users", icon: CircleUser, view: Users },
       { to: "/settings", text: "nav.settings", icon: SettingsIcon, view: Settings },

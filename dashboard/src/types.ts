@@ -23,10 +23,12 @@ export type DeliveryExplanation = Schemas["DeliveryExplanation"];
 export type ExportedFile = Schemas["ExportedFile"];
 export type Heal = Schemas["Heal"];
 export type Listener = Schemas["Listener"];
+export type RateHistory = Schemas["RateHistory"];
 export type RetainedMessage = Schemas["RetainedMessage"];
 export type Route = Schemas["Route"];
 export type SlowSubscription = Schemas["SlowSubscription"];
 export type Subscription = Schemas["Subscription"];
+export type UserFileReport = Schemas["UserFileReport"];
 export type Verification = Schemas["Verification"];
 
 export type Role = "administrator" | "viewer";
@@ -80,3 +82,10 @@ type SinkState = "connected" | "connecting" | "failing" | "stopped" | "standby" 
 export type SinkNode = Narrow<"SinkNode", { state: SinkState }>;
 export type Sink = Narrow<"Sink", { state: SinkState; nodes: SinkNode[] }>;
 export type SinkFigures = Omit<SinkNode, "node" | "lanes">;
+
+export type AclRule = Narrow<"AclRule", { action: "pub" | "sub" | "pubsub"; access: "allow" | "deny" }>;
+export type AclListRule = Narrow<
+  "AclListRule",
+  { action: "publish" | "subscribe" | "all"; permission: "allow" | "deny" }
+>;
+export type AclList = Narrow<"AclList", { rules: AclListRule[] }>;

@@ -6,6 +6,7 @@ import { type Live, type LiveNode, type Point, useLive } from "../live";
 import { Card, Loading, Meter, Note, Page, Tag } from "../parts/basics";
 import { Chart } from "../parts/chart";
 import { ClusterGraph } from "../parts/cluster_graph";
+import { useTimeRange } from "../parts/time_range";
 
 function Tile({ label, value, unit }: { label: string; value: string; unit?: string }) {
   return (
@@ -24,9 +25,10 @@ type Size = "connections" | "subscriptions" | "topics";
 /** Charts of the cluster, or of one node: of what flows, or of how much there is. */
 function useCharts(live: Live, node?: string) {
   const t = useText();
-  const times = live.history.map((sample) => sample.at);
+  const range = useTimeRange(live);
+  const times = range.samples.map((sample) => sample.at);
   const values = (of: (point: Point) => number) =>
-    live.history.map((sample) => {
+    range.samples.map((sample) => {
       const point = node === undefined ? sample.cluster : sample.nodes.get(node);
       return point ? of(point) : Number.NaN;
     });
@@ -68,14 +70,21 @@ function useCharts(live: Live, node?: string) {
     bytes,
   );
   return {
+    range,
     flows: [messages, forwarded, dropped],
     sizes: [traffic, size("connections", 1), size("subscriptions", 2), size("topics", 4)],
   };
 }
 
 export function NodeCharts({ live, node }: { live: Live; node: string }) {
-  const { flows, sizes } = useCharts(live, node);
-  return <div className="grid-charts">{[...flows, ...sizes]}</div>;
+  const { range, flows, sizes } = useCharts(live, node);
+  return (
+    <>
+      {range.select}
+      {range.note}
+      <div className="grid-charts">{[...flows, ...sizes]}</div>
+    </>
+  );
 }
 
 function NodeCard({ node, point, here }: { node: LiveNode; point: Point | undefined; here: boolean }) {
@@ -174,7 +183,7 @@ export function Overview() {
   const t = useText();
   const live = useLive();
   const { snapshot, history } = live;
-  const { flows, sizes } = useCharts(live);
+  const { range, flows, sizes } = useCharts(live);
   const now = history.at(-1)?.cluster;
   if (!snapshot || !now) {
     return (
@@ -188,7 +197,8 @@ export function Overview() {
   }
   const all = snapshot.nodes.length + snapshot.stopped.length + snapshot.unanswered.length;
   return (
-    <Page title={t("nav.overview")}>
+    <Page title={t("nav.overview")} aside={range.select}>
+      {range.note}
       {snapshot.partitions.length > 0 && <Note tone="bad">{t("overview.split")}</Note>}
       <div className="grid-tiles">
         <Tile label={t("overview.connections")} value={count(now.connections)} />

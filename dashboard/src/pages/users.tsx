@@ -1,4 +1,4 @@
-// Who may come in: people to this dashboard, programs to the API, clients to the broker.
+// Accounts: dashboard users, API keys and MQTT users.
 
 import { Switch, Tabs } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -14,6 +14,7 @@ import { RoleSelect, useAdministrators } from "../parts/roles";
 import { DataTable } from "../parts/table";
 import { useSession, useViewer } from "../session";
 import type { Application } from "../types";
+import { UserImport } from "./user_import";
 
 /** Refusals are shown in the form. */
 function AskButton({
@@ -300,12 +301,17 @@ function ClientUsers({ by }: { by: "username" | "clientid" }) {
       help={by === "username" ? "users.usernamesHelp" : "users.clientidsHelp"}
       keys={keys}
       add={
-        <AskButton
-          label={t("common.add")}
-          keys={keys}
-          onSubmit={(values) => post(target, values)}
-          fields={[{ name: by, label }, password]}
-        />
+        <>
+          <FormButton label={t("import.title")} variant="default">
+            {() => <UserImport target={target} />}
+          </FormButton>
+          <AskButton
+            label={t("common.add")}
+            keys={keys}
+            onSubmit={(values) => post(target, values)}
+            fields={[{ name: by, label }, password]}
+          />
+        </>
       }
     >
       <DataTable

@@ -179,7 +179,7 @@ export function Dialog({
   open: boolean;
   onClose: () => void;
   title: ReactNode;
-  size?: string;
+  size?: string | undefined;
   children: ReactNode;
 }) {
   const t = useText();
@@ -278,11 +278,13 @@ export function ConfirmButton({
 export function FormButton({
   label,
   title,
+  dialogSize,
   children,
   ...button
 }: {
   label: ReactNode;
   title?: string;
+  dialogSize?: string;
   children: (close: () => void) => ReactNode;
 } & Omit<ButtonProps, "children">) {
   const [open, setOpen] = useState(false);
@@ -291,7 +293,7 @@ export function FormButton({
       <ActButton {...button} onClick={() => setOpen(true)}>
         {label}
       </ActButton>
-      <Dialog open={open} onClose={() => setOpen(false)} title={title ?? label}>
+      <Dialog open={open} onClose={() => setOpen(false)} title={title ?? label} size={dialogSize}>
         {children(() => setOpen(false))}
       </Dialog>
     </>

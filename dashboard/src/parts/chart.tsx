@@ -1,10 +1,10 @@
-// A line chart of the last minutes, drawn by uPlot in the colours of the theme.
+// A line chart over time, drawn by uPlot in the colours of the theme.
 
 import { useComputedColorScheme } from "@mantine/core";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
-import { clock, compact } from "../format";
+import { clock, compact, moment } from "../format";
 
 export interface Series {
   label: string;
@@ -15,7 +15,8 @@ export interface Series {
 
 const HEIGHT = 170;
 /** Seconds that are shown at first; more when there is more. */
-const SPAN = { least: 120, step: 60, most: 600 };
+const SPAN = { least: 120, step: 60 };
+const DAY_S = 86_400;
 
 function variable(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(name).trim();
@@ -26,7 +27,20 @@ const steps = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((digit) => 
 
 function span(times: number[]): number {
   const seconds = (times.at(-1) ?? 0) - (times[0] ?? 0);
-  return Math.min(SPAN.most, Math.max(SPAN.least, Math.ceil(seconds / SPAN.step) * SPAN.step));
+  return Math.max(SPAN.least, Math.ceil(seconds / SPAN.step) * SPAN.step);
+}
+
+/** The time of day; in long ranges without seconds, and the date at midnight. */
+function tickLabel(at: number, seconds: number): string {
+  const time = clock(at * 1000);
+  if (seconds < DAY_S / 48) return time;
+  return time === "00:00:00" ? moment(at * 1000).slice(5, 10) : time.slice(0, 5);
+}
+
+/** Values between two gaps have no line, so they are drawn as dots. */
+function isolated(plot: uPlot, series: number): number[] {
+  const values = Array.from(plot.data[series] ?? [], (value) => value !== null);
+  return values.flatMap((known, at) => (known && !values[at - 1] && !values[at + 1] ? [at] : []));
 }
 
 function options(
@@ -55,7 +69,8 @@ function options(
         space: 64,
         size: 28,
         // Where no tick fits uPlot has one behind the end.
-        values: (plot, ticks) => ticks.map((at) => (at > (plot.scales.x?.max ?? at) ? "" : clock(at * 1000))),
+        values: (plot, ticks) =>
+          ticks.map((at) => (at > (plot.scales.x?.max ?? at) ? "" : tickLabel(at, seconds()))),
       },
       { ...axis, grid, incrs: steps, size: 52, values: (_, ticks) => ticks.map(format) },
     ],
@@ -63,7 +78,13 @@ function options(
       {},
       ...series.map((one) => {
         const color = variable(`--chart-${one.color}`);
-        return { label: one.label, stroke: color, width: 1.75, fill: `${color}1f`, points: { show: false } };
+        return {
+          label: one.label,
+          stroke: color,
+          width: 1.75,
+          fill: `${color}1f`,
+          points: { show: false, filter: isolated },
+        };
       }),
     ],
   };
