@@ -148,7 +148,7 @@ TEST(Audit, CommandsThatOnlyLookAreNotRecorded) {
        {Words{"status"}, Words{"clients", "list"}, Words{"cluster", "heal-log"},
         Words{"log", "primary-level"}, Words{"log", "handlers", "list"},
         Words{"cluster", "evacuate", "status"}, Words{"trace", "explain-way", "n", "t", "0"},
-        Words{"sasl", "scram", "lookup", "joe"}, Words{"retainer", "topics"}})
+        Words{"sasl", "scram", "lookup", "joe"}, Words{"retainer", "topics"}, Words{"status", "ready"}})
     EXPECT_TRUE(only_reads(words)) << words.back();
   for (const Words& words :
        {Words{"clients", "kick", "list"}, Words{"cluster", "join", "n@h"}, Words{"log", "set-level", "debug"},
