@@ -20,7 +20,7 @@ from harness import BIN, Failed, PATIENCE, eventually
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BLOCK = re.compile(r"^(?:<!-- test: ([^\n]*) -->\n)?```(sh|output)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-SYSTEM_PATH = re.compile(r"(?<![\w.])(/etc/meshmq|/etc/haproxy|/var/lib/meshmq|/var/log/meshmq)\b")
+SYSTEM_PATH = re.compile(r"(?<![\w.])/(etc|var/lib|var/log)/(meshmq|haproxy|mosquitto|emqx)\b")
 
 STAND_INS = r"""
 make() {
@@ -33,6 +33,8 @@ systemctl() {
         "start meshmq" | "restart meshmq") meshmq "$1" --config "$PREFIX/etc/meshmq/meshmq.conf" ;;
         "kill --signal=KILL meshmq") KILLED=$(meshmq pid) && kill -KILL "$KILLED" ;;
         "stop meshmq") while kill -0 "$KILLED" 2>/dev/null; do sleep 0.1; done ;;
+        "enable --now mosquitto") mosquitto -c "$PREFIX/etc/mosquitto/mosquitto.conf" & MOSQUITTO=$! ;;
+        "disable --now mosquitto" | "stop mosquitto") kill "$MOSQUITTO" && wait "$MOSQUITTO" ;;
         "restart haproxy") haproxy -D -f "$PREFIX/etc/haproxy/haproxy.cfg" ;;
         *) echo "no stand-in for systemctl $*"; return 1 ;;
     esac

@@ -30,7 +30,7 @@ constexpr UsageLine user_usage[] = {
     {"user update <Username> <NewPassword>", "Update username auth rule"},
     {"user del <Username>", "Delete username auth rule"},
     {"user import <File> [hash] [overwrite]", "Import usernames from a .csv or .json file on the node"},
-    {"user superuser <Username> on|off", "Exempt a username from the ACL, or end that"},
+    {"user superuser <Username> on|off", "Grant or revoke superuser status, which bypasses the ACL"},
     {"user list superusers", "List the usernames that are superusers"},
 };
 constexpr UsageLine clientid_usage[] = {
@@ -39,7 +39,7 @@ constexpr UsageLine clientid_usage[] = {
     {"clientid update <ClientId> <NewPassword>", "Update clientid auth rule"},
     {"clientid del <ClientId>", "Delete clientid auth rule"},
     {"clientid import <File> [hash] [overwrite]", "Import client IDs from a .csv or .json file on the node"},
-    {"clientid superuser <ClientId> on|off", "Exempt a client ID from the ACL, or end that"},
+    {"clientid superuser <ClientId> on|off", "Grant or revoke superuser status, which bypasses the ACL"},
     {"clientid list superusers", "List the client IDs that are superusers"},
 };
 constexpr UsageLine sasl_usage[] = {
