@@ -40,6 +40,13 @@ def both_ways(side, other):
     return [from_to(side, other), from_to(other, side)]
 
 
+def filter_packets(switch, *rules):
+    """Rules for packets on the switch; none: all pass."""
+    lines = ["table bridge wire", "delete table bridge wire", "table bridge wire {"]
+    lines += ["chain forward { type filter hook forward priority 0; policy accept;", *rules, "}", "}"]
+    switch.run(["nft", "-f", "-"], input="\n".join(lines), stdin=None)
+
+
 class Chaos:
     """The cluster, the host that its clients are on, and what can be done to them."""
 
@@ -52,10 +59,7 @@ class Chaos:
     # ---------------------------------------------------------------- faults
 
     def wire(self, *rules):
-        """Rules for packets on the switch; none: all pass."""
-        lines = ["table bridge wire", "delete table bridge wire", "table bridge wire {"]
-        lines += ["chain forward { type filter hook forward priority 0; policy accept;", *rules, "}", "}"]
-        self.scene.network.switch.run(["nft", "-f", "-"], input="\n".join(lines), stdin=None)
+        filter_packets(self.scene.network.switch, *rules)
 
     def delay(self, on):
         """Of what nodes send, where this kernel has netem."""

@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+"""Ten nodes with 100,000 connected clients and a million offline sessions under load, through one fault at a time.
+
+Writes bench/SCALE.md, also if a step fails. Exit status 1: a check failed.
+"""
+
+import argparse
+import contextlib
+import time
+from collections.abc import Iterator
+
+from fleet import Fleet, cpu_seconds, parse_options, run
+from fleet_ledger import latency
+from fleet_load import OFFLINE_SAMPLE
+from report import Report, place
+from restart import private_bytes
+
+PARTITIONED_NODES = 3
+ABOUT = """{nodes} nodes with shipped settings and their load processes share one machine, each in a network namespace.
+{clients:,} connected devices and {offline:,} offline ones each have a durable session and a subscription to their own
+topic. Publishers offer {rate:,} QoS 1 messages of 100 bytes a second to random devices: the connected ones, and one
+offline device in {sample}, which connects at the end. A ledger compares every acknowledged message with the deliveries.
+Publishers skip messages while their in-flight windows are full, so the acknowledged rate can be below the offered one.
+A disconnected client reconnects to the node with the fewest connections and does not subscribe again; "no session"
+counts those that got a new session, into which the old one must be merged. Clients reach all nodes during the
+partition. A recovery lasts until all clients are connected and all nodes are ready and have a replica. Latency is from
+publish to delivery, and includes the 20 ms polling interval of the load processes. Memory is the private anonymous
+memory of the largest node at the end of the step."""
+COLUMNS = ("Step", "Seconds", "Acknowledged/s", "p50 / p99, ms", "Refused", "Duplicates", "Disconnected", "No session")
+
+
+class ScaleRun:
+    def __init__(self, fleet: Fleet, report: Report, options: argparse.Namespace) -> None:
+        self.fleet, self.report, self.options = fleet, report, options
+
+    def run(self) -> None:
+        self.fleet.start(self.options.nodes, self.options.clients)
+        self.report.table(*COLUMNS, "Memory, MB", "Load's CPU, cores")
+        self.populate()
+        self.fleet.command("set_rates", self.options.rate, 0)
+        self.steady("Before the faults")
+        self.kill()
+        self.partition()
+        self.restart_all()
+        self.steady("After the faults")
+        self.fleet.audit(self.options.clients + self.options.offline)
+
+    def load_cpu(self) -> float:
+        return sum(cpu_seconds(load.pid) for load in self.fleet.loads)
+
+    @contextlib.contextmanager
+    def step(self, name: str) -> Iterator[None]:
+        """Adds a row, also for a step that fails."""
+        begin, before, cpu = time.monotonic(), self.fleet.totals(), self.load_cpu()
+        try:
+            yield
+        finally:
+            counts, seconds = self.fleet.totals() - before, time.monotonic() - begin
+            memory = max((private_bytes(node.process.pid) for node in self.fleet.nodes if node.running), default=0)
+            self.report.row(
+                name,
+                f"{seconds:.0f}",
+                f"{counts['acknowledged'] / seconds:,.0f}",
+                " / ".join(f"{latency(counts, q) * 1e3:,.0f}" for q in (0.5, 0.99) if counts["delivered"]),
+                *(f"{counts[key]:,}" for key in ("refused", "duplicates", "disconnected", "not resumed")),
+                f"{memory / 1e6:,.0f}",
+                f"{(self.load_cpu() - cpu) / seconds:.2f}",
+            )
+
+    def recover(self) -> None:
+        self.fleet.wait_healthy()
+        self.fleet.wait_connected()
+
+    def populate(self) -> None:
+        with self.step(f"Create {self.options.offline:,} offline sessions"):
+            self.fleet.command("add_offline", self.options.offline)
+            self.fleet.wait_connected()
+        with self.step(f"Connect {self.options.clients:,} clients from {len(self.fleet.loads)} processes"):
+            self.fleet.command("add_connected", self.options.clients)
+            self.recover()
+
+    def steady(self, name: str) -> None:
+        with self.step(name):
+            time.sleep(self.options.hold)
+
+    def kill(self) -> None:
+        victim = self.fleet.nodes[-1]
+        with self.fleet.separated([victim]):
+            with self.step("One node is killed"):
+                victim.kill()
+                time.sleep(self.options.hold)
+                self.fleet.wait_connected()
+        with self.step("It starts and recovers"):
+            victim.start()
+            self.recover()
+
+    def partition(self) -> None:
+        minority = self.fleet.nodes[1 : 1 + PARTITIONED_NODES]
+        with self.fleet.separated(minority):
+            with self.step(f"{PARTITIONED_NODES} nodes are partitioned"), self.fleet.partition(minority):
+                time.sleep(self.options.hold)
+            with self.step("The partition heals"):
+                self.recover()
+
+    def restart_all(self) -> None:
+        for number, node in enumerate(self.fleet.nodes, 1):
+            with self.step(f"Node {number} restarts and recovers"):
+                with self.fleet.separated([node]):
+                    node.stop()
+                node.start()
+                self.recover()
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--nodes", type=int, default=10, choices=range(PARTITIONED_NODES + 1, 21), metavar="N")
+    parser.add_argument("--clients", type=int, default=100_000, help="connected devices")
+    parser.add_argument("--offline", type=int, default=1_000_000, help="offline sessions")
+    parser.add_argument("--rate", type=int, default=5000, help="messages per second")
+    parser.add_argument("--hold", type=float, default=20, help="seconds of each fault and of each steady step")
+    options = parse_options(parser)
+    report = Report("A large cluster through faults", ABOUT.format(**vars(options), sample=OFFLINE_SAMPLE))
+    run(lambda fleet: ScaleRun(fleet, report, options).run(), report, place(options, "SCALE.md", options.whole))
+
+
+if __name__ == "__main__":
+    main()
