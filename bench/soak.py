@@ -37,10 +37,11 @@ TITLES = ("Memory, MB", "Disk, MB", "File descriptors")
 
 
 def disk_bytes(directory: pathlib.Path) -> int:
+    """Without the reserve files, whose constant size would hide growth."""
     total = 0
     for path in directory.rglob("*"):
         with contextlib.suppress(FileNotFoundError):  # deleted by a compaction
-            total += path.stat().st_size
+            total += 0 if path.name == "reserve" else path.stat().st_size
     return total
 
 
