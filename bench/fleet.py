@@ -39,8 +39,8 @@ def cpu_seconds(pid: int) -> float:
 
 
 def running_nodes(node: harness.Node) -> int:
-    """Node.status() rejects the lines that describe a partition."""
-    return node.ctl("cluster", "status").out.partition("stopped_nodes")[0].count("@")
+    """0 if the node does not respond. Node.status() rejects the lines that describe a partition."""
+    return node.ctl("cluster", "status", code=None).out.partition("stopped_nodes")[0].count("@")
 
 
 class Fleet:
@@ -94,11 +94,12 @@ class Fleet:
             wait_until(lambda: self._healthy(node), f"{node.name} is ready and has a replica", PATIENCE, 1)
 
     def _healthy(self, node: harness.Node) -> bool:
-        return (
-            node.ctl("status", "ready", code=None).code == 0
-            and running_nodes(node) == len(self.nodes)
-            and "session_copies_missing" not in node.ctl("alarms", "list", "activated").out
-        )
+        if not node.running:
+            raise BenchError(f"{node.name} ended with status {node.process.returncode}")
+        if node.ctl("status", "ready", code=None).code != 0 or running_nodes(node) != len(self.nodes):
+            return False
+        alarms = node.ctl("alarms", "list", "activated", code=None)
+        return alarms.code == 0 and "session_copies_missing" not in alarms.out
 
     def sessions(self) -> int:
         texts = (node.ctl("broker", "stats").out for node in self.nodes)
@@ -109,9 +110,11 @@ class Fleet:
         """Drops the packets between these nodes and the others, at least until they have noticed."""
         switch = self.scene.network.switch
         chaos.filter_packets(switch, *chaos.both_ways(side, [node for node in self.nodes if node not in side]))
-        yield
-        wait_until(lambda: running_nodes(side[0]) <= len(side), "the partition is detected", PATIENCE, 1)
-        chaos.filter_packets(switch)
+        try:
+            yield
+            wait_until(lambda: 0 < running_nodes(side[0]) <= len(side), "the partition is detected", PATIENCE, 1)
+        finally:
+            chaos.filter_packets(switch)
 
     @contextlib.contextmanager
     def separated(self, side: list[harness.Node]) -> Iterator[None]:

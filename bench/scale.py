@@ -9,6 +9,7 @@ import contextlib
 import time
 from collections.abc import Iterator
 
+from brokers import BenchError
 from fleet import Fleet, cpu_seconds, parse_options, run
 from fleet_ledger import latency
 from fleet_load import OFFLINE_SAMPLE
@@ -39,10 +40,14 @@ class ScaleRun:
         self.populate()
         self.fleet.command("set_rates", self.options.rate, 0)
         self.steady("Before the faults")
-        self.kill()
-        self.partition()
-        self.restart_all()
-        self.steady("After the faults")
+        try:
+            self.kill()
+            self.partition()
+            self.restart_all()
+            self.steady("After the faults")
+        except (BenchError, AssertionError) as error:
+            # Whether messages were lost matters all the more.
+            self.fleet.check("All steps completed", str(error).partition("\n")[0], False)
         self.fleet.audit(self.options.clients + self.options.offline)
 
     def load_cpu(self) -> float:
@@ -103,7 +108,7 @@ class ScaleRun:
                 self.recover()
 
     def restart_all(self) -> None:
-        for number, node in enumerate(self.fleet.nodes, 1):
+        for number, node in enumerate(self.fleet.nodes[: self.options.restarts], 1):
             with self.step(f"Node {number} restarts and recovers"):
                 with self.fleet.separated([node]):
                     node.stop()
@@ -117,6 +122,7 @@ def main() -> None:
     parser.add_argument("--clients", type=int, default=100_000, help="connected devices")
     parser.add_argument("--offline", type=int, default=1_000_000, help="offline sessions")
     parser.add_argument("--rate", type=int, default=5000, help="messages per second")
+    parser.add_argument("--restarts", type=int, help="restart only this many nodes")
     parser.add_argument("--hold", type=float, default=20, help="seconds of each fault and of each steady step")
     options = parse_options(parser)
     report = Report("A large cluster through faults", ABOUT.format(**vars(options), sample=OFFLINE_SAMPLE))
