@@ -359,7 +359,7 @@ class Version5(RulesTest):
         self.call("POST", "actions", 201, action)
         actions = ["http:send", {"function": "console"}]
         rule = self.call("POST", "rules", 201, {"id": "r", "name": "Hot", "sql": HOT, "actions": actions})
-        self.assertIn("name is not stored", rule["warnings"][0])
+        self.assertEqual(self.call("GET", "rules/r", 200)["name"], "Hot")
         self.assertEqual((rule["from"], rule["actions"]), (["t/#"], actions))
         meta = self.call("GET", "rules", 200)["meta"]
         self.assertEqual(meta, {"page": 1, "limit": 100, "count": 1, "hasnext": False})

@@ -18,10 +18,9 @@ const rule::Rule* rule_or_refuse(ApiServer& api, const Call& call) {
   return nullptr;
 }
 
-Json rule_json(const Call& call, const rule::Rule& shown, bool was_named = false) {
+Json rule_json(const Call& call, const rule::Rule& shown) {
   rule::Value object = rule::without_secrets(rule::emqx5::rule_object(shown), hidden_from(call));
   object.set("created_at", admin::format_rfc3339(shown.created_at));
-  if (was_named) object.set("warnings", rule::Value::list({"name is not stored; use id or description"}));
   return admin::as_json(object);
 }
 
@@ -56,7 +55,7 @@ void store_rule(ApiServer& api, const Call& call, const rule::Value& request, co
   rule::assign_action_ids(*made);
   const auto stored = admin::integration_of(api.context()).put(*made, call.now);
   if (!stored) return call.fail(Code::bad_request, stored.error().message);
-  call.ok(rule_json(call, *made, !request["name"].text().empty()));
+  call.ok(rule_json(call, *made));
 }
 
 void post_rule(ApiServer& api, const Call& call) {

@@ -370,7 +370,7 @@ Result<Rule> translate_rule(const Value& object, Rule base) {
       return fail(Errc::invalid_argument, fmt::format("{}: unknown member{}", name, suggestion(name, known)));
     if (name == "sql") renamed.set("rawsql", member.value);
     if (name == "enable") renamed.set("enabled", member.value);
-    if (name == "description" || name == "actions") renamed.set(name, member.value);
+    if (name == "name" || name == "description" || name == "actions") renamed.set(name, member.value);
   }
   if (object["actions"].is_list()) {
     Value actions = Value::list();

@@ -147,7 +147,7 @@ Value rule_object(const Rule& rule) {
     actions.push(std::move(function));
   }
   return Value::object({{"id", rule.id},
-                        {"name", ""},
+                        {"name", rule.name},
                         {"sql", rule.sql},
                         {"from", from_of(rule)},
                         {"actions", actions},

@@ -129,14 +129,16 @@ Value to_value(const SharedAction& action) {
 }
 
 Value to_value(const Rule& rule) {
-  return Value::object({{"id", rule.id},
-                        {"rawsql", rule.sql},
-                        {"dialect", rule.dialect == Dialect::v5 ? 5 : 4},
-                        {"actions", actions_value(rule.actions)},
-                        {"on_action_failed", rule.stop_on_failure ? "stop" : "continue"},
-                        {"enabled", rule.enabled},
-                        {"created_at", rule.created_at},
-                        {"description", rule.description}});
+  Value object = Value::object({{"id", rule.id},
+                                {"rawsql", rule.sql},
+                                {"dialect", rule.dialect == Dialect::v5 ? 5 : 4},
+                                {"actions", actions_value(rule.actions)},
+                                {"on_action_failed", rule.stop_on_failure ? "stop" : "continue"},
+                                {"enabled", rule.enabled},
+                                {"created_at", rule.created_at},
+                                {"description", rule.description}});
+  if (!rule.name.empty()) object.set("name", rule.name);
+  return object;
 }
 
 Result<Resource> read_resource(const Value& object, Resource base) {
@@ -162,6 +164,7 @@ Result<SharedAction> read_shared_action(const Value& object) {
 Result<Rule> read_rule(const Value& object, Rule base) {
   MemberReader reader(object);
   reader.read("id", base.id);
+  reader.read("name", base.name);
   reader.read("rawsql", base.sql);
   reader.read("dialect", base.dialect);
   reader.read("actions", base.actions);

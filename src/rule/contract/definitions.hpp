@@ -52,6 +52,7 @@ struct Rule {
   bool stop_on_failure = false;  ///< on_action_failed = stop
   std::string description{};
   WallMillis created_at = 0;
+  std::string name{};  ///< a label of EMQX 5; need not be unique
 
   friend bool operator==(const Rule&, const Rule&) = default;
 };
