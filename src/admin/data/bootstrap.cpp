@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
-#include <cstdio>
 #include <optional>
 
 #include "admin/context/accounts.hpp"
 #include "admin/context/client_access.hpp"
+#include "admin/context/rfc3339.hpp"
 #include "base/csv.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
@@ -22,35 +22,12 @@ tl::unexpected<Error> wrong_line(std::size_t line, std::string_view what) {
   return fail(Errc::malformed, fmt::format("line {}: {}", line, what));
 }
 
-/// RFC 3339, as Unix time.
-std::optional<std::int64_t> seconds_of_date(const std::string& text) {
-  int year = 0;
-  unsigned month = 0;
-  unsigned day = 0;
-  unsigned time[5] = {};  // hour, minute, second, and hour and minute of the offset
-  int end = 0;
-  if (std::sscanf(text.c_str(), "%4d-%2u-%2u%*1[T ]%2u:%2u:%2u%n", &year, &month, &day, &time[0], &time[1],
-                  &time[2], &end) != 6)
-    return std::nullopt;
-  const std::string offset = text.substr(
-      std::min(text.find_first_not_of(".0123456789", static_cast<std::size_t>(end)), text.size()));
-  const bool has_offset =
-      offset.size() == 6 && std::sscanf(offset.c_str(), "%*1[+-]%2u:%2u", &time[3], &time[4]) == 2;
-  const std::chrono::year_month_day date{std::chrono::year(year), std::chrono::month(month),
-                                         std::chrono::day(day)};
-  if (!date.ok() || (!has_offset && offset != "Z") || time[0] > 23 || time[1] > 59 || time[2] > 60)
-    return std::nullopt;
-  const std::int64_t ahead = (std::int64_t{time[3]} * 60 + time[4]) * (offset.front() == '-' ? -60 : 60);
-  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-  return ((days * 24 + time[0]) * 60 + time[1]) * 60 + time[2] - ahead;
-}
-
 /// 0 if there is no time.
 std::optional<std::int64_t> ban_time(std::string_view text) {
   if (text.empty() || text == "infinity") return 0;
   std::int64_t seconds = -1;
   if (std::from_chars(text.begin(), text.end(), seconds).ptr != text.end())
-    return seconds_of_date(std::string(text));
+    return parse_rfc3339(std::string(text));
   return seconds >= 0 && seconds <= INT64_MAX / 2000 ? std::optional(seconds) : std::nullopt;
 }
 
