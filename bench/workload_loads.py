@@ -206,7 +206,6 @@ WORKLOADS = {
     "home-updates": Workload(
         "Home: state updates", home_updates, "delivery",
         "50 devices publish 500 retained messages per second in total, to three subscribers with clean sessions.",
-        needs=("retained",),
     ),
     "home-start": Workload(
         "Home: loading the state", home_start, "delivery",
