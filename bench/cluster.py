@@ -212,11 +212,14 @@ def measure_sessions(cluster, table, count):
 def measure_join(cluster, table):
     expected = settled_routes(cluster.nodes[0])
     joiner = cluster.add()
+    cpu_before = [node.cpu_seconds() for node in cluster.nodes]
     begin = time.monotonic()
     joiner.ctl("cluster", "join", cluster.nodes[0].name)
     table.row("`cluster join` of a fourth node returns after", f"{time.monotonic() - begin:.2f} s")
     wait_until(lambda: routes(joiner) == expected, "the routes of the new node", PATIENCE, 0.1)
     table.row(f"it has all {expected:,} routes after", f"{time.monotonic() - begin:.2f} s")
+    cpu = [node.cpu_seconds() - old for node, old in zip(cluster.nodes, cpu_before, strict=True)]
+    table.row("CPU time until then, on it / on the three others together", f"{cpu[-1]:.2f} / {sum(cpu[:-1]):.2f} s")
     received = link_bytes(joiner)
     verdict = joiner.ctl("cluster", "verify").strip()
     table.row("`cluster verify` on it says", verdict.splitlines()[-1])

@@ -1,6 +1,7 @@
 #include "base/packed_map.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 #include <new>
@@ -16,6 +17,20 @@ namespace {
 // Limits below are averages over all buckets.
 constexpr std::size_t bucket_rows_min = 2;
 constexpr std::size_t bucket_rows_max = 4;
+
+/// About as many cache misses as a core can have outstanding.
+constexpr std::size_t buckets_prefetched = 16;
+
+/// Reading a block's size would be the very cache miss that is to be avoided. Inlined, because GCC may drop
+/// calls of a function that only prefetches.
+[[gnu::always_inline]] inline void prefetch_block(const void* block) {
+  if (block == nullptr) return;
+  constexpr std::size_t line_bytes = 64;
+  const char* begin = static_cast<const char*>(block);
+  __builtin_prefetch(begin);
+  __builtin_prefetch(begin + line_bytes);
+  __builtin_prefetch(begin + 2 * line_bytes);
+}
 
 struct RowHead {
   std::uint32_t key_bytes : 8;
@@ -89,8 +104,26 @@ std::string_view PackedMap::find(std::string_view key) const {
   return find_row(rows_of(bucket_of(hash)), key, tag_of(hash)).value;
 }
 
+void PackedMap::prefetch_rows(std::span<const std::string_view> keys) const {
+  std::array<std::size_t, buckets_prefetched> wanted{};
+  while (size_ != 0 && !keys.empty()) {
+    const std::size_t count = std::min(keys.size(), wanted.size());
+    for (std::size_t i = 0; i < count; ++i) {
+      wanted[i] = bucket_of(hash_bytes(keys[i], seed_));
+      __builtin_prefetch(&buckets_[wanted[i]]);
+    }
+    for (const std::size_t bucket : std::span(wanted).first(count)) {
+      prefetch_block(buckets_[bucket].get());
+      if (twin_ != nullptr && bucket < twin_->buckets_.size()) prefetch_block(twin_->buckets_[bucket].get());
+    }
+    keys = keys.subspan(count);
+  }
+}
+
 void PackedMap::for_each(const std::function<void(std::string_view, std::string_view)>& visit) const {
   for (std::size_t bucket = 0; bucket < buckets_.size(); ++bucket) {
+    if (const std::size_t ahead = bucket + buckets_prefetched; ahead < buckets_.size())
+      prefetch_block(buckets_[ahead].get());
     for (std::string_view rows = rows_of(bucket); !rows.empty();) {
       const PackedRow row = take_row(rows);
       visit(row.key, row.value);
@@ -135,6 +168,7 @@ void PackedMap::replace(std::size_t bucket, std::initializer_list<std::string_vi
 void PackedMap::add_bucket() {
   const std::size_t added = buckets_.size();
   buckets_.emplace_back();
+  prefetch_block(buckets_[parent_bucket(added + 1)].get());  // the next one to be split
   std::string_view rows = rows_of(parent_bucket(added));
   std::string staying;
   std::string moving;

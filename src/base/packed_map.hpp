@@ -6,6 +6,7 @@
 #include <cstring>
 #include <functional>
 #include <initializer_list>
+#include <span>
 #include <string_view>
 #include <type_traits>
 #include <vector>
@@ -47,6 +48,8 @@ class PackedMap {
 
   /// Returns an empty value if there is no such row.
   std::string_view find(std::string_view key) const;
+  /// Loads what set() needs for these keys into the CPU cache, so that their cache misses overlap.
+  void prefetch_rows(std::span<const std::string_view> keys) const;
   /// An empty value erases the row.
   void set(std::string_view key, std::string_view value);
   /// The order is the same for the same seed and history.

@@ -181,6 +181,22 @@ TEST_F(ClusterTest, EntriesThatComeWhileASnapshotStreamsFollowIt) {
   EXPECT_EQ(world["b"].table(), world["a"].table());
 }
 
+TEST_F(ClusterTest, AFirstSnapshotIsCompleteAndSentOnceWhereverItsLastPartEnds) {
+  constexpr std::size_t part = Replicator::rows_per_part_max;
+  for (const std::size_t count : {part - 1, part, 2 * part + 1}) {
+    TestCluster pair;
+    pair.add("a");
+    pair.add("b");
+    for (std::size_t i = 0; i < count; ++i)
+      pair["a"].subscribe(std::to_string(i) + (i % 2 == 0 ? "/s" : "/#"));
+    ASSERT_EQ(pair.join("b", "a"), "ok");
+    pair.settle(2 * Replicator::digest_interval);
+    EXPECT_EQ(pair["b"].table(), pair["a"].table());
+    // A row takes up to 9 bytes. Wrong checksums would have caused a second snapshot.
+    EXPECT_LT(pair["a"].machine->replicator().bytes_sent(), 10 * count);
+  }
+}
+
 TEST_F(ClusterTest, RefusalsAreDistinct) {
   three();
   EXPECT_EQ(world.join("a", "a"), "a node cannot join itself");

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,7 @@ class PackedFilters {
   bool update(std::string_view filter, std::string_view value);
   /// Returns an empty value if the filter is not here.
   std::string_view find(std::string_view filter) const { return rows_.find(filter); }
+  void prefetch_rows(std::span<const std::string_view> filters) const { rows_.prefetch_rows(filters); }
 
   /// Calls visit(std::string_view value) for every filter that matches the topic name.
   template <class Visit>

@@ -1,5 +1,6 @@
 #include "cluster/contract/wire.hpp"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
@@ -35,14 +36,15 @@ void write(ByteWriter& w, const std::vector<LogEntry>& entries) {
 std::vector<LogEntry> read_entries(ByteReader& r) {
   std::vector<LogEntry> entries;
   const std::uint64_t count = r.varint();
+  constexpr std::uint64_t reserved_max = 4096;  // the count is not validated yet
+  entries.reserve(std::min(count, reserved_max));
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
-    LogEntry entry;
+    LogEntry& entry = entries.emplace_back();
     const std::uint8_t head = r.u8();
     entry.table = static_cast<LogEntry::Table>(head & ~entry_add);
     entry.add = (head & entry_add) != 0;
     entry.key = r.bytes(r.varint());
     entry.value = r.bytes(r.varint());
-    entries.push_back(std::move(entry));
   }
   return entries;
 }

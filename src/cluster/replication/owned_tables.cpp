@@ -26,6 +26,12 @@ std::optional<topic::GroupWeight> weight_of(std::string_view value) {
   return topic::GroupWeight{static_cast<std::uint32_t>(online), static_cast<std::uint32_t>(total)};
 }
 
+void append_client_row(std::string& bytes, const ClientRow& row) {
+  ByteWriter w(bytes);
+  wire::write(w, row.stamp);
+  w.u64(row.void_before);
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- routes
@@ -116,9 +122,7 @@ std::string SessionRows::key_of(ClientKey key) {
 
 std::string SessionRows::value_of(const ClientRow& row) {
   std::string bytes;
-  ByteWriter w(bytes);
-  wire::write(w, row.stamp);
-  w.u64(row.void_before);
+  append_client_row(bytes, row);
   return bytes;
 }
 
@@ -151,8 +155,11 @@ void SessionRows::for_each_owner(const std::function<void(Slot, std::uint64_t)>&
 }
 
 void SessionRows::for_each(Slot owner, const Visit& visit) const {
+  std::string value;
   clients_.for_each(owner, [&](ClientKey key, const ClientRow& row) {
-    visit(key_of(key), value_of(row), client_row_digest(key, row));
+    value.clear();
+    append_client_row(value, row);
+    visit(key_of(key), value, client_row_digest(key, row));
   });
 }
 

@@ -1,6 +1,8 @@
 #include "cluster/replication/replicator.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <utility>
 #include <vector>
 
@@ -17,6 +19,65 @@ constexpr std::size_t append_bytes_max = 1024 * 1024;
 std::uint64_t snapshot_key(LogEntry::Table table, std::string_view key, std::uint64_t seq) {
   return hash_bytes(key, hash_mix(seq, static_cast<std::uint64_t>(table)));
 }
+
+/// A set of snapshot_key() values, with open addressing. Probing and freeing a node-based set of millions
+/// blocks the control thread for seconds. The lowest bit marks a used slot.
+class SnapshotKeys {
+ public:
+  explicit SnapshotKeys(std::span<const std::uint64_t> keys)
+      : slots_(std::bit_ceil(keys.size() * 4 / 3 + 1)) {
+    for (const std::uint64_t key : keys) slots_[place_of(key)] = key | 1;
+  }
+  bool contains(std::uint64_t key) const { return slots_[place_of(key)] != 0; }
+
+ private:
+  std::size_t place_of(std::uint64_t key) const {
+    const std::size_t mask = slots_.size() - 1;
+    std::size_t place = (key >> 1) & mask;
+    while (slots_[place] != 0 && slots_[place] != (key | 1)) place = (place + 1) & mask;
+    return place;
+  }
+
+  std::vector<std::uint64_t> slots_;
+};
+
+/// Encodes a snapshot part by part. The control thread sends no heartbeats meanwhile, so the entries of one
+/// part are reused for the next instead of allocating millions.
+class SnapshotEncoder {
+ public:
+  SnapshotEncoder(std::uint64_t incarnation, std::uint64_t seq)
+      : frame_(wire::SnapshotPart{
+            .incarnation = incarnation, .seq = seq, .first = true, .last = false, .rows = {}}) {}
+
+  void add(LogEntry::Table table, std::string_view key, std::string_view value) {
+    if (rows_ == part().rows.size()) part().rows.emplace_back();
+    LogEntry& row = part().rows[rows_++];
+    row.table = table;
+    row.key = key;
+    row.value = value;
+    bytes_ += OriginLog::size_of(row);
+    if (rows_ == Replicator::rows_per_part_max || bytes_ >= append_bytes_max) end_part();
+  }
+  std::deque<std::string> finish() {
+    part().last = true;
+    end_part();
+    return std::move(encoded_);
+  }
+
+ private:
+  wire::SnapshotPart& part() { return std::get<wire::SnapshotPart>(frame_); }
+  void end_part() {
+    part().rows.resize(std::exchange(rows_, 0));
+    encoded_.push_back(wire::encode(frame_));
+    part().first = false;
+    bytes_ = 0;
+  }
+
+  wire::Frame frame_;
+  std::size_t rows_ = 0;
+  std::size_t bytes_ = 0;
+  std::deque<std::string> encoded_;
+};
 
 }  // namespace
 
@@ -38,7 +99,10 @@ Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::
       logger_(log) {}
 
 void Replicator::send(const std::string& node, const wire::Frame& frame) {
-  std::string bytes = wire::encode(frame);
+  send_encoded(node, wire::encode(frame));
+}
+
+void Replicator::send_encoded(const std::string& node, std::string bytes) {
   bytes_sent_ += bytes.size();
   ports_.send(node, std::move(bytes));
 }
@@ -230,18 +294,30 @@ void Replicator::handle(const std::string& node, const wire::Append& frame) {
   in.ack_due = true;
 }
 
+void Replicator::prefetch_routes(std::span<const LogEntry> rows) const {
+  std::array<std::string_view, RouteWriter::prefetch_batch> filters;
+  std::size_t found = 0;
+  for (const LogEntry& row : rows.first(std::min(rows.size(), filters.size()))) {
+    if (row.table == LogEntry::Table::routes) filters[found++] = row.key;
+  }
+  routes_.prefetch_rows(std::span(filters).first(found));
+}
+
 void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame) {
   Peer* peer = find_up(node);
   if (peer == nullptr) return;
   Incoming& in = peer->in;
   if (frame.first) {
     in.snapshot.emplace();
+    in.replacing = in.incarnation != 0 || !in.sums.empty();
     in.incarnation = frame.incarnation;
     in.applied = 0;
   }
   if (!in.snapshot || frame.incarnation != in.incarnation) return;
-  for (const LogEntry& row : frame.rows) {
-    in.snapshot->insert(snapshot_key(row.table, row.key, frame.seq));
+  for (std::size_t i = 0; i < frame.rows.size(); ++i) {
+    if (i % RouteWriter::prefetch_batch == 0) prefetch_routes(std::span(frame.rows).subspan(i));
+    const LogEntry& row = frame.rows[i];
+    if (in.replacing) in.snapshot->push_back(snapshot_key(row.table, row.key, frame.seq));
     apply(*peer, node, row);
   }
   if (!frame.last) {
@@ -254,10 +330,13 @@ void Replicator::handle(const std::string& node, const wire::SnapshotPart& frame
 
 void Replicator::finish_snapshot(const std::string& node, Peer& peer) {
   Incoming& in = peer.in;
-  // Recomputed from the tables themselves, so that a damaged checksum is repaired too.
-  in.sums = keep_rows({peer.slot, node}, [&in](LogEntry::Table table, std::string_view key) {
-    return in.snapshot->contains(snapshot_key(table, key, in.applied));
-  });
+  if (in.replacing) {
+    const SnapshotKeys seen(*in.snapshot);
+    // Recomputed from the tables themselves, so that a damaged checksum is repaired too.
+    in.sums = keep_rows({peer.slot, node}, [&](LogEntry::Table table, std::string_view key) {
+      return seen.contains(snapshot_key(table, key, in.applied));
+    });
+  }
   in.snapshot.reset();
   in.sync_requested = false;
   in.ack_due = true;
@@ -304,34 +383,25 @@ void Replicator::start_snapshot(const std::string& node, Peer& peer) {
   Outgoing& out = peer.out;
   out.streaming = false;
   out.snapshot_seq = log_.last();
-  wire::SnapshotPart part{
-      .incarnation = incarnation_, .seq = out.snapshot_seq, .first = true, .last = false, .rows = {}};
-  std::size_t bytes = 0;
-  const auto add = [&](LogEntry row) {
-    bytes += OriginLog::size_of(row);
-    part.rows.push_back(std::move(row));
-    if (part.rows.size() < rows_per_part_max && bytes < append_bytes_max) return;
-    bytes = 0;
-    out.parts.push_back(std::exchange(part, {incarnation_, out.snapshot_seq, false, false, {}}));
-  };
+  SnapshotEncoder encoder(incarnation_, out.snapshot_seq);
   for (const auto& [id, table] : tables_) {
+    // A scan visits the rows of all owners.
+    if (wire::sum_of(own_sums_, id).rows == 0) continue;
     table->for_each(own_slot, [&, id = id](std::string_view key, std::string_view value, std::uint64_t) {
-      add({.table = id, .add = true, .key = std::string(key), .value = std::string(value)});
+      encoder.add(id, key, value);
     });
   }
-  part.last = true;
-  out.parts.push_back(std::move(part));
+  out.parts = encoder.finish();
   send_parts(node, peer);
 }
 
 void Replicator::send_parts(const std::string& node, Peer& peer) {
   Outgoing& out = peer.out;
   while (!out.parts.empty() && out.parts_in_flight < parts_in_flight_max) {
-    const wire::SnapshotPart part = std::move(out.parts.front());
+    send_encoded(node, std::move(out.parts.front()));
     out.parts.pop_front();
     ++out.parts_in_flight;
-    send(node, part);
-    if (!part.last) continue;
+    if (!out.parts.empty()) continue;
     // Entries that came while the snapshot streamed follow it, if the log still has them.
     out.parts_in_flight = 0;
     if (!log_.holds_after(out.snapshot_seq)) return start_snapshot(node, peer);

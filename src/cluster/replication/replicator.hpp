@@ -5,8 +5,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
-#include <unordered_set>
+#include <vector>
 
 #include "base/log.hpp"
 #include "base/time.hpp"
@@ -112,11 +113,12 @@ class Replicator {
     std::uint64_t applied = 0;
     wire::TableSums sums{};
     bool sync_requested = false;
-    TimePoint ask_again{};  ///< when an unanswered request is repeated
+    bool replacing = false;  ///< the snapshot replaces earlier rows, some of which may be stale
+    TimePoint ask_again{};   ///< when an unanswered request is repeated
     bool ack_due = false;
     std::optional<wire::Ack> ack{};  ///< sent at the end of the next turn
-    /// Hashes of the rows seen so far while a snapshot streams in.
-    std::optional<std::unordered_set<std::uint64_t>> snapshot;
+    /// Set while a snapshot streams in. If `replacing`, it has the hashes of the rows seen so far.
+    std::optional<std::vector<std::uint64_t>> snapshot;
   };
   /// A peer's position in our log.
   struct Outgoing {
@@ -126,7 +128,7 @@ class Replicator {
     std::uint64_t given_up = 0;  ///< the entry for which a wait timed out
     std::uint64_t goal = 0;      ///< last() at the time of its request
     std::uint64_t snapshot_seq = 0;
-    std::deque<wire::SnapshotPart> parts;
+    std::deque<std::string> parts;  ///< the encoded rest of a snapshot
     unsigned parts_in_flight = 0;
   };
   struct Peer {
@@ -137,6 +139,8 @@ class Replicator {
   };
 
   void send(const std::string& node, const wire::Frame& frame);
+  void send_encoded(const std::string& node, std::string bytes);
+  void prefetch_routes(std::span<const LogEntry> rows) const;
   void request_sync(const std::string& node, Peer& peer, std::uint64_t incarnation);
   void apply(Peer& peer, const std::string& node, const LogEntry& entry);
   void count(wire::TableSums& sums, LogEntry::Table table, RowChange change);

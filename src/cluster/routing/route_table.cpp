@@ -29,19 +29,31 @@ RouteTable::Row RouteTable::row_of(std::string_view filter) const {
   return row == nullptr ? Row() : *row;
 }
 
+void RouteTable::insert(std::string_view filter, Row row) {
+  if (is_packed(filter)) return topics_.set(filter, as_packed(row));
+  if (!common_filters_.offer(filter, as_packed(row))) filters_.insert(filter).first = row;
+}
+
 void RouteTable::store(std::string_view filter, Row row) {
   const std::string_view value = row.empty() ? std::string_view() : as_packed(row);
   if (is_packed(filter)) return topics_.set(filter, value);
   if (common_filters_.update(filter, value)) return;
   Row* stored = filters_.find(filter);
   if (stored == nullptr) {
-    if (!row.empty() && !common_filters_.offer(filter, value)) filters_.insert(filter).first = row;
+    if (!row.empty()) insert(filter, row);
   } else if (row.empty()) {
     common_filters_.forget(filter);
     filters_.erase(filter);
   } else {
     *stored = row;
   }
+}
+
+void RouteTable::prefetch_rows(std::span<const std::string_view> filters) const {
+  if (filters.empty()) return;
+  // A snapshot lists one map after the other, so the first filter stands for all.
+  if (is_packed(filters.front())) return topics_.prefetch_rows(filters);
+  common_filters_.prefetch_rows(filters);
 }
 
 void RouteTable::match(std::string_view topic, RouteMatch& out) const {
@@ -67,8 +79,13 @@ bool RouteTable::match_group(std::string_view group, RouteMatch& out) const {
 bool RouteTable::add(std::string_view filter, Slot slot) {
   Row row = row_of(filter);
   if (sets_.get(row.slots).contains(slot)) return false;
+  const bool is_new = row.empty();
   row.slots = sets_.with(row.slots, slot);
-  store(filter, row);
+  if (is_new) {
+    insert(filter, row);
+  } else {
+    store(filter, row);
+  }
   return true;
 }
 

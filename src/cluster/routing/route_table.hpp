@@ -38,6 +38,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
       const std::function<void(std::string_view group, const GroupSlot& slot)>& visit) const override;
   void set_live(Slot slot, bool live) override;
   void commit() override {}
+  void prefetch_rows(std::span<const std::string_view> filters) const override;
 
   /// Distinct filters.
   std::size_t size() const { return topics_.size() + common_filters_.size() + filters_.size(); }
@@ -53,6 +54,8 @@ class RouteTable final : public RouteReader, public RouteWriter {
   /// An empty row means that there is none, in both functions.
   Row row_of(std::string_view filter) const;
   void store(std::string_view filter, Row row);
+  /// As store(), for a filter that is known to have no row.
+  void insert(std::string_view filter, Row row);
 
   PackedMap topics_;
   topic::PackedFilters common_filters_;

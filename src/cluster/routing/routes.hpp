@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <span>
 #include <string_view>
 
 #include "cluster/routing/route_match.hpp"
@@ -55,6 +56,10 @@ class RouteWriter {
   /// When it returns, every match that starts from now on sees the changes, and no match still uses the old
   /// state.
   virtual void commit() = 0;
+  /// A hint that these filters are about to change. In a large table, a change mostly waits for memory.
+  virtual void prefetch_rows(std::span<const std::string_view> filters) const = 0;
+  /// How many filters are worth prefetching at once.
+  static constexpr std::size_t prefetch_batch = 32;
 };
 
 }  // namespace meshmq::cluster

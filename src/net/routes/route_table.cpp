@@ -1,5 +1,6 @@
 #include "net/routes/route_table.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 
@@ -137,6 +138,10 @@ void SharedRouteTable::set_live(cluster::Slot slot, bool live) {
   record(live ? Kind::live : Kind::not_live, {}, {.slot = slot});
 }
 
+void SharedRouteTable::prefetch_rows(std::span<const std::string_view> filters) const {
+  unread().prefetch_rows(filters);
+}
+
 void SharedRouteTable::commit() {
   if (changes_.empty()) return;
   published_ = 1 - published_;
@@ -165,10 +170,22 @@ void SharedRouteTable::wait_for_readers(std::uint64_t epoch) const {
   }
 }
 
+void SharedRouteTable::prefetch_changes(std::size_t first, std::size_t at) const {
+  std::array<std::string_view, prefetch_batch> batch;
+  const std::size_t count = std::min(batch.size(), changes_.size() - first);
+  for (std::size_t i = 0; i < count; ++i) {
+    batch[i] = std::string_view(filters_).substr(at, changes_[first + i].filter_size);
+    at += batch[i].size();
+  }
+  prefetch_rows(std::span(batch).first(count));
+}
+
 void SharedRouteTable::repeat_changes() {
   cluster::RouteTable& copy = unread();
   std::size_t at = 0;
-  for (const Change& change : changes_) {
+  for (std::size_t i = 0; i < changes_.size(); ++i) {
+    if (i % prefetch_batch == 0) prefetch_changes(i, at);
+    const Change& change = changes_[i];
     const std::string_view filter = std::string_view(filters_).substr(at, change.filter_size);
     at += change.filter_size;
     switch (change.kind) {

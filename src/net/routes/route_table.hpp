@@ -83,6 +83,7 @@ class SharedRouteTable final : public cluster::RouteWriter {
   void set_live(cluster::Slot slot, bool live) override;
   /// Waits for batches that are under way, at most as long as the longest one takes.
   void commit() override;
+  void prefetch_rows(std::span<const std::string_view> filters) const override;
 
  private:
   friend class SharedRouteReader;
@@ -99,6 +100,8 @@ class SharedRouteTable final : public cluster::RouteWriter {
   const cluster::RouteTable& unread() const { return copies_[1 - published_]; }
   void record(Kind kind, std::string_view filter, const cluster::GroupSlot& slot);
   void wait_for_readers(std::uint64_t epoch) const;
+  /// Prefetches a batch of changes, from the one with this index and offset in filters_.
+  void prefetch_changes(std::size_t first, std::size_t at) const;
   void repeat_changes();
 
   std::array<cluster::RouteTable, 2> copies_;
