@@ -237,6 +237,22 @@ void resume_with_due_messages(Combined& run) {
   run.wait(8_s);
 }
 
+/// The session moves to a node that the publisher's node cannot reach, and that node crashes.
+template <Micros UntilMove, Micros UntilCrash>
+void crash_behind_partition(Combined& run) {
+  const std::string hidden = node_after(run, run.node_of(0), 1);
+  const std::string publishers = node_after(run, run.node_of(0), 2);
+  run.visit(1, publishers, true);
+  run.wait(500_ms);
+  run.partition(publishers, hidden, 16_s);
+  run.wait(UntilMove);
+  run.visit(0, hidden, true);
+  run.wait(UntilCrash);
+  run.crash(hidden);
+  run.wait(4_s);
+  run.start(hidden);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -263,6 +279,8 @@ std::vector<Regression> regressions() {
        {{"sink", "delayed"}, "crashes", 3, 2},
        stop_while_publishers_node_is_paused},
       {"failover_behind_partition", {{"small_hints"}, "crashes", 4, 1}, fail_over_behind_partition},
+      {"crash_behind_partition", {{"qos0"}, "crashes", 3, 0}, crash_behind_partition<10_s, 2_s>},
+      {"crash_behind_new_partition", {{"qos0"}, "crashes", 3, 0}, crash_behind_partition<10_ms, 150_ms>},
       {"partition_during_move", {{"qos0"}, "crashes", 2, 0}, partition_during_move},
       {"group_hints_after_pause",
        {{"exclusive", "delayed", "small_hints"}, "losses", 3},

@@ -10,8 +10,10 @@ BrokenLinks PartialPartitions::own_broken(Now now) {
   for (const std::string& node : cluster.replicator().late_peers())
     broken_links.emplace(context_.config.name, node);
   for (const auto& [node, record] : cluster.membership().records()) {
-    if (record.is_member() && !cluster.running(node) && cluster.seen_by_others(node) &&
-        failover_.age_of(node, now) >= agreement_wait)
+    if (!record.is_member() || cluster.running(node) || !cluster.seen_by_others(node)) continue;
+    // A link that breaks is reported at once: sessions may arrive here, and this node crash, within the wait.
+    const bool broke = failover_.incarnation_of(node) != 0 && !cluster.said_goodbye(node);
+    if (broke || failover_.age_of(node, now) >= agreement_wait)
       broken_links.emplace(context_.config.name, node);
   }
   return broken_links;
@@ -38,8 +40,11 @@ void PartialPartitions::review(Now now) {
     }
   }
   std::erase_if(partitioned_until_, [&](const auto& item) {
-    return !context_.cluster.membership().is_member(item.first) ||
-           (item.second <= now.mono && !may_fail_over(item.first));
+    const auto& [node, until] = item;
+    // Silence is not enough: the node, or the one that relayed its reports, may have crashed.
+    const bool is_located = context_.cluster.running(node) || replica_reports_.is_promoted(node);
+    return !context_.cluster.membership().is_member(node) ||
+           (until <= now.mono && is_located && !may_fail_over(node));
   });
   if (broken_links != known_) context_.changed = true;
   known_ = std::move(broken_links);
