@@ -42,7 +42,8 @@ void PartialPartitions::review(Now now) {
   std::erase_if(partitioned_until_, [&](const auto& item) {
     const auto& [node, until] = item;
     // Silence is not enough: the node, or the one that relayed its reports, may have crashed.
-    const bool is_located = context_.cluster.running(node) || replica_reports_.is_promoted(node);
+    const bool is_back = context_.cluster.running(node) && context_.cluster.seen_by_all(node);
+    const bool is_located = is_back || replica_reports_.is_promoted(node);
     return !context_.cluster.membership().is_member(node) ||
            (until <= now.mono && is_located && !may_fail_over(node));
   });
