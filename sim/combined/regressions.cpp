@@ -253,6 +253,17 @@ void crash_behind_partition(Combined& run) {
   run.start(hidden);
 }
 
+/// The publisher's node has not noticed the partition yet when the former owner withdraws the group's route.
+void move_behind_silent_partition(Combined& run) {
+  const std::string hidden = node_after(run, run.node_of(0), 1);
+  const std::string publishers = node_after(run, run.node_of(0), 2);
+  run.visit(1, publishers, true);
+  run.wait(500_ms);
+  run.partition(publishers, hidden, 9_s);
+  run.visit(0, hidden, true);
+  run.wait(10_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -281,6 +292,9 @@ std::vector<Regression> regressions() {
       {"failover_behind_partition", {{"small_hints"}, "crashes", 4, 1}, fail_over_behind_partition},
       {"crash_behind_partition", {{"qos0"}, "crashes", 3, 0}, crash_behind_partition<10_s, 2_s>},
       {"crash_behind_new_partition", {{"qos0"}, "crashes", 3, 0}, crash_behind_partition<10_ms, 150_ms>},
+      {"group_behind_silent_partition",
+       {{"exclusive", "api"}, "crashes", 3, 1},
+       move_behind_silent_partition},
       {"partition_during_move", {{"qos0"}, "crashes", 2, 0}, partition_during_move},
       {"group_hints_after_pause",
        {{"exclusive", "delayed", "small_hints"}, "losses", 3},

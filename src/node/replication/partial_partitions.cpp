@@ -4,6 +4,13 @@
 
 namespace meshmq::node {
 
+namespace {
+
+/// A link that stays up for this long is not silently broken, whatever third nodes see.
+constexpr Duration silent_link_max = std::chrono::seconds(30);
+
+}  // namespace
+
 BrokenLinks PartialPartitions::own_broken(Now now) {
   BrokenLinks broken_links;
   cluster::Cluster& cluster = context_.cluster;
@@ -42,7 +49,8 @@ void PartialPartitions::review(Now now) {
   std::erase_if(partitioned_until_, [&](const auto& item) {
     const auto& [node, until] = item;
     // Silence is not enough: the node, or the one that relayed its reports, may have crashed.
-    const bool is_back = context_.cluster.running(node) && context_.cluster.seen_by_all(node);
+    const bool is_back = context_.cluster.running(node) &&
+                         (context_.cluster.seen_by_all(node) || until + silent_link_max <= now.mono);
     const bool is_located = is_back || replica_reports_.is_promoted(node);
     return !context_.cluster.membership().is_member(node) ||
            (until <= now.mono && is_located && !may_fail_over(node));

@@ -22,7 +22,7 @@ SessionPlacement SessionReplication::placement(Now now) {
     }
   }
   found.restored_in_doubt = !ready();
-  found.complete = found.complete && found.missing.empty();
+  found.complete = found.complete && found.missing.empty() && found.partitioned.empty();
   return found;
 }
 
