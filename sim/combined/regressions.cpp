@@ -264,6 +264,22 @@ void move_behind_silent_partition(Combined& run) {
   run.wait(10_s);
 }
 
+/// Fallbacks are refused while the hints for a missing node are full, and their subscriber moves meanwhile.
+void move_while_fallbacks_wait(Combined& run) {
+  const std::string missing = node_after(run, run.node_of(0), 2);
+  run.expect_duplicates();
+  run.take_sinks_down(7_s);
+  run.wait(2_s);
+  for (const std::string& node : run.nodes()) run.crash(node);
+  for (const std::string& node : run.nodes()) {
+    if (node != missing) run.start(node);
+  }
+  run.wait(9_s);
+  run.move_client(0);
+  run.wait(7_s);
+  run.start(missing);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
@@ -295,6 +311,7 @@ std::vector<Regression> regressions() {
       {"group_behind_silent_partition",
        {{"exclusive", "api"}, "crashes", 3, 1},
        move_behind_silent_partition},
+      {"fallback_after_move", {{"sink", "small_hints"}, "crashes", 3, 0}, move_while_fallbacks_wait},
       {"partition_during_move", {{"qos0"}, "crashes", 2, 0}, partition_during_move},
       {"group_hints_after_pause",
        {{"exclusive", "delayed", "small_hints"}, "losses", 3},

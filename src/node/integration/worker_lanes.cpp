@@ -123,7 +123,12 @@ void WorkerLanes::add_dead_letter(const mqtt::Message& message, const rule::Batc
 
 /// The batch stays in the lane until its dead letters are committed. A refusal is retried with the next tick.
 void WorkerLanes::publish_dead_letters(const std::string& name, Lane& lane, Now now) {
-  const broker::RuleOutputs outputs = *std::exchange(lane.dead_letters, std::nullopt);
+  broker::RuleOutputs outputs = *std::exchange(lane.dead_letters, std::nullopt);
+  // A session that has moved since the first attempt ignores messages that are older than its arrival.
+  for (mqtt::MessagePtr& output : outputs) {
+    mqtt::MessageParts parts = output->parts();
+    if (std::exchange(parts.created_at, now.wall) != now.wall) output = mqtt::Message::make(parts);
+  }
   const auto done = [this, name, outputs](broker::PublishRefusal refusal) {
     if (refusal == broker::PublishRefusal::none) return finish(name);
     lanes_[name].dead_letters = outputs;
