@@ -15,9 +15,9 @@ export const trouble = {
     await browser.go(`/nodes/${lost}`);
     await page.getByText("is not responding").waitFor();
     await browser.inspect("node-away");
-    cable(scene.cable.plug);
     await browser.go("/nodes");
     await page.getByText("No network partitions recorded.").waitFor();
+    cable(scene.cable.plug);
     await hand.row(lost).filter({ hasText: scene.nodes[0] }).waitFor();
     await browser.inspect("nodes-healed");
     await browser.go("/");

@@ -22,8 +22,8 @@ SETTINGS = {
     # A backend that is down, for the page Access.
     "auth.http.auth_req.url": "http://127.0.0.1:1/mqtt/auth",
     "auth.http.on_error": "ignore",
-    # A split is seen sooner.
-    "node.net_ticktime": "4s",
+    # Beside Chromium, a sanitized node can stall for seconds.
+    "node.net_ticktime": "10s",
 }
 # Kept to be looked at.
 SCREENSHOTS = BIN.parent / "screenshots"
