@@ -31,8 +31,8 @@ bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   const std::uint32_t known = session.awaiting_rel.fingerprint(packet.packet_id);
   if (known == 0) return false;
   const Arrival* arrival = session.arrival.get();
-  const bool had_duplicate =
-      arrival != nullptr && (arrival->former_owners.is_promoted() || !arrival->there.filters.empty());
+  const bool had_duplicate = arrival != nullptr && (arrival->former_owners.is_promoted() ||
+                                                    arrival->received.has_merged_subscriptions());
   return known != fingerprint_of(packet) || (!packet.dup && had_duplicate);
 }
 

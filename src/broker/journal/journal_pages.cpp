@@ -240,7 +240,7 @@ void SessionJournal::make_resident(Session& session, std::vector<StoredMessage>&
   for (const auto& [outgoing, exclusive] : messages) {
     if (!session.queue->page_in(outgoing)) continue;
     state.open.push_back(MessageRow::of(outgoing, exclusive));
-    if (session.arrival && session.arrival->seen.size() < paged_in_ids_max)
+    if (session.arrival && session.arrival->received.ids().size() < paged_in_ids_max)
       remember_waiting(*session.arrival, outgoing);
   }
   sort_open(state.open, known);

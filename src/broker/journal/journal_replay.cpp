@@ -136,7 +136,7 @@ bool JournalReplay::load_dedup_ids(RowNumber row, ByteReader& r) {
     Loading* owner = loading(r.varint());
     const std::uint64_t id = r.u64();
     if (!r.ok()) return false;
-    if (owner != nullptr && owner->replayed.session->arrival->seen.insert(id).second)
+    if (owner != nullptr && owner->replayed.session->arrival->received.ids().insert(id).second)
       owner->taken.push_back(id);
   }
   result_.taken.emplace_back(row, count);
@@ -204,7 +204,8 @@ bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
     return false;
   if (receiver.provisional) {
     const std::uint64_t id = copy_id(receiver.outgoing);
-    if (!owner->replayed.session->arrival->seen.insert(id).second && !owner->sent.contains(row)) return false;
+    if (!owner->replayed.session->arrival->received.ids().insert(id).second && !owner->sent.contains(row))
+      return false;
     owner->taken.push_back(id);
     owner->replayed.state->provisional_max = row;
   }

@@ -2,7 +2,6 @@
 // What Delivery must know of a session that moves between nodes.
 
 #include <array>
-#include <boost/unordered/unordered_flat_set.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,6 +11,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/session/dedup_window.hpp"
 #include "broker/session/former_owners.hpp"
+#include "broker/session/received_messages.hpp"
 
 namespace meshmq::broker {
 
@@ -47,29 +47,9 @@ struct SessionSnapshot {
   std::string snapshot;
 };
 
-/// One message makes several copies for a client whose subscriptions have different identifiers. The id of
-/// the message itself stands for all of them.
-inline std::uint64_t copy_id(const Outgoing& outgoing) {
-  const auto ids = outgoing.subscription_ids.values();
-  return outgoing.message->id() + (ids.empty() ? 0 : ids.front() * 0x9E3779B97F4A7C15);
-}
-
-/// The id of a copy that was sent at QoS 0, which the journal does not record.
-inline std::uint64_t downgraded_id(const mqtt::Message& message) {
-  return ~message.id();
-}
-
-using MessageIds = boost::unordered_flat_set<std::uint64_t>;
-
-/// What was delivered to a session: the messages among `ids`, dispatched on its node, that match `filters`.
-struct Delivered {
-  MessageIds ids;
-  std::vector<std::string> filters;
-};
-
 /// The state of a session after a move, for as long as a message may arrive both directly and relayed.
 struct Arrival {
-  MessageIds seen;  ///< ids of the messages or copies that it has received
+  ReceivedMessages received;
   /// Direct messages, held while older ones may still be relayed.
   std::vector<Outgoing> buffered;
   std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, this node's forwarding entry caught
@@ -78,8 +58,6 @@ struct Arrival {
   bool relaying = true;
   /// When buffering ends at the latest; once the session has settled, when this state is dropped.
   TimePoint due{};
-  Delivered here;   ///< to the local session, up to a merge
-  Delivered there;  ///< to the sessions that were merged into it
   /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
   FormerOwners former_owners;

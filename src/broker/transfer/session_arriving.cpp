@@ -5,17 +5,11 @@
 
 #include "broker/channel/session_acl.hpp"
 #include "broker/transfer/session_transfer.hpp"
-#include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
 
 namespace {
-
-bool matches_one_of(const std::vector<std::string>& filters, std::string_view topic) {
-  return std::any_of(filters.begin(), filters.end(),
-                     [&](const std::string& filter) { return topic::matches(filter, topic); });
-}
 
 /// False if the session has left and returned since, which restarts its timer.
 bool is_due(const Session& session, Now now) {
@@ -57,15 +51,15 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
   remember_waiting(session, mqtt::QoS::at_least_once);
-  for (const DedupId taken : arrival.inherited) arrival.seen.insert(taken.id);
+  for (const DedupId taken : arrival.inherited) arrival.received.ids().insert(taken.id);
   for (const DedupId taken : other.arrival->inherited) {
-    other.arrival->seen.insert(taken.id);
+    other.arrival->received.ids().insert(taken.id);
     arrival.inherited.push_back(taken);
   }
   const bool durable =
       session.journal || !arrival.former_owners.empty() || !other.arrival->former_owners.empty();
   arrival.former_owners.unite(other.arrival->former_owners);
-  note_delivered(session, arrival.here);
+  note_delivered(session, arrival.received.before_merge());
   session.moving = Moving::arriving;
   arrival.buffering = true;
   arrival.relaying = true;
@@ -81,19 +75,20 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
       world_.delivery.release(session, entry->packet_id, now);
   }
   while (other.has_waiting()) waiting.push_back(other.queue->pop());
-  MessageIds got = other.arrival->seen;
+  MessageIds got = other.arrival->received.ids();
   for (const Outgoing& outgoing : waiting) {
     got.erase(outgoing.message->id());
     got.erase(copy_id(outgoing));
   }
-  arrival.there.ids.merge(got);
+  arrival.received.by_merged().ids.merge(got);
   for (const SavedSubscription& subscription : of_other) {
-    if (!topic::is_shared(subscription.filter)) arrival.there.filters.push_back(subscription.filter);
+    if (!topic::is_shared(subscription.filter))
+      arrival.received.by_merged().filters.push_back(subscription.filter);
   }
-  if (!session.online && complete) forget_got_there(session);
+  if (!session.online && complete) drop_delivered_by_merged(session);
   for (Outgoing& outgoing : waiting) {
     // A direct copy may be buffered, and then is not marked as seen yet.
-    if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) continue;
+    if (!arrival.received.insert_indirect(outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
 }
@@ -137,46 +132,18 @@ void SessionTransfer::note_delivered(const Session& session, Delivered& delivere
     delivered.filters.push_back(group.filter);
 }
 
-void SessionTransfer::forget_got_there(Session& session) {
+void SessionTransfer::drop_delivered_by_merged(Session& session) {
   const Arrival& arrival = *session.arrival;
   for (InflightEntry* entry : session.inflight.in_order()) {
-    if (!entry->outgoing.message || !got_there(arrival, entry->outgoing)) continue;
+    if (!entry->outgoing.message || !arrival.received.delivered_by_merged(entry->outgoing)) continue;
     world_.journal.drop(session, entry->outgoing);
     // The client may hold the id.
     const bool owes_pubrel = entry->state == InflightState::awaiting_pubrec && !arrival.former_owners.empty();
     owes_pubrel ? session.inflight.received(*entry, entry->sent_at) : session.inflight.remove(*entry);
   }
   if (!session.has_waiting()) return;
-  const auto got = [&](const Outgoing& outgoing) { return got_there(arrival, outgoing); };
+  const auto got = [&](const Outgoing& outgoing) { return arrival.received.delivered_by_merged(outgoing); };
   for (const Outgoing& outgoing : session.queue->take_if(got)) world_.journal.drop(session, outgoing);
-}
-
-/// At QoS 0 a loss is preferable to a duplicate.
-bool SessionTransfer::got_directly(const Arrival& arrival, const Outgoing& outgoing) {
-  if (outgoing.group || arrival.here.filters.empty()) return false;
-  if (outgoing.qos == mqtt::QoS::at_most_once && arrival.seen.contains(downgraded_id(*outgoing.message)))
-    return true;
-  if (outgoing.qos != mqtt::QoS::at_most_once && !arrival.here.ids.contains(outgoing.message->id()))
-    return false;
-  return matches_one_of(arrival.here.filters, outgoing.message->topic());
-}
-
-/// By a session that was merged into this one.
-bool SessionTransfer::got_there(const Arrival& arrival, const Outgoing& outgoing) {
-  return !outgoing.group && arrival.there.ids.contains(outgoing.message->id()) &&
-         matches_one_of(arrival.there.filters, outgoing.message->topic());
-}
-
-bool SessionTransfer::has_got(const Arrival& arrival, const Outgoing& outgoing) {
-  const std::uint64_t id = outgoing.message->id();
-  return id != 0 && (arrival.seen.contains(id) || arrival.seen.contains(copy_id(outgoing)) ||
-                     got_there(arrival, outgoing));
-}
-
-/// Marks the message as received; false: it is a duplicate.
-bool SessionTransfer::note(Arrival& arrival, const Outgoing& outgoing) {
-  if (outgoing.message->id() == 0) return true;
-  return !has_got(arrival, outgoing) && arrival.seen.insert(copy_id(outgoing)).second;
 }
 
 bool SessionTransfer::routes_done(SubscribeToken token) {
@@ -207,7 +174,7 @@ bool SessionTransfer::is_known(std::string_view client_id, const Outgoing& outgo
     if (it == leaving_.end()) return true;
     session = it->second.forwarder.get();
   }
-  return session->arrival && has_got(*session->arrival, outgoing);
+  return session->arrival && session->arrival->received.contains(outgoing);
 }
 
 void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now) {
@@ -237,7 +204,7 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
                             provisional(*session, std::move(outgoing)));
     return;
   }
-  if (got_directly(arrival, outgoing) || !note(arrival, outgoing)) return;
+  if (!arrival.received.insert_indirect(outgoing)) return;
   world_.delivery.deliver_late(*session, std::move(outgoing), now);
 }
 
@@ -248,7 +215,7 @@ void SessionTransfer::caught_up(std::string_view client_id, Now now) {
 }
 
 Outgoing SessionTransfer::provisional(Session& session, Outgoing outgoing) {
-  if (!has_got(*session.arrival, outgoing)) world_.journal.queue(session, outgoing, true);
+  if (!session.arrival->received.contains(outgoing)) world_.journal.queue(session, outgoing, true);
   return outgoing;
 }
 
@@ -259,7 +226,7 @@ void SessionTransfer::drain(Session& session, Now now) {
   for (Outgoing& outgoing : std::exchange(arrival.buffered, {})) {
     world_.journal.drop(session, outgoing);
     outgoing.row = 0;
-    if (!note(arrival, outgoing)) continue;
+    if (!arrival.received.insert(outgoing)) continue;
     world_.delivery.deliver_late(session, std::move(outgoing), now);
   }
 }
@@ -319,22 +286,23 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
     return true;
   }
   Arrival& arrival = *session.arrival;
-  if (has_got(arrival, outgoing)) {
+  if (arrival.received.contains(outgoing)) {
     if (session.journal) world_.journal.wait_for_original_commit();
     return true;
   }
   const bool downgraded = outgoing.qos == mqtt::QoS::at_most_once && message.qos() != outgoing.qos;
-  if (downgraded && !arrival.former_owners.empty() && arrival.seen.size() < RecentMessages::capacity / 4)
-    arrival.seen.insert(downgraded_id(message));
+  if (downgraded && !arrival.former_owners.empty() &&
+      arrival.received.ids().size() < RecentMessages::capacity / 4)
+    arrival.received.ids().insert(downgraded_id(message));
   if (session.moving == Moving::settled) return false;
   if (arrival.buffering) {
     arrival.buffered.push_back(provisional(session, outgoing));
     if (arrival.buffered.size() >= buffered_max) drain(session, now);
     return true;
   }
-  const bool remembers =
-      arrival.relaying || (outgoing.qos == mqtt::QoS::exactly_once && arrival.seen.size() < remembered_max);
-  return remembers && !note(arrival, outgoing);
+  const bool remembers = arrival.relaying || (outgoing.qos == mqtt::QoS::exactly_once &&
+                                              arrival.received.ids().size() < remembered_max);
+  return remembers && !arrival.received.insert(outgoing);
 }
 
 }  // namespace meshmq::broker

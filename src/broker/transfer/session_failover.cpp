@@ -48,7 +48,7 @@ SessionTransfer::Unwanted SessionTransfer::strip_if_same_session(Session& sessio
   // The duplicate's forwarding entry may relay more; merge() only knows what came since the last SUBSCRIBE.
   world_.dispatcher.recent().since(session.subscribed_at, 0,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.erase(id); });
-  session.arrival->seen.merge(dispatched);
+  session.arrival->received.ids().merge(dispatched);
   return is_needless;
 }
 
@@ -61,7 +61,7 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
                        (session.arrival && session.arrival->former_owners.was_at(late.node));
     if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
     if (!succeeds && late.message->created_at() < session.created_at - transit_max_ms) return;
-    if (session.arrival && session.arrival->seen.contains(downgraded_id(*late.message))) return;
+    if (session.arrival && session.arrival->received.ids().contains(downgraded_id(*late.message))) return;
     if (session.moving == Moving::leaving) {
       world_.node.sessions.relay(session.client_id, outgoing);
       keep(session, std::move(outgoing));

@@ -30,13 +30,13 @@ void SessionTransfer::begin_paged_merge(Session& session, Incoming& incoming, Ba
   Session& other = *incoming.session;
   while (other.has_waiting()) backlogs_.stage(backlog, session.client_id, other.queue->pop());
   PagedMerge merging{backlog, session.serial, session.connected_at};
-  if (session.arrival) merging.delivered_earlier = session.arrival->there.ids;
+  if (session.arrival) merging.delivered_earlier = session.arrival->received.by_merged().ids;
   merging.needless = strip_if_same_session(session, other, incoming.subscriptions);
   merging.other_identity = strip_if_other_identity(session, incoming);
   merge(session, other, incoming.subscriptions, now, false);
   if (session.queue) {
     session.queue->for_each([&](const Outgoing& queued) {
-      if (got_there(*session.arrival, queued)) merging.suspects.push_back(queued);
+      if (session.arrival->received.delivered_by_merged(queued)) merging.suspects.push_back(queued);
     });
   }
   merging_[session.client_id.str()] = std::move(merging);
@@ -75,21 +75,21 @@ void SessionTransfer::merge_paged_message(Session& session, const PagedMerge& me
   if (authorize && !may_inherit_message(world_, session, outgoing)) return;
   Arrival& arrival = *session.arrival;
   for (const std::uint64_t id : {outgoing.message->id(), copy_id(outgoing)}) {
-    if (!merging.delivered_earlier.contains(id)) arrival.there.ids.erase(id);
+    if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
   }
-  if (got_directly(arrival, outgoing)) return;
+  if (arrival.received.delivered_before_merge(outgoing)) return;
   // Beyond this many ids, only the journal's deduplication window catches later copies.
-  const bool is_new =
-      arrival.seen.size() < buffered_max ? note(arrival, outgoing) : !has_got(arrival, outgoing);
+  const bool is_new = arrival.received.ids().size() < buffered_max ? arrival.received.insert(outgoing)
+                                                                   : !arrival.received.contains(outgoing);
   if (is_new) world_.delivery.deliver_late(session, std::move(outgoing), now);
 }
 
 void SessionTransfer::end_paged_merge(Session& session, const PagedMerge& merging) {
   world_.journal.inherit(session);
   if (session.online) return;
-  forget_got_there(session);
+  drop_delivered_by_merged(session);
   for (const Outgoing& suspect : merging.suspects) {
-    if (!session.has_paged() || !got_there(*session.arrival, suspect)) continue;
+    if (!session.has_paged() || !session.arrival->received.delivered_by_merged(suspect)) continue;
     if (const auto entry = session.queue->take_paged(suspect.row))
       world_.journal.discard(session, {*entry}, false);
   }

@@ -132,7 +132,8 @@ std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages*
       if (!incomplete || qos == mqtt::QoS::at_most_once) seen.push_back(id);
     });
   }
-  if (session.arrival) seen.insert(seen.end(), session.arrival->seen.begin(), session.arrival->seen.end());
+  if (session.arrival)
+    seen.insert(seen.end(), session.arrival->received.ids().begin(), session.arrival->received.ids().end());
   return seen;
 }
 
@@ -312,7 +313,7 @@ Result<std::vector<SavedSubscription>> restore_session(std::string_view snapshot
   good = good && read_messages(r, session, clock_ahead) && read_messages(r, session, clock_ahead);
   session.arrival = std::make_unique<Arrival>();
   const std::uint64_t seen = good ? r.varint() : 0;
-  for (std::uint64_t i = 0; i < seen && r.ok(); ++i) session.arrival->seen.insert(r.u64());
+  for (std::uint64_t i = 0; i < seen && r.ok(); ++i) session.arrival->received.ids().insert(r.u64());
   if (version == offline_version) good = good && read_offline_state(r, session, now, clock_ahead);
   good = good && read_former_owners(snapshot, session, now, clock_ahead);
   if (!good || !r.ok() || !r.at_end()) return fail(Errc::malformed, "session snapshot is corrupt");

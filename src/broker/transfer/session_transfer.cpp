@@ -92,7 +92,7 @@ bool SessionTransfer::discard(std::string_view client_id, Now now) {
 /// Queues a relayed message for take_back(), in case the new owner never receives it.
 void SessionTransfer::keep(Session& forwarder, Outgoing outgoing) {
   if (world_.journal.is_repetition(forwarder, outgoing)) return;
-  if (forwarder.arrival && !forwarder.arrival->seen.insert(copy_id(outgoing)).second) return;
+  if (forwarder.arrival && !forwarder.arrival->received.ids().insert(copy_id(outgoing)).second) return;
   if (outgoing.qos == mqtt::QoS::at_most_once && !forwarder.zone->queue_store_qos0) return;
   if (!forwarder.queue) forwarder.queue = std::make_unique<MessageQueue>();
   const std::uint16_t priority = forwarder.zone->queue_priorities.of(outgoing.message->topic());
@@ -254,8 +254,8 @@ void SessionTransfer::subscribe_all(Session& session, const std::vector<SavedSub
 
 void SessionTransfer::add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                                         SubscribeToken token, std::vector<SubscribeFilter>& filters) {
-  const std::unordered_set<std::string_view> had(session.arrival->here.filters.begin(),
-                                                 session.arrival->here.filters.end());
+  const auto own = session.arrival->received.filters_before_merge();
+  const std::unordered_set<std::string_view> had(own.begin(), own.end());
   for (const SavedSubscription& wanted : subscriptions) {
     // The newer session's own subscription wins.
     if (had.contains(wanted.filter)) continue;

@@ -165,7 +165,7 @@ class SessionTransfer final : public Diversion {
     WallMillis connected_at = 0;  ///< of that session, at the start
     Unwanted needless{};
     bool other_identity = false;
-    /// Arrival::there before the merge. The other session's own ids include the messages of its queue.
+    /// By sessions of earlier merges. The other session's own ids include the messages of its queue.
     MessageIds delivered_earlier{};
     /// Queued here, and either delivered by the other session or still in its queue.
     std::vector<Outgoing> suspects{};
@@ -185,11 +185,7 @@ class SessionTransfer final : public Diversion {
   bool strip_if_other_identity(Session& session, Incoming& incoming);
   /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
-  void forget_got_there(Session& session);
-  static bool got_directly(const Arrival& arrival, const Outgoing& outgoing);
-  static bool got_there(const Arrival& arrival, const Outgoing& outgoing);
-  static bool has_got(const Arrival& arrival, const Outgoing& outgoing);
-  static bool note(Arrival& arrival, const Outgoing& outgoing);
+  void drop_delivered_by_merged(Session& session);
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
   void keep(Session& forwarder, Outgoing outgoing);

@@ -49,7 +49,7 @@ bool JournalStore::supersedes(std::string_view client_id, RowStamp snapshot) {
 void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   broker::Arrival& arrival = *replayed.session->arrival;
   arrival.former_owners.promote_from(config_.name);
-  arrival.seen.clear();
+  arrival.received.ids().clear();
   replayed.taken.clear();
   replayed.attributes.packet_ids_uncertain = true;
   replayed.head_changed = true;

@@ -1,0 +1,47 @@
+#include "broker/session/received_messages.hpp"
+
+#include <algorithm>
+
+#include "topic/filter.hpp"
+
+namespace meshmq::broker {
+
+namespace {
+
+bool matches_one_of(const std::vector<std::string>& filters, std::string_view topic) {
+  return std::any_of(filters.begin(), filters.end(),
+                     [&](const std::string& filter) { return topic::matches(filter, topic); });
+}
+
+}  // namespace
+
+ReceivedMessages::Merge& ReceivedMessages::merge() {
+  if (!merge_) merge_ = std::make_unique<Merge>();
+  return *merge_;
+}
+
+bool ReceivedMessages::contains(const Outgoing& outgoing) const {
+  const std::uint64_t id = outgoing.message->id();
+  return id != 0 && (ids_.contains(id) || ids_.contains(copy_id(outgoing)) || delivered_by_merged(outgoing));
+}
+
+bool ReceivedMessages::insert(const Outgoing& outgoing) {
+  if (outgoing.message->id() == 0) return true;
+  return !contains(outgoing) && ids_.insert(copy_id(outgoing)).second;
+}
+
+/// At QoS 0 a loss is preferable to a duplicate.
+bool ReceivedMessages::delivered_before_merge(const Outgoing& outgoing) const {
+  if (outgoing.group || !merge_ || merge_->local.filters.empty()) return false;
+  const bool qos0 = outgoing.qos == mqtt::QoS::at_most_once;
+  if (qos0 && ids_.contains(downgraded_id(*outgoing.message))) return true;
+  if (!qos0 && !merge_->local.ids.contains(outgoing.message->id())) return false;
+  return matches_one_of(merge_->local.filters, outgoing.message->topic());
+}
+
+bool ReceivedMessages::delivered_by_merged(const Outgoing& outgoing) const {
+  return merge_ && !outgoing.group && merge_->merged.ids.contains(outgoing.message->id()) &&
+         matches_one_of(merge_->merged.filters, outgoing.message->topic());
+}
+
+}  // namespace meshmq::broker

@@ -1,0 +1,71 @@
+#pragma once
+// Deduplication for a session that has moved, failed over or been merged.
+
+#include <boost/unordered/unordered_flat_set.hpp>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "broker/contract/outgoing.hpp"
+
+namespace meshmq::broker {
+
+/// One message makes several copies for a client whose subscriptions have different identifiers. The id of
+/// the message itself stands for all of them.
+inline std::uint64_t copy_id(const Outgoing& outgoing) {
+  const auto ids = outgoing.subscription_ids.values();
+  return outgoing.message->id() + (ids.empty() ? 0 : ids.front() * 0x9E3779B97F4A7C15);
+}
+
+/// The id of a copy that was sent at QoS 0, which the journal does not record.
+inline std::uint64_t downgraded_id(const mqtt::Message& message) {
+  return ~message.id();
+}
+
+using MessageIds = boost::unordered_flat_set<std::uint64_t>;
+
+/// What was delivered to a session: the messages among `ids`, dispatched on its node, that match `filters`.
+struct Delivered {
+  MessageIds ids;
+  std::vector<std::string> filters;
+};
+
+/// Decides whether a direct, relayed or merged message is a duplicate. These ids have no age and end with the
+/// Arrival. The journal's DedupWindow ages its ids, and snapshots carry the two in separate fields.
+class ReceivedMessages {
+ public:
+  /// Ids of messages, or of their copies.
+  MessageIds& ids() { return ids_; }
+  /// What the local session had delivered when another was merged into it.
+  Delivered& before_merge() { return merge().local; }
+  /// What the sessions that were merged into it had delivered.
+  Delivered& by_merged() { return merge().merged; }
+  std::span<const std::string> filters_before_merge() const {
+    return merge_ ? merge_->local.filters : std::span<const std::string>();
+  }
+  bool has_merged_subscriptions() const { return merge_ && !merge_->merged.filters.empty(); }
+
+  bool contains(const Outgoing& outgoing) const;
+  /// False: it is a duplicate.
+  bool insert(const Outgoing& outgoing);
+  /// As insert(), for a message from a former owner or from the queue of a merged session.
+  bool insert_indirect(const Outgoing& outgoing) {
+    return !delivered_before_merge(outgoing) && insert(outgoing);
+  }
+  bool delivered_before_merge(const Outgoing& outgoing) const;
+  bool delivered_by_merged(const Outgoing& outgoing) const;
+
+ private:
+  struct Merge {
+    Delivered local;
+    Delivered merged;
+  };
+  Merge& merge();
+
+  MessageIds ids_;
+  std::unique_ptr<Merge> merge_;  ///< most sessions are never merged
+};
+
+}  // namespace meshmq::broker
