@@ -264,7 +264,10 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
       world_.journal.subscribe(session, filter, chosen.packed());
   }
   const auto [list, is_new, add_route] = world_.subscriptions.subscribe(session, filter, chosen, token);
-  if (is_new) session.subscribed_at = world_.dispatcher.recent().end();
+  if (is_new) {
+    session.subscribed_at = world_.dispatcher.recent().end();
+    world_.journal.date_subscription(session, filter);
+  }
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
   const bool retained = wanted.retain_handling == mqtt::RetainHandling::send ||
                         (wanted.retain_handling == mqtt::RetainHandling::send_if_new && is_new);

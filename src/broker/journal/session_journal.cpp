@@ -109,7 +109,15 @@ void SessionJournal::subscribe(Session& session, std::string_view filter, std::u
   list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
 }
 
+void SessionJournal::date_subscription(Session& session, std::string_view filter) {
+  if (!session.journal || !session.arrival) return;
+  session.arrival->new_subscriptions.add(filter, now_.wall);
+  change_head(session);
+}
+
 void SessionJournal::unsubscribe(Session& session, std::string_view filter) {
+  // A newer filter that overlaps this one continues it without a gap.
+  if (session.arrival && !std::exchange(session.arrival->new_subscriptions, {}).empty()) change_head(session);
   if (!session.journal) return;
   next_.rows.push_back({row_key(RowKind::subscription, session.journal->number, filter)});
   list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);

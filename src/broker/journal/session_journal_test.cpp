@@ -105,6 +105,57 @@ TEST_F(Journal, WhatAnArrivingSessionHoldsBackMovesOnWithItsPayloads) {
             std::string::npos);
 }
 
+/// A hint for the former owner of session "a" is replayed five seconds late.
+class LateHint : public Journal {
+ protected:
+  LateHint() {
+    reader("a");
+    arrives(h->broker.transfer().export_snapshot("a", h->now).value());
+    accepted = h->now.wall;
+    client = &h->connecting(durable("a"));
+    h->now.wall += 5000;
+    write();
+  }
+  bool is_delivered(WallMillis accepted_at) {
+    const auto id = static_cast<std::uint64_t>(accepted_at);
+    const std::string payload = std::to_string(id);
+    const auto message = mqtt::Message::make({.topic = "t",
+                                              .payload = payload,
+                                              .qos = mqtt::QoS::at_least_once,
+                                              .created_at = accepted_at,
+                                              .id = id});
+    h->broker.transfer().follow({0, Config().node_name, message}, h->now);
+    return waits_for("a").find(payload) != std::string::npos;
+  }
+
+  WallMillis accepted = 0;
+  TestClient* client = nullptr;
+};
+
+TEST_F(LateHint, SkipsARenewedSubscriptionAlsoAfterACrashAndAMove) {
+  client->unsubscribes("t").subscribes("t", 2);
+  EXPECT_FALSE(is_delivered(accepted));
+  crash();
+  EXPECT_FALSE(is_delivered(accepted + 1));
+  arrives(h->broker.transfer().export_snapshot("a", h->now).value());
+  EXPECT_FALSE(is_delivered(accepted + 2));
+  EXPECT_TRUE(is_delivered(accepted + 4500)) << "within the error of clocks";
+}
+
+TEST_F(LateHint, ReachesASubscriptionThatWasRepeatedOrOverlapped) {
+  client->subscribes("t", 1).subscribes("#", 2);
+  EXPECT_TRUE(is_delivered(accepted));
+}
+
+TEST_F(LateHint, ReachesAFilterThatReplacedAnotherWithoutAGap) {
+  client->subscribes("#", 2);
+  write();
+  client->unsubscribes("t");
+  write();
+  crash();
+  EXPECT_TRUE(is_delivered(accepted));
+}
+
 TEST_F(Journal, AStepOfQos2ThatHasMovedWaitsForTheNewDisk) {
   reader("a");
   comes("one", 2);

@@ -11,6 +11,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/session/dedup_window.hpp"
 #include "broker/session/former_owners.hpp"
+#include "broker/session/new_subscriptions.hpp"
 #include "broker/session/received_messages.hpp"
 
 namespace meshmq::broker {
@@ -61,6 +62,7 @@ struct Arrival {
   /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
   FormerOwners former_owners;
+  NewSubscriptions new_subscriptions;
   std::vector<DedupId> inherited;  ///< until the journal here has them
 };
 

@@ -26,6 +26,8 @@ std::string encode_attributes(const Session& session) {
   w.u8(static_cast<std::uint8_t>((zone.queue_store_qos0 ? attribute_store_qos0 : 0U) |
                                  (zone.durable_sessions ? attribute_durable : 0U) |
                                  (ids_uncertain ? attribute_ids_uncertain : 0U)));
+  if (session.arrival && !session.arrival->new_subscriptions.empty())
+    session.arrival->new_subscriptions.write(w, session.created_at);
   return bytes;
 }
 
@@ -39,6 +41,7 @@ SessionAttributes decode_attributes(std::string_view bytes) {
   attributes.zone.queue_store_qos0 = (flags & attribute_store_qos0) != 0;
   attributes.zone.durable_sessions = (flags & attribute_durable) != 0;
   attributes.packet_ids_uncertain = (flags & attribute_ids_uncertain) != 0;
+  if (!r.at_end()) attributes.new_subscriptions.read(r);
   return r.ok() ? attributes : SessionAttributes();
 }
 

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "broker/contract/saved_zone.hpp"
+#include "broker/session/new_subscriptions.hpp"
 
 namespace meshmq::broker {
 
@@ -14,6 +15,7 @@ struct Session;
 struct SessionAttributes {
   SavedZone zone{};
   bool packet_ids_uncertain = false;  ///< see Qos2Ids
+  NewSubscriptions new_subscriptions{};
 };
 
 /// The session must have a zone.

@@ -28,6 +28,8 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
   }
   session.moving = Moving::arriving;
   remember_waiting(session);
+  session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
+  session.arrival->new_subscriptions.rebase(session.created_at);
   session.subscribed_at = world_.dispatcher.recent().end();
   if (origin == Origin::move) {
     // A forwarding entry has been receiving the session's messages all along.
@@ -82,6 +84,7 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   }
   arrival.received.by_merged().ids.merge(got);
   for (const SavedSubscription& subscription : of_other) {
+    arrival.new_subscriptions.erase(subscription.filter);
     if (!topic::is_shared(subscription.filter))
       arrival.received.by_merged().filters.push_back(subscription.filter);
   }
@@ -198,6 +201,7 @@ void SessionTransfer::relayed(std::string_view client_id, Outgoing outgoing, Rel
   if (session->moving != Moving::arriving || !session->arrival->relaying) return;
   // [MQTT-3.10.4-2] The former owner does not know how the subscriptions have changed since the move.
   if (!outgoing.group && !world_.dispatcher.reconsider(*session, outgoing)) return;
+  if (!outgoing.group && predates_subscriptions(*session, *outgoing.message)) return;
   Arrival& arrival = *session->arrival;
   if (how == Relayed::own && arrival.buffering) {
     arrival.buffered.insert(arrival.buffered.begin() + arrival.buffered_own++,

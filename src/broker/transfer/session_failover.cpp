@@ -52,6 +52,17 @@ SessionTransfer::Unwanted SessionTransfer::strip_if_same_session(Session& sessio
   return is_needless;
 }
 
+bool SessionTransfer::predates_subscriptions(Session& session, const mqtt::Message& message) const {
+  if (!session.arrival || session.arrival->new_subscriptions.empty()) return false;
+  const WallMillis latest = message.created_at() + transit_max_ms;  // allows for clock error
+  bool predates = true;
+  world_.subscriptions.match(message.topic(), [&](SubscriberList& list) {
+    if (predates && SubscriptionTable::find(session, list) != nullptr)
+      predates = session.arrival->new_subscriptions.made_after(SubscriptionTable::filter_of(list), latest);
+  });
+  return predates;
+}
+
 void SessionTransfer::follow(const JournalHint& late, Now now) {
   const bool for_all = late.for_residents && late.node == world_.config.node_name;
   world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
@@ -61,6 +72,7 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
                        (session.arrival && session.arrival->former_owners.was_at(late.node));
     if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
     if (!succeeds && late.message->created_at() < session.created_at - transit_max_ms) return;
+    if (predates_subscriptions(session, *late.message)) return;
     if (session.arrival && session.arrival->received.ids().contains(downgraded_id(*late.message))) return;
     if (session.moving == Moving::leaving) {
       world_.node.sessions.relay(session.client_id, outgoing);

@@ -186,6 +186,8 @@ class SessionTransfer final : public Diversion {
   /// Since the session arrived here.
   void note_delivered(const Session& session, Delivered& delivered) const;
   void drop_delivered_by_merged(Session& session);
+  /// The message was accepted before all subscriptions that match it, which may have newer ones by now.
+  bool predates_subscriptions(Session& session, const mqtt::Message& message) const;
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
   void keep(Session& forwarder, Outgoing outgoing);
