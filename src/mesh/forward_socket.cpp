@@ -61,6 +61,7 @@ void ForwardSocket::read(Now now, const Receiver& receiver) {
     return;
   }
   ticks_.received(now);
+  if (socket_.heard) socket_.heard->set(now.mono);
   input_.commit(static_cast<std::size_t>(size));
   handle_input(receiver);
 }

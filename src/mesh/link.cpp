@@ -13,6 +13,8 @@ namespace {
 
 /// How long a link that is hung up may take to write what is queued.
 constexpr Duration linger = std::chrono::seconds(2);
+/// A control thread that is silent for this many tick times counts as hung, even if the workers respond.
+constexpr int busy_tick_times_max = 4;
 
 }  // namespace
 
@@ -109,9 +111,15 @@ void Link::close(LinkError error, std::string detail) {
   });
 }
 
+/// Workers tick four times per tick time, so a peer that has failed as a whole gets no extension.
+bool Link::peer_has_failed(Now now) const {
+  const bool workers_respond = now.mono - heard_by_workers_->get() < timer_.tick_time() * 2 / 3;
+  return workers_respond ? timer_.silence(now) >= busy_tick_times_max * timer_.tick_time() : timer_.dead(now);
+}
+
 void Link::tick(Now now, Duration earlier) {
   if (closed_) return;
-  if (timer_.dead(now)) return close(LinkError::timed_out, "no heartbeat within node.net_ticktime");
+  if (peer_has_failed(now)) return close(LinkError::timed_out, "no heartbeat within node.net_ticktime");
   if (hanging_up_ && hang_up_until_ <= now.mono) return close(LinkError::closed, "closed by this node");
   if (timer_.tick_due({now.mono + earlier, now.wall}) && queued_.empty() && writing_.empty()) {
     timer_.sent(now);

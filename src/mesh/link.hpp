@@ -41,8 +41,10 @@ class Link : public std::enable_shared_from_this<Link> {
   bool at_ease(Now now) const { return lively(now) && !hanging_up_; }
   const erldist::RemoteIdentity& peer() const { return peer_; }
   bool lively(Now now) const { return !closed_ && timer_.lively(now); }
+  const std::shared_ptr<LastHeard>& heard_by_workers() const { return heard_by_workers_; }
 
  private:
+  bool peer_has_failed(Now now) const;
   void read();
   void write();
 
@@ -51,6 +53,7 @@ class Link : public std::enable_shared_from_this<Link> {
   std::size_t queue_bytes_max_;
   erldist::FrameReader reader_;
   erldist::TickTimer timer_;
+  std::shared_ptr<LastHeard> heard_by_workers_ = std::make_shared<LastHeard>();
   Events events_;
   std::string queued_;
   std::string writing_;

@@ -353,8 +353,10 @@ void Mesh::Impl::settled(const IncomingPtr& incoming) {
   if ((peer.flags & erldist::flag::meshmq) == 0) return add_foreign(incoming->wire, peer, std::move(rest));
   if (const auto forward = erldist::parse_forward_name(peer.name)) {
     auto socket = incoming->wire->release(std::move(rest));
-    if (socket) handler_.forward_accepted(forward->node, forward->worker, std::move(*socket));
-    return;
+    if (!socket) return;
+    if (const auto it = links_.find(forward->node); it != links_.end())
+      socket->heard = it->second->heard_by_workers();
+    return handler_.forward_accepted(forward->node, forward->worker, std::move(*socket));
   }
   add_control(incoming->wire, peer, std::move(rest));
 }

@@ -18,6 +18,7 @@
 #include "erldist/secure_channel.hpp"
 #include "erldist/services.hpp"
 #include "erldist/term.hpp"
+#include "mesh/last_heard.hpp"
 
 namespace boost::asio {
 class io_context;
@@ -54,7 +55,10 @@ struct MeshOptions {
 struct AdoptedSocket {
   AdoptedSocket(int handle, std::string bytes) : fd(handle), rest(std::move(bytes)) {}
   AdoptedSocket(AdoptedSocket&& other) noexcept
-      : fd(std::exchange(other.fd, -1)), rest(std::move(other.rest)), channel(std::move(other.channel)) {}
+      : fd(std::exchange(other.fd, -1)),
+        rest(std::move(other.rest)),
+        channel(std::move(other.channel)),
+        heard(std::move(other.heard)) {}
   AdoptedSocket& operator=(AdoptedSocket&&) = delete;
   ~AdoptedSocket();
   int release() { return std::exchange(fd, -1); }
@@ -62,6 +66,7 @@ struct AdoptedSocket {
   int fd;
   std::string rest;                                   ///< plain bytes that arrived after the handshake
   std::unique_ptr<erldist::SecureChannel> channel{};  ///< nullptr: plain TCP
+  std::shared_ptr<LastHeard> heard{};  ///< of the control link to the same peer, if there is one
 };
 
 /// How tools on this machine reach a node that requires TLS, without a certificate: plain TCP on a loopback

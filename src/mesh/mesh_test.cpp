@@ -13,6 +13,7 @@
 #include <memory>
 #include <thread>
 
+#include "mesh/dial.hpp"
 #include "mesh/forward_socket.hpp"
 #include "mesh/rpc_connection.hpp"
 
@@ -210,6 +211,29 @@ TEST_F(MeshTest, GarbageAndSilenceDisturbNobody) {
   EXPECT_TRUE(has(a->log.text, "is not an Erlang node"));
   ASSERT_TRUE(until([&] { return has(a->log.text, "timed out in the handshake"); }));
   EXPECT_FALSE(has(a->events, "down"));
+}
+
+TEST_F(MeshTest, APeerWhoseWorkersRespondIsBusyAtFirstAndThenHung) {
+  const auto a = start("a@127.0.0.1");
+  asio::io_context stalling;
+  TestNode b(stalling, "b@127.0.0.1", epmd_port);
+  auto started = std::async(std::launch::async, [&] { return b.mesh->start(); });
+  until([&] { return started.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
+  b.mesh->dial(a->name);
+  ASSERT_TRUE(until([&] { return stalling.poll() == 0 && has(b.events, "up:a") && has(a->events, "up:b"); }));
+  std::optional<ForwardSocket> out;
+  b.mesh->dial_forward(0, a->name, [&](tl::expected<AdoptedSocket, DialError> socket) {
+    out.emplace(std::move(socket.value()), ForwardSocket::Options{b.name}, read_now());
+  });
+  ASSERT_TRUE(until([&] { return stalling.poll() == 0 && out && a->accepted != nullptr; }));
+  ForwardSocket in(std::move(*a->accepted), {a->name}, read_now());
+  const auto down_while_forwarding = [&] {
+    out->send(std::vector<std::string_view>{"x"}, read_now());
+    in.read(read_now(), [](std::string_view) {});
+    return has(a->events, "down:b");
+  };
+  EXPECT_FALSE(until(down_while_forwarding, std::chrono::seconds(3)));
+  EXPECT_TRUE(until(down_while_forwarding));
 }
 
 class ForwardingLink : public MeshTest {
