@@ -158,6 +158,8 @@ class AuthBackend : public AuthSource {
   virtual AuthTraits traits() const = 0;
   /// No I/O may happen before this call, because `check-config` also constructs backends.
   virtual void start() {}
+  /// No client waits for this request any more. True: its work had not begun, and is dropped.
+  virtual bool withdraw(AuthQuestionId) { return false; }
   /// A problem that is independent of any request, for the alarm; empty if there is none.
   virtual std::string trouble() const { return {}; }
 };

@@ -20,8 +20,13 @@ void AuthChain::add(std::unique_ptr<AuthBackend> backend, OnError on_error) {
 }
 
 void AuthChain::set_offload(AuthOffload offload) {
+  const auto refuse = [this](AuthQuestionId id) {
+    AuthAnswer busy = AuthAnswer::busy();
+    busy.keep = Duration(0);
+    hashes_->answered(id, busy);
+  };
   hashes_ = std::make_unique<BackendGate>(
-      context_, std::make_unique<SlowHashes>(std::move(offload), context_.config.workers));
+      context_, std::make_unique<SlowHashes>(password_checks_, std::move(offload), refuse));
 }
 
 std::unique_ptr<AuthWalk> AuthChain::make_walk(AuthWalk::Plan plan) {
@@ -65,6 +70,7 @@ void AuthChain::answered(AuthQuestionId id, AuthAnswer answer) {
 
 void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, Now now) {
   context_.now = now;
+  password_checks_.finished(id, answer.says == AuthAnswer::Says::allow);
   for_each_gate([&](BackendGate& gate) { gate.answered(id, answer); });
   take_answers();
 }
@@ -72,7 +78,8 @@ void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, No
 void AuthChain::take_answers() {
   // A built-in source may respond for one client while it is being queried for another.
   if (std::exchange(takes_answers_, true)) return;
-  while (!context_.answers.empty()) {
+  while (!context_.answers.empty() || password_checks_.refuse_next()) {
+    if (context_.answers.empty()) continue;
     auto [id, answer] = std::move(context_.answers.front());
     context_.answers.pop_front();
     if (!waiting_.contains(id)) continue;

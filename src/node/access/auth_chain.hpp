@@ -37,6 +37,7 @@ class AuthChain {
   void set_initial_attributes(InitialAttributes compute) { context_.initial_attributes = std::move(compute); }
   bool sets_attributes() const { return context_.initial_attributes != nullptr; }
   std::deque<AuthMember>& members() { return members_; }
+  PasswordChecks& password_checks() { return password_checks_; }
   bool has_backends() const { return members_.size() > 1; }
 
   /// Exactly one decision follows, immediately or later, unless the request is withdrawn.
@@ -71,6 +72,7 @@ class AuthChain {
   GateContext context_;
   const Decided decided_;
   std::deque<AuthMember> members_;
+  PasswordChecks password_checks_{context_.config};
   std::unique_ptr<BackendGate> hashes_;
   std::map<AuthQuestionId, Client> waiting_;
   std::map<Asker, AuthQuestionId> question_of_;

@@ -162,6 +162,22 @@ TEST_F(AuthChainTest, SlowHashesRunElsewhereOnceForEachRowAndPassword) {
             (Codes{{1, ReasonCode::success}, {2, ReasonCode::success}, {3, ReasonCode::not_authorized}}));
 }
 
+TEST_F(AuthChainTest, GuessingASlowHashDelaysOnlyItsOwnAddress) {
+  std::deque<std::pair<AuthQuestionId, AuthAnswer>> work;
+  config.workers = 1;
+  config.auth_pending_max = 6;
+  chain.set_offload([&](AuthQuestionId id, const auto& run) { work.emplace_back(id, run()); });
+  add({"db"}).at_once = row("pass", true);
+  for (const char* guess : {"1", "2", "3", "4", "5", "6", "pass"}) ask("ann", guess, "10.0.0.66:1");
+  ask("ann", "pass");
+  EXPECT_EQ(codes, (Codes{{6, ReasonCode::server_busy}, {7, ReasonCode::server_busy}}));
+  chain.withdraw({WorkerIndex(0), 5});
+  for (std::size_t i = 0; i < 4; ++i) chain.backend_answered(work.at(i).first, work.at(i).second, now);
+  EXPECT_EQ(codes.at(8), ReasonCode::success);
+  EXPECT_FALSE(codes.contains(4));
+  EXPECT_EQ(work.size(), 5U) << "the withdrawn check is not run";
+}
+
 TEST_F(AuthChainTest, AFullQueueRefusesTheAddressThatFillsItAlsoWhereErrorsAreIgnored) {
   config.auth_pending_max = 2;
   Backend& db = add({.name = "db", .parallel = 1}, OnError::ignore);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/access/auth_placeholders.hpp"
-#include "node/access/built_in_users.hpp"
+#include "node/access/password_checks.hpp"
 #include "sasl/digest.hpp"
 
 namespace meshmq::node {
@@ -57,7 +57,9 @@ void BackendGate::cancel(AuthQuestionId id) {
   if (!asker) return;
   std::set<AuthQuestionId>& askers = queries_.at(asker.mapped()).askers;
   askers.erase(id);
-  if (askers.empty() && !running_.contains(asker.mapped())) finish(asker.mapped(), {});
+  if (!askers.empty()) return;
+  if (backend_->withdraw(asker.mapped())) running_.erase(asker.mapped());
+  if (!running_.contains(asker.mapped())) finish(asker.mapped(), {});
 }
 
 void BackendGate::answered(AuthQuestionId query, const AuthAnswer& answer) {

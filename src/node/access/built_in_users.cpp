@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/fair_slots.hpp"
-#include "front/peer_address.hpp"
 #include "sasl/same_secret.hpp"
 
 namespace meshmq::node {
@@ -32,11 +30,6 @@ std::vector<UserRow> stored_users(const Config& config, const AccessTables& tabl
 
 }  // namespace
 
-std::string share_of_address(std::string_view address) {
-  const auto raw = front::parse_address(address);
-  return raw ? std::string(share_of(*raw)) : std::string();
-}
-
 std::optional<AuthAnswer> ConfiguredUsers::ask(AuthQuestionId, const AuthQuestion& question) {
   bool known = false;
   for (const ConfiguredUser& user : config_.users) {
@@ -53,51 +46,31 @@ std::optional<AuthAnswer> StoredUsers::ask(AuthQuestionId id, const AuthQuestion
   const std::vector<UserRow> users = stored_users(config_, tables_, question);
   if (users.empty() && (question.password || !config_.access.require_password)) return AuthAnswer::unknown();
   if (!question.password) return bad_password(/*brought_one=*/false);
-  const PasswordCheckId check(id.value);
-  const std::string from = share_of_address(question.address);
-  const std::string& who = question.username.empty() ? question.client_id : question.username;
   // The password of either row is accepted, so a superuser's name alone must not be enough.
-  checks_[check] = {from, who, std::ranges::all_of(users, &UserRow::superuser)};
+  if (std::ranges::all_of(users, &UserRow::superuser)) superusers_.insert(id);
   std::vector<std::string> hashes(users.size());
   std::ranges::transform(users, hashes.begin(), &UserRow::hash);
-  waiting_.add(
-      {.id = check, .from = from, .name = who, .password = *question.password, .hashes = std::move(hashes)});
-  check_next();
-  if (checks_.size() <= config_.auth_pending_max) return std::nullopt;
-  const auto dropped = waiting_.drop_one(from);
-  if (!dropped) return std::nullopt;  // all are being checked
-  checks_.erase(*dropped);
-  if (*dropped == check) return AuthAnswer::busy();
-  chain_.answered(AuthQuestionId(dropped->value), AuthAnswer::busy());
+  const auto start = [this, id, password = *question.password, hashes] {
+    ports_.check_password(PasswordCheckId(id.value), password, hashes);
+  };
+  chain_.password_checks().submit(id, question, start, [this, id] {
+    superusers_.erase(id);
+    chain_.answered(id, AuthAnswer::busy());
+  });
   return std::nullopt;
 }
 
 void StoredUsers::cancel(AuthQuestionId id) {
-  const PasswordCheckId check(id.value);
-  checks_.erase(check);
-  waiting_.remove(check);
-}
-
-void StoredUsers::check_next() {
-  const std::size_t at_once =
-      std::min<std::size_t>(std::size_t{2} * config_.workers, config_.auth_pending_max);
-  while (under_way_ < at_once) {
-    auto job = waiting_.next();
-    if (!job) return;
-    ++under_way_;
-    ports_.check_password(job->id, std::move(job->password), std::move(job->hashes));
-  }
+  superusers_.erase(id);
+  chain_.password_checks().cancel(id);
 }
 
 void StoredUsers::password_checked(PasswordCheckId id, bool fits) {
-  --under_way_;
-  if (const auto check = checks_.extract(id)) {
-    waiting_.remember(check.mapped().from, check.mapped().name, fits);
-    AuthAnswer answer = fits ? AuthAnswer::allow() : bad_password(/*brought_one=*/true);
-    answer.superuser = fits && check.mapped().superuser;
-    chain_.answered(AuthQuestionId(id.value), std::move(answer));
-  }
-  check_next();
+  const AuthQuestionId question(id.value);
+  chain_.password_checks().finished(question, fits);
+  AuthAnswer answer = fits ? AuthAnswer::allow() : bad_password(/*brought_one=*/true);
+  answer.superuser = superusers_.erase(question) != 0 && fits;
+  chain_.answered(question, std::move(answer));
 }
 
 std::optional<AuthAnswer> ScramNames::ask(AuthQuestionId, const AuthQuestion& question) {

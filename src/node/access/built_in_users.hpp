@@ -1,22 +1,15 @@
 #pragma once
 // The first members of AuthChain: the node's built-in users.
 
-#include <cstddef>
-#include <map>
 #include <optional>
-#include <string>
-#include <string_view>
+#include <set>
 
 #include "node/access/access_tables.hpp"
 #include "node/access/auth_chain.hpp"
-#include "node/access/password_queue.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {
-
-/// The share of auth.max_pending that a client uses: share_of() its address.
-std::string share_of_address(std::string_view address);
 
 /// Users from auth.user.* and auth.client.*. A user that is also in the tables may use either password.
 class ConfiguredUsers final : public AuthSource {
@@ -29,8 +22,7 @@ class ConfiguredUsers final : public AuthSource {
   const AccessTables& tables_;
 };
 
-/// Users from the shared tables. Their hashes are slow, so other threads check them, in the order of
-/// PasswordQueue.
+/// Users from the shared tables. Their hashes are slow, so they go through PasswordChecks.
 class StoredUsers final : public AuthSource {
  public:
   StoredUsers(const Config& config, const AccessTables& tables, ControlPorts& ports, AuthChain& chain)
@@ -41,21 +33,11 @@ class StoredUsers final : public AuthSource {
   void password_checked(PasswordCheckId id, bool fits);
 
  private:
-  struct Check {
-    std::string from;  ///< as in PasswordQueue::Job
-    std::string name;
-    bool superuser = false;
-  };
-  /// Threads get only enough checks to keep them busy, so that the queue decides the order.
-  void check_next();
-
   const Config& config_;
   const AccessTables& tables_;
   ControlPorts& ports_;
   AuthChain& chain_;
-  std::map<PasswordCheckId, Check> checks_;  ///< a check has the id of its request
-  PasswordQueue waiting_;
-  std::size_t under_way_ = 0;  ///< running checks, including those of disconnected clients
+  std::set<AuthQuestionId> superusers_;  ///< among the pending requests
 };
 
 /// SCRAM user names. ACL rules depend on user names, so no client may use one without SCRAM.

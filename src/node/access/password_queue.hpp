@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/fair_slots.hpp"
 #include "node/contract/ports.hpp"
@@ -26,8 +25,6 @@ class PasswordQueue {
     PasswordCheckId id;
     std::string from;  ///< share_of() the address
     std::string name;  ///< the name that the client claims
-    std::string password;
-    std::vector<std::string> hashes;
   };
   void add(Job job);
   std::optional<Job> next();

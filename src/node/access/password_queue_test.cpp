@@ -10,7 +10,7 @@ namespace {
 class PasswordQueueTest : public ::testing::Test {
  protected:
   void add(std::uint64_t id, const std::string& from, const std::string& name = "ann") {
-    queue.add({.id = PasswordCheckId(id), .from = from, .name = name, .password = "p", .hashes = {}});
+    queue.add({.id = PasswordCheckId(id), .from = from, .name = name});
   }
   std::uint64_t next() {
     const auto job = queue.next();
