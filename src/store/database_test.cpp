@@ -94,6 +94,25 @@ TEST_F(DatabaseTest, ReturnsTheSpaceOfDeletedRowsWhileItIsOpen) {
   EXPECT_EQ(rows(*database, StoreArea::journal), "live=row ");
 }
 
+TEST_F(DatabaseTest, TruncatesItsLogAlsoIfLittleIsWritten) {
+  const auto has_large_file = [&] {
+    std::error_code gone;
+    for (const auto& file : std::filesystem::directory_iterator(path)) {
+      if (file.file_size(gone) > 500'000 && !gone) return true;
+    }
+    return false;
+  };
+  auto database = open();
+  write(*database, {{StoreArea::rows, "a", std::string(1'000'000, 'x')}});
+  write(*database, {{StoreArea::rows, "a", "1"}});
+  ASSERT_TRUE(has_large_file());
+  database->reclaim(Reclaimer::Clock::now() + Reclaimer::flush_interval);
+  for (int i = 0; i < 300 && has_large_file(); ++i) ::usleep(100'000);
+  EXPECT_FALSE(has_large_file());
+  database.reset();
+  EXPECT_EQ(rows(*open(), StoreArea::rows), "a=1 ");
+}
+
 TEST_F(DatabaseTest, ATornCurrentIsMendedAndAChangedOneIsDamage) {
   write(*open(), {{StoreArea::rows, "a", "1"}});
   for (const std::uintmax_t size : {0, 8}) {

@@ -37,7 +37,25 @@ void Reclaimer::note(std::span<const node::StoreBatch> batches) {
   }
 }
 
+/// Running out of space in the background would fail the next write.
+bool Reclaimer::has_room_for(std::uint64_t bytes) const {
+  constexpr std::uint64_t margin = 32 * 1024 * 1024;
+  std::error_code error;
+  const std::uint64_t available = std::filesystem::space(rocks_.path, error).available;
+  return !error && available >= bytes + margin;
+}
+
+void Reclaimer::flush_if_due(Clock::time_point now) {
+  if (now < flushed_at_ + flush_interval) return;
+  flushed_at_ = now;
+  rocksdb::FlushOptions options;
+  options.wait = false;
+  options.allow_write_stall = true;  // otherwise this call may wait for a compaction
+  if (has_room_for(0)) rocks_.db->Flush(options, rocks_.families).PermitUncheckedError();
+}
+
 void Reclaimer::step(Clock::time_point now) {
+  flush_if_due(now);
   if (!pending() || now < not_before_) return;
   not_before_ = now + std::chrono::seconds(1);
   if (compaction_.valid() && compaction_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
@@ -45,11 +63,8 @@ void Reclaimer::step(Clock::time_point now) {
   std::uint64_t size = 0;
   if (!rocks_.db->GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &size)) return;
   if (deleted_bytes_ < size / 2) return;
-  // The live rows are on disk twice for a moment, and running out of space would fail the next write.
-  constexpr std::uint64_t margin = 32 * 1024 * 1024;
-  std::error_code error;
-  const std::uint64_t available = std::filesystem::space(rocks_.path, error).available;
-  if (error || available < size - std::min(size, deleted_bytes_) + margin) return;
+  // The live rows are on disk twice for a moment.
+  if (!has_room_for(size - std::min(size, deleted_bytes_))) return;
   try {
     compaction_ = std::async(std::launch::async, [this] { compact(); });
   } catch (const std::system_error&) {

@@ -22,6 +22,8 @@ class Reclaimer {
   using Clock = std::chrono::steady_clock;
   static constexpr std::uint64_t deleted_bytes_min = 16 * 1024 * 1024;
   static constexpr std::chrono::seconds interval{10};
+  /// Under light load, write buffers and the write-ahead log would otherwise grow for hours.
+  static constexpr std::chrono::minutes flush_interval{5};
 
   explicit Reclaimer(Rocks& rocks) : rocks_(rocks) {}
   ~Reclaimer();
@@ -35,6 +37,8 @@ class Reclaimer {
   void step(Clock::time_point now);
 
  private:
+  void flush_if_due(Clock::time_point now);
+  bool has_room_for(std::uint64_t bytes) const;
   void compact();
 
   Rocks& rocks_;
@@ -42,6 +46,7 @@ class Reclaimer {
   std::uint64_t unsampled_ = 0;  ///< deletions since the last sample
   std::uint64_t deleted_bytes_ = 0;
   Clock::time_point not_before_{};
+  Clock::time_point flushed_at_ = Clock::now();
   std::future<void> compaction_;
 };
 
