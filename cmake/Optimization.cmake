@@ -43,11 +43,13 @@ endfunction()
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   meshmq_split_hot(node "(^|/)worker[^/]*$|^(forwarding|quotas|shared)/|^contract/envelope")
   meshmq_split_hot(cluster "^(forwarding|routing)/")
-  meshmq_optimize_less(1 meshmq_access meshmq_admin meshmq_boost_json meshmq_db meshmq_server meshmq_tls)
+  meshmq_split_hot(mesh "^forward_socket")
+  meshmq_split_hot(rule "^(contract|sql|runtime)/|^language/(evaluator|interpreter)")
+  meshmq_optimize_less(1 meshmq_access meshmq_boost_json meshmq_db meshmq_server meshmq_sinks meshmq_tls)
   # These run once, or wait for an operator or the network.
-  meshmq_optimize_less(g meshmq_boost_url meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery meshmq_http
-                       meshmq_manual meshmq_rest)
-  set_target_properties(meshmq_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+  meshmq_optimize_less(g meshmq_admin meshmq_boost_url meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery
+                       meshmq_hocon meshmq_http meshmq_manual meshmq_rest)
+  set_target_properties(meshmq_broker meshmq_mqtt meshmq_net meshmq_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   foreach(program meshmq meshmq_portable)
     if(TARGET ${program})
       meshmq_link_first(${program} broker mqtt topic net node cluster)

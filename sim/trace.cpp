@@ -5,7 +5,6 @@
 
 #include <boost/core/demangle.hpp>
 #include <typeinfo>
-#include <variant>
 
 namespace meshmq::sim {
 
@@ -32,7 +31,7 @@ std::string description_of(const node::PlacementChanged& m) {
 }  // namespace
 
 std::string describe(const node::ToWorker& message) {
-  return std::visit([](const auto& m) { return description_of(m); }, message);
+  return message.visit([](const auto& m) { return description_of(m); });
 }
 
 }  // namespace meshmq::sim

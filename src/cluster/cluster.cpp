@@ -61,7 +61,7 @@ void Cluster::link_frame(const std::string& node, std::string_view bytes, Now no
     if (frame.error().code == Errc::malformed) links_.hang_up(node, p);
     return;
   }
-  std::visit([&](const auto& f) { handle(node, f, now); }, *frame);
+  frame->visit([&](const auto& f) { handle(node, f, now); });
 }
 
 void Cluster::tick(Now now) {

@@ -187,9 +187,9 @@ TEST(ControlWire, EveryPrefixOfAFrameIsRefused) {
 TEST(ControlWire, OnlyTheVersionsOfAForeignHelloAreRead) {
   const auto hello = wire::decode(std::string("\0\xff\xf0\xff\xff and whatever", 18));
   ASSERT_TRUE(hello.has_value());
-  ASSERT_TRUE(std::holds_alternative<wire::Hello>(*hello));
-  EXPECT_FALSE(std::get<wire::Hello>(*hello).is_understood());
-  EXPECT_EQ(std::get<wire::Hello>(*hello).version_min, 0xfff0);
+  ASSERT_TRUE(holds_alternative<wire::Hello>(*hello));
+  EXPECT_FALSE(get<wire::Hello>(*hello).is_understood());
+  EXPECT_EQ(get<wire::Hello>(*hello).version_min, 0xfff0);
 }
 
 TEST(ControlWire, GoldenBytesOfVersionOne) {

@@ -1,7 +1,6 @@
 #include "node/control.hpp"
 
 #include <utility>
-#include <variant>
 
 #include "node/cluster_settings.hpp"
 #include "node/contract/hand_out.hpp"
@@ -28,7 +27,7 @@ void Control::loaded(bool complete, Now now) {
   (void)parts_->access.tables().take_revoked(now);  // no client is connected yet
 }
 void Control::handle(ToControl message, Now now) {
-  std::visit([&](auto& m) { hand_out(unboxed(m), now, parts_->all()); }, message);
+  message.visit([&](auto& m) { hand_out(unboxed(m), now, parts_->all()); });
   pass_on(now);
 }
 void Control::stored(StoreOutcome outcome, Now now) {

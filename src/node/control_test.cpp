@@ -190,7 +190,7 @@ TEST_F(ControlTest, AConnackWaitsForALivePeerButNotForEver) {
   const auto known = [&] {
     std::vector<Token> tokens;
     for (const ToWorker& message : std::exchange(ports.workers[1], {})) {
-      if (const auto* session = std::get_if<SessionKnown>(&message)) tokens.push_back(session->token);
+      if (const auto* session = get_if<SessionKnown>(&message)) tokens.push_back(session->token);
     }
     return tokens;
   };
@@ -243,7 +243,7 @@ TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenAllHaveItAndPublishedWhenItIsT
   const auto answer = [this] {
     std::string text;
     for (const ToWorker& message : ports.workers[1]) {
-      if (const auto* done = std::get_if<DelayDone>(&message))
+      if (const auto* done = get_if<DelayDone>(&message))
         text += std::to_string(done->token) +
                 (done->refusal == broker::PublishRefusal::none ? " kept " : " refused ");
     }
@@ -265,7 +265,7 @@ TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenAllHaveItAndPublishedWhenItIsT
   EXPECT_EQ(control->stats().delayed, 1U);
   const auto published = [this] {
     return std::count_if(ports.workers[0].begin(), ports.workers[0].end(),
-                         [](const ToWorker& m) { return std::holds_alternative<PublishRequest>(m); });
+                         [](const ToWorker& m) { return holds_alternative<PublishRequest>(m); });
   };
   write_to_disk();
   control->tick(now);
@@ -287,15 +287,15 @@ TEST_F(ControlTest, ADelayedPublishIsRefusedIfTheDiskDoesNotTakeIt) {
   turns();
   now.mono += config.forward_ack_wait;
   turns();
-  ASSERT_TRUE(std::holds_alternative<DelayDone>(ports.workers[1].back()));
-  EXPECT_EQ(std::get<DelayDone>(ports.workers[1].back()).refusal, broker::PublishRefusal::delayed_disk);
+  ASSERT_TRUE(holds_alternative<DelayDone>(ports.workers[1].back()));
+  EXPECT_EQ(get<DelayDone>(ports.workers[1].back()).refusal, broker::PublishRefusal::delayed_disk);
 }
 
 TEST_F(ControlTest, ADelayedPublishIsConfirmedWhenTheDiskHasIt) {
   const auto message = mqtt::Message::make({.topic = "t", .qos = mqtt::QoS::at_least_once, .id = 1});
   const auto answered = [this] {
     return std::count_if(ports.workers[1].begin(), ports.workers[1].end(),
-                         [](const ToWorker& m) { return std::holds_alternative<DelayDone>(m); });
+                         [](const ToWorker& m) { return holds_alternative<DelayDone>(m); });
   };
   control->handle(DelayRequest{WorkerIndex(1), 7, message, now.wall + 60'000}, now);
   turns();
@@ -460,7 +460,7 @@ TEST_F(ControlTest, UsersAndBansComeBackFromDisk) {
   EXPECT_EQ(tables.bans(now)[0].first.name, "c1");
   bool ask = false;
   for (const ToWorker& message : ports.workers[0]) {
-    if (const auto* changed = std::get_if<AccessChanged>(&message)) ask = changed->policy.ask;
+    if (const auto* changed = get_if<AccessChanged>(&message)) ask = changed->policy.ask;
   }
   EXPECT_TRUE(ask) << "workers hear of them before clients come";
   write_to_disk();
@@ -484,7 +484,7 @@ TEST_F(ControlTest, RowsOfTablesOfALaterVersionStayOnDisk) {
 
 TEST_F(ControlTest, AQueryGathersAllWorkersOrGivesUp) {
   control->query(OperationId(1), Query{}, now);
-  const auto query = std::get<Query>(ports.workers[0].back());
+  const auto query = get<Query>(ports.workers[0].back());
   control->handle(std::make_unique<QueryReply>(QueryReply{query.query, WorkerIndex(1)}), now);
   EXPECT_FALSE(ports.replies.has_value());
   control->handle(std::make_unique<QueryReply>(QueryReply{query.query, WorkerIndex(0)}), now);

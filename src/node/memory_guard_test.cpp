@@ -43,7 +43,7 @@ class MemoryOfControl : public ControlTest {
     const auto message = mqtt::Message::make({.topic = topic, .payload = payload, .retain = true});
     control->handle(RetainRequest{message, WorkerIndex(1), 9}, now);
     for (const ToWorker& answer : ports.workers[1]) {
-      if (const auto* retained = std::get_if<Retained>(&answer))
+      if (const auto* retained = get_if<Retained>(&answer))
         return retained->refusal == broker::PublishRefusal::none ? "kept" : "refused";
     }
     return {};
@@ -54,7 +54,7 @@ TEST_F(MemoryOfControl, NewRetainedMessagesAreRefusedTheLargeOnesFirst) {
   EXPECT_EQ(retain("known", 10'000), "");
   control->memory({350 * mb, 500 * mb}, now);
   for (const std::uint16_t worker : {0, 1}) {
-    const auto* told = std::get_if<MemoryChanged>(&ports.workers[worker].back());
+    const auto* told = get_if<MemoryChanged>(&ports.workers[worker].back());
     ASSERT_NE(told, nullptr);
     EXPECT_EQ(told->use, MemoryUse::high);
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
-#include <variant>
 
 #include "base/hash.hpp"
 #include "broker/observe/observation.hpp"
@@ -83,16 +82,13 @@ void Worker::handle(ToWorker message, Now now) {
   Parts& p = *parts_;
   p.routing.set_now(now);
   // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
-  if (p.sessions.frozen() && (std::holds_alternative<PublishRequest>(message) ||
-                              std::holds_alternative<ToWorkerIntegration>(message)))
+  if (p.sessions.frozen() &&
+      (holds_alternative<PublishRequest>(message) || holds_alternative<ToWorkerIntegration>(message)))
     return;
-  std::visit(
-      [&](auto& m) {
-        hand_out(
-            m, now,
-            std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration));
-      },
-      message);
+  message.visit([&](auto& m) {
+    hand_out(m, now,
+             std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration));
+  });
 }
 
 void Worker::deliver(std::span<const Envelope> envelopes, Now now) {

@@ -102,12 +102,12 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
  private:
   // --- node::ControlPorts
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override {
-    if (const auto* publish = std::get_if<node::PublishRequest>(&message)) {
+    if (const auto* publish = get_if<node::PublishRequest>(&message)) {
       published_.push_back(publish->message);
       if (const node::Token token = publish->token; token != 0)
         queue_.push_back([this, token] { control_->handle(node::PublishDone{token}, now_); });
     }
-    const auto* query = std::get_if<node::Query>(&message);
+    const auto* query = get_if<node::Query>(&message);
     if (query == nullptr) return;
     queue_.push_back([this, worker, query = *query] {
       node::QueryReply reply = worker_replies_[worker.value];

@@ -10,16 +10,6 @@ namespace meshmq::cluster::wire {
 
 namespace {
 
-/// A frame's first byte is its index in the variant, whose order is therefore frozen.
-template <class T, std::size_t I = 0>
-constexpr std::uint8_t kind_of() {
-  if constexpr (std::is_same_v<std::variant_alternative_t<I, Frame>, T>) {
-    return I;
-  } else {
-    return kind_of<T, I + 1>();
-  }
-}
-
 constexpr std::uint8_t entry_add = 0x80;
 
 void write(ByteWriter& w, const std::vector<LogEntry>& entries) {
@@ -380,11 +370,11 @@ void read(ByteReader& r, Digest& f) {
 /// Decodes the alternative with this number. Trailing bytes belong to a later version and are skipped.
 template <std::size_t I = 0>
 Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
-  if constexpr (I == std::variant_size_v<Frame>) {
+  if constexpr (I == Frame::alternatives) {
     return fail(Errc::unsupported, "control frame of unknown kind " + std::to_string(kind));
   } else {
     if (kind != I) return decode_kind<I + 1>(kind, r);
-    std::variant_alternative_t<I, Frame> frame;
+    Frame::At<I> frame;
     read(r, frame);
     if (!r.ok())
       return fail(Errc::malformed, "control frame of kind " + std::to_string(kind) + " is truncated");
@@ -466,18 +456,15 @@ MemberRecords read_records(ByteReader& r) {
 std::string encode(const Frame& frame) {
   std::string out;
   ByteWriter w(out);
-  std::visit(
-      [&](const auto& f) {
-        w.u8(kind_of<std::decay_t<decltype(f)>>());
-        Encoder{w}(f);
-      },
-      frame);
+  // A frame's first byte is its index in Frame, whose order is therefore frozen.
+  w.u8(static_cast<std::uint8_t>(frame.index()));
+  frame.visit(Encoder{w});
   return out;
 }
 
 bool is_routine(std::string_view frame) {
   const std::uint8_t kind = ByteReader(frame).u8();
-  return kind == kind_of<Digest>() || kind == kind_of<SharedDigest>();
+  return kind == Frame::index_of<Digest>() || kind == Frame::index_of<SharedDigest>();
 }
 
 Result<Frame> decode(std::string_view bytes) {

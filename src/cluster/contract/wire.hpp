@@ -6,10 +6,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "base/one_of.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/heal_record.hpp"
@@ -209,9 +209,9 @@ struct Resync {
 };
 
 using Frame =
-    std::variant<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,
-                 SnapshotAck, Ack, Digest, SharedDigest, SharedRequest, SharedPart, Message, Sight, Goodbye,
-                 HealReport, HealBegin, HealDone, HealOver, HealNow, VerifyRequest, VerifyReply, Resync>;
+    OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,
+          SnapshotAck, Ack, Digest, SharedDigest, SharedRequest, SharedPart, Message, Sight, Goodbye,
+          HealReport, HealBegin, HealDone, HealOver, HealNow, VerifyRequest, VerifyReply, Resync>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -65,7 +65,7 @@ class SnapshotEncoder {
   }
 
  private:
-  wire::SnapshotPart& part() { return std::get<wire::SnapshotPart>(frame_); }
+  wire::SnapshotPart& part() { return *get_if<wire::SnapshotPart>(&frame_); }
   void end_part() {
     part().rows.resize(std::exchange(rows_, 0));
     encoded_.push_back(wire::encode(frame_));

@@ -18,8 +18,8 @@ namespace {
 
 /// Figures are asked for and published on an idle node too.
 bool is_routine(const node::ToWorker& order) {
-  const auto* publish = std::get_if<node::PublishRequest>(&order);
-  return publish != nullptr ? publish->system : std::holds_alternative<node::Query>(order);
+  const auto* publish = get_if<node::PublishRequest>(&order);
+  return publish != nullptr ? publish->system : holds_alternative<node::Query>(order);
 }
 
 }  // namespace
@@ -358,8 +358,7 @@ void WorkerLoop::send_outbox(broker::WorkerIndex worker) {
 void WorkerLoop::to_control(node::ToControl message) {
   to_control_.push_back(std::move(message));
   // No commit waits for a turn that ends. A subscriber whom the match misses must find the message retained.
-  if (ending_turn_ && std::holds_alternative<node::RetainRequest>(to_control_.back()))
-    control_.put(to_control_);
+  if (ending_turn_ && holds_alternative<node::RetainRequest>(to_control_.back())) control_.put(to_control_);
 }
 
 void WorkerLoop::dial(cluster::Slot slot, const std::string& node) {

@@ -78,17 +78,17 @@ std::size_t TestNode::connections() const {
 }
 
 void TestNode::handle(node::ToControl& message) {
-  if (auto* request = std::get_if<node::SubscribeRequest>(&message)) {
+  if (auto* request = get_if<node::SubscribeRequest>(&message)) {
     for (const auto& filter : request->filters) {
       if (filter.add_route) routes_.add(filter.filter, cluster::Slot(request->worker.value));
     }
     routes_.commit();
     std::vector<std::vector<mqtt::MessagePtr>> retained(request->filters.size());
     workers_[request->worker.value]->send(node::SubscribeDone{request->token, std::move(retained)});
-  } else if (auto* unroute = std::get_if<node::UnrouteRequest>(&message)) {
+  } else if (auto* unroute = get_if<node::UnrouteRequest>(&message)) {
     routes_.remove(unroute->filter, cluster::Slot(unroute->worker.value));
     routes_.commit();
-  } else if (auto* group = std::get_if<node::GroupRequest>(&message)) {
+  } else if (auto* group = get_if<node::GroupRequest>(&message)) {
     routes_.set_group(group->group, {cluster::Slot(group->worker.value), group->weight});
     routes_.commit();
   }

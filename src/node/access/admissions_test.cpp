@@ -28,9 +28,9 @@ class AdmissionsTest : public ::testing::Test {
   class Ports final : public ControlPorts {
    public:
     void to_worker(WorkerIndex, ToWorker message) override {
-      if (auto* admitted = std::get_if<Admitted>(&message)) answers.push_back(std::move(*admitted));
-      if (auto* access = std::get_if<AccessChanged>(&message)) policy = access->policy;
-      if (auto* rules = std::get_if<AclChanged>(&message)) changes = rules->changes;
+      if (auto* admitted = get_if<Admitted>(&message)) answers.push_back(std::move(*admitted));
+      if (auto* access = get_if<AccessChanged>(&message)) policy = access->policy;
+      if (auto* rules = get_if<AclChanged>(&message)) changes = rules->changes;
     }
     void dial(const std::string&) override {}
     void hang_up(const std::string&) override {}

@@ -23,14 +23,19 @@ Message& unboxed(Message& message) {
   return message;
 }
 
+/// Stands in for a part that has no handle() for a message, and is compiled only once.
+inline void hand_to(const void*, const void*, Now) {}
+template <class Part, class Message>
+requires Takes<Part, Message>
+void hand_to(Part* part, Message* message, Now now) {
+  part->handle(*message, now);
+}
+
 /// Calls every part that has a handle() for the message.
 template <class Message, class... Parts>
 void hand_out(Message& message, Now now, const std::tuple<Parts&...>& parts) {
   static_assert((Takes<Parts, Message> || ...), "no part takes this message");
-  const auto give = [&](auto& part) {
-    if constexpr (Takes<decltype(part), Message>) part.handle(message, now);
-  };
-  std::apply([&](auto&... part) { (give(part), ...); }, parts);
+  (hand_to(&std::get<Parts&>(parts), &message, now), ...);
 }
 
 }  // namespace meshmq::node

@@ -8,10 +8,10 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "base/histogram.hpp"
+#include "base/one_of.hpp"
 #include "base/strong_id.hpp"
 #include "broker/acl/access_policy.hpp"
 #include "broker/contract/admission.hpp"
@@ -233,16 +233,16 @@ struct ToControlIntegration {
   std::shared_ptr<IntegrationReport> report;
 };
 using ToControl =
-    std::variant<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased,
-                 RetainRequest, DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
-                 std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
-                 SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
-                 SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway,
-                 ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
-                 WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
-                 BacklogPageRead, BacklogStaged, MessagesEvicted, QuotaUsed, ToControlIntegration>;
+    OneOf<SubscribeRequest, UnrouteRequest, GroupRequest, ExclusiveArrived, ExclusiveReleased, RetainRequest,
+          DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
+          std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
+          SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
+          SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
+          SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
+          SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
+          BacklogStaged, MessagesEvicted, QuotaUsed, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
-static_assert(sizeof(ToControl) <= 128);
+static_assert(sizeof(ToControl) <= 136);
 
 // ---------------------------------------------------------------- control -> worker
 
@@ -433,15 +433,16 @@ struct RestoreEnd {};
 struct ToWorkerIntegration {
   std::shared_ptr<const IntegrationCommand> command;
 };
-using ToWorker = std::variant<
-    SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
-    ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked, AnswersForgotten,
-    Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown, SessionExport,
-    SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver, SessionLeavingOver, SessionTakeBack,
-    SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd, JournalOpened, SessionsReplayed,
-    RoutesRestored, ResumeInboundQos2, JournalWritten, EnableWorkerAcks, UnmetMembers, CommitSession,
-    SessionCommittedElsewhere, PageTurn, JournalBarrier, SessionPromoted, HintsInherited, DiscardRestored,
-    AssignWills, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog,
-    DiscardBacklog, CancelBacklogStream, FullQueues, QuotaUsed, ToWorkerIntegration>;
+using ToWorker =
+    OneOf<SubscribeDone, ExclusiveLost, Retained, DelayDone, PeerUp, PeerDown, PeerGone, MembersChanged,
+          ConfigChanged, MemoryChanged, WatchesChanged, AccessChanged, AclChanged, AccessRevoked,
+          AnswersForgotten, Admitted, PublishRequest, Query, ShutDown, SendAway, ClaimDone, SessionKnown,
+          SessionExport, SessionImport, SessionRelayed, SessionCaughtUp, SessionArrivalOver,
+          SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd,
+          JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
+          EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
+          SessionPromoted, HintsInherited, DiscardRestored, AssignWills, ExpectDuplicates, ExpectStragglers,
+          PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues,
+          QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

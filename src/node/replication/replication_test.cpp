@@ -62,7 +62,7 @@ class ReplicationTest : public ::testing::Test {
     parts.cluster.link_frame(node, cw::encode(cw::JoinRequest{}), now);
     for (const std::string& bytes : std::exchange(outside.sent[node], {})) {
       const auto frame = cw::decode(bytes);
-      if (const auto* accept = std::get_if<cw::JoinAccept>(&*frame)) {
+      if (const auto* accept = get_if<cw::JoinAccept>(&*frame)) {
         const cw::Hello hello{.incarnation = 9, .cluster = accept->cluster, .records = accept->records};
         parts.cluster.link_frame(node, cw::encode(hello), now);
       }
@@ -75,10 +75,10 @@ class ReplicationTest : public ::testing::Test {
     std::vector<Frame> found;
     for (const std::string& bytes : std::exchange(outside.sent[node], {})) {
       const auto outer = cluster::wire::decode(bytes);
-      const auto* message = std::get_if<cluster::wire::Message>(&*outer);
+      const auto* message = get_if<cluster::wire::Message>(&*outer);
       if (message == nullptr) continue;
       const auto frame = replica_wire::decode(message->bytes);
-      if (frame && std::holds_alternative<Frame>(*frame)) found.push_back(std::get<Frame>(*frame));
+      if (frame && holds_alternative<Frame>(*frame)) found.push_back(get<Frame>(*frame));
     }
     return found;
   }

@@ -20,9 +20,9 @@ class CleanStopTest : public ControlTest {
   std::vector<Order> take(std::uint16_t worker) {
     std::vector<Order> result;
     for (ToWorker& message : ports.workers[worker]) {
-      if (auto* order = std::get_if<Order>(&message)) result.push_back(std::move(*order));
+      if (auto* order = get_if<Order>(&message)) result.push_back(std::move(*order));
     }
-    std::erase_if(ports.workers[worker], [](const ToWorker& m) { return std::holds_alternative<Order>(m); });
+    std::erase_if(ports.workers[worker], [](const ToWorker& m) { return holds_alternative<Order>(m); });
     return result;
   }
   void clients_are_gone() {
@@ -112,10 +112,10 @@ TEST_F(CleanStopTest, SessionsAreOfferedToARunningMember) {
   std::string offered;
   for (const std::string& bytes : ports.frames) {
     const auto frame = cluster::wire::decode(bytes);
-    const auto* message = frame ? std::get_if<cluster::wire::Message>(&*frame) : nullptr;
+    const auto* message = frame ? get_if<cluster::wire::Message>(&*frame) : nullptr;
     if (message == nullptr) continue;
     const auto inner = wire::decode(message->bytes);
-    if (const auto* offer = inner ? std::get_if<wire::Offer>(&*inner) : nullptr) offered += offer->client_id;
+    if (const auto* offer = inner ? get_if<wire::Offer>(&*inner) : nullptr) offered += offer->client_id;
   }
   EXPECT_EQ(offered, "a");
   // It comes for it; the image that leaves is one of a session that rests.
@@ -223,7 +223,7 @@ TEST_F(CleanStopTest, WhoIsAboutToEndTakesNothingIn) {
   turns(1);
   for (const std::string& bytes : ports.frames) {
     const auto frame = cluster::wire::decode(bytes);
-    EXPECT_FALSE(frame && std::holds_alternative<cluster::wire::Message>(*frame));
+    EXPECT_FALSE(frame && holds_alternative<cluster::wire::Message>(*frame));
   }
 }
 

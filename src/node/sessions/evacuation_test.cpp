@@ -19,7 +19,7 @@ class EvacuationTest : public ControlTest {
   void workers_answer() {
     for (std::uint16_t i = 0; i < config.workers; ++i) {
       for (const ToWorker& message : std::exchange(ports.workers[i], {})) {
-        const auto* away = std::get_if<SendAway>(&message);
+        const auto* away = get_if<SendAway>(&message);
         if (away == nullptr) continue;
         const std::size_t sent = std::min(away->count, clients[i]);
         clients[i] -= sent;

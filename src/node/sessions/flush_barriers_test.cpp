@@ -41,7 +41,7 @@ class FencesTest : public ControlTest {
   }
   Slot slot_of_b() {
     for (const ToWorker& message : ports.workers[0]) {
-      if (const auto* up = std::get_if<PeerUp>(&message)) return up->slot;
+      if (const auto* up = get_if<PeerUp>(&message)) return up->slot;
     }
     return Slot(0);
   }
@@ -53,7 +53,7 @@ class FencesTest : public ControlTest {
     std::string kinds;
     for (const std::string& frame : std::exchange(ports.frames, {})) {
       const auto decoded = cluster::wire::decode(frame);
-      const auto* message = std::get_if<cluster::wire::Message>(&*decoded);
+      const auto* message = get_if<cluster::wire::Message>(&*decoded);
       if (message != nullptr) kinds += std::to_string(static_cast<std::uint8_t>(message->bytes[0])) + " ";
     }
     return kinds;
@@ -89,7 +89,7 @@ TEST_F(FencesTest, AreAskedForAndWaitedForFromAllWorkersOfAllNodes) {
   move_session_to_b();
   EXPECT_EQ(sent(), "64 ");
   for (const std::uint16_t worker : {0, 1}) {
-    const auto* own = std::get_if<SendFlushBarrier>(&ports.workers[worker].back());
+    const auto* own = get_if<SendFlushBarrier>(&ports.workers[worker].back());
     ASSERT_NE(own, nullptr);
     EXPECT_LT(own->slot.value, config.workers);
     EXPECT_EQ(own->round, 1U);
@@ -112,7 +112,7 @@ TEST_F(FencesTest, AreSentToWhoeverAsks) {
   w.u64(3);
   from_b(ask);
   for (const std::uint16_t worker : {0, 1}) {
-    const auto* order = std::get_if<SendFlushBarrier>(&ports.workers[worker].back());
+    const auto* order = get_if<SendFlushBarrier>(&ports.workers[worker].back());
     ASSERT_NE(order, nullptr);
     EXPECT_EQ(order->slot, b);
     EXPECT_EQ(order->round, 3U);

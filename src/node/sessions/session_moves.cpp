@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 #include <type_traits>
-#include <variant>
 
 namespace meshmq::node {
 
@@ -50,7 +49,7 @@ void SessionMoves::dispatch(const std::string& node, const wire::Frame& frame, N
       outgoing_.handle(node, f, now);
     }
   };
-  std::visit(to_part, frame);
+  frame.visit(to_part);
 }
 
 void SessionMoves::peer_down(const std::string& node, Now now) {

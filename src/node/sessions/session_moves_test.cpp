@@ -20,35 +20,35 @@ namespace {
 class SessionMovesTest : public ::testing::Test, public SessionMovesPorts {
  protected:
   void to_home(std::string_view, ToWorker message) override {
-    if (const auto* done = std::get_if<ClaimDone>(&message)) {
+    if (const auto* done = get_if<ClaimDone>(&message)) {
       log.push_back(done->superseded ? "superseded" : "goes on");
-    } else if (const auto* import = std::get_if<SessionImport>(&message)) {
+    } else if (const auto* import = get_if<SessionImport>(&message)) {
       log.push_back("import " + import->snapshot + (import->newer ? ", newer" : ""));
-    } else if (const auto* relayed = std::get_if<SessionRelayed>(&message)) {
+    } else if (const auto* relayed = get_if<SessionRelayed>(&message)) {
       log.push_back("relayed " + relayed->bytes +
                     (relayed->how == broker::Relayed::own         ? ", own"
                      : relayed->how == broker::Relayed::straggler ? ", straggler"
                                                                   : ""));
-    } else if (std::holds_alternative<SessionExport>(message)) {
+    } else if (holds_alternative<SessionExport>(message)) {
       log.emplace_back("export");
-    } else if (std::holds_alternative<SessionCaughtUp>(message)) {
+    } else if (holds_alternative<SessionCaughtUp>(message)) {
       log.emplace_back("caught up");
-    } else if (std::holds_alternative<SessionArrivalOver>(message)) {
+    } else if (holds_alternative<SessionArrivalOver>(message)) {
       log.emplace_back("arrival over");
     }
   }
   bool send_to_peer(const std::string& node, std::string bytes) override {
     const auto frame = wire::decode(bytes);
-    if (const auto* behind = std::get_if<wire::Behind>(&*frame)) {
+    if (const auto* behind = get_if<wire::Behind>(&*frame)) {
       log.push_back(node + ": behind " + std::to_string(behind->newer.time));
-    } else if (const auto* asked = std::get_if<wire::TakeOver>(&*frame)) {
+    } else if (const auto* asked = get_if<wire::TakeOver>(&*frame)) {
       log.push_back(
           node + ": take over" +
           (asked->clean_start ? ", ends what is before " + std::to_string(asked->void_before) : ""));
       requests[node] = asked->request;
-    } else if (const auto* answer = std::get_if<wire::Answer>(&*frame)) {
+    } else if (const auto* answer = get_if<wire::Answer>(&*frame)) {
       log.push_back(node + ": answer " + std::to_string(static_cast<int>(answer->outcome)));
-    } else if (std::holds_alternative<wire::CaughtUp>(*frame)) {
+    } else if (holds_alternative<wire::CaughtUp>(*frame)) {
       log.push_back(node + ": caught up");
     }
     return true;

@@ -113,10 +113,10 @@ void read(ByteReader& r, Behind& f) {
 
 template <std::size_t I = 0>
 Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
-  if constexpr (I == std::variant_size_v<Frame>) {
+  if constexpr (I == Frame::alternatives) {
     return fail(Errc::unsupported, "session frame of unknown kind " + std::to_string(kind));
   } else {
-    using Kind = std::variant_alternative_t<I, Frame>;
+    using Kind = Frame::At<I>;
     if (kind != static_cast<std::uint8_t>(Kind::kind)) return decode_kind<I + 1>(kind, r);
     Kind frame;
     read(r, frame);
@@ -132,8 +132,8 @@ Result<Frame> decode_kind(std::uint8_t kind, ByteReader& r) {
 std::string encode(const Frame& frame) {
   std::string out;
   ByteWriter w(out);
-  std::visit([&](const auto& f) { write(w, f.kind); }, frame);
-  std::visit(Encoder{w}, frame);
+  frame.visit([&](const auto& f) { write(w, f.kind); });
+  frame.visit(Encoder{w});
   return out;
 }
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <variant>
 
+#include "base/one_of.hpp"
 #include "base/result.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "cluster/replication/client_rows.hpp"
@@ -110,8 +110,8 @@ struct BacklogStored {
   RequestId request = 0;
 };
 
-using Frame = std::variant<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer,
-                           Behind, Committed, Backlog, BacklogStored>;
+using Frame = OneOf<TakeOver, Answer, Image, Relay, Adopted, CaughtUp, Over, Kick, Refused, Offer, Behind,
+                    Committed, Backlog, BacklogStored>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -31,7 +31,7 @@ class QuarantineTest : public ControlTest {
     std::optional<Frame> result;
     for (const std::string& bytes : ports.frames) {
       const auto frame = cluster::wire::decode(bytes);
-      if (frame && std::holds_alternative<Frame>(*frame)) result = std::get<Frame>(*frame);
+      if (frame && holds_alternative<Frame>(*frame)) result = get<Frame>(*frame);
     }
     return result;
   }

@@ -59,7 +59,7 @@ class ControlTest : public ::testing::Test {
   std::string answers(std::uint16_t worker) {
     std::string result;
     for (const ToWorker& message : ports.workers[worker]) {
-      const auto* done = std::get_if<SubscribeDone>(&message);
+      const auto* done = get_if<SubscribeDone>(&message);
       if (done == nullptr) continue;
       result += std::to_string(done->token) + ":";
       for (const auto& m : done->retained.at(0)) result += std::string(m->topic()) + ",";
@@ -101,7 +101,7 @@ class ControlTest : public ::testing::Test {
   std::vector<Token> kept() {
     std::vector<Token> tokens;
     for (const ToWorker& message : ports.workers[1]) {
-      if (const auto* retained = std::get_if<Retained>(&message)) tokens.push_back(retained->token);
+      if (const auto* retained = get_if<Retained>(&message)) tokens.push_back(retained->token);
     }
     return tokens;
   }
@@ -118,7 +118,7 @@ class ControlTest : public ::testing::Test {
     control->link_frame("b@h", cluster::wire::encode(cluster::wire::Hello{.incarnation = 9}), now);
     control->link_frame("b@h", cluster::wire::encode(cluster::wire::JoinRequest{}), now);
     const auto accept = cluster::wire::decode(ports.frames.back());
-    const auto& accepted = std::get<cluster::wire::JoinAccept>(*accept);
+    const auto& accepted = get<cluster::wire::JoinAccept>(*accept);
     control->link_frame("b@h",
                         cluster::wire::encode(cluster::wire::Hello{
                             .incarnation = 9, .cluster = accepted.cluster, .records = accepted.records}),

@@ -22,7 +22,7 @@ class WatchesTest : public ControlTest {
     turns(1);
     std::string result = "-";
     for (const ToWorker& message : std::exchange(ports.workers[1], {})) {
-      const auto* changed = std::get_if<WatchesChanged>(&message);
+      const auto* changed = get_if<WatchesChanged>(&message);
       if (changed == nullptr) continue;
       result.clear();
       for (const broker::Trace& trace : *changed->traces) result += trace.name + " ";

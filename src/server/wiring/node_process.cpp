@@ -441,7 +441,7 @@ void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
   const Now now = net::read_clock();
   shell_.routine([&](node::Control& control) {
     for (node::ToControl& message : batch) {
-      if (!std::holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.stir();
+      if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.stir();
       control.handle(std::move(message), now);
     }
   });

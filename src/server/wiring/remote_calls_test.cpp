@@ -52,7 +52,7 @@ class RemoteCallsTest : public ::testing::Test, public node::ControlPorts, publi
 
  private:
   void to_worker(node::WorkerIndex, node::ToWorker message) override {
-    if (const auto* publish = std::get_if<node::PublishRequest>(&message)) {
+    if (const auto* publish = get_if<node::PublishRequest>(&message)) {
       published_.push_back(publish->message);
       uncommitted_ = publish->token;
     }
