@@ -133,28 +133,21 @@ def count(value):
 # -------------------------------------------------------------------- parts
 
 
-def compare(bench, rows, makers, certificate=None, pieces=1):
-    """`pieces`: so many times more rounds, each that much shorter."""
+def compare(bench, rows, makers, certificate=None):
     with contextlib.ExitStack() as running:
         sides = {}
         for title, maker in makers:
             broker = maker()
             broker.certificate = certificate
             running.enter_context(broker)
-            sides[title] = bench.traffic(broker, broker, bench.options.seconds / pieces)
-        return tables(take_turns(rows, sides, bench.options.rounds * pieces))
+            sides[title] = bench.traffic(broker, broker, bench.options.seconds)
+        return tables(take_turns(rows, sides, bench.options.rounds))
 
 
 def paced(bench: Bench) -> list[str]:
     makers = [*bench.contenders(), ("bare relay", bench.bare_relay)]
     return ["## Everyday rates", "", "The bare relay makes the system calls of a message and little else: the floor.",
             "", *compare(bench, loads.PACED, makers)]
-
-
-def pair(bench: Bench) -> list[str]:
-    return ["## One pair at full speed", "",
-            "Three times as many rounds, each with new client ids: the two have the same worker in some of them.", "",
-            *compare(bench, loads.ONE_TO_ONE, bench.contenders(), pieces=3)]
 
 
 def throughput(bench):
@@ -250,11 +243,13 @@ def idle(bench, connections, certificate=None, rounds=1):
         broker.certificate = certificate
         with broker:
             results[title].append(bench.run(words, broker))
+    # workloads.py measures TLS handshakes, with a chosen key-exchange group.
+    rates = {} if certificate else {"connects per CPU-second": "connect_cpu_seconds", "per second": "connect_seconds"}
     rows = [[title, count(statistics.median(one["broker_bytes_per_connection"] for one in runs)),
-             *(spread([connections / one[key] for one in runs]) for key in ("connect_cpu_seconds", "connect_seconds"))]
+             *(spread([connections / one[key] for one in runs]) for key in rates.values())]
             for title, runs in results.items()]
     return [f"{connections:,} connections with one subscription each; private anonymous memory.", "",
-            *table(["broker", "bytes per connection", "connections per CPU-second", "per second"], rows)]
+            *table(["broker", "bytes per connection", *rates], rows)]
 
 
 def rest(bench: Bench) -> list[str]:
@@ -356,7 +351,7 @@ def subscribe_many(bench, nodes, extra):
 
 
 PARTS = {part.__name__: part
-         for part in (paced, pair, throughput, tls, websocket, retained, mesh, syscalls, memory, rest, member, join)}
+         for part in (paced, throughput, tls, websocket, retained, mesh, syscalls, memory, rest, member, join)}
 
 
 def titled(text: str) -> tuple[str, str]:

@@ -16,21 +16,14 @@ FAN_OUT = "fan-out --subscribers 1000 --window 32"
 FAN_IN = "fan-in --publishers 1000"
 FEW = at_qos("200 pairs, 4,000/s", "p2p --pairs 200 --rate 20", (1,))
 
-ONE_TO_ONE = at_qos("1 to 1", PAIR, (0, 1, 2))
 TO_MANY = at_qos("1 to 1000", FAN_OUT)
-TO_MANY |= at_qos("1 to 100 that share", "fan-out --subscribers 100 --shared --window 256")
 TO_ONE = (
     at_qos("1000 to 1", f"{FAN_IN} --window 4", (0,))
     | at_qos("1000 to 1", f"{FAN_IN} --window 1", (1,))
-    | at_qos("500 pairs", "p2p --pairs 500 --window 8")
     | at_qos("16 KiB, 1 to 1", LARGE)
     | at_qos("16 KiB, 20 pairs", f"{LARGE} --pairs 20", (0,))
 )
-PACED = (
-    FEW
-    | at_qos("200 pairs, 20,000/s", "p2p --pairs 200 --rate 100", (1,))
-    | at_qos("1000 to 1, 20,000/s", f"{FAN_IN} --rate 20 --window 1", (1,))
-)
+PACED = FEW | at_qos("1000 to 1, 20,000/s", f"{FAN_IN} --rate 20 --window 1", (1,))
 TLS = with_transport("TLS", "--tls")
 WEBSOCKET = with_transport("WebSocket", "--ws")
 BETWEEN_NODES = FEW | at_qos("1 to 1", PAIR)
