@@ -40,6 +40,8 @@ void Link::start(Events events, std::string rest) {
 }
 
 void Link::read() {
+  // There is one read per iteration, and iterations are long when the node is busy.
+  wire_->grow_if_filled();
   wire_->read([self = shared_from_this()](error_code error, std::string_view bytes) {
     if (self->closed_) return;
     if (!self->wire_->tls_error().empty())

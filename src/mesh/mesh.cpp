@@ -120,6 +120,8 @@ void Mesh::Impl::add_control(std::shared_ptr<Wire> wire, const erldist::RemoteId
   }
   auto link = std::make_shared<Link>(std::move(wire), peer, options_, options_.tick_time);
   links_[node] = link;
+  // A dial that began during the peer's handshake would replace this link, which looks like a partition.
+  if (const auto late = dials_.extract(node)) late.mapped()->cancel({LinkError::closed, ""});
   arm_timer();
   senders_.insert_or_assign(
       node, erldist::BinarySender(erldist::make_pid(options_.node, 1, 0, identity("", 0).creation),

@@ -14,6 +14,15 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 using Status = erldist::SecureChannel::Status;
 
+namespace {
+
+/// By default, Asio writes only 64 KB per iteration of the event loop.
+std::size_t as_much_as_fits(const error_code& error, std::size_t) {
+  return error ? 0 : SIZE_MAX;
+}
+
+}  // namespace
+
 AdoptedSocket::~AdoptedSocket() {
   if (fd >= 0) ::close(fd);
 }
@@ -38,7 +47,7 @@ void Wire::shake_hands(std::string_view bytes, const Done& done) {
   if (status == Status::ready) return done({});
   socket_.async_read_some(asio::buffer(buffer_),
                           [self = shared_from_this(), done](error_code error, std::size_t size) {
-                            if (!error) return self->shake_hands({self->buffer_, size}, done);
+                            if (!error) return self->shake_hands({self->buffer_.data(), size}, done);
                             if (error == asio::error::eof || error == asio::error::connection_reset) {
                               self->tls_error_ =
                                   "the peer closed the connection during the TLS handshake: "
@@ -56,10 +65,16 @@ void Wire::read(Read done) {
   });
 }
 
+void Wire::grow_if_filled() {
+  constexpr std::size_t read_bytes_max = 512 * 1024;
+  if (std::exchange(filled_, false) && buffer_.size() < read_bytes_max) buffer_.resize(2 * buffer_.size());
+}
+
 void Wire::read_more(Read done) {
   socket_.async_read_some(asio::buffer(buffer_), [self = shared_from_this(), done = std::move(done)](
                                                      error_code error, std::size_t size) {
-    const std::string_view bytes(self->buffer_, size);
+    const std::string_view bytes(self->buffer_.data(), size);
+    self->filled_ = size == self->buffer_.size();
     if (error || self->channel_ == nullptr) return done(error, bytes);
     std::string plain;
     const Status status = self->channel_->receive(bytes, plain, self->output_);
@@ -80,7 +95,7 @@ void Wire::read_more(Read done) {
 void Wire::write(std::string_view bytes, Done done) {
   if (channel_ == nullptr) {
     asio::async_write(
-        socket_, asio::buffer(bytes.data(), bytes.size()),
+        socket_, asio::buffer(bytes.data(), bytes.size()), as_much_as_fits,
         [self = shared_from_this(), done = std::move(done)](error_code error, std::size_t) { done(error); });
     return;
   }
@@ -98,7 +113,7 @@ void Wire::flush() {
   if (flushing_ || (output_.empty() && written_ == nullptr)) return;
   flushing_ = true;
   flushed_ = std::exchange(output_, {});
-  asio::async_write(socket_, asio::buffer(flushed_),
+  asio::async_write(socket_, asio::buffer(flushed_), as_much_as_fits,
                     [self = shared_from_this()](error_code error, std::size_t) {
                       self->flushing_ = false;
                       self->flushed_.clear();

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "erldist/secure_channel.hpp"
 #include "mesh/mesh.hpp"
@@ -30,6 +31,8 @@ class Wire : public std::enable_shared_from_this<Wire> {
   const std::string& tls_error() const { return tls_error_; }
 
   void read(Read done);
+  /// Doubles the size of later reads, up to a limit, if the last one filled the buffer. Not during a read.
+  void grow_if_filled();
   /// `bytes` must stay until `done`.
   void write(std::string_view bytes, Done done);
   /// Nothing waits to be written, and the socket can be given away.
@@ -51,8 +54,9 @@ class Wire : public std::enable_shared_from_this<Wire> {
   std::string output_;   ///< TLS: for the socket
   std::string flushed_;  ///< TLS: what the socket is taking
   bool flushing_ = false;
+  bool filled_ = false;
   Done written_;  ///< called when `output_` has been written
-  char buffer_[16 * 1024];
+  std::vector<char> buffer_ = std::vector<char>(16 * 1024);
 };
 
 }  // namespace meshmq::mesh
