@@ -49,6 +49,7 @@ class Cluster {
   void forward_called(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {
     contact_.forward_called(node, failure, now);
   }
+  void loaded(Now now) { contact_.loaded(now); }
   void forward_accepted(const std::string& node) { contact_.forward_accepted(node); }
   /// The result of ClusterPorts::call_back().
   void called_back(const std::string& node, const std::optional<LinkFailure>& failure, Now now) {

@@ -48,6 +48,7 @@ void Restoring::loaded(bool complete, Now now) {
   if (unreadable_ > 0) log_.error("{} rows on disk are unreadable", unreadable_);
   if (!complete) tables_.save_all();
   const std::string heard = tables_.take_heard();
+  cluster_.loaded(now);
   quarantine_.loaded(now);
   if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
   tables_.expire(now.wall, cluster_.deletions(now));

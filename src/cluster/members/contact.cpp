@@ -51,7 +51,7 @@ std::vector<std::string> Contact::awaited(Now now) const {
 bool Contact::is_awaited(const std::string& node, bool member, Now now) const {
   const bool early = now.mono - began_ < start_settle;
   const Peer* p = world_.find(node);
-  if (p == nullptr) return early;
+  if (p == nullptr) return early || member;
   if (p->is_up()) {
     const bool in_sync = world_.replicator.in_sync_with(node) && world_.shared_sync.in_sync_with(node);
     return !in_sync || !(p->called || p->forward_trouble);

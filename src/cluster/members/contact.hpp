@@ -43,6 +43,8 @@ class Contact {
 
   Contact(World& world, const Members& members, Now now)
       : world_(world), members_(members), began_(now.mono) {}
+  /// The disk is read, which may have taken long, and no member has been dialed yet.
+  void loaded(Now now) { began_ = now.mono; }
 
   // --- forwarding links
   /// A worker of this node opened a forwarding link to `node`, or failed to.
@@ -70,7 +72,7 @@ class Contact {
 
   World& world_;
   const Members& members_;
-  const TimePoint began_;
+  TimePoint began_;
   TimePoint next_look_{};
   std::optional<TimePoint> impostor_since_;
   std::vector<Obstacle> obstacles_;

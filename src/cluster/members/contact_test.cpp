@@ -91,6 +91,14 @@ TEST_F(ContactTest, AStartAwaitsMembersAndTheirTables) {
   EXPECT_EQ(world["b"].table(), "t -> a; ");
 }
 
+TEST_F(ContactTest, AStartAwaitsMembersHoweverLongItsDiskTook) {
+  three();
+  world["b"].crash();
+  world["b"].start();
+  world.now.mono += std::chrono::seconds(5);
+  EXPECT_EQ(awaited("b"), "a c ");
+}
+
 TEST_F(ContactTest, AStartGivesThoseUpThatAreNotThere) {
   three();
   world["b"].crash();
