@@ -58,7 +58,7 @@ class SnapshotEncoder {
     bytes_ += OriginLog::size_of(row);
     if (rows_ == Replicator::rows_per_part_max || bytes_ >= append_bytes_max) end_part();
   }
-  std::deque<std::string> finish() {
+  std::vector<std::string> finish() {
     part().last = true;
     end_part();
     return std::move(encoded_);
@@ -76,7 +76,7 @@ class SnapshotEncoder {
   wire::Frame frame_;
   std::size_t rows_ = 0;
   std::size_t bytes_ = 0;
-  std::deque<std::string> encoded_;
+  std::vector<std::string> encoded_;
 };
 
 }  // namespace
@@ -365,7 +365,7 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame)
   Peer* peer = find_up(node);
   if (peer == nullptr) return;
   Outgoing& out = peer->out;
-  out.parts.clear();
+  const auto reusable = std::exchange(out.parts, nullptr);  // by start_snapshot()
   out.parts_in_flight = 0;
   out.goal = log_.last();
   if (frame.incarnation == incarnation_ && log_.holds_after(frame.seq)) {
@@ -379,11 +379,11 @@ void Replicator::handle(const std::string& node, const wire::SyncRequest& frame)
   start_snapshot(node, *peer);
 }
 
-void Replicator::start_snapshot(const std::string& node, Peer& peer) {
-  Outgoing& out = peer.out;
-  out.streaming = false;
-  out.snapshot_seq = log_.last();
-  SnapshotEncoder encoder(incarnation_, out.snapshot_seq);
+/// A node that starts is asked by all peers at once, and each encoding scans the tables.
+Replicator::SnapshotParts Replicator::current_snapshot() {
+  if (SnapshotParts shared = last_snapshot_.lock(); shared && last_snapshot_seq_ == log_.last())
+    return shared;
+  SnapshotEncoder encoder(incarnation_, log_.last());
   for (const auto& [id, table] : tables_) {
     // A scan visits the rows of all owners.
     if (wire::sum_of(own_sums_, id).rows == 0) continue;
@@ -391,17 +391,28 @@ void Replicator::start_snapshot(const std::string& node, Peer& peer) {
       encoder.add(id, key, value);
     });
   }
-  out.parts = encoder.finish();
+  SnapshotParts parts = std::make_shared<const std::vector<std::string>>(encoder.finish());
+  last_snapshot_ = parts;
+  last_snapshot_seq_ = log_.last();
+  return parts;
+}
+
+void Replicator::start_snapshot(const std::string& node, Peer& peer) {
+  Outgoing& out = peer.out;
+  out.streaming = false;
+  out.snapshot_seq = log_.last();
+  out.parts = current_snapshot();
+  out.parts_sent = 0;
   send_parts(node, peer);
 }
 
 void Replicator::send_parts(const std::string& node, Peer& peer) {
   Outgoing& out = peer.out;
-  while (!out.parts.empty() && out.parts_in_flight < parts_in_flight_max) {
-    send_encoded(node, std::move(out.parts.front()));
-    out.parts.pop_front();
+  while (out.parts && out.parts_in_flight < parts_in_flight_max) {
+    send_encoded(node, (*out.parts)[out.parts_sent++]);
     ++out.parts_in_flight;
-    if (!out.parts.empty()) continue;
+    if (out.parts_sent < out.parts->size()) continue;
+    out.parts.reset();
     // Entries that came while the snapshot streamed follow it, if the log still has them.
     out.parts_in_flight = 0;
     if (!log_.holds_after(out.snapshot_seq)) return start_snapshot(node, peer);

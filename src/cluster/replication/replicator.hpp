@@ -2,8 +2,8 @@
 // Replication of owned rows: sends this node's origin log to every peer, and applies every peer's log.
 
 #include <cstdint>
-#include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -107,6 +107,7 @@ class Replicator {
   std::uint64_t shared_rows_changed() const { return shared_rows_changed_; }
 
  private:
+  using SnapshotParts = std::shared_ptr<const std::vector<std::string>>;
   /// Our position in a peer's log.
   struct Incoming {
     std::uint64_t incarnation = 0;
@@ -128,7 +129,8 @@ class Replicator {
     std::uint64_t given_up = 0;  ///< the entry for which a wait timed out
     std::uint64_t goal = 0;      ///< last() at the time of its request
     std::uint64_t snapshot_seq = 0;
-    std::deque<std::string> parts;  ///< the encoded rest of a snapshot
+    SnapshotParts parts;  ///< encoded; set while a snapshot streams out
+    std::size_t parts_sent = 0;
     unsigned parts_in_flight = 0;
   };
   struct Peer {
@@ -144,6 +146,7 @@ class Replicator {
   void request_sync(const std::string& node, Peer& peer, std::uint64_t incarnation);
   void apply(Peer& peer, const std::string& node, const LogEntry& entry);
   void count(wire::TableSums& sums, LogEntry::Table table, RowChange change);
+  SnapshotParts current_snapshot();
   void start_snapshot(const std::string& node, Peer& peer);
   void send_parts(const std::string& node, Peer& peer);
   void finish_snapshot(const std::string& node, Peer& peer);
@@ -165,6 +168,8 @@ class Replicator {
   ClusterPorts& ports_;
   Logger logger_;
   std::map<std::string, Peer> peers_;
+  SnapshotParts::weak_type last_snapshot_;
+  std::uint64_t last_snapshot_seq_ = 0;
   bool routes_changed_ = false;
   wire::TableSums own_sums_;
   std::uint64_t bytes_sent_ = 0;
