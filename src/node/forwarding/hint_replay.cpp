@@ -79,8 +79,10 @@ void HintReplay::update_located() {
 }
 
 void HintReplay::set_placement(std::shared_ptr<const SessionPlacement> placement) {
-  placement_ = std::move(placement);
-  placed_ = true;
+  SessionPlacement before = *std::exchange(placement_, std::move(placement));
+  // Offers do not depend on this node's replicas, and repeating all of them is expensive.
+  before.replica_nodes = placement_->replica_nodes;
+  if (std::exchange(placed_, true) && before == *placement_) return;
   update_located();
   last_offers_.clear();
   for (auto& [node, box] : boxes_) box.offered = 0;

@@ -16,8 +16,9 @@ void Merges::tick(Now now) {
     if (back) unchecked_.merge(it->second);
     it = back ? unreachable_.erase(it) : std::next(it);
   }
+  std::erase_if(claimed_, [this](const std::string& id) { return !context_.incoming.contains(id); });
   std::set<std::string> later;
-  for (std::size_t i = 0; i < checks_per_tick && !unchecked_.empty(); ++i) {
+  for (std::size_t i = 0; i < checks_per_tick && claimed_.size() < claims_max && !unchecked_.empty(); ++i) {
     auto client_id = unchecked_.extract(unchecked_.begin());
     if (!claim_duplicates(client_id.value(), now)) later.insert(std::move(client_id));
   }
@@ -41,6 +42,7 @@ bool Merges::claim_duplicates(const std::string& client_id, Now now) {
     }
   }
   if (const std::size_t asked = context_.incoming.claim_older(client_id, older, now); asked > 0) {
+    claimed_.push_back(client_id);
     ++merged_count_;
     context_.log.info("Client '{}' has an older session on {} nodes: merging it", client_id, asked);
   }

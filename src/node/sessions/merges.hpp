@@ -18,6 +18,8 @@ namespace meshmq::node {
 class Merges {
  public:
   static constexpr std::size_t checks_per_tick = 1000;
+  /// More would queue up behind each other until they time out, and then be repeated.
+  static constexpr std::size_t claims_max = 200;
 
   explicit Merges(MoveContext& context) : context_(context) {}
 
@@ -38,6 +40,7 @@ class Merges {
 
   MoveContext& context_;
   std::set<std::string> unchecked_;
+  std::vector<std::string> claimed_;  ///< client ids whose older sessions are being requested
   std::map<std::string, std::set<std::string>> unreachable_;  ///< client ids, by the node that is down
   std::vector<MoveId> promoted_;                              ///< sources in Arrivals, until end_promotion()
   std::uint64_t merged_count_ = 0;

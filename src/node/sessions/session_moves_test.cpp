@@ -127,6 +127,21 @@ TEST_F(SessionMovesTest, WhoseClientHasNoConnackStampsItsRowAnew) {
   EXPECT_EQ(taken(), (Log{"row 91 void 91", "waits anew"})) << "what the clean start ends is older as well";
 }
 
+TEST_F(SessionMovesTest, ManyMergesProceedAtThePaceOfTheirAnswers) {
+  for (std::size_t i = 0; i < 3 * Merges::claims_max; ++i) {
+    moves.restore(std::to_string(i), {{50, 1}, 0});
+    moves.set(moves.key_of(std::to_string(i)), b, {{40, 2}, 0});
+  }
+  taken();
+  moves.tick(now);
+  moves.tick(now);
+  EXPECT_EQ(taken().size(), Merges::claims_max);
+  answer_with_image("b@h", "snapshot");
+  taken();
+  moves.tick(now);
+  EXPECT_EQ(taken().size(), 1U);
+}
+
 TEST_F(SessionMovesTest, OfTwoCleanStartsAtTheSameTimeOneEndsTheOther) {
   time = 49;
   connect(true);
