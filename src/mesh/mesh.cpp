@@ -190,6 +190,13 @@ void Mesh::Impl::dial_done(const std::string& node, tl::expected<Called, DialErr
   });
 }
 
+/// An idle worker ticks within three eighths of the tick time. A long tick time must not delay a failover.
+bool Mesh::Impl::workers_respond(const std::string& node) const {
+  const auto it = links_.find(node);
+  const Duration recently = std::min<Duration>(options_.tick_time * 3 / 8, std::chrono::seconds(3));
+  return it != links_.end() && read_now().mono - it->second->heard_by_workers()->get() <= recently;
+}
+
 void Mesh::Impl::hang_up(const std::string& node) {
   const auto it = links_.find(node);
   if (it != links_.end()) it->second->hang_up();
@@ -321,6 +328,9 @@ bool Mesh::serves_epmd() const {
 }
 void Mesh::dial(const std::string& node) {
   impl_->dial(node);
+}
+bool Mesh::workers_respond(const std::string& node) const {
+  return impl_->workers_respond(node);
 }
 void Mesh::hang_up(const std::string& node) {
   impl_->hang_up(node);

@@ -120,6 +120,7 @@ class Mesh {
 
   // --- control links: node::ControlPorts
   void dial(const std::string& node);
+  bool workers_respond(const std::string& node) const;
   void hang_up(const std::string& node);
   void send(const std::string& node, std::string_view frame);
 

@@ -38,6 +38,7 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   bool serves_epmd() const { return epmd_ != nullptr && epmd_->serving(); }
 
   void dial(const std::string& node);
+  bool workers_respond(const std::string& node) const;
   void hang_up(const std::string& node);
   void send(const std::string& node, std::string_view frame);
   void dial_forward(std::uint16_t worker, const std::string& node, ForwardDone done);

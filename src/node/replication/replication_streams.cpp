@@ -83,6 +83,14 @@ void ReplicationStreams::peer_down(const std::string& node, Now now) {
   release(node, now);
 }
 
+/// A new replica of a large journal takes longer than a busy node's pause, and makes further nodes busy.
+bool ReplicationStreams::is_worth_waiting_for(const std::string& node, Duration waited) const {
+  constexpr std::size_t sessions_per_millisecond = 10;
+  const Duration initial_sync(context_.journal.size() / sessions_per_millisecond);
+  return waited < std::min(replica_timeout + initial_sync, busy_replica_timeout) &&
+         context_.ports.workers_respond(node);
+}
+
 void ReplicationStreams::advance(Now now) {
   lag_ = Duration(0);
   for (auto it = streams_.begin(); it != streams_.end();) {
@@ -91,7 +99,7 @@ void ReplicationStreams::advance(Now now) {
     if (stream.unanswered.empty()) continue;
     const Duration waited = now.mono - stream.unanswered.front().at;
     lag_ = std::max(lag_, waited);
-    if (waited < replica_timeout) continue;
+    if (waited < replica_timeout || is_worth_waiting_for(node, waited)) continue;
     context_.log.warning("Replica node {} is not responding; choosing another replica node", node);
     slow_[node] = now.mono + slow_replica_pause;
     release(node, now);

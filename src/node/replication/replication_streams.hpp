@@ -16,6 +16,8 @@ class ReplicationStreams final : public JournalReplication {
  public:
   /// A replica node that is silent this long is replaced, before cluster.forward_ack_wait refuses publishers.
   static constexpr Duration replica_timeout = std::chrono::seconds(2);
+  /// The longest wait for a replica node that is busy, not unreachable.
+  static constexpr Duration busy_replica_timeout = std::chrono::seconds(10);
   /// Commits wait this long for an initial sync, so a small journal is never without a replica.
   static constexpr Duration snapshot_wait = std::chrono::seconds(1);
 
@@ -76,6 +78,7 @@ class ReplicationStreams final : public JournalReplication {
     std::uint64_t replicated = 0;
   };
 
+  bool is_worth_waiting_for(const std::string& node, Duration waited) const;
   void begin_term(Now now);
   void read_page(const std::string& node, const Stream& stream);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);

@@ -44,6 +44,7 @@ class ReplicationTest : public ::testing::Test {
     void store(StoreBatch) override {}
     void operation_done(OperationId, Result<void>) override {}
     void query_done(OperationId, std::vector<QueryReply>) override {}
+    bool workers_respond(const std::string& node) const override { return node == "busy@h"; }
 
     Disk disk;
     std::map<std::string, std::vector<std::string>> sent;
@@ -301,6 +302,21 @@ TEST_F(ReplicationStreamsTest, ASilentReplicaIsDroppedAndANewTermPrecedesTheComm
   EXPECT_GE(streams.committed(), number);
   streams.choose({"a@h"}, after(3));
   EXPECT_TRUE(streams.chosen().empty());
+}
+
+TEST_F(ReplicationStreamsTest, ALargeJournalWaitsLongerForABusyReplica) {
+  replicate_to({"a@h", "busy@h"});
+  JournalChanges changes{WorkerIndex(0), std::make_shared<broker::JournalBatch>()};
+  changes.batch->sessions = 1'000'000;
+  parts.journal.handle(changes, now);
+  change();
+  write();
+  for (const int seconds : {2, 9}) {
+    streams.advance(after(seconds));
+    EXPECT_EQ(streams.replica_nodes(), std::vector<std::string>{"busy@h"});
+  }
+  streams.advance(after(10));
+  EXPECT_TRUE(streams.replica_nodes().empty());
 }
 
 TEST_F(ReplicationStreamsTest, NothingIsCommittedBelowTheMinimumOfReplicas) {

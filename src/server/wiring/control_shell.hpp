@@ -68,6 +68,7 @@ class ControlShell final : public node::ControlPorts {
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override;
   void dial(const std::string& node) override { mesh_->dial(node); }
   void hang_up(const std::string& node) override { mesh_->hang_up(node); }
+  bool workers_respond(const std::string& node) const override { return mesh_->workers_respond(node); }
   void call_back(const std::string& node) override;
   void send(const std::string& node, std::string frame) override { mesh_->send(node, frame); }
   void save(std::string image) override { save_(image); }
