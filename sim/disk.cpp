@@ -12,6 +12,7 @@ void Disk::write(node::StoreBatch batch, Done done) {
 }
 
 void Disk::read(node::StoreQuery query, std::function<void(node::StorePage)> done) {
+  hang(std::exchange(read_hang_, 0));
   write({}, [this, query = std::move(query), done = std::move(done)](const node::StoreOutcome&) {
     node::StorePage page;
     for (const std::string& key : query.keys) {

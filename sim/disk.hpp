@@ -27,6 +27,8 @@ class Disk {
   void read(node::StoreQuery query, std::function<void(node::StorePage)> done);
   /// No write or read ends for so long.
   void hang(Micros time) { last_ = std::max(last_, scheduler_.now_us() + time); }
+  /// As hang(), from the next read on.
+  void hang_next_read(Micros time) { read_hang_ = time; }
   /// The process is gone: of what it had handed over, the first few batches are written, or all, or none.
   void crash();
   const Rows& rows() const { return rows_; }
@@ -52,6 +54,7 @@ class Disk {
   std::uint64_t processes_ = 0;  ///< that have died
   Micros delay_ = 1_ms;
   Micros last_ = 0;
+  Micros read_hang_ = 0;
   bool full_ = false;
 };
 

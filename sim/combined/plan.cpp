@@ -78,6 +78,9 @@ constexpr Feature all_features[] = {
      },
      nullptr},
     {"wandering", 60, [](Plan& p, Random&) { p.wandering = true; }, nullptr},
+    // A returning node waits for a promotion as if it had many sessions.
+    {"large_journal", 30,
+     [](Plan& p, Random&) { p.config.promotion_wait_per_session = std::chrono::seconds(30); }, nullptr},
     {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
     {"sink", 25, add_sink, nullptr},
     {"republish", 15, add_republishing, nullptr},

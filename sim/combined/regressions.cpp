@@ -280,8 +280,22 @@ void move_while_fallbacks_wait(Combined& run) {
   run.start(missing);
 }
 
+/// The promotion outlasts the time for which peers store hints for any node that starts.
+void return_during_slow_promotion(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.expect_duplicates();
+  run.take_offline(0, 32_s);
+  run.wait(500_ms);
+  run.disk(node_after(run, node, 1)).hang_next_read(28_s);
+  run.crash(node);
+  run.wait(1_s);
+  run.start(node);
+  run.wait(32_s);
+}
+
 std::vector<Regression> regressions() {
   return {
+      {"return_during_promotion", {{"large_journal", "api"}, "losses", 4, 1}, return_during_slow_promotion},
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
       {"exclusive_on_lost_node", {{"exclusive", "qos2"}, "losses", 3}, lose_subscribers_node},
       {"group_behind_partition", {{"shared", "qos2"}, "losses", 3}, isolate_subscribers_node},

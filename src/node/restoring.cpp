@@ -70,6 +70,7 @@ void Restoring::handle(const SessionsRestored& m, Now) {
 
 bool Restoring::answer_waiting(Now now) {
   if (!std::exchange(routes_due_, false) || !over()) return false;
+  cluster_.loaded(now);
   journal_.routes_restored();
   copies_.restored(now);
   for (const auto& event : std::exchange(deferred_, {})) event(now);

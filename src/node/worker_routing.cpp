@@ -196,7 +196,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
     const bool lasts = envelope.message->qos() != mqtt::QoS::at_most_once;
     if (lasts) worker_acks_.begin({SenderKind::link, links_.last_frame()});
     distribute(envelope);
-    if (lasts && envelope.ordinary() && hint_replay_.keep_if_straggler(envelope.message))
+    if (lasts && envelope.ordinary() && hint_replay_.keep_forwarded(envelope.message))
       worker_.broker.journal().wait_for_original_commit();
     if (lasts && worker_acks_.end()) links_.await_disk();
   }

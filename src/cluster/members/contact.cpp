@@ -58,7 +58,9 @@ bool Contact::is_awaited(const std::string& node, bool member, Now now) const {
   }
   if (early) return true;
   if (p->is_linked()) return !p->hanging_up;
-  if (p->trouble || !member) return false;
+  if (!member) return false;
+  // A member that others can reach may only have been too busy for the handshake.
+  if (p->trouble) return p->trouble->failure.error == LinkError::timed_out && members_.seen_by_any_peer(node);
   // The member does not respond. Any peer that is already connected knows whether it is running.
   return world_.running_nodes().size() == 1 || members_.seen_by_any_peer(node);
 }

@@ -43,7 +43,7 @@ class Contact {
 
   Contact(World& world, const Members& members, Now now)
       : world_(world), members_(members), began_(now.mono) {}
-  /// The disk is read, which may have taken long, and no member has been dialed yet.
+  /// Restarts `start_settle`: no link is served while the disk is read or its sessions are restored.
   void loaded(Now now) { began_ = now.mono; }
 
   // --- forwarding links

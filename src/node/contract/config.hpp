@@ -89,11 +89,13 @@ struct Config {
   Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: delays clients at a start
   bool autoheal = true;                                  ///< cluster.autoheal
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
-  Duration handover_wait = std::chrono::seconds(20);     ///< cluster.handover_wait: at a shutdown
-  std::size_t handover_rate = 1000;                      ///< cluster.handover_rate: sessions per second
-  std::size_t evacuation_rate = 100;                     ///< cluster.evacuation_rate: clients per second
-  std::size_t rebalance_tolerance = 10;                  ///< cluster.rebalance_tolerance: percent
-  std::string server_reference = {};                     ///< cluster.server_reference
+  /// Extends that wait while the node's replica is being promoted. A merge of one session takes about as long.
+  Duration promotion_wait_per_session{1};
+  Duration handover_wait = std::chrono::seconds(20);  ///< cluster.handover_wait: at a shutdown
+  std::size_t handover_rate = 1000;                   ///< cluster.handover_rate: sessions per second
+  std::size_t evacuation_rate = 100;                  ///< cluster.evacuation_rate: clients per second
+  std::size_t rebalance_tolerance = 10;               ///< cluster.rebalance_tolerance: percent
+  std::string server_reference = {};                  ///< cluster.server_reference
   /// cluster.dead_node_wills: the silence after which a node is presumed dead; 0: never presumed
   Duration dead_node_wills = std::chrono::seconds(60);
   std::size_t wills_bytes = 64 * 1024 * 1024;  ///< cluster.wills_bytes: replicated wills of this node

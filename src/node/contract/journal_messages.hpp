@@ -155,6 +155,7 @@ struct SessionPlacement {
   std::vector<std::string> replica_nodes{};     ///< that hold this node's replicas
   std::vector<std::string> cleaned{};           ///< autocleaned nodes that may return with their sessions
   bool restored_in_doubt = false;               ///< the sessions from this node's disk may have failed over
+  bool awaits_promotion = false;  ///< for so long that not every peer still stores hints for them
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

@@ -47,9 +47,10 @@ class HintReplay {
   /// Sessions have left this node's disk while a link was stalled. Messages that are delayed on it now need
   /// hints when they arrive, because forwarding entries relay from memory only.
   void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
-  bool keep_if_straggler(const mqtt::MessagePtr& message) {
-    return message->created_at() < stragglers_before_ && !are_in(*message) &&
-           keep(worker_.config.name, message);
+  /// For a message from another node, whose sessions here may have left or may yet be discarded.
+  bool keep_forwarded(const mqtt::MessagePtr& message) {
+    return (message->created_at() < stragglers_before_ || placement_->awaits_promotion) &&
+           !are_in(*message) && keep(worker_.config.name, message);
   }
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);

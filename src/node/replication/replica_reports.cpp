@@ -98,6 +98,12 @@ bool ReplicaReports::is_promoted(const std::string& primary) const {
   return latest != nullptr && latest->promoted.term >= latest->term;
 }
 
+bool ReplicaReports::is_being_promoted(const std::string& primary) const {
+  return any_replica([&](const ReplicaInfo& replica) {
+    return replica.primary == primary && replica.state >= ReplicaInfo::State::promoting;
+  });
+}
+
 bool ReplicaReports::is_best(const ReplicaInfo& own) const {
   const replica_wire::Report* primary = primary_of(own);
   for (const auto& [node, report] : reports_) {

@@ -39,6 +39,7 @@ class ReplicaReports {
   bool is_outdated(const ReplicaInfo& replica) const;
   /// The latest term of this primary's latest journal has been promoted.
   bool is_promoted(const std::string& primary) const;
+  bool is_being_promoted(const std::string& primary) const;
   /// No running node has a better replica of that journal, or is promoting one.
   bool is_best(const ReplicaInfo& own) const;
   /// A replica of this running node is being promoted, or may be ahead of its disk.

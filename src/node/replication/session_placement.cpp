@@ -22,6 +22,7 @@ SessionPlacement SessionReplication::placement(Now now) {
     }
   }
   found.restored_in_doubt = !ready();
+  found.awaits_promotion = awaits_promotion_ && !ready();
   found.complete = found.complete && found.missing.empty() && found.partitioned.empty();
   return found;
 }
@@ -36,7 +37,9 @@ void SessionReplication::locate_running(const std::string& node, SessionPlacemen
     return;
   found.missing.push_back(node);
   // Every message is stored as a hint for a node with stale routes, so that state must not last.
-  if (failover_.age_of(node, now) < 2 * context_.config.start_wait) found.stale_routes.push_back(node);
+  const bool may_discard = report != nullptr && !report->settled && replica_reports_.is_being_promoted(node);
+  if (may_discard || failover_.age_of(node, now) < 2 * context_.config.start_wait)
+    found.stale_routes.push_back(node);
 }
 
 void SessionReplication::locate_absent(const std::string& node, SessionPlacement& found) const {

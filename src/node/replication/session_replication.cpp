@@ -46,6 +46,7 @@ void SessionReplication::loaded(bool damaged, Now now) {
   if (damaged) streams_.distrust_disk();
   damaged_ = damaged;
   replicated_at_ = now.mono;
+  promotion_wait_ = context_.config.promotion_wait_per_session * static_cast<int>(context_.journal.size());
   stage_ = Stage::asking;
   moves_.suspend();
   if (context_.cluster.contact().awaited(now).empty()) serve(now);
@@ -57,14 +58,21 @@ void SessionReplication::settle(Now now) {
   if (!asking_since_) return;
   const Duration waited = now.mono - *asking_since_;
   const Duration timeout = context_.config.start_wait;
+  const Duration longest = timeout + promotion_wait_;
   if (stage_ == Stage::giving_up) {
-    if (waited >= timeout + broker::SessionJournal::disk_timeout) serve(now);
+    if (waited >= longest + broker::SessionJournal::disk_timeout) serve(now);
     return;
   }
   const bool all_known = context_.cluster.contact().awaited(now).empty() &&
                          replica_reports_.all_have_reported() &&
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
+  // Serving now would leave two of each session, to be merged one by one.
+  if (waited < longest && replica_reports_.is_being_promoted(context_.config.name)) {
+    if (std::exchange(awaits_promotion_, true)) return;
+    review_due_ = true;
+    return context_.log.info("Waiting for the failover of this node's sessions to finish");
+  }
   LogPosition start = streams_.start();
   // A damaged disk may still have what an inexact replica lacks.
   if (damaged_) start.batch = UINT64_MAX;

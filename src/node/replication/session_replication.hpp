@@ -106,6 +106,8 @@ class SessionReplication final : public ControlPart {
   ReplicaComparisons comparisons_{context_, streams_};
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
+  Duration promotion_wait_{0};
+  bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
   bool damaged_ = false;
   bool wills_assigned_ = false;
   bool ending_ = false;
