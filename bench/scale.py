@@ -108,8 +108,9 @@ class ScaleRun:
                 self.recover()
 
     def restart_all(self) -> None:
-        for number, node in enumerate(self.fleet.nodes[: self.options.restarts], 1):
-            with self.step(f"Node {number} restarts and recovers"):
+        """In descending order of names, as the manual asks for."""
+        for node in sorted(self.fleet.nodes, key=lambda node: node.name, reverse=True)[: self.options.restarts]:
+            with self.step(f"Node {self.fleet.nodes.index(node) + 1} restarts and recovers"):
                 with self.fleet.separated([node]):
                     node.stop()
                 node.start()

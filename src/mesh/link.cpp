@@ -121,6 +121,8 @@ bool Link::peer_has_failed(Now now) const {
 
 void Link::tick(Now now, Duration earlier) {
   if (closed_) return;
+  // After a stall of this thread, the peer's heartbeats may still be unread.
+  if (error_code ignored; timer_.dead(now) && wire_->socket().available(ignored) != 0) timer_.received(now);
   if (peer_has_failed(now)) return close(LinkError::timed_out, "no heartbeat within node.net_ticktime");
   if (hanging_up_ && hang_up_until_ <= now.mono) return close(LinkError::closed, "closed by this node");
   if (timer_.tick_due({now.mono + earlier, now.wall}) && queued_.empty() && writing_.empty()) {

@@ -46,6 +46,10 @@ class ReceivedMessages {
     return merge_ ? merge_->local.filters : std::span<const std::string>();
   }
   bool has_merged_subscriptions() const { return merge_ && !merge_->merged.filters.empty(); }
+  /// Frees the ids of before_merge(), of which every merged session has thousands.
+  void end_relaying() {
+    if (merge_) merge_->local.ids = MessageIds();
+  }
 
   bool contains(const Outgoing& outgoing) const;
   /// False: it is a duplicate.

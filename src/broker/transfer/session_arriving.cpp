@@ -246,6 +246,7 @@ void SessionTransfer::arrival_over(std::string_view client_id, Now now) {
     relayed(client_id, std::move(it->outgoing), Relayed::in_order, now);
   stragglers_.erase(own, stragglers_.end());
   session->arrival->relaying = false;
+  if (session->journal && !merging_.contains(client_id)) session->arrival->received.end_relaying();
   if (session->arrival->remember) return;
   session->moving = Moving::settled;
   linger(*session, now);

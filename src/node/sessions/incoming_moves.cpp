@@ -351,8 +351,9 @@ void IncomingMoves::time_out(Claims::iterator it, Now now) {
   const std::string& client_id = it->first;
   Claim& claim = it->second;
   if (!claim.asked.empty()) {
-    context_.log.warning("Client '{}' continues without its session: {} did not respond in time", client_id,
-                         claim.asked.begin()->second.node);
+    if (claim.for_client)
+      context_.log.warning("Client '{}' continues without its session: {} did not respond in time", client_id,
+                           claim.asked.begin()->second.node);
     for (const auto& [number, request] : std::exchange(claim.asked, {})) requests_.erase(number);
     context_.merges.check(client_id);
     claim.left_behind = true;

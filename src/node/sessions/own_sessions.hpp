@@ -31,6 +31,7 @@ class OwnSessions {
     scratch_.assign(as_packed(own.stamp)).append(as_packed(own.void_before)).append(as_packed(own.over));
     sessions_.set(as_packed(key), scratch_.append(own.client_id));
   }
+  std::size_t size() const { return sessions_.size(); }
   void erase(cluster::ClientKey key) { sessions_.set(as_packed(key), {}); }
   template <class Visit>
   void for_each(Visit&& visit) const {

@@ -44,6 +44,8 @@ void SessionHandover::offer_more(Now now) {
   const auto age = static_cast<std::size_t>((now.mono - begun_).count());
   // An initial burst, so that a small node need not wait.
   allowed_ = std::max<std::size_t>(config_.handover_rate / 10, 1) + config_.handover_rate * age / 1000;
+  // Reconnecting clients go first: one that misses the deadline causes a failover of all that remain.
+  if (moves_.leaving_count() >= under_way_max) return;
   while (!waiting_.empty() && made_ < allowed_ && offered_.size() < under_way_max) {
     const std::string client_id = std::move(waiting_.back());
     waiting_.pop_back();
@@ -60,8 +62,7 @@ void SessionHandover::offer_more(Now now) {
 void SessionHandover::report(Now now) {
   if (now.mono < next_report_) return;
   next_report_ = now.mono + report_interval;
-  log_.warning("Handed over {} sessions, {} remain", moved_,
-               moves_.client_ids().size() + moves_.leaving_count());
+  log_.warning("Handed over {} sessions, {} remain", moved_, moves_.session_count());
 }
 
 bool SessionHandover::advance(Now now) {

@@ -124,6 +124,8 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   bool is_leaving(const std::string& client_id) const { return outgoing_.has_left(client_id); }
   /// Its queue is being copied to its new owner.
   bool is_streaming(const std::string& client_id) const { return outgoing_.is_streaming(client_id); }
+  /// Including those that are leaving.
+  std::size_t session_count() const { return directory_.own_sessions().size(); }
   std::size_t leaving_count() const { return outgoing_.size(); }
   bool asking() const { return incoming_.asking(); }
   std::uint64_t merged_count() const { return merges_.merged_count(); }
