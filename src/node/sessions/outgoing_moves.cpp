@@ -291,8 +291,8 @@ void OutgoingMoves::handle(const std::string& node, const wire::Refused& f, Now 
 void OutgoingMoves::take_back(const std::string& client_id) {
   SessionDirectory& directory = context_.directory;
   // The owner of a newer session may have been told that this one had moved: the row makes it ask again.
-  if (directory.has_session(client_id) && directory.newer_elsewhere(client_id))
-    directory.republish(client_id);
+  // Right after a start, the row of that session may not have arrived here yet.
+  if (directory.has_session(client_id)) directory.republish(client_id);
   context_.ports.to_home(client_id, SessionTakeBack{client_id, context_.arrivals.contains(client_id)});
 }
 

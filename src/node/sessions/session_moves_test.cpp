@@ -142,6 +142,16 @@ TEST_F(SessionMovesTest, ManyMergesProceedAtThePaceOfTheirAnswers) {
   EXPECT_EQ(taken().size(), 1U);
 }
 
+TEST_F(SessionMovesTest, ARefusedSessionIsAnnouncedAgainEvenIfNoNewerOneIsKnown) {
+  moves.restore("x", {{40, 1}, 0});
+  moves.message("b@h", wire::encode(wire::TakeOver{.request = 1, .stamp = {50, 2}, .client_id = "x"}), now);
+  SessionExported exported{"x", "snapshot"};
+  moves.handle(exported, now);
+  taken();
+  moves.message("b@h", wire::encode(wire::Refused{1}), now);
+  EXPECT_EQ(taken(), Log{"row 40 void 0"});
+}
+
 TEST_F(SessionMovesTest, OfTwoCleanStartsAtTheSameTimeOneEndsTheOther) {
   time = 49;
   connect(true);
