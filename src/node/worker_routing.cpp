@@ -49,8 +49,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
     if (to.slot.value == worker_.self.value) {
       result.local = to.ordinary;
     } else if (!shared && to.slot.value >= worker_.config.workers) {
-      confirmations += links_.forward(to.slot, message, {}, waits, now_, waits == delayed_ack_token_) ==
-                       Forwarded::tracked;
+      confirmations += links_.forward(to.slot, message, {}, waits, now_) == Forwarded::tracked;
     } else if (send(to.slot, envelope_for(to, message, shared), waits)) {
       ++confirmations;
     }
@@ -127,7 +126,7 @@ bool WorkerRouting::send(Slot slot, Envelope envelope, Token token) {
     const WorkerIndex other(static_cast<std::uint16_t>(slot.value));
     if (worker_.ports.to_worker(other, std::move(envelope))) mailbox_congested_ = true;
   } else {
-    return links_.forward(slot, envelope, token, now_, token == delayed_ack_token_) == Forwarded::tracked;
+    return links_.forward(slot, envelope, token, now_) == Forwarded::tracked;
   }
   return is_hint;
 }

@@ -30,7 +30,6 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   // --- broker::Router
   broker::RouteResult route(const mqtt::MessagePtr& message, broker::PublishToken token,
                             bool stored) override;
-  void allow_delayed_ack(broker::PublishToken token) override { delayed_ack_token_ = token.value; }
   bool may_route(std::string_view topic) override;
   bool has_route(std::string_view topic) override;
   void hold(broker::PublishToken token) override { waits_.wait_for_sessions(token.value, now_); }
@@ -133,7 +132,6 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
   Now now_;
-  std::optional<Token> delayed_ack_token_;
   cluster::RouteMatch match_;      ///< scratch
   std::string_view matched_;       ///< within a frame: the topic of match_
   cluster::SlotSet destinations_;  ///< scratch

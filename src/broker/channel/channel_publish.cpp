@@ -36,13 +36,6 @@ bool is_other_message(const Session& session, const mqtt::Publish& packet) {
   return known != fingerprint_of(packet) || (!packet.dup && had_duplicate);
 }
 
-/// A client that publishes as fast as it is acknowledged is never idle for this long, unless its network
-/// latency exceeds any delay added here. A second publish ends the delay.
-bool allows_delayed_ack(const Channel& channel, Now now) {
-  constexpr Duration silence{30};
-  return channel.last_received + silence <= now.mono && channel.acks.empty();
-}
-
 }  // namespace
 
 Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now now) {
@@ -97,7 +90,6 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     begin_inbound_qos2(channel, packet.packet_id, {0, message, target.due});
     return std::nullopt;
   }
-  if (acknowledged && allows_delayed_ack(channel, now)) world_.node.router.allow_delayed_ack(token);
   const RouteResult result = enter(message, target.due, token, {&session}, now);
   pause_if_congested(channel, result);
   if (acknowledged) {

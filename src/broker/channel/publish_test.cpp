@@ -15,19 +15,6 @@ using mqtt::QoS;
 using mqtt::ReasonCode;
 using mqtt::Version;
 
-TEST(Publish, OnlyAClientThatWasSilentAndWaitsForNothingIsPatient) {
-  Harness h;
-  auto& client = h.connect("alice");
-  h.advance(Duration(100));
-  client.publishes("t", "after a pause", 1);
-  EXPECT_EQ(h.router.delayed_ack_publishes, 1);
-  h.router.unsettled = true;
-  client.publishes("t", "right behind its answer", 1);
-  h.advance(Duration(100));
-  client.publishes("t", "behind one in flight", 1);
-  EXPECT_EQ(h.router.delayed_ack_publishes, 1);
-}
-
 TEST(Publish, ReachesASubscriberWithTheSmallerQosOfBoth) {  // [MQTT-3.8.4-8]
   Harness h;
   auto& alice = h.connect("alice").subscribes("a/+", 1).ignores();

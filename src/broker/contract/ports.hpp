@@ -104,9 +104,6 @@ class Router {
   /// Sends the message to every other worker and node that needs it. `token` is passed to
   /// Publishing::settled(). `stored`: the result of RetainPort::retain(), whether it also waits for the disk.
   virtual RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) = 0;
-  /// The publisher of the next message, which has this token, is not slowed by a slightly delayed
-  /// acknowledgement.
-  virtual void allow_delayed_ack(PublishToken) {}
   /// Whether route() may find a subscriber for this topic; if not, the broker need not build a system
   /// message.
   virtual bool may_route(std::string_view /*topic*/) { return true; }

@@ -47,7 +47,6 @@ class TestRouter : public Router,
 
   // --- Router
   RouteResult route(const mqtt::MessagePtr& message, PublishToken token, bool stored) override;
-  void allow_delayed_ack(PublishToken) override { ++delayed_ack_publishes; }
   void subscribe(SubscribeToken token, std::vector<SubscribeFilter> filters) override;
   void unroute(std::string_view filter) override;
   void share(std::string_view group, GroupWeight weight) override;
@@ -102,7 +101,6 @@ class TestRouter : public Router,
   bool unsettled = false;        ///< publishes wait for Harness::settle()
   std::vector<std::pair<mqtt::MessagePtr, WallMillis>> delayed;  ///< answered like route()
   bool congested = false;
-  int delayed_ack_publishes = 0;
   bool remote_subscribers = false;   ///< somebody else wants everything
   bool hold_claims = false;          ///< CONNECTs wait for Connecting::claim_done()
   std::vector<SessionToken> claims;  ///< those that wait

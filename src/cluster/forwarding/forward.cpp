@@ -23,7 +23,7 @@ void ForwardSender::add_to_batch(bool numbered, const mqtt::MessagePtr& message,
   full_batches_.push_back(std::exchange(batch_, {}));
 }
 
-Gathered ForwardSender::take_frame(WallMillis sent_at, bool delayed_ack) {
+Gathered ForwardSender::take_frame(WallMillis sent_at) {
   lent_.clear();
   if (!full_batches_.empty()) {
     lent_ = std::move(full_batches_.front());
@@ -35,7 +35,7 @@ Gathered ForwardSender::take_frame(WallMillis sent_at, bool delayed_ack) {
     return {};
   }
   sent_until_ = batch_first_seq_ + lent_.numbered() - 1;
-  return lent_.finish(std::exchange(batch_first_seq_, sent_until_ + 1), sent_at, delayed_ack);
+  return lent_.finish(std::exchange(batch_first_seq_, sent_until_ + 1), sent_at);
 }
 
 // ---------------------------------------------------------------- the link

@@ -52,7 +52,7 @@ class ForwardSender {
   /// Returns pending output as one frame of at most about `frame_bytes`. Call it until the result is empty,
   /// which means that nothing is pending or the link is not ready. `sent_at` lets the receiver compute the
   /// clock offset. The frame is borrowed until the next call.
-  Gathered take_frame(WallMillis sent_at = 0, bool delayed_ack = false);
+  Gathered take_frame(WallMillis sent_at = 0);
   static constexpr std::size_t frame_bytes = 1024 * 1024;
 
   /// Drops messages that have waited longer than `keep` for a link. Returns one token per dropped message, 0

@@ -11,7 +11,6 @@ namespace {
 constexpr std::uint8_t message_numbered = 0x01;
 constexpr std::uint8_t message_shared = 0x02;
 /// A frame has no flags of its own, so this flag of its first message applies to the whole frame.
-constexpr std::uint8_t frame_delayed_ack = 0x04;
 
 /// A message in a batch: u8 flags, u32 length, bytes.
 constexpr std::size_t message_header = 5;
@@ -47,7 +46,6 @@ Result<ForwardFrame> decode_forward_frame(std::string_view bytes) {
         const std::uint8_t flags = r.u8();
         const std::string_view message = r.bytes32();
         if (!r.ok()) break;
-        if (frame.messages.empty()) frame.delayed_ack = (flags & frame_delayed_ack) != 0;
         frame.messages.push_back({(flags & message_numbered) != 0, (flags & message_shared) != 0, message});
       }
       break;
@@ -107,11 +105,10 @@ void ForwardBatch::add(bool numbered, const mqtt::Message* message, std::string_
   }
 }
 
-Gathered ForwardBatch::finish(std::uint64_t first_seq, WallMillis sent_at, bool delayed_ack) {
+Gathered ForwardBatch::finish(std::uint64_t first_seq, WallMillis sent_at) {
   char* to = encoded_.data();
   *to++ = static_cast<char>(ForwardFrame::Kind::messages);
   to = put_integer<8>(put_integer<8>(to, first_seq), static_cast<std::uint64_t>(sent_at));
-  if (delayed_ack) *to = static_cast<char>(*to | frame_delayed_ack);
   std::size_t done = 0;
   for (const auto& [at, message] : large_) {
     parts_.push_back(encoded_.bytes().substr(done, at - done));

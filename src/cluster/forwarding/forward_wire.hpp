@@ -26,10 +26,9 @@ struct ForwardHello {
 struct ForwardFrame {
   enum class Kind : std::uint8_t { hello = 1, welcome = 2, messages = 3, acknowledge = 4 };
   Kind kind;
-  ForwardHello hello;        ///< for hello
-  std::uint64_t seq = 0;     ///< for welcome, acknowledge; for messages: number of the first numbered one
-  WallMillis sent_at = 0;    ///< for hello and messages: by the sender's clock
-  bool delayed_ack = false;  ///< for messages: their acknowledgement may be delayed
+  ForwardHello hello;      ///< for hello
+  std::uint64_t seq = 0;   ///< for welcome, acknowledge; for messages: number of the first numbered one
+  WallMillis sent_at = 0;  ///< for hello and messages: by the sender's clock
   struct Message {
     bool numbered;
     bool shared;             ///< begins with picks for shared groups
@@ -55,7 +54,7 @@ class ForwardBatch {
   std::size_t size() const { return size_; }
   std::uint64_t numbered() const { return numbered_; }
   /// The frame of a batch that is not empty; borrowed until clear().
-  Gathered finish(std::uint64_t first_seq, WallMillis sent_at, bool delayed_ack);
+  Gathered finish(std::uint64_t first_seq, WallMillis sent_at);
   void clear();
 
  private:

@@ -107,12 +107,12 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
 
 // ---------------------------------------------------------------- outgoing
 
-Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token, Now now, bool delayed_ack) {
-  return forward(slot, envelope.message, encode_picks(envelope), token, now, delayed_ack);
+Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token, Now now) {
+  return forward(slot, envelope.message, encode_picks(envelope), token, now);
 }
 
 Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks,
-                                Token token, Now now, bool delayed_ack) {
+                                Token token, Now now) {
   Outbound* out = outbound(slot);
   if (out == nullptr) {
     ++counters_.dropped;
@@ -122,7 +122,6 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
   const std::size_t waiting = out->sender.queued_bytes() + out->transport_bytes;
   if (waiting > config_.link_bytes_max) congested_ = true;
   if (message->qos() != mqtt::QoS::at_most_once) {
-    if (!delayed_ack) out->urgent = true;
     out->has_tokens = true;
     out->sender.push_numbered(token, now, message, std::string(picks));
     count_sent(*out);
@@ -241,7 +240,7 @@ void ForwardLinks::handle_outbound(Outbound& out, const cluster::ForwardFrame& f
   if (frame.kind == cluster::ForwardFrame::Kind::welcome) {
     tokens = out.sender.welcome(frame.seq);
     out.pause = Duration(0);
-    out.dirty = out.urgent = true;
+    out.dirty = true;
   } else if (frame.kind == cluster::ForwardFrame::Kind::acknowledge) {
     if (const auto since = out.sender.oldest_unacknowledged()) times_.add_ms((now.mono - *since).count());
     tokens = out.sender.acknowledge(frame.seq);
@@ -301,9 +300,7 @@ void ForwardLinks::handle_inbound(LinkId link, Inbound& in, const cluster::Forwa
     return;
   }
   if (frame.kind != cluster::ForwardFrame::Kind::messages || in.origin == nullptr) return;
-  const std::uint64_t before = in.origin->last_seq();
   receive(in, frame, received);
-  if (in.origin->last_seq() != before) in.delay.note_frame(frame.delayed_ack, now.mono);
 }
 
 void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Envelope>& received) {
@@ -373,24 +370,18 @@ void ForwardLinks::link_down(LinkId link, Now now) {
 void ForwardLinks::end_of_turn(Now now) {
   for (auto& [slot, out] : outbound_) {
     if (!out->dirty || !out->connected) continue;
-    for (Gathered frame; !(frame = out->sender.take_frame(now.wall, !out->urgent)).empty();) {
+    for (Gathered frame; !(frame = out->sender.take_frame(now.wall)).empty();) {
       out->transport_bytes = ports_.link_send(out->link, frame);
     }
-    out->dirty = out->urgent = false;
+    out->dirty = false;
   }
   for (auto& [link, in] : inbound_) {
     if (in.origin != nullptr && (in.origin->committed_until() != in.acknowledged || in.resent))
-      acknowledge(link, in, now);
+      acknowledge(link, in);
   }
 }
 
-void ForwardLinks::acknowledge(LinkId link, Inbound& in, Now now) {
-  if (in.delay.lasts(now.mono)) {
-    if (turn_ordered_ > now.mono) return;
-    turn_ordered_ = now.mono + AckDelay::longest - AckDelay::usual;
-    return ports_.turn_at(turn_ordered_);
-  }
-  in.delay.end();
+void ForwardLinks::acknowledge(LinkId link, Inbound& in) {
   in.resent = false;
   in.acknowledged = in.origin->committed_until();
   send_frame(link, cluster::encode_forward_acknowledge(in.acknowledged));

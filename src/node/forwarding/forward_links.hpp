@@ -21,7 +21,6 @@
 #include "node/contract/config.hpp"
 #include "node/contract/envelope.hpp"
 #include "node/contract/ports.hpp"
-#include "node/forwarding/ack_delay.hpp"
 #include "node/forwarding/forward_origin.hpp"
 
 namespace meshmq::node {
@@ -71,11 +70,10 @@ class ForwardLinks {
   bool usable(Slot slot) const;
 
   // --- outgoing
-  /// `token` 0: nobody waits. `patient`: see AckDelay.
-  Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now, bool delayed_ack = false);
+  /// `token` 0: nobody waits.
+  Forwarded forward(Slot slot, const Envelope& envelope, Token token, Now now);
   /// Forwards without an Envelope, whose reference costs two locked instructions. `picks`: encoded.
-  Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now,
-                    bool delayed_ack);
+  Forwarded forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks, Token token, Now now);
   /// Queues a QoS 1 or 2 message for an unreachable node, to be sent when it returns. False: dropped.
   /// `guaranteed`: the caller enforces cluster.forward_keep_bytes by refusing publishers.
   bool keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed = false);
@@ -130,7 +128,6 @@ class ForwardLinks {
     bool connected = false;
     bool dirty = false;
     bool has_tokens = false;     ///< a publisher may be waiting
-    bool urgent = false;         ///< the next frame is to be acknowledged at once
     bool keeps_no_more = false;  ///< dropping has been logged
     LinkId link;
     std::size_t transport_bytes = 0;  ///< waiting in the socket's queue
@@ -145,7 +142,6 @@ class ForwardLinks {
     std::uint64_t acknowledged = 0;
     bool resent = false;                      ///< the sender needs its position acknowledged again
     std::optional<WallMillis> clock_ahead{};  ///< our clock minus the sender's
-    AckDelay delay{};
   };
 
   Outbound* outbound(Slot slot);
@@ -160,7 +156,7 @@ class ForwardLinks {
                        Now now);
   void handle_inbound(LinkId link, Inbound& in, const cluster::ForwardFrame& frame,
                       std::vector<Envelope>& received, Now now);
-  void acknowledge(LinkId link, Inbound& in, Now now);
+  void acknowledge(LinkId link, Inbound& in);
   void receive(Inbound& in, const cluster::ForwardFrame& frame, std::vector<Envelope>& received);
 
   const Config& config_;
@@ -182,8 +178,7 @@ class ForwardLinks {
   } last_frame_;
   ForwardCounters counters_;
   Histogram times_;
-  TimePoint turn_ordered_{};  ///< for delayed acknowledgements
-  bool congested_ = false;    ///< a link has exceeded the limit; congested() checks again
+  bool congested_ = false;  ///< a link has exceeded the limit; congested() checks again
 };
 
 }  // namespace meshmq::node

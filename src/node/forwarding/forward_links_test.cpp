@@ -23,9 +23,8 @@ class ForwardLinksTest : public ::testing::Test {
       return 0;
     }
     void link_close(LinkId) override { ++closes; }
-    void turn_at(TimePoint time) override { next_turn = time; }
+    void turn_at(TimePoint) override {}
 
-    TimePoint next_turn{};
     std::deque<std::string> sent;
     int dials = 0;
     int closes = 0;
@@ -53,11 +52,6 @@ class ForwardLinksTest : public ::testing::Test {
   Forwarded forward(std::string_view payload, mqtt::QoS qos, Token token = 0) {
     return a.forward(Slot(1), {mqtt::Message::make({.topic = "t", .payload = payload, .qos = qos})}, token,
                      now);
-  }
-  void forward_patiently(Token token) {
-    a.forward(Slot(1), {mqtt::Message::make({.topic = "t", .qos = mqtt::QoS::at_least_once})}, token, now,
-              true);
-    pump();
   }
   /// Ends turns and carries frames until nothing moves.
   void pump() {
@@ -109,33 +103,6 @@ TEST_F(ForwardLinksTest, MessagesTravelInOrderAndAreConfirmedOnce) {
   ASSERT_EQ(a.traffic().size(), 1U);
   EXPECT_EQ(a.traffic()[0].messages, 3U);
   EXPECT_EQ(b.counters().received, 3U);
-}
-
-TEST_F(ForwardLinksTest, FramesThatFollowCloselyShareAnAcknowledgementUnlessSomebodyIsHeldUp) {
-  peer_up();
-  connect();
-  for (Token token = 1; token <= 3; ++token) forward_patiently(token);
-  EXPECT_EQ(b.counters().received, 3U);
-  EXPECT_EQ(confirmed.size(), 1U) << "the first came over a quiet link";
-  forward("urgent", mqtt::QoS::at_least_once, 4);
-  pump();
-  EXPECT_EQ(confirmed.size(), 4U);
-}
-
-TEST_F(ForwardLinksTest, TheLastFrameIsAcknowledgedInTimeWheneverTrafficEnds) {
-  peer_up();
-  connect();
-  for (int frames = 1; frames < 40; ++frames) {
-    for (int i = 0; i < frames; ++i) {
-      now.mono += Duration(1);
-      forward_patiently(1);
-    }
-    for (const TimePoint end = now.mono + AckDelay::longest; now.mono < end;) {
-      now.mono += Duration(1);
-      if (now.mono == ports_b.next_turn) pump();
-    }
-    EXPECT_TRUE(a.settled()) << frames;
-  }
 }
 
 TEST_F(ForwardLinksTest, ForANodeThatIsAwayMessagesAreKeptUpToALimitAndBeforeWhatComesThen) {
