@@ -41,6 +41,7 @@ meshmq_sim_test(stop_beside_paused_node SEEDS 200 OPTIONS --regression stop_besi
 meshmq_sim_test(partition_during_move SEEDS 200 OPTIONS --regression partition_during_move)
 meshmq_sim_test(crash_behind_new_partition SEEDS 200 OPTIONS --regression crash_behind_new_partition)
 meshmq_sim_test(group_behind_silent_partition SEEDS 200 OPTIONS --regression group_behind_silent_partition)
+meshmq_sim_test(group_hints_at_empty_node SEEDS 300 OPTIONS --regression group_hints_at_empty_node)
 meshmq_sim_test(group_hints_after_pause SEEDS 1000 OPTIONS --regression group_hints_after_pause)
 meshmq_sim_test(mourning SEEDS 60 OPTIONS --mourning FIXED 10 66 283 794 3094 3189)
 meshmq_sim_test(balance SEEDS 20 OPTIONS --balance)

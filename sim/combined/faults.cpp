@@ -137,6 +137,8 @@ void Combined::next_overlapping_fault() {
   if (dice < 77) return disk(node).hang(up_to(12_s));
   if (dice < 94) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
   note("the disk of " + node + " is full");
+  // A rule's delayed copy is then refused after the original was routed, and MQTT 3 clients publish again.
+  if (plan_.republishing && plan_.delaying) expect_duplicates();
   disk(node).set_full(true);
   scheduler.after(up_to(12_s), [this, node] { disk(node).set_full(false); });
 }

@@ -293,8 +293,49 @@ void return_during_slow_promotion(Combined& run) {
   run.wait(32_s);
 }
 
+/// The queues of two sessions are requested by two processes of one node while the disk delays both answers.
+void restart_with_request_pending(Combined& run) {
+  const std::string owner = run.nodes()[0];
+  const std::string requester = run.nodes()[1];
+  run.expect_duplicates();
+  for (const std::size_t client : {0, 1, 2}) run.visit(client, owner, true);
+  run.wait(6_s);
+  for (const std::size_t client : {0, 1}) run.take_offline(client, 20_s);
+  run.wait(3_s);
+  run.disk(owner).hang(3_s);
+  for (const std::size_t client : {0, 1}) {
+    run.crash(requester);
+    run.start(requester);
+    run.wait(500_ms);
+    run.visit(client, requester, true);
+    run.wait(200_ms);
+  }
+  run.wait(4_s);
+}
+
+/// A node returns with an empty disk, is sent the hints for its former groups, and crashes while it still
+/// waits for another member. The hints overtake the news of durable sessions only with some timings.
+void crash_after_empty_start(Combined& run) {
+  const std::string node = run.node_of(0);
+  const std::string absent = node_after(run, node, 2);
+  run.expect_duplicates();
+  run.crash(absent);
+  run.wait(1_s + run.up_to(100_ms));
+  run.crash(node);
+  run.disk(node).restore({});
+  run.wait(40_ms);
+  run.start(node);
+  run.wait(600_ms);
+  run.crash(node);
+  run.start(node);
+  run.wait(2_s);
+  run.start(absent);
+}
+
 std::vector<Regression> regressions() {
   return {
+      {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},
+      {"answer_for_earlier_process", {{"exclusive"}, "crashes", 2, 0}, restart_with_request_pending},
       {"return_during_promotion", {{"large_journal", "api"}, "losses", 4, 1}, return_during_slow_promotion},
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
       {"exclusive_on_lost_node", {{"exclusive", "qos2"}, "losses", 3}, lose_subscribers_node},

@@ -145,7 +145,8 @@ void WorkerRouting::deliver_picks(const Envelope& envelope) {
 void WorkerRouting::handle(const PlacementChanged& m, Now now) {
   const std::vector<std::string> stale_before = hint_replay_.stale_routes();
   hint_replay_.set_placement(m.now);
-  shared_.hints().set_durable(m.now->any_durable && handoff_.enabled());
+  // A node with an empty disk can get messages for its former groups before it learns of durable sessions.
+  shared_.hints().set_durable((m.now->any_durable || m.now->restored_in_doubt) && handoff_.enabled());
   shared_.hints().set_replicated(!m.now->restored_in_doubt);
   if (!m.now->restored_in_doubt) {
     for (const broker::JournalHint& hint : std::exchange(restored_group_hints_, {}))

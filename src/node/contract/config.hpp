@@ -89,7 +89,7 @@ struct Config {
   Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: delays clients at a start
   bool autoheal = true;                                  ///< cluster.autoheal
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
-  /// Extends that wait while the node's replica is being promoted. A merge of one session takes about as long.
+  /// Extends start_wait while the node's replica is being promoted. A merge takes about as long.
   Duration promotion_wait_per_session{1};
   Duration handover_wait = std::chrono::seconds(20);  ///< cluster.handover_wait: at a shutdown
   std::size_t handover_rate = 1000;                   ///< cluster.handover_rate: sessions per second

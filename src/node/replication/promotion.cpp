@@ -39,7 +39,7 @@ void Promotion::read_on() {
 
 void Promotion::stage_backlog() {
   using Messages = std::vector<broker::BacklogMessage>;
-  // Moves number theirs from 1.
+  // The ids of moves lack the top bit.
   if (backlog_ == 0) backlog_ = context_.random.next() | std::uint64_t{1} << 63;
   std::vector<Messages> by_worker(context_.config.workers);
   for (broker::BacklogMessage& message : replay_->take_backlog()) {

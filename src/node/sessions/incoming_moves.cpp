@@ -136,7 +136,8 @@ void IncomingMoves::ask_for_row(const std::string& client_id, Claim& claim, cons
 
 void IncomingMoves::send_request(Claim& claim, const std::string& node, wire::TakeOver frame) {
   if (claim.asks(node)) return;
-  frame.request = ++context_.last_request;
+  // Unique across restarts: a node of version 0.1 may still answer a request of the previous process.
+  frame.request = context_.last_request = std::max(context_.last_request + 1, claim.stamp.time);
   const RowStamp row = context_.directory.row_at(node, frame.client_id).value_or(unknown_row);
   if (!context_.ports.send_to_peer(node, encode(frame))) return;
   claim.asked[frame.request] = {node, claim.stamp, row, {}};

@@ -299,6 +299,12 @@ void OutgoingMoves::take_back(const std::string& client_id) {
 void OutgoingMoves::peer_down(const std::string& node) {
   if (suspended_) std::erase_if(*suspended_, [&](const auto& item) { return item.first == node; });
   lost_new_owner(node);
+  // If the node restarts, its request ids may stand for other clients. Exports that are still being read
+  // lose their destination, so that sending fails and the session is taken back.
+  for (auto& [client_id, out] : exports_) {
+    std::erase_if(out.deferred, [&](const auto& item) { return item.first == node; });
+    if (out.to.node == node) clients_.erase(std::exchange(out.to, {}));
+  }
 }
 
 void OutgoingMoves::take_back_all() {
