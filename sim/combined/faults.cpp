@@ -134,7 +134,12 @@ void Combined::next_overlapping_fault() {
   }
   if (dice < 72) return serving(node) != nullptr ? make_unreachable(node, up_to(12_s)) : void();
   ++outcome_.faults;
-  if (dice < 77) return disk(node).hang(up_to(12_s));
+  if (dice < 77) {
+    const Micros time = up_to(12_s);
+    // A client that moves waits five seconds for its queue to be read, and then starts a second session.
+    if (plan_.wandering && names_.size() > 1 && time > 4_s) expect_duplicates();
+    return disk(node).hang(time);
+  }
   if (dice < 94) return disk(node).set_delay(random_.percent(50) ? 1_ms : 60_ms);
   note("the disk of " + node + " is full");
   // A rule's delayed copy is then refused after the original was routed, and MQTT 3 clients publish again.

@@ -17,10 +17,11 @@ std::size_t unequal_replicas(const cluster::VerifyReport& report) {
 
 }  // namespace
 
-/// A verification that is still running when a partition begins is right to find a difference.
+/// A verification that is still running when a partition begins is right to find a difference. So is one
+/// after a crash: the last rows of that node reach some peers only with the periodic comparison.
 void Combined::log(const std::string& node, LogLevel level, std::string_view text) {
-  const bool expected =
-      !verifiable_ && text.find("found that shared tables differ") != std::string_view::npos;
+  const bool expected = (!verifiable_ || last_crash_ != 0) &&
+                        text.find("found that shared tables differ") != std::string_view::npos;
   Scenario::log(node, expected ? LogLevel::warning : level, text);
 }
 
