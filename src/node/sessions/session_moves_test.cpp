@@ -56,7 +56,7 @@ class SessionMovesTest : public ::testing::Test, public SessionMovesPorts {
   std::string_view node_of(Slot slot) const override {
     return slot == b ? "b@h" : slot == c ? "c@h" : std::string_view();
   }
-  bool running(const std::string& node) const override { return node != gone; }
+  bool running(const std::string& node) const override { return !node.empty() && node != gone; }
   bool everybody_runs() const override { return true; }
   RowStamp next_stamp(Now) override { return {++time, 1}; }
   void observe(RowStamp stamp) override { time = std::max(time, stamp.time); }
