@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/bytes.hpp"
+#include "store/rocks.hpp"
 
 namespace meshmq::store {
 namespace {
@@ -111,6 +112,19 @@ TEST_F(DatabaseTest, TruncatesItsLogAlsoIfLittleIsWritten) {
   EXPECT_FALSE(has_large_file());
   database.reset();
   EXPECT_EQ(rows(*open(), StoreArea::rows), "a=1 ");
+}
+
+TEST_F(DatabaseTest, DoesNotKeepDeletedRowsInItsCache) {
+  StoreBatch batch;
+  for (int i = 0; i < 8; ++i)
+    batch.push_back({StoreArea::rows, std::to_string(i), std::string(100'000, 'x')});
+  write(*open(), batch);
+  const auto database = open();
+  for (auto& change : batch) change.value.reset();
+  write(*database, batch);
+  ASSERT_GT(block_cache()->GetUsage(), 100'000U);
+  database->reclaim(Reclaimer::Clock::now() + Reclaimer::flush_interval);
+  EXPECT_LT(block_cache()->GetUsage(), 100'000U);
 }
 
 TEST_F(DatabaseTest, ATornCurrentIsMendedAndAChangedOneIsDamage) {

@@ -48,6 +48,8 @@ bool Reclaimer::has_room_for(std::uint64_t bytes) const {
 void Reclaimer::flush_if_due(Clock::time_point now) {
   if (now < flushed_at_ + flush_interval) return;
   flushed_at_ = now;
+  // Samples fill the cache with blocks of deleted rows, which are never read again.
+  block_cache()->EraseUnRefEntries();
   rocksdb::FlushOptions options;
   options.wait = false;
   options.allow_write_stall = true;  // otherwise this call may wait for a compaction

@@ -1,7 +1,6 @@
 #include "store/rocks.hpp"
 
 #include <fmt/format.h>
-#include <rocksdb/cache.h>
 #include <rocksdb/env.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
@@ -40,14 +39,18 @@ rocksdb::ColumnFamilyOptions family_options() {
   // A key is looked for near the last one of its kind, which is the first byte.
   options.memtable_insert_with_hint_prefix_extractor.reset(rocksdb::NewCappedPrefixTransform(1));
   rocksdb::BlockBasedTableOptions table;
-  static const auto cache = rocksdb::NewLRUCache(8 * 1024 * 1024);
-  table.block_cache = cache;
+  table.block_cache = block_cache();
   table.cache_index_and_filter_blocks = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return options;
 }
 
 }  // namespace
+
+const std::shared_ptr<rocksdb::Cache>& block_cache() {
+  static const auto cache = rocksdb::NewLRUCache(8 * 1024 * 1024);
+  return cache;
+}
 
 rocksdb::DBOptions database_options() {
   rocksdb::DBOptions options;

@@ -1,6 +1,7 @@
 #pragma once
 // RocksDB as this module uses it. Its headers take seconds to compile, so this one is internal to the module.
 
+#include <rocksdb/cache.h>
 #include <rocksdb/concurrent_task_limiter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
@@ -25,6 +26,8 @@ inline rocksdb::Slice slice(std::string_view text) {
 
 /// Options of every database here, open or under repair.
 rocksdb::DBOptions database_options();
+/// One for all databases of the process.
+const std::shared_ptr<rocksdb::Cache>& block_cache();
 /// In the order of Rocks::families.
 std::vector<rocksdb::ColumnFamilyDescriptor> families();
 
