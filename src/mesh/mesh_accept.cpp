@@ -53,7 +53,7 @@ void Mesh::Impl::make_room(Acceptor::Caller caller) {
              "Refused {}: handshake not completed while other connections were waiting", incoming->from);
 }
 
-/// Its time begins now.
+/// Starts the handshake and its timeout.
 void Mesh::Impl::begin_handshake(const IncomingPtr& incoming) {
   erldist::Identity self = identity(options_.node, erldist::flag::meshmq);
   if (incoming->is_local()) self = {self.name, local_.key, self.flags, self.creation};

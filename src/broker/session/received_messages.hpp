@@ -52,7 +52,7 @@ class ReceivedMessages {
   }
 
   bool contains(const Outgoing& outgoing) const;
-  /// False: it is a duplicate.
+  /// Records a message as received. Returns false for a duplicate.
   bool insert(const Outgoing& outgoing);
   /// As insert(), for a message from a former owner or from the queue of a merged session.
   bool insert_indirect(const Outgoing& outgoing) {

@@ -23,7 +23,7 @@ Message& unboxed(Message& message) {
   return message;
 }
 
-/// Stands in for a part that has no handle() for a message, and is compiled only once.
+/// The overload for parts without a handle() for the message. It is compiled only once.
 inline void hand_to(const void*, const void*, Now) {}
 template <class Part, class Message>
 requires Takes<Part, Message>
