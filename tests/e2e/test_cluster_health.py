@@ -1,11 +1,11 @@
 """Partitions, missing nodes, configuration drift, racks, clocks and the machine's limits."""
 
-import glob
 import json
 import os
 import pathlib
 import time
 
+from fake_clock import fake_clock
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from health import MONITORED, alarms, gauge, wait_alarm, wait_no_alarm
 
@@ -97,13 +97,8 @@ class Clocks(SceneTest):
     def start_pair(self):
         """A node whose clock the test sets, and one with the right time that has a ban and a retained message."""
         self.set_clock("+0")
-        faked = {
-            "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
-            "FAKETIME_TIMESTAMP_FILE": str(self.scene.directory / "clock"),
-            "FAKETIME_CACHE_DURATION": "1",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            "ASAN_OPTIONS": "verify_asan_link_order=0",
-        }
+        clock = str(self.scene.directory / "clock")
+        faked = fake_clock(self.scene.directory, FAKETIME_TIMESTAMP_FILE=clock, FAKETIME_CACHE_DURATION="1")
         jumping, right = self.scene.node(environment=faked).start(), self.scene.node().start()
         right.ctl("cluster", "join", jumping.name)
         right.ctl("banned", "add", "clientid", "unwanted", "7200")

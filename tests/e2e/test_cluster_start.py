@@ -1,11 +1,11 @@
 """A node serves clients when it has met its cluster; what is in its way is named; links work both ways."""
 
-import glob
 import json
 import shutil
 import signal
 import time
 
+from fake_clock import fake_clock
 from harness import BIN, PATIENCE, SceneTest, eventually, eventually_equal, main, wait_running
 from rest_api import Api
 
@@ -114,12 +114,7 @@ class ClusterStart(SceneTest):
         wait_running([first, second])
 
     def test_clocks_that_differ_are_an_alarm_and_a_ban_holds_all_the_same(self):
-        behind = {
-            "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
-            "FAKETIME": "-2h",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            "ASAN_OPTIONS": "verify_asan_link_order=0",
-        }
+        behind = fake_clock(self.scene.directory, FAKETIME="-2h")
         first, second = self.scene.node().start(), self.scene.node(environment=behind).start()
         second.environment = {}
         second.ctl("cluster", "join", first.name)

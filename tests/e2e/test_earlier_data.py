@@ -1,11 +1,11 @@
 """Data directories that earlier versions wrote (samples/) open whole."""
 
-import glob
 import pathlib
 import struct
 import tarfile
 import time
 
+from fake_clock import fake_clock
 from harness import Node, SceneTest, main
 from mqtt_client import PUBLISH, binary
 from test_history import start_together
@@ -37,12 +37,7 @@ class Samples(SceneTest):
             files.extractall(node.directory)
             written = max(member.mtime for member in files)
         (node.directory / directory).rename(node.directory / "data")
-        node.environment = {
-            "LD_PRELOAD": glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0],
-            "FAKETIME": f"{written + 60 - time.time():+.0f}",
-            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-            "ASAN_OPTIONS": "verify_asan_link_order=0",
-        }
+        node.environment = fake_clock(self.scene.directory, FAKETIME=f"{written + 60 - time.time():+.0f}")
         return node
 
     def assert_store_is_whole(self, node: Node, retained: dict[str, str]) -> None:
