@@ -8,6 +8,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/combined/destinations.hpp"
@@ -44,6 +45,8 @@ class Combined final : public Scenario {
   void start(const std::string& node);
   /// The process dies; the disk keeps what it had confirmed.
   void crash(const std::string& node);
+  /// A crash that closes no connection. The node starts again after this time.
+  void power_off(const std::string& node, Micros time);
   void stop(
       const std::string& node, std::function<void()> stopped = [] {});
   /// The node never returns, and an operator removes it after this time.
@@ -99,6 +102,7 @@ class Combined final : public Scenario {
   Ledger::Subscriptions existing_subscriptions() const;
   void acknowledged(const Client& client, MessageId message);
   void received(const Client& client, MessageId message);
+  void check_order(const Client& client, MessageId message);
   void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);
 
   // --- faults.cpp
@@ -139,6 +143,8 @@ class Combined final : public Scenario {
   Ledger::Subscriptions sink_ = 0;
   Ledger::Subscriptions bridge_ = 0;
   std::map<std::string, MessageId> last_written_;  ///< by resource and client
+  /// The newest message received, by subscription, publisher, topic and QoS.
+  std::map<std::tuple<Ledger::Subscriptions, std::string, std::string, mqtt::QoS>, MessageId> newest_;
   Micros sinks_down_until_ = 0;
   CountedLosses counted_;  ///< by processes that have ended
   std::set<std::string> stopping_;

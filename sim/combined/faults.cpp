@@ -32,6 +32,14 @@ void Combined::crash(const std::string& node) {
   }
 }
 
+void Combined::power_off(const std::string& node, Micros time) {
+  const bool exact = exact_;
+  isolate(node, time);
+  exact_ = exact;
+  crash(node);
+  scheduler.after(time + 1_ms, [this, node] { start(node); });
+}
+
 void Combined::stop(const std::string& node, std::function<void()> stopped) {
   note("stop " + node);
   ++outcome_.faults;

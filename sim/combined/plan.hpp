@@ -43,6 +43,7 @@ struct Publication {
   std::uint32_t delay_s = 0;
   bool through_api = false;
   bool through_bridge = false;
+  std::string publisher{};  ///< empty unless a client sends it as a PUBLISH
 };
 
 struct Plan;

@@ -332,8 +332,28 @@ void crash_after_empty_start(Combined& run) {
   run.start(absent);
 }
 
+/// A publisher visits every node that buffers messages for the subscriber's node. Then the subscriber has its
+/// replica promoted, or the node returns with its sessions.
+template <bool Failover>
+void switch_nodes_during_outage(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.visit(1, node_after(run, node, 1), true);
+  run.wait(7_s);
+  run.take_offline(0, 17_s);
+  run.power_off(node, 15_s);
+  run.wait(9_s);
+  for (const std::size_t steps : {2, 3, 1, 3, 2}) {
+    run.visit(1, node_after(run, node, steps), true);
+    run.wait(600_ms);
+  }
+  if (Failover) run.visit(0, node_after(run, node, 2), true);
+  run.wait(5_s);
+}
+
 std::vector<Regression> regressions() {
   return {
+      {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
+      {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},
       {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},
       {"answer_for_earlier_process", {{"exclusive"}, "crashes", 2, 0}, restart_with_request_pending},
       {"return_during_promotion", {{"large_journal", "api"}, "losses", 4, 1}, return_during_slow_promotion},

@@ -127,7 +127,8 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
 }
 
 void Combined::publish(Client& client) {
-  const Publication publication = plan_.next_publication(random_);
+  Publication publication = plan_.next_publication(random_);
+  if (!publication.through_api && !publication.through_bridge) publication.publisher = client.device->id();
   const MessageId message = ledger_.add(publication);
   const Ledger::Subscriptions origin = publication.through_bridge ? bridge_ : 0;
   ledger_.publish(message, existing_subscriptions() & ~origin, scheduler.now_us());
@@ -186,6 +187,19 @@ void Combined::acknowledged(const Client& client, MessageId message) {
                   acknowledgement_max_);
 }
 
+void Combined::check_order(const Client& client, MessageId message) {
+  const Publication& publication = ledger_.entries()[message].publication;
+  if (publication.publisher.empty() || publication.delay_s != 0 ||
+      publication.qos == mqtt::QoS::at_most_once || client.plan.role != ClientPlan::Role::persistent)
+    return;
+  MessageId& newest =
+      newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
+  const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;
+  if (message < newest && acknowledged && exact_)
+    violated(fmt::format("{} receives {} after {}", client.device->id(), message, newest));
+  newest = std::max(newest, message);
+}
+
 void Combined::received(const Client& client, MessageId message) {
   ++outcome_.delivered;
   if (verbose_) note(fmt::format("{}@{} receives {}", client.device->id(), client.node, message));
@@ -202,6 +216,7 @@ void Combined::received(const Client& client, MessageId message) {
       publication.qos == mqtt::QoS::exactly_once && client.plan.role == ClientPlan::Role::persistent;
   if (!first && once && (shared || publication.delay_s != 0 ? healthy : exact_))
     violated(fmt::format("{} receives {} twice at QoS 2", client.device->id(), message));
+  if (first && !shared) check_order(client, message);
   if (first && healthy && !shared && publication.delay_s == 0 && entry.acknowledged_at >= 0)
     bound_latency(client, "a message", entry.acknowledged_at, latency_max);
 }

@@ -120,6 +120,10 @@ void revoke_messages(World& world, Session& session, Now now) {
   }
   if (session.arrival) {
     Arrival& arrival = *session.arrival;
+    if (arrival.held) {
+      for (const Outgoing& outgoing : arrival.held->take_if(denied))
+        revoke_message(world, session, outgoing, now);
+    }
     arrival.buffered_own -=
         std::count_if(arrival.buffered.begin(), arrival.buffered.begin() + arrival.buffered_own, denied);
     for (Outgoing& outgoing : std::exchange(arrival.buffered, {})) {

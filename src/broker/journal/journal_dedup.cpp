@@ -50,6 +50,10 @@ void SessionJournal::inherit(Session& session) {
   }
 }
 
+bool SessionJournal::dedup_ids_expire() const {
+  return all_members_run_ && forgets_at_ <= now_.mono + forgetting_interval;
+}
+
 void SessionJournal::expire_dedup_ids(Now now) {
   if (!all_members_run_ || stuck_) forgets_at_ = now.mono + dedup_retention;
   if (now.mono < forgets_at_) return;

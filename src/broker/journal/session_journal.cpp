@@ -153,8 +153,13 @@ RowNumber SessionJournal::add_receiver(JournalState& state, const Outgoing& outg
 
 RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placement placement) {
   JournalState& state = *session.journal;
-  const RowNumber row = add_receiver(state, outgoing, placement);
   const bool provisional = placement == Placement::provisional;
+  // A provisional row is finished out of order, which only an unshared one may be: see mark_finished().
+  const bool unshared =
+      provisional && session.has_paged() && session.queue->size() >= config_.paging.bulk.messages;
+  if (unshared) joinable_ = 0;
+  const RowNumber row = add_receiver(state, outgoing, placement);
+  if (unshared) joinable_ = 0;
   urgent_ = urgent_ || state.staged;
   if (outgoing.qos == mqtt::QoS::at_most_once) return row;
   const bool once = outgoing.qos == mqtt::QoS::exactly_once;

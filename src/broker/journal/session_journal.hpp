@@ -99,6 +99,8 @@ class SessionJournal {
   void wait_for_original_commit() { owed_rows_ += begun() ? 2 : 0; }
   /// Moves Arrival::inherited into the deduplication window.
   void inherit(Session& session);
+  /// All members have been running, and the disk writing, for about `dedup_retention`.
+  bool dedup_ids_expire() const;
   void set_all_members_run(bool all) { all_members_run_ = all; }
 
   // --- paging: journal_pages.cpp

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include "broker/contract/outgoing.hpp"
 #include "broker/session/dedup_window.hpp"
 #include "broker/session/former_owners.hpp"
+#include "broker/session/held_messages.hpp"
 #include "broker/session/new_subscriptions.hpp"
 #include "broker/session/received_messages.hpp"
 
@@ -51,6 +53,8 @@ struct SessionSnapshot {
 /// The state of a session after a move, for as long as a message may arrive both directly and relayed.
 struct Arrival {
   ReceivedMessages received;
+  /// After a restart or a failover; delivered before `buffered`.
+  std::unique_ptr<HeldMessages> held;
   /// Direct messages, held while older ones may still be relayed.
   std::vector<Outgoing> buffered;
   std::ptrdiff_t buffered_own = 0;  ///< how many of them, at the front, this node's forwarding entry caught

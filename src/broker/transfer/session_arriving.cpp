@@ -49,7 +49,7 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
 /// those that either has delivered already.
 void SessionTransfer::merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other,
                             Now now, bool complete) {
-  if (session.moving == Moving::arriving) drain(session, now);
+  session.moving == Moving::arriving ? drain(session, now) : release_held(session, now);
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
   remember_waiting(session, mqtt::QoS::at_least_once);
@@ -224,6 +224,7 @@ Outgoing SessionTransfer::provisional(Session& session, Outgoing outgoing) {
 }
 
 void SessionTransfer::drain(Session& session, Now now) {
+  release_held(session, now);
   Arrival& arrival = *session.arrival;
   arrival.buffering = false;
   arrival.buffered_own = 0;
@@ -258,6 +259,7 @@ void SessionTransfer::linger(Session& session, Now now) {
 }
 
 void SessionTransfer::tick(Now now) {
+  if (holding_.copies != 0) forget_released();
   while (!stragglers_.empty() && stragglers_.front().due <= now.mono) {
     Straggler late = std::move(stragglers_.front());
     stragglers_.pop_front();
@@ -272,6 +274,7 @@ void SessionTransfer::tick(Now now) {
   while (!lingering_.empty() && lingering_.front().first <= now.mono) {
     Session* session = world_.sessions.find(lingering_.front().second);
     if (session != nullptr && session->moving == Moving::settled && is_due(*session, now)) {
+      release_held(*session, now);
       session->moving = Moving::none;
       session->arrival.reset();
     }
@@ -299,7 +302,7 @@ bool SessionTransfer::divert(Session& session, const Outgoing& outgoing, Now now
   if (downgraded && !arrival.former_owners.empty() &&
       arrival.received.ids().size() < RecentMessages::capacity / 4)
     arrival.received.ids().insert(downgraded_id(message));
-  if (session.moving == Moving::settled) return false;
+  if (session.moving == Moving::settled) return holding_.restored && hold(session, outgoing, now);
   if (arrival.buffering) {
     arrival.buffered.push_back(provisional(session, outgoing));
     if (arrival.buffered.size() >= buffered_max) drain(session, now);

@@ -11,6 +11,7 @@ namespace meshmq::broker {
 
 std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t count, Now now) {
   if (!to_snapshot_) {
+    release_all_held(now);
     to_snapshot_.emplace();
     for (const Session* session : world_.sessions.sorted()) {
       if (session->expiry_s != 0) to_snapshot_->push_back(session->client_id.str());

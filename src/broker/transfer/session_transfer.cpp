@@ -32,6 +32,8 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   }
   // After a clean start, the previous session's forwarding entry may still be here.
   end_leaving(client_id);
+  release_held(*session, now);
+  forget_old_ids(*session, now);
   // Messages dispatched here while the session was elsewhere are recent too, but it has not received them.
   const bool fresh = session->moving == Moving::arriving && session->arrival->relaying;
   if (fresh) {
@@ -61,6 +63,16 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   leaving_[session->client_id.str()] = std::move(leaving);
   ++world_.metrics.session_takeovered;
   return snapshot;
+}
+
+/// Arrival's ids have no age and every move extends their life, so they would pile up in a session that keeps
+/// moving. In a healthy cluster no copy is as late as the deduplication window.
+void SessionTransfer::forget_old_ids(Session& session, Now now) const {
+  if (session.moving != Moving::settled || !world_.journal.dedup_ids_expire()) return;
+  MessageIds& ids = session.arrival->received.ids();
+  const TimePoint settled_at = session.arrival->due - world_.config.late_messages_max;
+  if (settled_at + SessionJournal::dedup_retention <= now.mono || ids.size() >= buffered_max)
+    ids = MessageIds();
 }
 
 bool SessionTransfer::cancel_inbound_qos2(std::string_view client_id, Now now) {

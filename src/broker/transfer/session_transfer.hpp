@@ -40,6 +40,8 @@ class SessionTransfer final : public Diversion {
  public:
   /// Buffered direct messages of one arriving session; at this number they are released.
   static constexpr std::size_t buffered_max = 100'000;
+  /// The HeldMessages of all sessions together are released at this size, or at `buffered_max` copies.
+  static constexpr std::size_t held_bytes_max = 64 * 1024 * 1024;
   /// How long direct messages wait for a former owner that does not answer, to preserve their order.
   static constexpr Duration buffering_max = std::chrono::seconds(3);
   /// How long a straggler waits for the messages that it would overtake.
@@ -92,6 +94,8 @@ class SessionTransfer final : public Diversion {
   void restore(std::span<ReplayedSession> sessions, Duration grace, Now now);
   /// See SessionJournal::begin(). Sessions that were restored from snapshots become durable.
   void begin_journal(RowNumber first);
+  /// While on, restored sessions collect their messages in HeldMessages.
+  void hold_for_restored(bool on, Now now);
 
   // --- failover: session_failover.cpp
   /// As import(), for a session from a replica.
@@ -196,6 +200,22 @@ class SessionTransfer final : public Diversion {
   void linger(Session& session, Now now);
   void drain(Session& session, Now now);
   void join_group(Session& session, const SavedSubscription& wanted);
+  void forget_old_ids(Session& session, Now now) const;
+
+  // --- session_holding.cpp
+  struct Holding {
+    bool restored = false;
+    TimePoint paused_until{};  ///< after a limit was reached
+    std::vector<std::string> client_ids{};
+    std::size_t copies = 0;
+    std::size_t bytes = 0;
+    std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
+  };
+  /// False: a limit is reached, and the caller delivers the message.
+  bool hold(Session& session, Outgoing outgoing, Now now);
+  void release_held(Session& session, Now now);
+  void release_all_held(Now now);
+  void forget_released();
 
   struct Leaving {
     std::unique_ptr<Session> forwarder;
@@ -210,6 +230,7 @@ class SessionTransfer final : public Diversion {
   Closing& closing_;
   Subscribing& subscribing_;
   BacklogTransfer backlogs_{world_};
+  Holding holding_;
   std::map<std::string, Leaving, std::less<>> leaving_;
   std::map<std::string, PagedMerge, std::less<>> merging_;
   std::map<SubscribeToken, std::string> adopting_;

@@ -2,10 +2,12 @@
 // A flush barrier: a marker in the message stream whose arrival proves that all earlier messages have
 // arrived.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/bytes.hpp"
 #include "mqtt/message.hpp"
@@ -15,6 +17,9 @@ namespace meshmq::node {
 
 /// No client can publish to it [MQTT-1.5.4-2].
 inline constexpr std::string_view flush_barrier_topic{"\0", 1};
+
+/// Older rounds that have not passed are given up.
+inline constexpr std::size_t open_flush_rounds_max = 16;
 
 inline bool is_flush_barrier(const Envelope& envelope) {
   return envelope.message->topic().front() == '\0';
@@ -34,10 +39,15 @@ class FlushBarrierCount {
  public:
   /// True: this was the last barrier of its node and round.
   bool add(const mqtt::Message& flush_barrier) {
-    Seen& seen = seen_[std::string(flush_barrier.publisher())];
-    if (flush_barrier.id() < seen.round) return false;
-    if (flush_barrier.id() > seen.round) seen = {flush_barrier.id(), 0};
-    return ++seen.count == ByteReader(flush_barrier.payload()).u16();
+    std::vector<Seen>& open = seen_[std::string(flush_barrier.publisher())];
+    auto it = std::ranges::find(open, flush_barrier.id(), &Seen::round);
+    if (it == open.end()) {
+      if (open.size() == open_flush_rounds_max) open.erase(open.begin());
+      it = open.insert(open.end(), {flush_barrier.id(), 0});
+    }
+    if (++it->count != ByteReader(flush_barrier.payload()).u16()) return false;
+    open.erase(open.begin(), it + 1);
+    return true;
   }
 
  private:
@@ -45,7 +55,8 @@ class FlushBarrierCount {
     std::uint64_t round = 0;
     std::uint32_t count = 0;
   };
-  std::map<std::string, Seen, std::less<>> seen_;  ///< by node
+  /// By node, in the order of arrival: a round of this node's previous process may have a higher number.
+  std::map<std::string, std::vector<Seen>, std::less<>> seen_;
 };
 
 }  // namespace meshmq::node

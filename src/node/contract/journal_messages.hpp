@@ -133,6 +133,10 @@ struct HintsInherited {
 };
 /// The sessions that were restored from this node's disk have failed over to another node.
 struct DiscardRestored {};
+/// See SessionTransfer::hold_for_restored().
+struct HoldForRestored {
+  bool on = false;
+};
 /// Decides on the wills that came from the disk after a crash: see broker::WillOwner.
 struct AssignWills {
   bool to_peers = false;

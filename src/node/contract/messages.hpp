@@ -441,8 +441,8 @@ using ToWorker =
           SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd,
           JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
-          SessionPromoted, HintsInherited, DiscardRestored, AssignWills, ExpectDuplicates, ExpectStragglers,
-          PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues,
-          QuotaUsed, ToWorkerIntegration>;
+          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
+          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
+          CancelBacklogStream, FullQueues, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

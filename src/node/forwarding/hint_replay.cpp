@@ -138,7 +138,7 @@ void HintReplay::take(const mqtt::Message& wrapped, Now now) {
     if (r.u8() != broker::journal_row_version) return;
     const std::string_view node = r.bytes16();
     const bool for_residents = r.u8() != 0;
-    if (const auto message = mqtt::Message::decode(r.rest(), clock_ahead))
+    if (const auto message = mqtt::Message::decode(r.rest(), clock_ahead, wrapped.origin()))
       worker_.broker.transfer().follow({0, std::string(node), *message, for_residents}, now);
   }
 }

@@ -136,8 +136,7 @@ void Promotion::hand_over(Now now) {
 void Promotion::advance(Now now) {
   if (stage_ == Stage::handing) hand_over(now);
   if (stage_ == Stage::routes) routes_.open(now, [&](ReplicaId) { announce_routes(now); });
-  if (stage_ != Stage::late) return;
-  if (flush_barriers_.has_passed(flush_barrier_) || hints_until_ <= now.mono) route_qos2_records(now);
+  if (stage_ == Stage::late && hints_.is_over(now)) route_qos2_records(now);
 }
 
 /// The report precedes the flush barrier, so each node's hints arrive before its answer.
@@ -148,8 +147,6 @@ void Promotion::announce_routes(Now now) {
   for (const broker::InboundQos2Record& qos2_record : qos2_records_)
     duplicates.ids.push_back(qos2_record.message->id());
   if (!duplicates.ids.empty()) on_duplicates(duplicates, now);
-  flush_barrier_ = flush_barriers_.ask();
-  hints_until_ = now.mono + hints_wait;
   stage_ = Stage::late;
 }
 

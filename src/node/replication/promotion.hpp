@@ -23,7 +23,6 @@ class Promotion {
  public:
   /// Sessions per iteration of the event loop. One batch is committed while the next is handed over.
   static constexpr std::size_t portion_sessions = 500;
-  static constexpr Duration hints_wait = std::chrono::seconds(1);
 
   Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaReports& reports, SessionMoves& moves,
             FlushBarriers& flush_barriers)
@@ -31,7 +30,7 @@ class Promotion {
         held_(held),
         replica_reports_(reports),
         moves_(moves),
-        flush_barriers_(flush_barriers),
+        hints_(flush_barriers),
         routes_(context.cluster) {}
 
   /// Called with the ids of messages that are about to be routed a second time.
@@ -66,7 +65,7 @@ class Promotion {
   ReplicaStore& held_;
   ReplicaReports& replica_reports_;
   SessionMoves& moves_;
-  FlushBarriers& flush_barriers_;
+  FlushWait hints_;
   PeerGate<ReplicaId> routes_;
   Stage stage_ = Stage::idle;
   ReplicaId id_ = 0;
@@ -80,8 +79,6 @@ class Promotion {
   std::vector<broker::InboundQos2Record> qos2_records_;
   bool readable_ = true;
   bool owns_wills_ = false;
-  std::uint64_t flush_barrier_ = 0;
-  TimePoint hints_until_{};
   std::uint64_t promoted_before_ = 0;
   std::uint64_t sessions_promoted_ = 0;
 };

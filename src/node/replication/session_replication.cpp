@@ -14,7 +14,8 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
       incarnation_(incarnation),
       moves_(sessions.moves()),
       alarms_(alarms),
-      promotion_(context_, held_, replica_reports_, moves_, flush_barriers) {
+      promotion_(context_, held_, replica_reports_, moves_, flush_barriers),
+      peers_buffers_(flush_barriers) {
   context_.journal.set_replication(streams_);
   sessions.on_replica_wanted = [this](const std::string& primary) { return promote_replica(primary); };
   sessions.lacks_rows = [this] { return rows_are_missing(); };
@@ -49,7 +50,8 @@ void SessionReplication::loaded(bool damaged, Now now) {
   promotion_wait_ = context_.config.promotion_wait_per_session * static_cast<int>(context_.journal.size());
   stage_ = Stage::asking;
   moves_.suspend();
-  if (context_.cluster.contact().awaited(now).empty()) serve(now);
+  context_.cluster.contact().awaited(now).empty() ? serve(now)
+                                                  : hold_for_restored(context_.journal.size() != 0);
   report();
   review(now);
 }
@@ -76,7 +78,10 @@ void SessionReplication::settle(Now now) {
   LogPosition start = streams_.start();
   // A damaged disk may still have what an inexact replica lacks.
   if (damaged_) start.batch = UINT64_MAX;
-  if (!replica_reports_.is_promoted(start)) return serve(now);
+  if (!replica_reports_.is_promoted(start)) {
+    if (!holding_ || peers_buffers_.is_over(now)) serve(now);
+    return;
+  }
   // The new owner may have been alone: this disk is the only backup until it has a replica.
   const bool syncing =
       std::ranges::any_of(replica_reports_.reports(), [](const auto& item) { return item.second.syncing; });
@@ -91,8 +96,14 @@ void SessionReplication::serve(Now now) {
   if (std::exchange(stage_, Stage::serving) == Stage::serving) return;
   streams_.begin(now);
   review_due_ = true;
+  hold_for_restored(false);
   assign_wills();
   moves_.resume(now);
+}
+
+void SessionReplication::hold_for_restored(bool on) {
+  if (std::exchange(holding_, on) != on)
+    tell_workers(context_.ports, context_.config.workers, HoldForRestored{on});
 }
 
 void SessionReplication::assign_wills() {

@@ -77,6 +77,7 @@ class SessionReplication final : public ControlPart {
   void review(Now now);
   void settle(Now now);
   void serve(Now now);
+  void hold_for_restored(bool on);
   void assign_wills();
   std::vector<std::string> candidates() const;
   void end_holding_back(Now now);
@@ -102,12 +103,14 @@ class SessionReplication final : public ControlPart {
   FailoverPolicy failover_{context_};
   PartialPartitions partitions_{context_, replica_reports_, failover_};
   Promotion promotion_;
+  FlushWait peers_buffers_;
   ReplicaVerification verification_{context_, replica_reports_};
   ReplicaComparisons comparisons_{context_, streams_};
   Stage stage_ = Stage::off;
   std::optional<TimePoint> asking_since_;
   Duration promotion_wait_{0};
   bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
+  bool holding_ = false;           ///< restored sessions wait for the messages that peers have buffered
   bool damaged_ = false;
   bool wills_assigned_ = false;
   bool ending_ = false;

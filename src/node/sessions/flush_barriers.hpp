@@ -16,10 +16,10 @@
 
 namespace meshmq::node {
 
-/// In a round, every worker of every running node sends a barrier along the path of messages. One round runs
-/// at a time, and requests made meanwhile share the next. A round that takes too long (a node hangs) is
-/// abandoned: callers have their own time-outs. Wire form: docs/wire/forward-v1.md. Pure. Thread rule: one
-/// owner (the control thread).
+/// In a round, every worker of every running node sends a barrier along the path of messages. Requests made
+/// meanwhile share the next round, which begins when this one has passed or is overdue. An overdue round may
+/// still pass, or never (a node hangs): callers have their own time-outs. Wire form: docs/wire/forward-v1.md.
+/// Pure. Thread rule: one owner (the control thread).
 class FlushBarriers final : public ControlPart {
  public:
   /// The minimum between the starts of two rounds; the clock's resolution.
@@ -29,7 +29,7 @@ class FlushBarriers final : public ControlPart {
   FlushBarriers(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
       : config_(config), ports_(ports), cluster_(cluster) {}
 
-  /// Called with a completed round, which also covers earlier, abandoned ones.
+  /// Called with a completed round, which also covers earlier ones.
   std::function<void(std::uint64_t round)> on_passed;
 
   /// Returns the round that covers everything sent before now.
@@ -56,8 +56,24 @@ class FlushBarriers final : public ControlPart {
   std::uint64_t last_ = 0;
   std::uint64_t passed_ = 0;
   TimePoint begun_{};
-  /// For the current round, by node: the local workers that still miss one of its barriers.
-  std::map<std::string, std::uint16_t, std::less<>> waiting_;
+  /// By round and node: the local workers that still miss one of its barriers.
+  std::map<std::uint64_t, std::map<std::string, std::uint16_t, std::less<>>> waiting_;
+};
+
+/// Waits, for a limited time, until everything that running nodes have buffered for this one has arrived.
+class FlushWait {
+ public:
+  static constexpr Duration timeout = std::chrono::seconds(2);
+
+  explicit FlushWait(FlushBarriers& barriers) : barriers_(barriers) {}
+
+  /// To be polled. The first call begins a wait, and so does the one after it has returned true.
+  bool is_over(Now now);
+
+ private:
+  FlushBarriers& barriers_;
+  std::uint64_t round_ = 0;
+  TimePoint since_{};
 };
 
 }  // namespace meshmq::node

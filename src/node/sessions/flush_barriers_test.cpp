@@ -24,9 +24,12 @@ TEST(FlushBarrierCount, SaysWhenAllOfANodeHaveCome) {
   EXPECT_FALSE(add(1, "b@h"));
   EXPECT_FALSE(add(1, "c@h"));
   EXPECT_TRUE(add(1, "b@h"));
-  EXPECT_FALSE(add(2, "c@h")) << "one of the round before was lost";
-  EXPECT_FALSE(add(1, "c@h"));
+  EXPECT_FALSE(add(2, "c@h")) << "one of the round before is late";
+  EXPECT_TRUE(add(1, "c@h"));
   EXPECT_TRUE(add(2, "c@h"));
+  EXPECT_FALSE(add(900, "b@h")) << "it was queued for this node's previous process";
+  EXPECT_FALSE(add(3, "b@h"));
+  EXPECT_TRUE(add(3, "b@h"));
 }
 
 /// The node "a@h" with two workers, and "b@h" beside it.
@@ -101,6 +104,16 @@ TEST_F(FencesTest, AreAskedForAndWaitedForFromAllWorkersOfAllNodes) {
   turns(1);
   EXPECT_EQ(sent(), "");
   pass("b@h", 1);
+  turns(1);
+  EXPECT_EQ(sent(), "5 ") << "caught up";
+}
+
+TEST_F(FencesTest, AnOverdueRoundStillPasses) {
+  move_session_to_b();
+  now.mono += std::chrono::seconds(1);
+  turns(1);
+  EXPECT_EQ(sent(), "64 ");
+  for (const char* node : {"a@h", "a@h", "b@h", "b@h"}) pass(node, 1);
   turns(1);
   EXPECT_EQ(sent(), "5 ") << "caught up";
 }

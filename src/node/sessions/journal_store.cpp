@@ -59,7 +59,6 @@ void JournalStore::distrust(broker::ReplayedSession& replayed) const {
 std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   if (ports_.journal_disk() == nullptr) return 0;
   broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
-  disk_.tick(now);  // starts its time-out
   open_workers(replayed);
   if (!cluster_.membership().alone()) {
     for (broker::ReplayedSession& session : replayed.sessions) {

@@ -286,6 +286,10 @@ void WorkerSessions::handle(const DiscardRestored&, Now now) {
   if (!frozen_) worker_.broker.transfer().discard_restored(first_row_, now);
 }
 
+void WorkerSessions::handle(const HoldForRestored& m, Now now) {
+  if (!frozen_) worker_.broker.transfer().hold_for_restored(m.on, now);
+}
+
 void WorkerSessions::handle(const AssignWills& m, Now) {
   if (!frozen_)
     worker_.broker.life().assign_wills(m.to_peers ? broker::WillOwner::peers : broker::WillOwner::session);

@@ -2,6 +2,7 @@
 // Tracks whether the disk accepts writes, for alarms and readiness.
 
 #include <string>
+#include <utility>
 
 #include "base/time.hpp"
 #include "node/contract/alarms.hpp"
@@ -31,7 +32,7 @@ class DiskWatch final : public ControlPart {
     progress_ = now.mono;
   }
   void tick(Now now) override {
-    if (store_.idle() && shortage_.empty()) progress_ = now.mono;
+    if (!std::exchange(begun_, true) || (store_.idle() && shortage_.empty())) progress_ = now.mono;
     // Only a write can show that there is space again.
     if (store_.idle() && progress_ + probe_pause <= now.mono) store_.erase(about_store, "nothing");
     if (progress_ + hang_wait <= now.mono) too_late();
@@ -56,6 +57,7 @@ class DiskWatch final : public ControlPart {
   std::string trouble_;
   std::string shortage_;
   std::string warning_;
+  bool begun_ = false;  ///< a write may be in progress at the first tick
   TimePoint progress_{};
 };
 
