@@ -21,8 +21,8 @@ namespace meshmq::sim {
 
 /// Must hold, besides the Ledger:
 /// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
-/// - A client finds its session and receives QoS 2 once, unless a running node was unreachable or a session
-///   and its replicas could fail together.
+/// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless a running
+///   node was unreachable or a session and its replicas could fail together.
 /// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
 class Combined final : public Scenario {
  public:

@@ -189,9 +189,9 @@ void Combined::acknowledged(const Client& client, MessageId message) {
 
 void Combined::check_order(const Client& client, MessageId message) {
   const Publication& publication = ledger_.entries()[message].publication;
-  if (publication.publisher.empty() || publication.delay_s != 0 ||
-      publication.qos == mqtt::QoS::at_most_once || client.plan.role != ClientPlan::Role::persistent)
-    return;
+  if (publication.publisher.empty() || publication.delay_s != 0) return;
+  // An evicted message can come back, as a duplicate or from the disk.
+  if (client.plan.role != ClientPlan::Role::persistent || client.plan.small_queue) return;
   MessageId& newest =
       newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
   const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;

@@ -263,8 +263,11 @@ void SessionTransfer::tick(Now now) {
   while (!stragglers_.empty() && stragglers_.front().due <= now.mono) {
     Straggler late = std::move(stragglers_.front());
     stragglers_.pop_front();
-    if (!is_known(late.client_id, late.outgoing))
-      relayed(late.client_id, std::move(late.outgoing), Relayed::in_order, now);
+    if (is_known(late.client_id, late.outgoing)) continue;
+    const Session* session = world_.sessions.find(late.client_id);
+    const bool overtakes = session != nullptr && awaits_hints(*session);
+    relayed(late.client_id, std::move(late.outgoing), overtakes ? Relayed::straggler : Relayed::in_order,
+            now);
   }
   while (!buffering_.empty() && buffering_.front().first <= now.mono) {
     const Session* session = world_.sessions.find(buffering_.front().second);

@@ -78,8 +78,7 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
       world_.node.sessions.relay(session.client_id, outgoing);
       keep(session, std::move(outgoing));
     } else if (session.journal) {
-      const bool being_promoted = session.arrival && session.arrival->buffering && session.arrived_at == 0;
-      const bool holds = being_promoted || (holding_.restored && session.arrival);
+      const bool holds = awaits_hints(session) || (holding_.restored && session.arrival);
       if (!holds || !hold(session, outgoing, now))
         world_.delivery.deliver_late(session, std::move(outgoing), now);
     }

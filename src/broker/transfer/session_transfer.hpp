@@ -211,6 +211,10 @@ class SessionTransfer final : public Diversion {
     std::size_t bytes = 0;
     std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
   };
+  /// The session is being promoted, or a replica is being merged into it.
+  static bool awaits_hints(const Session& session) {
+    return session.arrival && session.arrival->buffering && session.arrived_at == 0;
+  }
   /// False: a limit is reached, and the caller delivers the message.
   bool hold(Session& session, Outgoing outgoing, Now now);
   void release_held(Session& session, Now now);

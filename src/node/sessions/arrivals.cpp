@@ -19,12 +19,18 @@ std::string Arrivals::end_source(const MoveId& source, Now now) {
   std::string client_id = client_of(source);
   if (client_id.empty()) return client_id;
   Arrival& arrival = arrivals_.at(client_id);
+  const bool was_awaited = arrival.sources.back() == source && !arrival.has_caught_up(source);
   std::erase(arrival.sources, source);
   std::erase(arrival.caught_up, source);
   clients_.erase(source);
-  if (!arrival.sources.empty()) return client_id;
-  context_.ports.to_home(client_id, SessionArrivalOver{client_id});
-  arrivals_.erase(client_id);
+  if (arrival.sources.empty()) {
+    context_.ports.to_home(client_id, SessionArrivalOver{client_id});
+    arrivals_.erase(client_id);
+  } else if (was_awaited && arrival.has_caught_up(arrival.sources.back())) {
+    context_.ports.to_home(client_id, SessionCaughtUp{client_id});
+  } else {
+    return client_id;
+  }
   context_.outgoing.start_if_waiting(client_id, now);
   return client_id;
 }
