@@ -80,7 +80,8 @@ class Combined final : public Scenario {
     Ledger::Subscriptions subscription = 0;
     Micros offline_until = 0;
     Micros connecting_since = 0;
-    bool gone = false;  ///< a client with a will, after its only connection
+    MessageId ordered_from = 0;  ///< earlier messages were in transit when a crash interrupted its move
+    bool gone = false;           ///< a client with a will, after its only connection
   };
   using Violations = std::vector<std::string>;
 

@@ -29,6 +29,8 @@ void Combined::crash(const std::string& node) {
   kill(node);
   for (Client& client : clients_) {
     if (client.node == node && !client.device->ready()) client.device->vanish();
+    if (scheduler.now_us() < client.connecting_since + 300_ms && plan_.nodes > 1)
+      client.ordered_from = static_cast<MessageId>(ledger_.entries().size());
   }
 }
 
@@ -187,7 +189,13 @@ void Combined::next_single_fault() {
   const Micros noticed =
       std::ranges::count(plan_.clients, ClientPlan::Role::will, &ClientPlan::role) != 0 ? 200_ms : 0;
   if (dice < 28) return lose(node, noticed + up_to(random_.percent(20) ? 300_ms : 6_s));
-  if (dice < 42) return return_with(node, Disk::Rows(disk(node).rows()));
+  if (dice < 34) {
+    const Micros outage = up_to(14_s);
+    faults_until_ = std::max(faults_until_, scheduler.now_us() + outage);
+    calm_at_ += outage;
+    return power_off(node, outage);
+  }
+  if (dice < 44) return return_with(node, Disk::Rows(disk(node).rows()));
   if (dice < 55) return return_with(node, {});
   if (dice < 70)
     return scheduler.after(300_ms, [this, node, old = disk(node).rows()] { return_with(node, old); });

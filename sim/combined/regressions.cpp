@@ -350,8 +350,20 @@ void switch_nodes_during_outage(Combined& run) {
   run.wait(5_s);
 }
 
+/// The session returns to a node by failover while its owner before that still relays to that node.
+void fail_over_after_two_moves(Combined& run) {
+  const std::string first = run.node_of(0);
+  for (const std::size_t steps : {2, 1}) {
+    run.visit(0, node_after(run, first, steps), true);
+    run.wait(500_ms);
+  }
+  run.lose(node_after(run, first, 1), 3_s);
+  run.wait(4_s);
+}
+
 std::vector<Regression> regressions() {
   return {
+      {"order_after_moves_and_failover", {{"qos2"}, "losses", 3, 1}, fail_over_after_two_moves},
       {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
       {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},
       {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},

@@ -195,7 +195,7 @@ void Combined::check_order(const Client& client, MessageId message) {
   MessageId& newest =
       newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
   const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;
-  if (message < newest && acknowledged && exact_)
+  if (message < newest && message >= client.ordered_from && acknowledged && exact_)
     violated(fmt::format("{} receives {} after {}", client.device->id(), message, newest));
   newest = std::max(newest, message);
 }

@@ -177,6 +177,19 @@ TEST_F(PagedQueue, KeepsPrioritiesOverACrashAndItsWindowRowShort) {
   EXPECT_EQ(drain("a"), numbers_from(0, 200));
 }
 
+TEST_F(PagedQueue, KeepsItsWindowRowShortWhenHeldMessagesAreReleased) {
+  for (const char* id : {"a", "b"}) reader(id).vanishes();
+  fill(0, 200);
+  crash(config);
+  h->broker.transfer().hold_for_restored(true, h->now);
+  fill(200, 205);
+  h->broker.transfer().hold_for_restored(false, h->now);
+  write();
+  EXPECT_LT(disk.lower_bound(row_key(RowKind::window, 0))->second.size(), 50U);
+  crash(config);
+  EXPECT_EQ(drain("b"), numbers_from(0, 205));
+}
+
 TEST_F(PagedQueue, LeavesTheDiskInPortionsWhenItsSessionEnds) {
   reader("a").vanishes();
   fill(0, 100);

@@ -7,6 +7,25 @@
 
 namespace meshmq::broker {
 
+namespace {
+
+/// A node replays its hints for each former owner separately, so they may arrive out of order. The ids that one
+/// worker assigns count up from a random number; messages with such ids trade places until they ascend.
+void sort_consecutive_ids(std::vector<Outgoing>& messages) {
+  std::map<std::uint64_t, std::vector<std::size_t>> places_by_worker;
+  for (std::size_t i = 0; i < messages.size(); ++i)
+    places_by_worker[messages[i].message->id() >> 32].push_back(i);
+  for (const auto& [worker, places] : places_by_worker) {
+    std::vector<Outgoing> own;
+    own.reserve(places.size());
+    for (const std::size_t place : places) own.push_back(std::move(messages[place]));
+    std::ranges::stable_sort(own, {}, [](const Outgoing& outgoing) { return outgoing.message->id(); });
+    for (std::size_t i = 0; i < places.size(); ++i) messages[places[i]] = std::move(own[i]);
+  }
+}
+
+}  // namespace
+
 void HeldMessages::add(Outgoing outgoing) {
   if (outgoing.message->id() != 0) ids_.insert(copy_id(outgoing));
   messages_.push_back(std::move(outgoing));
@@ -22,6 +41,7 @@ std::vector<Outgoing> HeldMessages::take_if(const std::function<bool(const Outgo
 }
 
 std::vector<Outgoing> HeldMessages::merged() && {
+  sort_consecutive_ids(messages_);
   // The estimate of a node's clock offset makes times too late, less so with every frame. A message therefore
   // gets the earliest time of itself and its successors.
   std::map<std::pair<std::uint16_t, std::string_view>, WallMillis> earliest;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hash.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::broker {
@@ -13,6 +14,11 @@ bool matches_one_of(const std::vector<std::string>& filters, std::string_view to
                      [&](const std::string& filter) { return topic::matches(filter, topic); });
 }
 
+/// A session gets one copy for each of its shared groups, besides that for its other subscriptions.
+std::uint64_t received_id(const Outgoing& outgoing) {
+  return copy_id(outgoing) + (outgoing.group ? hash_bytes(outgoing.group->text()) : 0);
+}
+
 }  // namespace
 
 ReceivedMessages::Merge& ReceivedMessages::merge() {
@@ -22,12 +28,14 @@ ReceivedMessages::Merge& ReceivedMessages::merge() {
 
 bool ReceivedMessages::contains(const Outgoing& outgoing) const {
   const std::uint64_t id = outgoing.message->id();
-  return id != 0 && (ids_.contains(id) || ids_.contains(copy_id(outgoing)) || delivered_by_merged(outgoing));
+  if (id == 0) return false;
+  return ids_.contains(received_id(outgoing)) || (!outgoing.group && ids_.contains(id)) ||
+         delivered_by_merged(outgoing);
 }
 
 bool ReceivedMessages::insert(const Outgoing& outgoing) {
   if (outgoing.message->id() == 0) return true;
-  return !contains(outgoing) && ids_.insert(copy_id(outgoing)).second;
+  return !contains(outgoing) && ids_.insert(received_id(outgoing)).second;
 }
 
 /// At QoS 0 a loss is preferable to a duplicate.

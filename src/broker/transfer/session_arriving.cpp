@@ -30,7 +30,7 @@ Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
   remember_waiting(session);
   session.arrival->new_subscriptions = incoming.attributes.new_subscriptions;
   session.arrival->new_subscriptions.rebase(session.created_at);
-  session.subscribed_at = world_.dispatcher.recent().end();
+  session.arrival->installed_at = session.subscribed_at = world_.dispatcher.recent().end();
   if (origin == Origin::move) {
     // A forwarding entry has been receiving the session's messages all along.
     const auto forwarder = leaving_.find(session.client_id.str());

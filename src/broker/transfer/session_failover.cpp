@@ -1,5 +1,6 @@
 // Failover: sessions from a promoted replica, and the hints that follow them.
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/channel/session_acl.hpp"
@@ -30,8 +31,9 @@ SessionTransfer::Unwanted SessionTransfer::strip_if_same_session(Session& sessio
       session.arrival && session.arrival->former_owners.is_promoted() && session.arrived_at == 0;
   // A session that replaces its duplicate has received none of it.
   const bool is_new_here = promoted || leaving_.contains(session.client_id);
-  world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : session.arrived_at + 1,
-                                   session.arrived_at,
+  const WallMillis here_since =
+      std::max(session.arrived_at + 1, session.arrival ? session.arrival->installed_at : 0);
+  world_.dispatcher.recent().since(is_new_here ? session.subscribed_at : here_since, session.arrived_at,
                                    [&](std::uint64_t id, mqtt::QoS) { dispatched.insert(id); });
   Unwanted is_needless = [this, dispatched](Session& heir, Outgoing outgoing) {
     if (outgoing.group) return false;
