@@ -114,6 +114,14 @@ void Network::cut(const std::string& a, const std::string& b) {
   });
 }
 
+void Network::silence(const std::string& a, const std::string& b) {
+  if (!cuts_.insert(key(a, b)).second) return;
+  for_each_link(a, b, [&](std::uint64_t id, Link&) {
+    for (int side = 0; side < 2; ++side)
+      stall(id, side, silence_max - static_cast<Micros>(random_.below(silence_max / 4)));
+  });
+}
+
 void Network::cut_one_way(const std::string& from, const std::string& to) {
   if (!cuts_.insert(key(from, to)).second) return;
   for_each_link(from, to, [&](std::uint64_t id, Link& link) {

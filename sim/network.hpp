@@ -34,6 +34,8 @@ class Network {
   bool is_cut(const std::string& a, const std::string& b) const { return cuts_.contains(key(a, b)); }
   bool any_cut() const { return !cuts_.empty(); }
   void cut(const std::string& a, const std::string& b);
+  /// A cut without resets, which both sides notice when their last keepalive is `silence_max` old.
+  void silence(const std::string& a, const std::string& b);
   /// What `from` sends does not reach `to` any more.
   void cut_one_way(const std::string& from, const std::string& to);
   void reconnect_link(const std::string& a, const std::string& b);

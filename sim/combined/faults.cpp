@@ -35,9 +35,12 @@ void Combined::crash(const std::string& node) {
 }
 
 void Combined::power_off(const std::string& node, Micros time) {
-  const bool exact = exact_;
-  isolate(node, time);
-  exact_ = exact;
+  note(node + " loses power");
+  for (const std::string& other : names_) {
+    if (other == node) continue;
+    network_.silence(node, other);
+    scheduler.after(time, [this, node, other] { network_.reconnect_link(node, other); });
+  }
   crash(node);
   scheduler.after(time + 1_ms, [this, node] { start(node); });
 }

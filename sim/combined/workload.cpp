@@ -190,7 +190,8 @@ void Combined::acknowledged(const Client& client, MessageId message) {
 void Combined::check_order(const Client& client, MessageId message) {
   const Publication& publication = ledger_.entries()[message].publication;
   if (publication.publisher.empty() || publication.delay_s != 0) return;
-  // An evicted message can come back, as a duplicate or from the disk.
+  // An expired or evicted message can come back, as a duplicate or from the disk.
+  if (publication.expiry_s != mqtt::no_message_expiry) return;
   if (client.plan.role != ClientPlan::Role::persistent || client.plan.small_queue) return;
   MessageId& newest =
       newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
