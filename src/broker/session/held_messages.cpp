@@ -9,8 +9,8 @@ namespace meshmq::broker {
 
 namespace {
 
-/// A node replays its hints for each former owner separately, so they may arrive out of order. The ids that one
-/// worker assigns count up from a random number; messages with such ids trade places until they ascend.
+/// A node replays its hints for each former owner separately, so they may arrive out of order. The ids of one
+/// worker count up from a random number; messages with such ids trade places until they ascend.
 void sort_consecutive_ids(std::vector<Outgoing>& messages) {
   std::map<std::uint64_t, std::vector<std::size_t>> places_by_worker;
   for (std::size_t i = 0; i < messages.size(); ++i)

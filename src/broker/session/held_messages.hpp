@@ -10,8 +10,8 @@
 
 namespace meshmq::broker {
 
-/// A publisher may have switched nodes during the outage, and the nodes' buffers arrive independently. They are
-/// collected here and merged by the time of acceptance. Owned by one session.
+/// A publisher may have switched nodes during the outage, and the nodes' buffers arrive independently. They
+/// are collected here and merged by the time of acceptance. Owned by one session.
 class HeldMessages {
  public:
   bool contains(const Outgoing& outgoing) const { return ids_.contains(copy_id(outgoing)); }

@@ -63,8 +63,8 @@ struct Arrival {
   bool relaying = true;
   /// When buffering ends at the latest; once the session has settled, when this state is dropped.
   TimePoint due{};
-  /// What this worker dispatched before this time may have missed the session, even if it had a forwarding entry
-  /// here: that may have relayed to a duplicate.
+  /// What this worker dispatched before this time may have missed the session, even if it had a forwarding
+  /// entry here: that may have relayed to a duplicate.
   WallMillis installed_at = 0;
   /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
