@@ -29,9 +29,9 @@ void run_signed(std::string_view header, std::string_view claims) {
              (token->algorithm == "HS256" && !token->has_extensions));
   const access::JwtPolicy policy{.expected = {{"aud", "mqtt"}, {"sub", "%u"}}};
   const node::AuthAnswer answer = policy.judge(ExactCopy(claims).bytes(), {.username = "ann"}, now);
-  if (answer.says != node::AuthAnswer::Says::allow) return;
+  if (answer.decision != node::AuthAnswer::Decision::allow) return;
   FUZZ_CHECK(!answer.until || *answer.until > now);
-  FUZZ_CHECK(policy.judge(claims, {.username = "bob"}, now).says == node::AuthAnswer::Says::deny);
+  FUZZ_CHECK(policy.judge(claims, {.username = "bob"}, now).decision == node::AuthAnswer::Decision::deny);
 }
 
 void run_keys(std::string_view signature, std::string_view json) {

@@ -14,7 +14,7 @@ constexpr Micros settled = 40_s;
 /// The slowest rate sends 90 clients away in 90 seconds; a node gives up a minute after it sent the last.
 constexpr Micros over_after = 180_s;
 /// A client that hears nothing tries another node.
-constexpr Micros patience = 6_s;
+constexpr Micros connect_timeout = 6_s;
 
 }  // namespace
 
@@ -92,7 +92,7 @@ void Balance::tend(std::size_t number) {
     return;
   }
   const Micros now = scheduler.now_us();
-  if (!client.idle() && guest.tried + patience > now) return;
+  if (!client.idle() && guest.tried + connect_timeout > now) return;
   guest.tried = now;
   if (const auto process = find(destination())) client.connect(process, false, long_expiry_s);
 }

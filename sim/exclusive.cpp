@@ -45,24 +45,24 @@ void Exclusive::build() {
       [](SimClient&, MessageId, std::string_view, mqtt::QoS) {},
       [this](SimClient& c, const std::string& what) { violated(c.id() + ": " + what); }, [](MessageId) {}};
   listener.answered = [this](SimClient& c, const std::string& filter, bool good) {
-    good ? granted(rival_of(c), filter) : refused(rival_of(c), filter);
+    good ? granted(contender_of(c), filter) : refused(contender_of(c), filter);
   };
   listener.begun = [this](SimClient& c) {
-    if (c.id() != publisher) rival_of(c).granted.clear();
+    if (c.id() != publisher) contender_of(c).granted.clear();
   };
-  const std::uint64_t rivals = 2 + random_.below(7);
-  for (std::uint64_t i = 0; i < rivals; ++i) {
+  const std::uint64_t contenders = 2 + random_.below(7);
+  for (std::uint64_t i = 0; i < contenders; ++i) {
     const auto version = random_.percent(50) ? mqtt::Version::v5 : mqtt::Version::v3_1_1;
     const std::string id = fmt::format("rival{}", i);
-    duplicate_sessions_.push_back({.client = std::make_shared<SimClient>(scheduler, id, version, listener),
-                                   .persistent = random_.percent(40)});
+    contenders_.push_back({.client = std::make_shared<SimClient>(scheduler, id, version, listener),
+                           .persistent = random_.percent(40)});
   }
   publisher_ = std::make_shared<SimClient>(scheduler, publisher, mqtt::Version::v5, listener);
 }
 
-Exclusive::Rival& Exclusive::rival_of(const SimClient& client) {
-  return *std::find_if(duplicate_sessions_.begin(), duplicate_sessions_.end(),
-                       [&](const Rival& rival) { return rival.client.get() == &client; });
+Exclusive::Contender& Exclusive::contender_of(const SimClient& client) {
+  return *std::find_if(contenders_.begin(), contenders_.end(),
+                       [&](const Contender& contender) { return contender.client.get() == &client; });
 }
 
 void Exclusive::start_node(const std::string& node) {
@@ -123,54 +123,54 @@ void Exclusive::calm_down() {
 void Exclusive::act() {
   if (over_) return;
   scheduler.after(static_cast<Micros>(1'000 + random_.below(120'000)), [this] { act(); });
-  Rival& rival = duplicate_sessions_[random_.below(duplicate_sessions_.size())];
+  Contender& contender = contenders_[random_.below(contenders_.size())];
   const std::uint64_t dice = random_.below(100);
-  if (!rival.client->ready()) {
-    if (dice < 30) connect(rival);
+  if (!contender.client->ready()) {
+    if (dice < 30) connect(contender);
     return;
   }
   const std::string filter = filters[random_.below(std::size(filters))];
-  if (dice < 40) return ask(rival, filter);
-  if (dice < 75) return give_up(rival, filter);
-  if (dice < 80) return connect(rival);
+  if (dice < 40) return ask(contender, filter);
+  if (dice < 75) return give_up(contender, filter);
+  if (dice < 80) return connect(contender);
   if (dice > 90) return;
-  note(rival.client->id() + " goes");
-  leave(rival);
-  dice < 85 ? rival.client->disconnect() : rival.client->vanish();
+  note(contender.client->id() + " goes");
+  leave(contender);
+  dice < 85 ? contender.client->disconnect() : contender.client->vanish();
 }
 
 /// Its connection ends; what it had goes with its session.
-void Exclusive::leave(Rival& rival) {
+void Exclusive::leave(Contender& contender) {
   for (const std::string filter : filters) {
-    if (rival.asked.contains(filter) || rival.granted.contains(filter))
-      rival.touched[filter] = scheduler.now_us();
+    if (contender.asked.contains(filter) || contender.granted.contains(filter))
+      contender.touched[filter] = scheduler.now_us();
   }
-  if (rival.persistent) return;
-  rival.asked.clear();
-  rival.granted.clear();
+  if (contender.persistent) return;
+  contender.asked.clear();
+  contender.granted.clear();
 }
 
-void Exclusive::connect(Rival& rival) {
+void Exclusive::connect(Contender& contender) {
   const auto process = find(names_[random_.below(names_.size())]);
   if (process == nullptr) return;
-  note(fmt::format("{} connects to {}", rival.client->id(), process->name()));
-  leave(rival);
-  rival.client->connect(process, !rival.persistent, rival.persistent ? long_expiry_s : 0);
+  note(fmt::format("{} connects to {}", contender.client->id(), process->name()));
+  leave(contender);
+  contender.client->connect(process, !contender.persistent, contender.persistent ? long_expiry_s : 0);
 }
 
-void Exclusive::ask(Rival& rival, const std::string& filter) {
-  note(fmt::format("{}@{} asks for {}", rival.client->id(), rival.client->node(), filter));
-  rival.touched[filter] = scheduler.now_us();
-  rival.asked.insert(filter);
-  rival.client->subscribe(filter, static_cast<mqtt::QoS>(random_.below(3)));
+void Exclusive::ask(Contender& contender, const std::string& filter) {
+  note(fmt::format("{}@{} asks for {}", contender.client->id(), contender.client->node(), filter));
+  contender.touched[filter] = scheduler.now_us();
+  contender.asked.insert(filter);
+  contender.client->subscribe(filter, static_cast<mqtt::QoS>(random_.below(3)));
 }
 
-void Exclusive::give_up(Rival& rival, const std::string& filter) {
-  note(fmt::format("{}@{} gives up {}", rival.client->id(), rival.client->node(), filter));
-  rival.touched[filter] = scheduler.now_us();
-  rival.asked.erase(filter);
-  rival.granted.erase(filter);
-  rival.client->unsubscribe(filter);
+void Exclusive::give_up(Contender& contender, const std::string& filter) {
+  note(fmt::format("{}@{} gives up {}", contender.client->id(), contender.client->node(), filter));
+  contender.touched[filter] = scheduler.now_us();
+  contender.asked.erase(filter);
+  contender.granted.erase(filter);
+  contender.client->unsubscribe(filter);
 }
 
 // ---------------------------------------------------------------- checks
@@ -188,33 +188,32 @@ std::map<std::string, std::string> Exclusive::owners(const std::string& filter) 
   return result;
 }
 
-void Exclusive::granted(Rival& rival, const std::string& filter) {
-  note(fmt::format("{}@{} has {}", rival.client->id(), rival.client->node(), filter));
-  rival.asked.erase(filter);
-  rival.granted[filter] = scheduler.now_us();
+void Exclusive::granted(Contender& contender, const std::string& filter) {
+  note(fmt::format("{}@{} has {}", contender.client->id(), contender.client->node(), filter));
+  contender.asked.erase(filter);
+  contender.granted[filter] = scheduler.now_us();
   if (!calm()) return;
   ++outcome_.promises;
   for (const auto& [client, nodes] : owners(filter)) {
-    if (client != rival.client->id())
-      violated(fmt::format("{} and {}{} both have {}", rival.client->id(), client, nodes, filter));
+    if (client != contender.client->id())
+      violated(fmt::format("{} and {}{} both have {}", contender.client->id(), client, nodes, filter));
   }
 }
 
-void Exclusive::refused(Rival& rival, const std::string& filter) {
-  note(fmt::format("{}@{} is refused {}", rival.client->id(), rival.client->node(), filter));
-  rival.asked.erase(filter);
-  rival.granted.erase(filter);
+void Exclusive::refused(Contender& contender, const std::string& filter) {
+  note(fmt::format("{}@{} is refused {}", contender.client->id(), contender.client->node(), filter));
+  contender.asked.erase(filter);
+  contender.granted.erase(filter);
   if (!calm()) return;
   ++outcome_.promises;
   const auto having = owners(filter);
-  const bool had =
-      std::any_of(duplicate_sessions_.begin(), duplicate_sessions_.end(), [&](const Rival& other) {
-        if (&other == &rival) return false;
-        const auto touched = other.touched.find(filter);
-        return having.contains(other.client->id()) || other.asked.contains(filter) ||
-               (touched != other.touched.end() && touched->second + claim_known_after >= scheduler.now_us());
-      });
-  if (!had) violated(fmt::format("{} is refused {}, which nobody has", rival.client->id(), filter));
+  const bool had = std::any_of(contenders_.begin(), contenders_.end(), [&](const Contender& other) {
+    if (&other == &contender) return false;
+    const auto touched = other.touched.find(filter);
+    return having.contains(other.client->id()) || other.asked.contains(filter) ||
+           (touched != other.touched.end() && touched->second + claim_known_after >= scheduler.now_us());
+  });
+  if (!had) violated(fmt::format("{} is refused {}, which nobody has", contender.client->id(), filter));
 }
 
 void Exclusive::watch() {
@@ -245,16 +244,17 @@ void Exclusive::publish() {
   const MessageId message = ++last_message_;
   ++outcome_.published;
   publisher_->publish(message, topic, mqtt::QoS::at_least_once);
-  for (Rival& rival : duplicate_sessions_) {
-    if (calm() && rival.granted.contains(filter))
-      scheduler.after(delivered, [this, filter, message, &rival, now = scheduler.now_us()] {
-        check_message(filter, message, rival, now);
+  for (Contender& contender : contenders_) {
+    if (calm() && contender.granted.contains(filter))
+      scheduler.after(delivered, [this, filter, message, &contender, now = scheduler.now_us()] {
+        check_message(filter, message, contender, now);
       });
   }
 }
 
 /// Its subscription is of any QoS, and its connection was there all the time.
-void Exclusive::check_message(const std::string& filter, MessageId message, Rival& owner, Micros published) {
+void Exclusive::check_message(const std::string& filter, MessageId message, Contender& owner,
+                              Micros published) {
   const auto granted = owner.granted.find(filter);
   const auto touched = owner.touched.find(filter);
   if (!calm() || granted == owner.granted.end() || granted->second > published ||
@@ -270,24 +270,24 @@ void Exclusive::check_message(const std::string& filter, MessageId message, Riva
 }
 
 void Exclusive::check_next_one() {
-  for (Rival& rival : duplicate_sessions_) {
-    rival.client->connect(find(names_[random_.below(names_.size())]), true, 0);
-    rival.asked.clear();
-    rival.granted.clear();
-    rival.touched.clear();
+  for (Contender& contender : contenders_) {
+    contender.client->connect(find(names_[random_.below(names_.size())]), true, 0);
+    contender.asked.clear();
+    contender.granted.clear();
+    contender.touched.clear();
   }
   scheduler.run_until(scheduler.now_us() + claim_known_after);
   for (const std::string filter : filters) {
-    for (Rival& rival : duplicate_sessions_) {
-      ask(rival, filter);
+    for (Contender& contender : contenders_) {
+      ask(contender, filter);
       scheduler.run_until(scheduler.now_us() + 2_s);
       ++outcome_.promises;
-      if (!rival.granted.contains(filter))
-        violated(fmt::format("{}@{} does not get {}, which is free", rival.client->id(), rival.client->node(),
-                             filter));
-      give_up(rival, filter);
+      if (!contender.granted.contains(filter))
+        violated(fmt::format("{}@{} does not get {}, which is free", contender.client->id(),
+                             contender.client->node(), filter));
+      give_up(contender, filter);
       scheduler.run_until(scheduler.now_us() + 1_s);
-      rival.touched.clear();
+      contender.touched.clear();
     }
   }
 }

@@ -14,7 +14,7 @@
 
 namespace meshmq::sim {
 
-/// Rivals ask for `$exclusive/...`, give it up, go, come back elsewhere with or without their sessions; in
+/// Clients ask for `$exclusive/...`, give it up, go, come back elsewhere with or without their sessions; in
 /// some seeds nodes are cut off and crash. Must hold:
 /// - While nothing disturbs the nodes, no two clients have it at any moment, a SUBACK grants what nobody else
 ///   has, and a refusal has a reason: somebody has it, had it a moment ago, or asks as well.
@@ -29,7 +29,7 @@ class Exclusive final : public Scenario {
   Outcome run();
 
  private:
-  struct Rival {
+  struct Contender {
     std::shared_ptr<SimClient> client;
     bool persistent = false;
     std::set<std::string> asked{};            ///< no SUBACK has come, nor will it if the connection broke
@@ -44,28 +44,28 @@ class Exclusive final : public Scenario {
   void misfortune();
   void calm_down();
   void act();
-  void connect(Rival& rival);
-  void ask(Rival& rival, const std::string& filter);
-  void give_up(Rival& rival, const std::string& filter);
-  void leave(Rival& rival);
-  Rival& rival_of(const SimClient& client);
+  void connect(Contender& contender);
+  void ask(Contender& contender, const std::string& filter);
+  void give_up(Contender& contender, const std::string& filter);
+  void leave(Contender& contender);
+  Contender& contender_of(const SimClient& client);
   void disturb() { disturbed_at_ = scheduler.now_us(); }
   bool calm() const;
 
-  void granted(Rival& rival, const std::string& filter);
-  void refused(Rival& rival, const std::string& filter);
+  void granted(Contender& contender, const std::string& filter);
+  void refused(Contender& contender, const std::string& filter);
   /// Clients whose sessions have it, each with its nodes.
   std::map<std::string, std::string> owners(const std::string& filter);
   void watch();
   void check_owners();
   void check_next_one();
   void publish();
-  void check_message(const std::string& filter, MessageId message, Rival& owner, Micros published);
+  void check_message(const std::string& filter, MessageId message, Contender& owner, Micros published);
 
   bool crashes_ = false;
   bool cuts_ = false;
   std::map<std::string, node::Config> configs_;
-  std::vector<Rival> duplicate_sessions_;
+  std::vector<Contender> contenders_;
   std::shared_ptr<SimClient> publisher_;
   MessageId last_message_ = 0;
   Micros disturbed_at_ = 0;

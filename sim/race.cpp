@@ -43,8 +43,8 @@ void Race::build() {
         [this](MessageId m) { acknowledged_.insert(m); }};
     return std::make_shared<SimClient>(scheduler, id, mqtt::Version::v5, listener);
   };
-  const std::uint64_t rivals = 2 + random_.below(8);
-  for (std::uint64_t i = 0; i < rivals; ++i) duplicate_sessions_.push_back(client(racer));
+  const std::uint64_t contenders = 2 + random_.below(8);
+  for (std::uint64_t i = 0; i < contenders; ++i) contenders_.push_back(client(racer));
   publisher_ = client("publisher");
 }
 
@@ -60,13 +60,14 @@ void Race::publish() {
 
 void Race::round() {
   const Micros window = random_.percent(50) ? 5_ms : 300_ms;
-  for (const auto& rival : duplicate_sessions_) {
+  for (const auto& contender : contenders_) {
     if (random_.percent(20)) continue;
-    scheduler.after(static_cast<Micros>(random_.below(static_cast<std::uint64_t>(window))), [this, rival] {
-      const auto process = random_process();
-      note("CONNECT at " + process->name());
-      rival->connect(process, false, long_expiry_s);
-    });
+    scheduler.after(static_cast<Micros>(random_.below(static_cast<std::uint64_t>(window))),
+                    [this, contender] {
+                      const auto process = random_process();
+                      note("CONNECT at " + process->name());
+                      contender->connect(process, false, long_expiry_s);
+                    });
   }
 }
 
@@ -85,8 +86,8 @@ void Race::check_round() {
     }
   }
   if (sessions != 1) violated(fmt::format("{} sessions of one client id:{}", sessions, where));
-  const auto ready = std::count_if(duplicate_sessions_.begin(), duplicate_sessions_.end(),
-                                   [](const auto& r) { return r->ready(); });
+  const auto ready =
+      std::count_if(contenders_.begin(), contenders_.end(), [](const auto& r) { return r->ready(); });
   if (ready != 1) violated(fmt::format("{} connections of one client id", ready));
   ++outcome_.promises;
 }
@@ -102,9 +103,9 @@ Outcome Race::run() {
   build();
   scheduler.run_until(20_s);
   publisher_->connect(random_process(), true, 0);
-  duplicate_sessions_[0]->connect(random_process(), false, long_expiry_s);
+  contenders_[0]->connect(random_process(), false, long_expiry_s);
   scheduler.run_until(21_s);
-  duplicate_sessions_[0]->subscribe(race_topic, mqtt::QoS::at_least_once);
+  contenders_[0]->subscribe(race_topic, mqtt::QoS::at_least_once);
   scheduler.run_until(22_s);
   racing_ = true;
   publish();

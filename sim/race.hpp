@@ -15,9 +15,9 @@
 
 namespace meshmq::sim {
 
-/// A cluster without misfortunes whose clients misbehave: in every round, rivals with one client id connect
+/// A cluster without misfortunes whose clients misbehave: in every round, clients with one client id connect
 /// within a few milliseconds while messages arrive. After each round one session and one connection must be
-/// left; at the end the rivals together must have got every acknowledged message, and the session must have
+/// left; at the end the clients together must have got every acknowledged message, and the session must have
 /// kept its subscription.
 class Race final : public Scenario {
  public:
@@ -34,7 +34,7 @@ class Race final : public Scenario {
   void check_messages();
   std::shared_ptr<Process> random_process() { return processes_[names_[random_.below(names_.size())]]; }
 
-  std::vector<std::shared_ptr<SimClient>> duplicate_sessions_;
+  std::vector<std::shared_ptr<SimClient>> contenders_;
   std::shared_ptr<SimClient> publisher_;
   std::set<MessageId> acknowledged_;
   std::set<MessageId> received_;

@@ -42,7 +42,7 @@ TEST(DatabaseRows, OfSqlThatCannotBeReadAllowNothing) {
   for (const db::Row& row :
        {cells({"0", "", "ann", "", "4", "#"}), cells({"0", "", "ann", "", "3", "secret/#/"}),
         cells({"no", "", "ann", "", "3", "#"}), cells({"1", "#"})}) {
-    EXPECT_EQ(sql_rules_answer({row}).says, node::AuthAnswer::Says::failed);
+    EXPECT_EQ(sql_rules_answer({row}).decision, node::AuthAnswer::Decision::failed);
   }
 }
 
@@ -60,8 +60,8 @@ TEST(DatabaseRows, OfRedisAndMongoAreAWhitelistInWhichNoNameIsAWildcard) {
 }
 
 TEST(DatabaseRows, WithoutAPasswordRefuse) {
-  EXPECT_EQ(password_answer("plain", cells({nullptr})).says, node::AuthAnswer::Says::deny);
-  EXPECT_EQ(directory_password_answer({}).says, node::AuthAnswer::Says::deny);
+  EXPECT_EQ(password_answer("plain", cells({nullptr})).decision, node::AuthAnswer::Decision::deny);
+  EXPECT_EQ(directory_password_answer({}).decision, node::AuthAnswer::Decision::deny);
   EXPECT_TRUE(directory_password_answer({"plain", "{CRYPT}$2b$"}).password.slow);
 }
 

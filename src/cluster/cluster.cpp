@@ -136,7 +136,7 @@ void Cluster::meet_other_cluster(const std::string& node, const wire::Hello& hel
   const auto ours = hello.records.find(world_.settings.self);
   // The peer does not list this node as a member. If we list it, our Hello tells it so and it responds; a
   // non-member may ask to join.
-  if (ours == hello.records.end() || ours->second.standing == MemberStatus::removed) return;
+  if (ours == hello.records.end() || ours->second.status == MemberStatus::removed) return;
   // It may be a member of the cluster that this node is joining; the response to the join decides.
   if (joining_.undecided()) return;
   members_.claimed_by_other(node, hello, now);
@@ -148,7 +148,7 @@ Meeting Cluster::meeting(const wire::Hello& hello) const {
     if (record.is_member()) ++result.members;
   }
   const auto self = hello.records.find(world_.settings.self);
-  result.removed_me = self != hello.records.end() && self->second.standing == MemberStatus::removed;
+  result.removed_me = self != hello.records.end() && self->second.status == MemberStatus::removed;
   return result;
 }
 

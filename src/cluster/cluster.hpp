@@ -114,8 +114,8 @@ class Cluster {
     return world_.shared_sync;
   }
   /// The serialized version vector. It is valid only for the current rows, and is stored with them.
-  std::string heard_image() const { return world_.shared_sync.image(); }
-  void restore_heard(std::string_view image) { world_.shared_sync.restore(image); }
+  std::string version_vector_snapshot() const { return world_.shared_sync.image(); }
+  void restore_version_vector(std::string_view image) { world_.shared_sync.restore(image); }
 
   // --- inspection
   const Clocks& clocks() const { return world_.clocks; }

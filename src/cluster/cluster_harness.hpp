@@ -28,7 +28,7 @@ class TestRows final : public SharedRows {
     return true;
   }
   const BucketDigests& digests() const override { return sums; }
-  void add_marks(BucketDigests& digests, std::uint64_t since) const override {
+  void add_tombstones(BucketDigests& digests, std::uint64_t since) const override {
     for (const auto& [key, row] : rows) {
       if (row.second.empty() && row.first.time > since) digests[bucket_of(key)] ^= row_digest(key, row.first);
     }
@@ -126,11 +126,11 @@ class TestNode final : public ClusterPorts {
   std::size_t sweep();
   /// The contents of its disk: rows and version vector.
   using Disk = std::pair<TestRows, std::string>;
-  Disk disk() const { return {*rows, machine->heard_image()}; }
+  Disk disk() const { return {*rows, machine->version_vector_snapshot()}; }
   /// After start().
   void restore(const Disk& disk) {
     *rows = disk.first;
-    machine->restore_heard(disk.second);
+    machine->restore_version_vector(disk.second);
   }
   /// "key=value key=value"
   std::string shared() const;

@@ -43,16 +43,16 @@ void Pool::serve() {
   pthread_sigmask(SIG_SETMASK, &signals, nullptr);
   pthread_setname_np(pthread_self(), (options_.user + "-" + options_.name).c_str());
   Sockets sockets(options_.tls, tls_.get(), stop_);
-  Kept kept;
+  CachedConnection cached;
   while (const auto job = next_job()) {
     // A library's farewell to the server gets no time.
     sockets.set_deadline({});
-    if (kept.generation != generation_) kept.connection.reset();
+    if (cached.generation != generation_) cached.connection.reset();
     sockets.set_deadline(Sockets::Clock::now() + options_.timeout);
-    const bool reused = kept.connection != nullptr;
-    auto result = perform(*job, kept, sockets);
-    if (reused && !kept.connection && sockets.time_left() > Duration(0))
-      result = perform(*job, kept, sockets);
+    const bool reused = cached.connection != nullptr;
+    auto result = perform(*job, cached, sockets);
+    if (reused && !cached.connection && sockets.time_left() > Duration(0))
+      result = perform(*job, cached, sockets);
     if (!result && sockets.time_left() == Duration(0)) {
       ++generation_;
       result.error().code = Errc::timed_out;
@@ -61,14 +61,14 @@ void Pool::serve() {
   }
 }
 
-Result<void> Pool::perform(const Job& job, Kept& kept, Sockets& sockets) {
+Result<void> Pool::perform(const Job& job, CachedConnection& cached, Sockets& sockets) {
   Result<void> result;
-  if (!kept.connection) {
-    kept = {driver_.make(options_, sockets), generation_};
-    result = kept.connection->open();
+  if (!cached.connection) {
+    cached = {driver_.make(options_, sockets), generation_};
+    result = cached.connection->open();
   }
-  if (result) result = job.work(*kept.connection);
-  if (!result && result.error().code != Errc::invalid_argument) kept.connection.reset();
+  if (result) result = job.work(*cached.connection);
+  if (!result && result.error().code != Errc::invalid_argument) cached.connection.reset();
   return result;
 }
 

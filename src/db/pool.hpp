@@ -38,14 +38,14 @@ class Pool {
   void cancel(std::uint64_t id);
 
  private:
-  struct Kept {
+  struct CachedConnection {
     std::unique_ptr<Connection> connection;
     unsigned generation = 0;
   };
 
   void serve();
   std::optional<Job> next_job();
-  Result<void> perform(const Job& job, Kept& kept, Sockets& sockets);
+  Result<void> perform(const Job& job, CachedConnection& cached, Sockets& sockets);
 
   const Driver& driver_;
   const Options options_;

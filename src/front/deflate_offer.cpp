@@ -103,15 +103,16 @@ std::optional<Offer> read(const ExtensionOffer& extension) {
   return offer;
 }
 
-DeflateAgreement agree(const Offer& offer, const DeflateParams& wish) {
-  DeflateAgreement result{.params = wish, .answer = "permessage-deflate"};
+DeflateAgreement agree(const Offer& offer, const DeflateParams& wanted) {
+  DeflateAgreement result{.params = wanted, .answer = "permessage-deflate"};
   DeflateParams& params = result.params;
-  params.server_takeover = wish.server_takeover && !offer.server_no_takeover;
-  params.client_takeover = wish.client_takeover && !offer.client_no_takeover;
-  params.server_window_bits = std::min(wish.server_window_bits, offer.server_bits.value_or(window_bits_max));
+  params.server_takeover = wanted.server_takeover && !offer.server_no_takeover;
+  params.client_takeover = wanted.client_takeover && !offer.client_no_takeover;
+  params.server_window_bits =
+      std::min(wanted.server_window_bits, offer.server_bits.value_or(window_bits_max));
   // A client that does not know the parameter cannot be asked to keep to it.
   params.client_window_bits =
-      offer.client_bits_known ? std::min(wish.client_window_bits, offer.client_bits) : window_bits_max;
+      offer.client_bits_known ? std::min(wanted.client_window_bits, offer.client_bits) : window_bits_max;
   if (!params.server_takeover) result.answer += "; server_no_context_takeover";
   if (!params.client_takeover) result.answer += "; client_no_context_takeover";
   if (offer.server_bits || params.server_window_bits < window_bits_max)
@@ -136,10 +137,10 @@ void parse_extensions(std::string_view header, std::vector<ExtensionOffer>& offe
 }
 
 std::optional<DeflateAgreement> accept_deflate(const std::vector<ExtensionOffer>& offers,
-                                               const DeflateParams& wish) {
+                                               const DeflateParams& wanted) {
   for (const ExtensionOffer& extension : offers) {
     if (extension.name != "permessage-deflate") continue;
-    if (const auto offer = read(extension)) return agree(*offer, wish);
+    if (const auto offer = read(extension)) return agree(*offer, wanted);
   }
   return std::nullopt;
 }

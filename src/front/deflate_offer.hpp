@@ -26,8 +26,8 @@ struct DeflateAgreement {
 /// wrong.
 void parse_extensions(std::string_view header, std::vector<ExtensionOffer>& offers);
 
-/// The first offer that can be met, as far as `wish` goes; nullopt: none, messages stay plain.
+/// The first offer that can be met, as far as `wanted` goes; nullopt: none, messages stay plain.
 std::optional<DeflateAgreement> accept_deflate(const std::vector<ExtensionOffer>& offers,
-                                               const DeflateParams& wish);
+                                               const DeflateParams& wanted);
 
 }  // namespace meshmq::front

@@ -58,7 +58,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     cluster.observe(stamp);
     durable.save(key, stamp, value);
   };
-  store.on_batch = [this] { durable.save_heard(cluster.heard_image()); };
+  store.on_batch = [this] { durable.save_version_vector(cluster.version_vector_snapshot()); };
   events.on_verified = [this](OperationId operation, cluster::VerifyReport report, Now at) {
     report.config_drift = profiles.describe_drift();
     copies.verify(operation, report, at);
@@ -80,7 +80,7 @@ ControlStats ControlParts::stats() const {
           .promoted_sessions = copies.promoted_sessions(),
           .session_store_bytes = journal.message_bytes(),
           .messages_spared = journal.spared_messages(),
-          .keeping_times = journal.keeping_times(),
+          .commit_latency = journal.commit_latency(),
           .store_waiting = store.unwritten() + journal.writer().unwritten(),
           .store_failing = !disk.complaint().empty() || !journal.disk().complaint().empty(),
           .store_refusing = !disk.trouble().empty() || !journal.disk().trouble().empty(),

@@ -18,7 +18,8 @@ constexpr Duration meeting_time = std::chrono::seconds(10);
 void Restoring::load(StoreArea area, std::string_view key, std::string_view value) {
   if (area == about_store) return quarantine_.load(key, value);
   if (area == StoreArea::journal) {
-    const bool read = SessionReplication::owns(key) ? copies_.load(key, value) : journal_.load(key, value);
+    const bool read =
+        SessionReplication::owns(key) ? replication_.load(key, value) : journal_.load(key, value);
     if (!read) quarantine_.unreadable_session(key, value);
     return;
   }
@@ -47,15 +48,16 @@ Duration Restoring::grace() const {
 void Restoring::loaded(bool complete, Now now) {
   if (unreadable_ > 0) log_.error("{} rows on disk are unreadable", unreadable_);
   if (!complete) tables_.save_all();
-  const std::string heard = tables_.take_heard();
+  const std::string version_vector = tables_.take_version_vector();
   cluster_.loaded(now);
   quarantine_.loaded(now);
-  if (complete && unreadable_ == 0 && quarantine_.reason().empty()) cluster_.restore_heard(heard);
+  if (complete && unreadable_ == 0 && quarantine_.reason().empty())
+    cluster_.restore_version_vector(version_vector);
   tables_.expire(now.wall, cluster_.deletions(now));
   const bool damaged = !quarantine_.reason().empty();
   const std::size_t sessions = shutdown_snapshots_.size() + journal_.loaded(damaged, grace(), now);
-  copies_.loaded(damaged, now);
-  if (sessions == 0) return copies_.restored(now);
+  replication_.loaded(damaged, now);
+  if (sessions == 0) return replication_.restored(now);
   log_.info("Restoring {} sessions from disk", sessions);
   for (std::uint16_t i = 0; i < config_.workers; ++i) {
     workers_.insert(i);
@@ -72,7 +74,7 @@ bool Restoring::answer_waiting(Now now) {
   if (!std::exchange(routes_due_, false) || !over()) return false;
   cluster_.loaded(now);
   journal_.routes_restored();
-  copies_.restored(now);
+  replication_.restored(now);
   for (const auto& event : std::exchange(deferred_, {})) event(now);
   return true;
 }

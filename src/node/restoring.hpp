@@ -29,7 +29,7 @@ namespace meshmq::node {
 class Restoring final : public ControlPart {
  public:
   Restoring(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, DurableTables& tables,
-            ShutdownSnapshots& shutdown_snapshots, JournalStore& journal, SessionReplication& copies,
+            ShutdownSnapshots& shutdown_snapshots, JournalStore& journal, SessionReplication& replication,
             Quarantine& quarantine, Logger log)
       : config_(config),
         ports_(ports),
@@ -37,7 +37,7 @@ class Restoring final : public ControlPart {
         tables_(tables),
         shutdown_snapshots_(shutdown_snapshots),
         journal_(journal),
-        copies_(copies),
+        replication_(replication),
         quarantine_(quarantine),
         log_(log) {}
 
@@ -52,7 +52,7 @@ class Restoring final : public ControlPart {
   void defer(std::function<void(Now)> event) { deferred_.push_back(std::move(event)); }
   bool over() const { return workers_.empty() && !routes_due_; }
   /// The sessions are restored, except for those that have failed over.
-  bool settled() const { return over() && copies_.ready(); }
+  bool settled() const { return over() && replication_.ready(); }
 
  private:
   Duration grace() const;
@@ -65,7 +65,7 @@ class Restoring final : public ControlPart {
   DurableTables& tables_;
   ShutdownSnapshots& shutdown_snapshots_;
   JournalStore& journal_;
-  SessionReplication& copies_;
+  SessionReplication& replication_;
   Quarantine& quarantine_;
   Logger log_;
   std::size_t unreadable_ = 0;

@@ -50,9 +50,9 @@ void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
   const bool taken = delayed_.add(m.message, m.due, now);
   if (m.token == 0) return;
   if (!taken) return ports_.to_worker(m.worker, DelayDone{m.token, PublishRefusal::delayed_full});
-  const Duration patience = config_.forward_ack_wait;
-  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + patience},
-                 config_.forward_ack ? patience : Duration(0), now);
+  const Duration timeout = config_.forward_ack_wait;
+  delaying_.wait({{m.worker, m.token}, store_.last(), now.mono + timeout},
+                 config_.forward_ack ? timeout : Duration(0), now);
 }
 
 void RetainedAndDelayed::tick(Now now) {

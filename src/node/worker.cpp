@@ -27,7 +27,7 @@ broker::Config broker_config(const Config& config) {
   result.server_reference = config.server_reference;
   // Hints for durable sessions outlive cluster.forward_keep, for as long as their sender is a member.
   const Duration membership = config.autoclean > Duration(0) ? config.autoclean : std::chrono::hours(1);
-  result.late_messages_max = std::max(config.forward_keep, membership);
+  result.message_lateness_max = std::max(config.forward_keep, membership);
   return result;
 }
 

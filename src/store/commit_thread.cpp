@@ -41,7 +41,7 @@ void CommitThread::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-bool CommitThread::take(std::vector<Submission>& taken) {
+bool CommitThread::take(std::vector<Submission>& submissions) {
   std::unique_lock lock(mutex_);
   const auto ready = [this] { return stopping_ || !queue_.empty(); };
   if (unsynced_ && options_.sync == SyncPolicy::interval) {
@@ -52,17 +52,17 @@ bool CommitThread::take(std::vector<Submission>& taken) {
   } else {
     wake_.wait(lock, ready);
   }
-  taken.swap(queue_);
-  return !taken.empty() || !stopping_;
+  submissions.swap(queue_);
+  return !submissions.empty() || !stopping_;
 }
 
 void CommitThread::run() {
   database_->start_compactions();
-  std::vector<Submission> taken;
+  std::vector<Submission> submissions;
   auto synced_at = std::chrono::steady_clock::now();
-  while (take(taken)) {
-    serve(taken);
-    taken.clear();
+  while (take(submissions)) {
+    serve(submissions);
+    submissions.clear();
     const auto now = std::chrono::steady_clock::now();
     database_->reclaim(now);
     if (!unsynced_ || options_.sync != SyncPolicy::interval || now - synced_at < options_.sync_interval)
@@ -74,24 +74,24 @@ void CommitThread::run() {
   database_.reset();
 }
 
-void CommitThread::serve(std::span<Submission> taken) {
-  while (!taken.empty()) {
+void CommitThread::serve(std::span<Submission> submissions) {
+  while (!submissions.empty()) {
     std::size_t writes = 0;
-    while (writes < taken.size() && !taken[writes].reader) ++writes;
-    writes == 0 ? taken.front().reader(*database_) : commit(taken.first(writes));
-    taken = taken.subspan(std::max<std::size_t>(writes, 1));
+    while (writes < submissions.size() && !submissions[writes].reader) ++writes;
+    writes == 0 ? submissions.front().reader(*database_) : commit(submissions.first(writes));
+    submissions = submissions.subspan(std::max<std::size_t>(writes, 1));
   }
 }
 
-void CommitThread::commit(std::span<Submission> taken) {
+void CommitThread::commit(std::span<Submission> submissions) {
   batches_.clear();
-  for (Submission& submission : taken) batches_.push_back(std::move(submission.batch));
+  for (Submission& submission : submissions) batches_.push_back(std::move(submission.batch));
   const Result<void> result = write();
   const std::string short_of = result ? shortage() : std::string();
-  for (std::size_t i = 0; i < taken.size(); ++i) {
+  for (std::size_t i = 0; i < submissions.size(); ++i) {
     node::StoreOutcome outcome{result, {}, short_of};
     if (!result) outcome.unwritten = std::move(batches_[i]);
-    if (taken[i].done) taken[i].done(std::move(outcome));
+    if (submissions[i].done) submissions[i].done(std::move(outcome));
   }
 }
 

@@ -58,10 +58,10 @@ class CommitThread {
 
   void run();
   /// Takes the waiting submissions. Returns false once stopped and none is left.
-  bool take(std::vector<Submission>& taken);
+  bool take(std::vector<Submission>& submissions);
   void submit(Submission submission);
-  void serve(std::span<Submission> taken);
-  void commit(std::span<Submission> taken);
+  void serve(std::span<Submission> submissions);
+  void commit(std::span<Submission> submissions);
   Result<void> write();
   /// Describes a shortage of disk space for operators; empty if there is none.
   std::string shortage();

@@ -15,7 +15,7 @@ class Confirmed {
  public:
   struct Found {
     std::uint64_t change = 0;  ///< the last one that was confirmed
-    bool manifest_is_cut = false;
+    bool manifest_truncated = false;
   };
 
   Confirmed() = default;

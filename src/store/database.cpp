@@ -23,7 +23,7 @@ namespace {
 constexpr std::size_t write_bytes_max = 4 * 1024 * 1024;
 
 /// Without its first file RocksDB would take the rest for rubbish and begin anew.
-bool is_headless(const std::string& path) {
+bool lacks_current_file(const std::string& path) {
   std::error_code error;
   if (std::filesystem::exists(path + "/CURRENT", error)) return false;
   for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
@@ -36,7 +36,7 @@ bool is_headless(const std::string& path) {
 }
 
 /// Sessions and hashes of passwords are nobody's business but this node's. RocksDB makes files for everybody.
-void keep_private(const std::string& path) {
+void restrict_permissions(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   const bool directory = !error && std::filesystem::is_directory(path, error);
@@ -93,7 +93,7 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
 }
 
 /// Rows of the journal count together: a message, and the id by which it is known when it comes again.
-bool counts_together(const node::StoreChange& change) {
+bool must_be_atomic(const node::StoreChange& change) {
   return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
 }
 
@@ -102,7 +102,7 @@ std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& b
   std::vector<const node::StoreChange*> changes;
   changes.reserve(batch.size());
   for (const node::StoreChange& change : batch) changes.push_back(&change);
-  if (std::ranges::all_of(batch, counts_together))
+  if (std::ranges::all_of(batch, must_be_atomic))
     std::ranges::stable_sort(changes, {}, [](const auto* one) { return std::tie(one->area, one->key); });
   return changes;
 }
@@ -115,7 +115,7 @@ Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
   Confirmed::repair_torn_current(path);
-  if (is_headless(path))
+  if (lacks_current_file(path))
     return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
   rocksdb::DBOptions options = database_options();
   std::vector<std::string> names;
@@ -126,9 +126,9 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
         return too_new(path, "it contains " + name);
     }
   }
-  keep_private(path);
+  restrict_permissions(path);
   const auto confirmed = Confirmed::read(path);
-  if (confirmed && confirmed->manifest_is_cut)
+  if (confirmed && confirmed->manifest_truncated)
     return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is truncated");
   options.wal_recovery_mode = recovery_mode(confirmed.has_value());
   auto rocks = Rocks::open(path, options, Rocks::Compact::later);
@@ -227,7 +227,7 @@ void Database::start_compactions() {
 }
 
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
-  if (auto usable = refused_ ? reopen() : Result<void>(); !usable) return usable;
+  if (auto usable = write_failed_ ? reopen() : Result<void>(); !usable) return usable;
   start_compactions();
   reclaimer_->note(batches);
   rocksdb::WriteBatch pending;
@@ -236,7 +236,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
     options.sync = last && sync == Sync::yes;
     rocksdb::Status status = rocks_->db->Write(options, &pending);
     pending.Clear();
-    refused_ = !status.ok();
+    write_failed_ = !status.ok();
     return status;
   };
   for (const node::StoreBatch& batch : batches) {
@@ -247,7 +247,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
       } else {
         pending.Delete(family, slice(change->key));
       }
-      if (pending.GetDataSize() < write_bytes_max || counts_together(*change)) continue;
+      if (pending.GetDataSize() < write_bytes_max || must_be_atomic(*change)) continue;
       if (const auto status = flush(false); !status.ok()) return failure(status, path_);
     }
   }
@@ -258,7 +258,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
 }
 
 void Database::reclaim(Reclaimer::Clock::time_point now) {
-  if (reclaimer_ && !refused_) reclaimer_->step(now);
+  if (reclaimer_ && !write_failed_) reclaimer_->step(now);
 }
 
 void Database::confirm() {
@@ -267,9 +267,9 @@ void Database::confirm() {
 
 Result<void> Database::sync() {
   // An assertion of RocksDB ends the process that syncs a log behind a write that failed.
-  if (refused_) return fail(Errc::io, "disk writes are failing");
+  if (write_failed_) return fail(Errc::io, "disk writes are failing");
   const rocksdb::Status status = rocks_->db->SyncWAL();
-  refused_ = !status.ok();
+  write_failed_ = !status.ok();
   if (!status.ok()) return failure(status, path_);
   confirm();
   return {};

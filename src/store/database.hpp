@@ -64,7 +64,7 @@ class Database {
   std::optional<Reclaimer> reclaimer_;  ///< of rocks_
   std::string owner_;
   Confirmed confirmed_;
-  bool refused_ = false;  ///< the last write: its log takes nothing more
+  bool write_failed_ = false;  ///< the last write: its log takes nothing more
 };
 
 }  // namespace meshmq::store

@@ -24,7 +24,7 @@ namespace {
 /// Version, time and writer of a row's stamp: the larger one is the newer row.
 constexpr std::size_t stamp_bytes = 17;
 /// Halvings of the way to the next readable row: beyond that they are next to each other.
-constexpr int halvings = 64;
+constexpr int bisections_max = 64;
 
 enum class Copy : std::uint8_t { links_only, bytes_too };
 
@@ -77,7 +77,7 @@ class Reader {
         last = it->key().ToString();
         visit(last, {it->value().data(), it->value().size()});
       }
-      at = it->status().ok() ? std::nullopt : behind(last + '\0');
+      at = it->status().ok() ? std::nullopt : next_readable(last + '\0');
     }
   }
 
@@ -92,7 +92,7 @@ class Reader {
   bool readable(const std::string& key) const { return seek(key)->status().ok(); }
 
   /// The first key behind `bad` from which on there is something to read; nothing if there is none.
-  std::optional<std::string> behind(std::string bad) const {
+  std::optional<std::string> next_readable(std::string bad) const {
     std::optional<std::string> good;
     std::string prefix = bad;
     while (!good && !prefix.empty()) {
@@ -108,7 +108,7 @@ class Reader {
         if (prefix.size() > 1) prefix.pop_back();
       }
     }
-    for (int i = 0; good && i < halvings; ++i) {
+    for (int i = 0; good && i < bisections_max; ++i) {
       std::string middle = between(bad, *good);
       (readable(middle) ? *good : bad) = std::move(middle);
     }
@@ -120,9 +120,9 @@ class Reader {
 };
 
 /// Takes what is newer than what it has.
-class Collection {
+class RowMerger {
  public:
-  Collection(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
+  RowMerger(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
 
   void add(const Rocks& from) {
     for (const StoreArea area : {node::about_store, StoreArea::rows, StoreArea::sessions}) {
@@ -174,7 +174,7 @@ rocksdb::Status make_families_known(const fs::path& work) {
 }
 
 /// What the database says itself, past damage in its log, and then what its files say without it.
-Result<void> collect(const fs::path& from, const fs::path& work, Collection& to) {
+Result<void> collect(const fs::path& from, const fs::path& work, RowMerger& to) {
   rocksdb::DBOptions options = database_options();
   options.create_if_missing = false;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
@@ -257,8 +257,8 @@ Result<Repaired> repair(const std::string& path, const std::string& node, const 
   {
     auto rocks = Rocks::open(fresh, database_options());
     if (!rocks) return tl::unexpected<Error>(rocks.error());
-    Collection collection(**rocks, stamped);
-    auto collected = collect(before, work, collection);
+    RowMerger merger(**rocks, stamped);
+    auto collected = collect(before, work, merger);
     fs::remove_all(work, error);
     if (!collected) return tl::unexpected<Error>(collected.error());
   }

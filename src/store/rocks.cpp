@@ -15,9 +15,9 @@ namespace {
 
 /// RocksDB's diary: a file on the disk that may be the one that is full, and then an assertion of its writer
 /// ends the process. What matters comes as a status.
-class Silence final : public rocksdb::Logger {
+class NullLogger final : public rocksdb::Logger {
  public:
-  Silence() : Logger(rocksdb::FATAL_LEVEL) {}
+  NullLogger() : Logger(rocksdb::FATAL_LEVEL) {}
   using Logger::Logv;
   void Logv(const char*, va_list) override {}
 };
@@ -59,7 +59,7 @@ rocksdb::DBOptions database_options() {
   options.db_write_buffer_size = 32 * 1024 * 1024;
   options.max_total_wal_size = 64 * 1024 * 1024;
   options.max_open_files = 256;
-  options.info_log = std::make_shared<Silence>();
+  options.info_log = std::make_shared<NullLogger>();
   options.listeners.push_back(std::make_shared<NoRecovery>());
   options.max_bgerror_resume_count = 0;  // last_opening.cpp knows this version by it
   options.bytes_per_sync = 1024 * 1024;

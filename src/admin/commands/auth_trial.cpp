@@ -27,7 +27,7 @@ struct TriedMember {
     if (mqtt::is_error(reason)) return "deny";
     if (!outcome.admission.anonymous) return "allow";
     if (name.empty()) return "anonymous";
-    return outcome.answer.says == node::AuthAnswer::Says::failed ? "failed" : "unknown";
+    return outcome.answer.decision == node::AuthAnswer::Decision::failed ? "failed" : "unknown";
   }
   const std::string& why() const {
     return name.empty() || outcome.answer.why.empty() ? outcome.admission.why : outcome.answer.why;

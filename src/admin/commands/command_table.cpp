@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "admin/commands/command.hpp"
-#include "admin/commands/kept.hpp"
+#include "admin/commands/when_committed.hpp"
 
 namespace meshmq::admin {
 
@@ -61,10 +61,11 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
   const bool deletes_messages = words[0] == "retainer" || words[0] == "delayed";
   const auto known = [=, &context = context_, done = std::move(done)](Answer answer) {
     if (!context.has_written_since(count) && !deletes_messages) return done(std::move(answer));
-    when_kept(context, now, [answer = std::move(answer), json, now, done](const Result<void>& kept) {
-      if (kept || answer.outcome != Outcome::done) return done(answer);
-      Call{{}, json, now, done}.refuse(kept.error().message);
-    });
+    when_committed(context, now,
+                   [answer = std::move(answer), json, now, done](const Result<void>& committed) {
+                     if (committed || answer.outcome != Outcome::done) return done(answer);
+                     Call{{}, json, now, done}.refuse(committed.error().message);
+                   });
   };
   const Call call{{words.begin() + 1, words.end()}, json, now, known};
   if (!command->run(context_, call)) call.done({Outcome::usage, format_usage(command->usage)});

@@ -56,8 +56,9 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     refuse(channel, packet, ReasonCode::payload_format_invalid);
     return std::nullopt;
   }
-  const PublishTarget target = rules_.locate({*channel.zone, {session.client_id, session.username}, &channel},
-                                             {topic, packet.qos, packet.retain}, now);
+  const PublishTarget target =
+      checks_.locate({*channel.zone, {session.client_id, session.username}, &channel},
+                     {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
   if (acknowledged && may_refuse()) [[unlikely]] {
     const PublishRefusal why = storage_refusal(target,

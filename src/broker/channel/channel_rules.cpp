@@ -68,7 +68,7 @@ RouteResult Publishing::emit(const RuleOutputs& outputs, PublishToken token, Now
 
 RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken token, Now now) {
   PublishTarget target{message->topic()};
-  if (!rules_.take_delay(target, now)) {
+  if (!checks_.take_delay(target, now)) {
     world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic", message->publisher(),
                        message->topic());
     return {};

@@ -8,7 +8,7 @@ namespace meshmq::broker {
 
 void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
   PublishTarget target{parts.topic};
-  if (!rules_.take_delay(target, now)) {
+  if (!checks_.take_delay(target, now)) {
     world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic", parts.publisher,
                     parts.topic);
     return done(PublishRefusal::invalid_delay);

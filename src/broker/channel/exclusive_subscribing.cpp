@@ -31,22 +31,22 @@ ReasonCode Subscribing::join_exclusively(Session& session, std::string name, con
   pending.claims = true;
   pending.client_id = session.client_id;
   pending.accepted.push_back({name, false, pending.codes.size(),
-                              Wish{.options = options(session, wanted, subscription_id),
-                                   .retain_handling = wanted.retain_handling,
-                                   .had = world_.groups.contains(session, name)}});
+                              PendingClaim{.options = options(session, wanted, subscription_id),
+                                           .retain_handling = wanted.retain_handling,
+                                           .had = world_.groups.contains(session, name)}});
   filters.push_back({std::move(name), false, false, session.client_id.str()});
   return static_cast<ReasonCode>(mqtt::min_qos(wanted.qos, session.zone->qos_max));
 }
 
 void Subscribing::index_claims(const Pending& pending, SubscribeToken token) {
   for (const Accepted& accepted : pending.accepted) {
-    if (accepted.wish) claims_.emplace(accepted.filter, token);
+    if (accepted.pending_claim) claims_.emplace(accepted.filter, token);
   }
 }
 
 void Subscribing::forget_claims(const Pending& pending, SubscribeToken token) {
   for (const Accepted& accepted : pending.accepted) {
-    if (!accepted.wish) continue;
+    if (!accepted.pending_claim) continue;
     const auto [first, last] = claims_.equal_range(accepted.filter);
     const auto it = std::find_if(first, last, [&](const auto& claim) { return claim.second == token; });
     if (it != last) claims_.erase(it);
@@ -60,20 +60,21 @@ void Subscribing::for_each_claim(std::string_view client_id, std::string_view na
     Pending& pending = pending_.at(it->second);
     if (pending.client_id != client_id) continue;
     for (Accepted& accepted : pending.accepted) {
-      if (accepted.wish && accepted.filter == name && !accepted.wish->given_up) visit(*accepted.wish);
+      if (accepted.pending_claim && accepted.filter == name && !accepted.pending_claim->given_up)
+        visit(*accepted.pending_claim);
     }
   }
 }
 
 bool Subscribing::is_claiming(std::string_view client_id, std::string_view name) {
   bool result = false;
-  for_each_claim(client_id, name, [&](const Wish&) { result = true; });
+  for_each_claim(client_id, name, [&](const PendingClaim&) { result = true; });
   return result;
 }
 
 bool Subscribing::give_up_claims(std::string_view client_id, std::string_view name) {
   bool any = false;
-  for_each_claim(client_id, name, [&](Wish& wish) { any = wish.given_up = true; });
+  for_each_claim(client_id, name, [&](PendingClaim& pending_claim) { any = pending_claim.given_up = true; });
   return any;
 }
 
@@ -86,7 +87,7 @@ void Subscribing::settle_claims(Pending& pending, SubscribeToken token,
   pending.claims = false;
   for (std::size_t i = 0; i < pending.accepted.size(); ++i) {
     Accepted& accepted = pending.accepted[i];
-    if (accepted.wish)
+    if (accepted.pending_claim)
       settle_claim(pending, accepted, session, std::find(refused.begin(), refused.end(), i) == refused.end());
   }
   std::erase_if(pending.accepted, [](const Accepted& accepted) { return accepted.filter.empty(); });
@@ -100,14 +101,14 @@ void Subscribing::settle_claims(Pending& pending, SubscribeToken token,
 }
 
 void Subscribing::settle_claim(Pending& pending, Accepted& accepted, Session* session, bool may_have) {
-  if (accepted.wish->given_up) {
+  if (accepted.pending_claim->given_up) {
     return deny(pending, accepted, ReasonCode::unspecified_error, unsubscribed);
   }
   if (!may_have) return deny(pending, accepted, ReasonCode::quota_exceeded, held_by_another);
   if (session == nullptr) {
     // The requester has disconnected without a response. The same client may hold it otherwise, or claim it
     // again.
-    if (!accepted.wish->had) release_if_unused(pending.client_id, accepted.filter);
+    if (!accepted.pending_claim->had) release_if_unused(pending.client_id, accepted.filter);
     return deny(pending, accepted, ReasonCode::unspecified_error, "the client has disconnected");
   }
   if (at_limit(*session) && !world_.groups.contains(*session, accepted.filter)) {
@@ -125,14 +126,14 @@ void Subscribing::release_if_unused(std::string_view client_id, std::string_view
 }
 
 void Subscribing::join_granted(Session& session, Accepted& accepted) {
-  const Wish& wish = *accepted.wish;
-  const auto [group, is_new] = world_.groups.join(session, accepted.filter, wish.options);
-  world_.journal.subscribe(session, accepted.filter, wish.options.packed());
+  const PendingClaim& pending_claim = *accepted.pending_claim;
+  const auto [group, is_new] = world_.groups.join(session, accepted.filter, pending_claim.options);
+  world_.journal.subscribe(session, accepted.filter, pending_claim.options.packed());
   if (is_new) world_.node.router.share(accepted.filter, group.weight());
-  for_each_claim(session.client_id, accepted.filter, [](Wish& other) { other.had = true; });
+  for_each_claim(session.client_id, accepted.filter, [](PendingClaim& other) { other.had = true; });
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
-  accepted.retained = wish.retain_handling == mqtt::RetainHandling::send ||
-                      (wish.retain_handling == mqtt::RetainHandling::send_if_new && is_new);
+  accepted.retained = pending_claim.retain_handling == mqtt::RetainHandling::send ||
+                      (pending_claim.retain_handling == mqtt::RetainHandling::send_if_new && is_new);
 }
 
 void Subscribing::deny(Pending& pending, Accepted& accepted, ReasonCode code, std::string_view text) {
@@ -145,10 +146,10 @@ void Subscribing::deny(Pending& pending, Accepted& accepted, ReasonCode code, st
 
 void Subscribing::check_memberships(Pending& pending, const Session& session) {
   for (Accepted& accepted : pending.accepted) {
-    if (!accepted.wish || world_.groups.contains(session, accepted.filter)) continue;
+    if (!accepted.pending_claim || world_.groups.contains(session, accepted.filter)) continue;
     accepted.retained = false;
     if (accepted.code >= pending.codes.size()) continue;
-    const bool given_up = accepted.wish->given_up;
+    const bool given_up = accepted.pending_claim->given_up;
     pending.codes[accepted.code] = given_up ? ReasonCode::unspecified_error : ReasonCode::quota_exceeded;
     pending.text = given_up ? unsubscribed : held_by_another;
     pending.refused_late = true;

@@ -28,7 +28,7 @@ namespace meshmq::broker {
 /// the completion of submit() both wait for that. Thread rule: one owner.
 class Publishing {
  public:
-  Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), rules_(world) {}
+  Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), checks_(world) {}
 
   Verdict handle(Channel& channel, const mqtt::Publish& packet, Now now);
   /// Replaces handle() for a PUBLISH that exceeds a quota. Its topic alias still takes effect.
@@ -172,7 +172,7 @@ class Publishing {
 
   World& world_;
   Pacing& pacing_;
-  PublishChecks rules_;
+  PublishChecks checks_;
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<int>> full_queues_;
   bool hints_near_limit_ = false;

@@ -51,7 +51,7 @@ class Subscribing {
 
  private:
   /// A pending request for an exclusive subscription.
-  struct Wish {
+  struct PendingClaim {
     SubscriptionOptions options;
     mqtt::RetainHandling retain_handling = mqtt::RetainHandling::send;
     bool given_up = false;  ///< by a later UNSUBSCRIBE
@@ -62,7 +62,7 @@ class Subscribing {
     std::string filter;
     bool retained = true;
     std::size_t code = 0;  ///< its index in Pending::codes
-    std::optional<Wish> wish{};
+    std::optional<PendingClaim> pending_claim{};
   };
   /// A SUBSCRIBE or UNSUBSCRIBE that has not been acknowledged yet.
   struct Pending {
@@ -115,7 +115,7 @@ class Subscribing {
   void answer_operator(const Pending& pending);
   void index_claims(const Pending& pending, SubscribeToken token);
   void forget_claims(const Pending& pending, SubscribeToken token);
-  /// Calls visit(Wish&) for this client's unacknowledged claims of this name.
+  /// Calls visit(PendingClaim&) for this client's unacknowledged claims of this name.
   template <class Visit>
   void for_each_claim(std::string_view client_id, std::string_view name, Visit&& visit);
   bool is_claiming(std::string_view client_id, std::string_view name);

@@ -84,18 +84,17 @@ struct Config {
   std::string node_name = {};                  ///< node: node.name; set by its owner
   std::string server_reference = {};           ///< node: cluster.server_reference; set by its owner
   bool presence = false;                       ///< node: module.presence
-  mqtt::QoS presence_qos = mqtt::QoS::at_least_once;        ///< node: module.presence.qos
-  bool delayed = true;                                      ///< node: module.delayed
-  topic::RewritesPtr rewrite_publish = {};                  ///< node: module.rewrite.pub.rule.*
-  topic::RewritesPtr rewrite_subscribe = {};                ///< node: module.rewrite.sub.rule.*
-  std::vector<AutoSubscription> auto_subscriptions = {};    ///< node: module.subscription.*
-  FlappingPolicy flapping = {};                             ///< node: flapping_detect_policy
-  SlowSettings slow_subscribers = {};                       ///< node: slow_subs.*
-  Duration tick_interval = std::chrono::milliseconds(200);  ///< node
-  Duration late_messages_max =
-      std::chrono::seconds(60);  ///< node: cluster.forward_keep, the maximum lateness of a message
-  std::string zone_name = {};    ///< identifies the zone across nodes and starts; empty: its number does
-  Paging paging = {};            ///< node
+  mqtt::QoS presence_qos = mqtt::QoS::at_least_once;         ///< node: module.presence.qos
+  bool delayed = true;                                       ///< node: module.delayed
+  topic::RewritesPtr rewrite_publish = {};                   ///< node: module.rewrite.pub.rule.*
+  topic::RewritesPtr rewrite_subscribe = {};                 ///< node: module.rewrite.sub.rule.*
+  std::vector<AutoSubscription> auto_subscriptions = {};     ///< node: module.subscription.*
+  FlappingPolicy flapping = {};                              ///< node: flapping_detect_policy
+  SlowSettings slow_subscribers = {};                        ///< node: slow_subs.*
+  Duration tick_interval = std::chrono::milliseconds(200);   ///< node
+  Duration message_lateness_max = std::chrono::seconds(60);  ///< node: cluster.forward_keep
+  std::string zone_name = {};  ///< identifies the zone across nodes and starts; empty: its number does
+  Paging paging = {};          ///< node
   std::vector<Config> more_zones = {};  ///< node: zone 1, 2, ...
 
   /// `${zone}`. A listener with its own limits or mountpoint has a copy of its zone, named `ZONE of KEY`.

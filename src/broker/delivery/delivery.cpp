@@ -16,7 +16,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
       diversion_->divert(session, {message, ids, grant.qos, grant.retain}, now)) {
     return true;
   }
-  if (session.journal && session.journal->taken && grant.group == nullptr &&
+  if (session.journal && session.journal->dedup_window && grant.group == nullptr &&
       journal_.is_repetition(session, {message, ids}))
     return true;
   if (grant.qos == QoS::at_most_once) return deliver_qos0(session, message, grant, ids, frames, now);

@@ -13,22 +13,22 @@ constexpr Duration forgetting_interval = std::chrono::seconds(5);
 }  // namespace
 
 bool SessionJournal::is_repetition(const Session& session, const Outgoing& outgoing) {
-  const DedupWindow* taken = session.journal ? session.journal->taken.get() : nullptr;
-  if (taken == nullptr || outgoing.group || !taken->contains(copy_id(outgoing))) return false;
+  const DedupWindow* window = session.journal ? session.journal->dedup_window.get() : nullptr;
+  if (window == nullptr || outgoing.group || !window->contains(copy_id(outgoing))) return false;
   wait_for_original_commit();
   return true;
 }
 
-bool SessionJournal::remember(JournalState& state, DedupId taken) {
-  if (!state.taken) {
-    state.taken = std::make_unique<DedupWindow>();
+bool SessionJournal::remember(JournalState& state, DedupId entry) {
+  if (!state.dedup_window) {
+    state.dedup_window = std::make_unique<DedupWindow>();
     remembering_.push_back(state.number);
   }
-  if (!state.taken->insert(taken)) return false;
+  if (!state.dedup_window->insert(entry)) return false;
   // A session below its share keeps its ids, however many the busy ones have used.
   const std::size_t share = std::max<std::size_t>(worker_ids_max / remembering_.size(), 1);
-  if (state.taken->size() > (remembered_ < worker_ids_max ? session_ids_max : share)) {
-    state.taken->forget_oldest();
+  if (state.dedup_window->size() > (remembered_ < worker_ids_max ? session_ids_max : share)) {
+    state.dedup_window->forget_oldest();
   } else {
     ++remembered_;
   }
@@ -36,7 +36,7 @@ bool SessionJournal::remember(JournalState& state, DedupId taken) {
 }
 
 void SessionJournal::write_dedup_id(const JournalState& state, std::uint64_t id) {
-  ByteWriter w(taken_);
+  ByteWriter w(next_dedup_ids_);
   w.varint(state.number);
   w.u64(id);
   ++next_.dedup_count;
@@ -45,8 +45,8 @@ void SessionJournal::write_dedup_id(const JournalState& state, std::uint64_t id)
 
 void SessionJournal::inherit(Session& session) {
   if (!session.arrival) return;
-  for (const DedupId taken : std::exchange(session.arrival->inherited, {})) {
-    if (session.journal && remember(*session.journal, taken)) write_dedup_id(*session.journal, taken.id);
+  for (const DedupId entry : std::exchange(session.arrival->inherited, {})) {
+    if (session.journal && remember(*session.journal, entry)) write_dedup_id(*session.journal, entry.id);
   }
 }
 
@@ -61,11 +61,11 @@ void SessionJournal::expire_dedup_ids(Now now) {
   std::erase_if(remembering_, [&](RowNumber number) {
     Session* session = find(number);
     if (session == nullptr) return true;
-    std::unique_ptr<DedupWindow>& taken = session->journal->taken;
-    for (; taken->size() != 0 && taken->oldest() < now.wall - dedup_retention.count(); --remembered_)
-      taken->forget_oldest();
-    if (taken->size() == 0) taken.reset();
-    return !taken;
+    std::unique_ptr<DedupWindow>& window = session->journal->dedup_window;
+    for (; window->size() != 0 && window->oldest() < now.wall - dedup_retention.count(); --remembered_)
+      window->forget_oldest();
+    if (window->size() == 0) window.reset();
+    return !window;
   });
 }
 

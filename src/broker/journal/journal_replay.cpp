@@ -137,9 +137,9 @@ bool JournalReplay::load_dedup_ids(RowNumber row, ByteReader& r) {
     const std::uint64_t id = r.u64();
     if (!r.ok()) return false;
     if (owner != nullptr && owner->replayed.session->arrival->received.ids().insert(id).second)
-      owner->taken.push_back(id);
+      owner->dedup_ids.push_back(id);
   }
-  result_.taken.emplace_back(row, count);
+  result_.dedup_rows.emplace_back(row, count);
   return true;
 }
 
@@ -206,7 +206,7 @@ bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
     const std::uint64_t id = copy_id(receiver.outgoing);
     if (!owner->replayed.session->arrival->received.ids().insert(id).second && !owner->sent.contains(row))
       return false;
-    owner->taken.push_back(id);
+    owner->dedup_ids.push_back(id);
     owner->replayed.state->provisional_max = row;
   }
   if (replica_) receiver.outgoing.row = 0;
@@ -287,8 +287,8 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   }
   for (const auto& [id, fingerprint] : window.awaiting_rel)
     session.awaiting_rel.insert(id, now.mono, fingerprint);
-  for (const std::uint64_t id : loaded.taken)
-    (replica_ ? session.arrival->inherited : loaded.replayed.taken).push_back({id, now.wall});
+  for (const std::uint64_t id : loaded.dedup_ids)
+    (replica_ ? session.arrival->inherited : loaded.replayed.dedup_ids).push_back({id, now.wall});
   // The time of a crash is unknown, so a client that was connected counts as offline from now.
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;

@@ -26,7 +26,7 @@ struct ReplayedSession {
   std::unique_ptr<JournalState> state = std::make_unique<JournalState>();
   std::vector<std::pair<std::string, std::uint32_t>> subscriptions;  ///< filter and options
   SessionAttributes attributes;
-  std::vector<DedupId> taken;
+  std::vector<DedupId> dedup_ids;
   std::vector<InboundQos2Record> qos2_records;  ///< replicas only: those of its client
   std::string stamp;                            ///< appended to the head by the node
   bool head_changed = false;                    ///< since it was read
@@ -40,9 +40,9 @@ struct Replayed {
   std::vector<JournalHint> late;
   std::size_t message_bytes = 0;
   MessageReaders readers;
-  std::vector<std::pair<RowNumber, std::size_t>> taken;  ///< rows, and how many ids each holds
-  std::vector<std::string> garbage;                      ///< keys of rows that nothing refers to
-  PagedIndex garbage_messages;                           ///< the same for messages, which can be millions
+  std::vector<std::pair<RowNumber, std::size_t>> dedup_rows;  ///< rows, and how many ids each holds
+  std::vector<std::string> garbage;                           ///< keys of rows that nothing refers to
+  PagedIndex garbage_messages;  ///< the same for messages, which can be millions
   RowNumber row_max = 0;
   bool stopped = false;  ///< the node was shut down cleanly
 };
@@ -91,7 +91,7 @@ class JournalReplay {
     std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
     JournalWindow window;
     ReplayedSession replayed;
-    std::vector<std::uint64_t> taken;
+    std::vector<std::uint64_t> dedup_ids;
   };
 
   /// A message that has been read, and how many of receivers_ belong to it.

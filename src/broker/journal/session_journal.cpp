@@ -58,8 +58,8 @@ void SessionJournal::add_inflight(Session& session) {
 }
 
 void SessionJournal::reopen(Session& session, std::unique_ptr<JournalState> state,
-                            const std::vector<DedupId>& taken) {
-  for (const DedupId id : taken) remember(*state, id);
+                            const std::vector<DedupId>& dedup_ids) {
+  for (const DedupId id : dedup_ids) remember(*state, id);
   sessions_[state->number] = &session;
   session.journal = std::move(state);
   inherit(session);
@@ -72,7 +72,7 @@ void SessionJournal::close(Session& session) {
   joinable_ = 0;
   urgent_ = true;
   state->open.for_each([this](MessageRow message) { release(message, false); });
-  if (state->taken) remembered_ -= state->taken->size();
+  if (state->dedup_window) remembered_ -= state->dedup_window->size();
   erase(RowKind::head, state->number);
   erase(RowKind::window, state->number);
   sessions_.erase(state->number);
@@ -321,7 +321,8 @@ void SessionJournal::write_messages() {
     next_.message_bytes += stored.message->footprint();
     if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
   }
-  if (!taken_.empty()) next_.dedup_row = write(RowKind::dedup, new_row_value() + std::exchange(taken_, {}));
+  if (!next_dedup_ids_.empty())
+    next_.dedup_row = write(RowKind::dedup, new_row_value() + std::exchange(next_dedup_ids_, {}));
 }
 
 JournalBatch SessionJournal::take_batch(Now now) {

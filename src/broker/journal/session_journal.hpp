@@ -51,7 +51,8 @@ class SessionJournal {
   // --- sessions; their subscriptions are written and erased by the caller
   void open(Session& session);
   /// For a session that was replayed from the journal.
-  void reopen(Session& session, std::unique_ptr<JournalState> state, const std::vector<DedupId>& taken = {});
+  void reopen(Session& session, std::unique_ptr<JournalState> state,
+              const std::vector<DedupId>& dedup_ids = {});
   void close(Session& session);
   /// Names, times or the will have changed.
   void change_head(Session& session);
@@ -209,7 +210,7 @@ class SessionJournal {
   RowNumber add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement);
   void add_inflight(Session& session);
   bool readers_are_late();
-  bool remember(JournalState& state, DedupId taken);
+  bool remember(JournalState& state, DedupId entry);
   void write_dedup_id(const JournalState& state, std::uint64_t id);
   void expire_dedup_ids(Now now);
   void note_sent(Session& session, InflightEntry& entry);
@@ -243,7 +244,7 @@ class SessionJournal {
   JournalState* only_reader_ = nullptr;  ///< of that row, until a second one joins
   std::size_t owed_rows_ = 0;
   RowNumber last_owed_ = 0;
-  std::string taken_;  ///< ids of the next batch's messages of QoS 2
+  std::string next_dedup_ids_;  ///< ids of the next batch's messages of QoS 2
 
   std::size_t remembered_ = 0;  ///< ids, of all sessions
   std::vector<RowNumber> remembering_;

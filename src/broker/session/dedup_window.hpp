@@ -20,9 +20,9 @@ class DedupWindow {
   std::size_t size() const { return order_.size(); }
   bool contains(std::uint64_t id) const { return ids_.contains(id); }
   /// An id that is known already is left alone: false.
-  bool insert(DedupId taken) {
-    const bool is_new = ids_.insert(taken.id).second;
-    if (is_new) order_.push_back(taken);
+  bool insert(DedupId entry) {
+    const bool is_new = ids_.insert(entry.id).second;
+    if (is_new) order_.push_back(entry);
     return is_new;
   }
   WallMillis oldest() const { return order_[0].at; }

@@ -64,7 +64,7 @@ struct JournalState {
   std::size_t deferred_bytes = 0;
   std::vector<RowNumber> qos2_records;  ///< the client's QoS 2 messages that are not routed yet
   BatchNumber cancelling = 0;           ///< the last batch that erases such a message
-  std::unique_ptr<DedupWindow> taken;
+  std::unique_ptr<DedupWindow> dedup_window;
   std::unique_ptr<Qos2Ids> qos2_ids;  ///< set for the rest of the session's life after a failover
   /// Copies of the messages paged out since the current read began. They let a reader reach the end of a
   /// queue that keeps growing.

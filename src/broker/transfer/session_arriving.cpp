@@ -53,10 +53,10 @@ void SessionTransfer::merge(Session& session, Session& other, const std::vector<
   if (!session.arrival) session.arrival = std::make_unique<Arrival>();
   Arrival& arrival = *session.arrival;
   remember_waiting(session, mqtt::QoS::at_least_once);
-  for (const DedupId taken : arrival.inherited) arrival.received.ids().insert(taken.id);
-  for (const DedupId taken : other.arrival->inherited) {
-    other.arrival->received.ids().insert(taken.id);
-    arrival.inherited.push_back(taken);
+  for (const DedupId inherited_id : arrival.inherited) arrival.received.ids().insert(inherited_id.id);
+  for (const DedupId inherited_id : other.arrival->inherited) {
+    other.arrival->received.ids().insert(inherited_id.id);
+    arrival.inherited.push_back(inherited_id);
   }
   const bool durable =
       session.journal || !arrival.former_owners.empty() || !other.arrival->former_owners.empty();
@@ -254,7 +254,7 @@ void SessionTransfer::arrival_over(std::string_view client_id, Now now) {
 }
 
 void SessionTransfer::linger(Session& session, Now now) {
-  session.arrival->due = now.mono + world_.config.late_messages_max;
+  session.arrival->due = now.mono + world_.config.message_lateness_max;
   lingering_.emplace_back(session.arrival->due, session.client_id);
 }
 

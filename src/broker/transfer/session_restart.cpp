@@ -76,7 +76,7 @@ void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grac
     for (const SubscriptionRef& ref : session.subscriptions) ref.list->route_known(token);
     if (grace > Duration(0)) session.inflight.diverge(world_.random.next());
     if (incoming.attributes.packet_ids_uncertain) replayed.state->qos2_ids = std::make_unique<Qos2Ids>();
-    world_.journal.reopen(session, std::move(replayed.state), replayed.taken);
+    world_.journal.reopen(session, std::move(replayed.state), replayed.dedup_ids);
     // A head of version 0.1 gets the zone's name before the numbers can shift.
     if (replayed.head_changed || incoming.attributes.zone.name != session.zone->zone_name)
       world_.journal.change_head(session);

@@ -240,11 +240,11 @@ std::string with_former_owners(std::string_view snapshot, const Session& session
     w.u16(id);
     w.u32(session.awaiting_rel.fingerprint(id));
   });
-  const auto write_id = [&](DedupId taken) {
-    w.u64(taken.id);
-    w.u64(static_cast<std::uint64_t>(taken.at));
+  const auto write_id = [&](DedupId entry) {
+    w.u64(entry.id);
+    w.u64(static_cast<std::uint64_t>(entry.at));
   };
-  if (session.journal->taken) session.journal->taken->for_each(write_id);
+  if (session.journal->dedup_window) session.journal->dedup_window->for_each(write_id);
   std::string whole(1, former_owners_version);
   ByteWriter(whole).bytes32(part);
   whole += snapshot;

@@ -70,7 +70,7 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
 void SessionTransfer::forget_old_ids(Session& session, Now now) const {
   if (session.moving != Moving::settled || !world_.journal.dedup_ids_expire()) return;
   MessageIds& ids = session.arrival->received.ids();
-  const TimePoint settled_at = session.arrival->due - world_.config.late_messages_max;
+  const TimePoint settled_at = session.arrival->due - world_.config.message_lateness_max;
   if (settled_at + SessionJournal::dedup_retention <= now.mono || ids.size() >= buffered_max)
     ids = MessageIds();
 }

@@ -17,8 +17,8 @@ constexpr std::uint32_t image_magic = 0x4D4D5132;  // "MMQ2"
 
 bool supersedes(const MemberRecord& a, const MemberRecord& b) {
   if (a.term != b.term) return a.term > b.term;
-  const bool a_removed = a.standing == MemberStatus::removed;
-  const bool b_removed = b.standing == MemberStatus::removed;
+  const bool a_removed = a.status == MemberStatus::removed;
+  const bool b_removed = b.status == MemberStatus::removed;
   if (a_removed != b_removed) return a_removed;
   return b.stamp < a.stamp;
 }
@@ -30,12 +30,12 @@ bool Membership::is_member(std::string_view node) const {
 
 bool Membership::is_cleaned(std::string_view node) const {
   const auto it = records_.find(std::string(node));
-  return it != records_.end() && it->second.standing == MemberStatus::cleaned;
+  return it != records_.end() && it->second.status == MemberStatus::cleaned;
 }
 
 bool Membership::is_removed(std::string_view node) const {
   const auto it = records_.find(std::string(node));
-  return it != records_.end() && it->second.standing == MemberStatus::removed;
+  return it != records_.end() && it->second.status == MemberStatus::removed;
 }
 
 bool Membership::alone() const {
@@ -54,7 +54,7 @@ std::vector<std::string> Membership::others() const {
 std::vector<std::string> Membership::cleaned() const {
   std::vector<std::string> result;
   for (const auto& [name, record] : records_) {
-    if (record.standing == MemberStatus::cleaned) result.push_back(name);
+    if (record.status == MemberStatus::cleaned) result.push_back(name);
   }
   return result;
 }
@@ -70,10 +70,10 @@ bool Membership::was_stopped(const std::string& node) const {
   return it != records_.end() && it->second.was_stopped();
 }
 
-void Membership::set(const std::string& node, MemberStatus standing, std::uint32_t term, Stamp stamp) {
+void Membership::set(const std::string& node, MemberStatus status, std::uint32_t term, Stamp stamp) {
   MemberRecord& record = records_[node];
   MESHMQ_ASSERT(record.stamp < stamp, "a row is never set with an older stamp");
-  record = {.standing = standing, .term = term, .stamp = std::move(stamp)};
+  record = {.status = status, .term = term, .stamp = std::move(stamp)};
 }
 
 void Membership::join(const std::string& node, Stamp stamp) {
@@ -137,7 +137,7 @@ void Membership::stand_alone(ClusterId fresh, Stamp when, bool sent_away) {
   }
   id_ = fresh;
   records_.clear();
-  records_[self_] = {.standing = MemberStatus::member};
+  records_[self_] = {.status = MemberStatus::member};
 }
 
 const Membership::LeftCluster* Membership::left(ClusterId id) const {

@@ -25,7 +25,7 @@ enum class MemberStatus : std::uint8_t {
 
 /// One node's membership status. A former member stays as a tombstone, so that its return is recognized.
 struct MemberRecord {
-  MemberStatus standing = MemberStatus::removed;
+  MemberStatus status = MemberStatus::removed;
   /// Incremented by every join. Records of an earlier term are obsolete.
   std::uint32_t term = 1;
   Stamp stamp{};
@@ -33,7 +33,7 @@ struct MemberRecord {
   /// Suffix of the stamp's writer after a graceful shutdown. Earlier versions store and forward it.
   static constexpr std::string_view stopped_mark = " (stopped)";
 
-  bool is_member() const { return standing == MemberStatus::member; }
+  bool is_member() const { return status == MemberStatus::member; }
   bool was_stopped() const { return stamp.writer.ends_with(stopped_mark); }
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
 };
@@ -49,7 +49,7 @@ class Membership {
   static constexpr std::size_t left_max = 16;
 
   Membership(std::string self, ClusterId id) : self_(std::move(self)), id_(id) {
-    records_[self_] = {.standing = MemberStatus::member};
+    records_[self_] = {.status = MemberStatus::member};
   }
 
   ClusterId id() const { return id_; }
@@ -113,7 +113,7 @@ class Membership {
   friend bool operator==(const Membership&, const Membership&) = default;
 
  private:
-  void set(const std::string& node, MemberStatus standing, std::uint32_t term, Stamp stamp);
+  void set(const std::string& node, MemberStatus status, std::uint32_t term, Stamp stamp);
 
   std::string self_;
   ClusterId id_;

@@ -46,7 +46,7 @@ class Deletions {
  public:
   virtual ~Deletions() = default;
   /// Whether all members have seen the deletion with this stamp.
-  virtual bool known_to_all(RowStamp mark) const = 0;
+  virtual bool known_to_all(RowStamp tombstone) const = 0;
   /// There are too many tombstones: from now on, every missing row written up to `time` counts as deleted.
   virtual void forget_until(std::uint64_t time) = 0;
 };
@@ -62,7 +62,7 @@ class SharedRows {
   /// The digests of the rows, excluding tombstones.
   virtual const BucketDigests& digests() const = 0;
   /// XORs the tombstones from `since` on into `sums`.
-  virtual void add_marks(BucketDigests& sums, std::uint64_t since) const = 0;
+  virtual void add_tombstones(BucketDigests& sums, std::uint64_t since) const = 0;
   /// XOR of the digests of all rows and tombstones.
   virtual std::uint64_t sum() const = 0;
   using Visit = std::function<void(std::string_view key, RowStamp stamp, std::string_view value)>;

@@ -179,7 +179,7 @@ struct Encoder {
     for (const std::uint64_t digest : f.digests) w.u64(digest);
     if (!f.heard) return;
     w.u64(static_cast<std::uint64_t>(f.sent_at));
-    write_heard(w, *f.heard);
+    write_version_vector(w, *f.heard);
   }
   void operator()(const SharedRequest& f) const {
     for (std::size_t i = 0; i < shared_buckets; i += 8) {
@@ -283,7 +283,7 @@ void read(ByteReader& r, SharedDigest& f) {
   for (std::uint64_t& digest : f.digests) digest = r.u64();
   if (!r.ok() || r.at_end()) return;
   f.sent_at = r.time();
-  f.heard = read_heard(r);
+  f.heard = read_version_vector(r);
 }
 void read(ByteReader& r, SharedRequest& f) {
   for (std::size_t i = 0; i < shared_buckets; i += 8) {
@@ -389,7 +389,7 @@ void write(ByteWriter& w, const Stamp& stamp) {
   w.bytes16(stamp.writer);
 }
 
-void write_heard(ByteWriter& w, const VersionVector& heard) {
+void write_version_vector(ByteWriter& w, const VersionVector& heard) {
   w.varint(heard.times().size());
   for (const auto& [writer, time] : heard.times()) {
     w.u64(writer);
@@ -397,7 +397,7 @@ void write_heard(ByteWriter& w, const VersionVector& heard) {
   }
 }
 
-VersionVector read_heard(ByteReader& r) {
+VersionVector read_version_vector(ByteReader& r) {
   VersionVector heard;
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) {
@@ -430,7 +430,7 @@ void write(ByteWriter& w, const MemberRecords& records) {
   w.varint(records.size());
   for (const auto& [name, record] : records) {
     w.bytes16(name);
-    w.u8(static_cast<std::uint8_t>(record.standing));
+    w.u8(static_cast<std::uint8_t>(record.status));
     w.u32(record.term);
     write(w, record.stamp);
   }
@@ -444,8 +444,8 @@ MemberRecords read_records(ByteReader& r) {
     MemberRecord record;
     // An unknown status of a later version is not a removal and must not be lost, so it maps to the mildest
     // one.
-    const std::uint8_t standing = r.u8();
-    record.standing = standing > 2 ? MemberStatus::cleaned : static_cast<MemberStatus>(standing);
+    const std::uint8_t status = r.u8();
+    record.status = status > 2 ? MemberStatus::cleaned : static_cast<MemberStatus>(status);
     record.term = r.u32();
     record.stamp = read_stamp(r);
     if (r.ok()) records[name] = std::move(record);

@@ -219,8 +219,8 @@ Result<Frame> decode(std::string_view bytes);
 void write(ByteWriter& w, const Stamp& stamp);
 void write(ByteWriter& w, const MemberRecords& records);
 void write(ByteWriter& w, RowStamp stamp);
-void write_heard(ByteWriter& w, const VersionVector& heard);
-VersionVector read_heard(ByteReader& r);
+void write_version_vector(ByteWriter& w, const VersionVector& heard);
+VersionVector read_version_vector(ByteReader& r);
 Stamp read_stamp(ByteReader& r);
 RowStamp read_row_stamp(ByteReader& r);
 /// Empty if the input is truncated; the reader's ok() is then false.

@@ -18,7 +18,7 @@ constexpr Duration lonely_pause = std::chrono::seconds(1);
 /// A node may not be listed yet when it starts (Kubernetes lists what is ready).
 constexpr Duration self_wait = std::chrono::seconds(60);
 /// The node that should join a starting node may not be running discovery.
-constexpr Duration patience = std::chrono::seconds(3);
+constexpr Duration join_timeout = std::chrono::seconds(3);
 
 /// A shorter provider failure raises no alarm, because the DNS records of a new cluster take a moment to
 /// appear.
@@ -138,7 +138,7 @@ void Discovery::ask(Now now) {
 
 void Discovery::begin_round(Now now) {
   in_round_ = true;
-  if (join_deadline_ == TimePoint::max()) join_deadline_ = now.mono + patience;
+  if (join_deadline_ == TimePoint::max()) join_deadline_ = now.mono + join_timeout;
   next_round_ = TimePoint::max();
   round_end_ = now.mono + settings_.meet_wait;
 }

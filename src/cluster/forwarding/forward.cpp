@@ -58,10 +58,10 @@ std::vector<ForwardToken> ForwardSender::welcome(std::uint64_t last_received) {
   ready_ = true;
   // Messages that were in flight are resent in order, before anything new.
   batch_first_seq_ = first_unacknowledged();
-  for (const Kept& kept : unacknowledged_) add_to_batch(true, kept.message, kept.picks);
-  for (const Kept& kept : std::exchange(unnumbered_, {})) {
-    queued_bytes_ -= kept.size();
-    add_to_batch(false, kept.message, kept.picks);
+  for (const Queued& queued : unacknowledged_) add_to_batch(true, queued.message, queued.picks);
+  for (const Queued& queued : std::exchange(unnumbered_, {})) {
+    queued_bytes_ -= queued.size();
+    add_to_batch(false, queued.message, queued.picks);
   }
   return settled;
 }
@@ -93,8 +93,8 @@ std::vector<ForwardToken> ForwardSender::expire(Now now) {
 std::vector<ForwardToken> ForwardSender::clear() {
   link_down();
   std::vector<ForwardToken> dropped;
-  for (const Kept& kept : std::exchange(unacknowledged_, {})) {
-    if (kept.message) dropped.push_back(kept.token);
+  for (const Queued& queued : std::exchange(unacknowledged_, {})) {
+    if (queued.message) dropped.push_back(queued.token);
   }
   unnumbered_.clear();
   queued_bytes_ = 0;

@@ -26,7 +26,7 @@ class ForwardSender {
   ForwardSender(ForwardHello hello, Duration keep) : hello_(std::move(hello)), keep_(keep) {}
 
   /// A message that waits for its acknowledgement, or for a link.
-  struct Kept {
+  struct Queued {
     mqtt::MessagePtr message;  ///< null if withdrawn: only its number is sent
     std::string picks;
     ForwardToken token = 0;
@@ -64,21 +64,21 @@ class ForwardSender {
   /// Calls visit(token), which may reset it, for each numbered message.
   template <class Visit>
   void for_each_token(Visit&& visit) {
-    for (Kept& kept : unacknowledged_) visit(kept.token);
+    for (Queued& queued : unacknowledged_) visit(queued.token);
   }
 
-  /// Treats the link as down. `change(Kept&, number, bool sent)` may take the picks, message and token out of
+  /// Treats the link as down. `change(Queued&, number, bool sent)` may take the picks, message and token out of
   /// each numbered message for groups. `sent`: the receiver may already have it.
   template <class Change>
   void withdraw_shared(Change&& change) {
     link_down();
     std::uint64_t number = first_unacknowledged();
-    for (Kept& kept : unacknowledged_) {
+    for (Queued& queued : unacknowledged_) {
       const bool sent = number++ <= sent_until_;
-      if (kept.picks.empty()) continue;
-      queued_bytes_ -= kept.size();
-      change(kept, number - 1, sent);
-      queued_bytes_ += kept.size();
+      if (queued.picks.empty()) continue;
+      queued_bytes_ -= queued.size();
+      change(queued, number - 1, sent);
+      queued_bytes_ += queued.size();
     }
   }
 
@@ -93,7 +93,7 @@ class ForwardSender {
   std::uint64_t last_number() const { return next_seq_ - 1; }
   /// Messages before this one are acknowledged, or dropped.
   std::uint64_t first_unacknowledged() const { return next_seq_ - unacknowledged_.size(); }
-  /// Calls visit(number, Kept) for the messages after `after`.
+  /// Calls visit(number, Queued) for the messages after `after`.
   template <class Visit>
   void for_each_unacknowledged(std::uint64_t after, Visit&& visit) const {
     const std::uint64_t first = first_unacknowledged();
@@ -115,9 +115,9 @@ class ForwardSender {
   std::uint64_t next_seq_ = 1;         ///< number of the next numbered message
   std::uint64_t batch_first_seq_ = 1;  ///< number of the first numbered message in the batches
   std::uint64_t sent_until_ = 0;       ///< number of the last numbered message that was in a frame
-  std::deque<Kept> unacknowledged_;
-  std::vector<Kept> unnumbered_;  ///< until the link is ready
-  std::size_t queued_bytes_ = 0;  ///< of these two, and of the full batches
+  std::deque<Queued> unacknowledged_;
+  std::vector<Queued> unnumbered_;  ///< until the link is ready
+  std::size_t queued_bytes_ = 0;    ///< of these two, and of the full batches
 };
 
 }  // namespace meshmq::cluster

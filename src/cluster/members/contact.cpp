@@ -117,7 +117,7 @@ void Contact::tick(Now now) {
   std::vector<Obstacle> found;
   std::set<std::string> names;
   for (const auto& [node, record] : world_.membership.records()) {
-    if (record.standing == MemberStatus::removed) continue;
+    if (record.status == MemberStatus::removed) continue;
     auto obstacle = look_at(node, now);
     if (!obstacle || !(record.is_member() || is_rejection(obstacle->failure.error))) continue;
     if (told_.emplace(node, obstacle->messages_only, obstacle->failure.error).second)

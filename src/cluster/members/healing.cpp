@@ -163,7 +163,7 @@ std::string Healing::oldest_running() const {
 
 void Healing::lead(Now now) {
   Active& a = *active_;
-  const bool meeting = views_differ(now) && now.mono - a.met < patience;
+  const bool meeting = views_differ(now) && now.mono - a.met < meeting_timeout;
   const Duration pause = a.begun || meeting ? stalled : settle;
   if (now.mono - a.changed < pause || oldest_running() != world_.settings.self) return;
   HealRecord heal;

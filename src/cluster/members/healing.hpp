@@ -44,7 +44,7 @@ class Healing final : public LinkObserver {
   /// Members that reconnect within this time belong to one healing.
   static constexpr Duration settle = std::chrono::seconds(1);
   /// How long to wait while some nodes are still reconnecting.
-  static constexpr Duration patience = std::chrono::seconds(20);
+  static constexpr Duration meeting_timeout = std::chrono::seconds(20);
   static constexpr Duration done_interval = std::chrono::seconds(1);
   /// A healing that makes no progress for this long restarts.
   static constexpr Duration stalled = std::chrono::seconds(10);

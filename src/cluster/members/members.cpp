@@ -29,7 +29,7 @@ void Members::handle(const std::string& node, const wire::Left& frame, Now now) 
   w.clock.observe(frame.since);
   const auto record = w.membership.records().find(node);
   if (frame.cluster != w.membership.id() || record == w.membership.records().end()) return;
-  if (record->second.standing == MemberStatus::removed || record->second.term > frame.term) return;
+  if (record->second.status == MemberStatus::removed || record->second.term > frame.term) return;
   w.log.warning("Node {} left the cluster while this node was unreachable", node);
   w.membership.remove(node, w.stamp(now));
   changed(node, now);
@@ -57,7 +57,7 @@ bool Members::stand_up_for_self(Now now) {
   if (record.is_member() && record.was_stopped() && !w.shutting_down)
     w.membership.set_stopped(false, w.stamp(now));
   if (record.is_member()) return true;
-  if (record.standing == MemberStatus::cleaned) {
+  if (record.status == MemberStatus::cleaned) {
     w.log.warning("This node was removed by autoclean on {} while it was unreachable; it has rejoined",
                   record.stamp.writer);
     w.membership.revive(w.settings.self, w.stamp(now));
@@ -67,7 +67,7 @@ bool Members::stand_up_for_self(Now now) {
   const auto writer = w.membership.records().find(record.stamp.writer);
   const bool void_removal =
       record.stamp.writer != w.settings.self && writer != w.membership.records().end() &&
-      writer->second.standing == MemberStatus::removed && writer->second.stamp < record.stamp;
+      writer->second.status == MemberStatus::removed && writer->second.stamp < record.stamp;
   if (!void_removal) return false;
   w.log.warning("Ignoring the removal of this node by {}, which had already been removed itself",
                 record.stamp.writer);

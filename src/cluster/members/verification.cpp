@@ -9,8 +9,8 @@ namespace meshmq::cluster {
 
 namespace {
 
-std::string_view name_of(MemberStatus standing) {
-  switch (standing) {
+std::string_view name_of(MemberStatus status) {
+  switch (status) {
     case MemberStatus::removed:
       return "removed";
     case MemberStatus::member:
@@ -31,8 +31,8 @@ class Comparison {
       : replies_(replies),
         before_(before),
         report_(report),
-        without_marks_(std::all_of(replies.begin(), replies.end(),
-                                   [](const auto& item) { return item.second.rows.has_value(); })) {}
+        without_tombstones_(std::all_of(replies.begin(), replies.end(),
+                                        [](const auto& item) { return item.second.rows.has_value(); })) {}
 
   /// Returns true if something differs but may still be in flight.
   bool run() {
@@ -55,7 +55,7 @@ class Comparison {
   using Sums = std::map<std::uint8_t, wire::TableSum>;
   /// Nodes drop tombstones at different times, but earlier versions include them in their sums.
   const Sums& sums_of(const wire::VerifyReply& reply) const {
-    return without_marks_ && reply.rows ? *reply.rows : reply.shared;
+    return without_tombstones_ && reply.rows ? *reply.rows : reply.shared;
   }
   wire::TableSum sum_at(const Replies& replies, const std::string& node, std::uint8_t table) const {
     const auto reply = replies.find(node);
@@ -81,12 +81,12 @@ class Comparison {
     for (const auto& [name, record] : reference.records) {
       const auto theirs = reply.records.find(name);
       if (theirs != reply.records.end() && theirs->second == record) continue;
-      differ("membership: {} is {} at {}, {} at {}", name, name_of(record.standing), first,
-             theirs == reply.records.end() ? "unknown" : name_of(theirs->second.standing), node);
+      differ("membership: {} is {} at {}, {} at {}", name, name_of(record.status), first,
+             theirs == reply.records.end() ? "unknown" : name_of(theirs->second.status), node);
     }
     for (const auto& [name, record] : reply.records) {
       if (!reference.records.contains(name))
-        differ("membership: {} is {} at {}, unknown at {}", name, name_of(record.standing), node, first);
+        differ("membership: {} is {} at {}, unknown at {}", name, name_of(record.status), node, first);
     }
   }
 
@@ -148,7 +148,7 @@ class Comparison {
   const Replies& replies_;
   const Replies& before_;
   VerifyReport& report_;
-  const bool without_marks_;
+  const bool without_tombstones_;
   std::vector<std::pair<std::string, std::string>> damaged_;
   bool shared_differ_ = false;
 };

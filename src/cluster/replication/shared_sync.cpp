@@ -26,7 +26,7 @@ BucketSet differences(const BucketDigests& a, const BucketDigests& b) {
 void SharedSync::belong_to(ClusterId cluster) {
   if (cluster == cluster_) return;
   cluster_ = cluster;
-  heard_ = {};
+  version_vector_ = {};
   forgotten_until_ = 0;
   writer_ = hash_mix(writer_, cluster.value);
   known_.clear();
@@ -55,21 +55,21 @@ bool SharedSync::in_sync_with(const std::string& node) const {
   return it != peers_.end() && it->second.met && pulling_from_ != node;
 }
 
-std::uint64_t SharedSync::early_marks_since() const {
+std::uint64_t SharedSync::early_tombstones_since() const {
   const WallMillis since = clocks_.wall() - early_mark_keep.count();
   return since <= 0 ? 0 : static_cast<std::uint64_t>(since) << 16;
 }
 
 BucketDigests SharedSync::sums_for(const Peer& peer) const {
   BucketDigests sums = rows_.digests();
-  if (!peer.hears) rows_.add_marks(sums, early_marks_since());
+  if (!peer.hears) rows_.add_tombstones(sums, early_tombstones_since());
   return sums;
 }
 
 void SharedSync::announce(const std::string& node, const Peer& peer) {
   wire::SharedDigest frame{.digests = sums_for(peer)};
   if (peer.hears) {
-    frame.heard = heard_;
+    frame.heard = version_vector_;
     frame.sent_at = clocks_.wall();
   }
   ports_.send(node, wire::encode(frame));
@@ -93,8 +93,8 @@ void SharedSync::logged(const std::string& node, const std::vector<LogEntry>& en
     ByteReader r(entry.value);
     const RowStamp stamp = wire::read_row_stamp(r);
     if (!r.ok()) continue;
-    peer.log_heard.raise(stamp.writer, stamp.time);
-    if (peer.caught_up) heard_.raise(stamp.writer, stamp.time);
+    peer.log_vector.raise(stamp.writer, stamp.time);
+    if (peer.caught_up) version_vector_.raise(stamp.writer, stamp.time);
   }
 }
 
@@ -102,7 +102,7 @@ void SharedSync::log_broke(const std::string& node) {
   const auto it = peers_.find(node);
   if (it == peers_.end()) return;
   it->second.caught_up = false;
-  it->second.log_heard = {};
+  it->second.log_vector = {};
   it->second.goal.reset();
 }
 
@@ -110,7 +110,7 @@ void SharedSync::listen(const std::string& node, Peer& peer, const wire::SharedD
                         const BucketDigests& ours) {
   const BucketSet equal = ~differences(frame.digests, ours);
   if (!frame.heard) {
-    if (equal.all()) known_[node] = heard_;
+    if (equal.all()) known_[node] = version_vector_;
     return;
   }
   clocks_.told(node, frame.sent_at);
@@ -126,15 +126,15 @@ void SharedSync::agree(Peer& peer, const BucketSet& buckets) {
   if (!peer.goal) return;
   peer.agreed |= buckets;
   if (!peer.agreed.all()) return;
-  heard_.merge(*peer.goal);
-  heard_.merge(peer.log_heard);
+  version_vector_.merge(*peer.goal);
+  version_vector_.merge(peer.log_vector);
   peer.goal.reset();
   peer.caught_up = true;
   peer.agrees = true;
 }
 
 bool SharedSync::was_deleted(const std::string& node, const wire::SharedRow& row) const {
-  const bool heard = heard_.covers(row.stamp) || row.stamp.time <= forgotten_until_;
+  const bool heard = version_vector_.covers(row.stamp) || row.stamp.time <= forgotten_until_;
   if (!heard || rows_.holds(row.key)) return false;
   if (row.value.empty()) return true;
   const RowLife life = rows_.life_of(row.key, row.value);
@@ -146,12 +146,12 @@ bool SharedSync::was_deleted(const std::string& node, const wire::SharedRow& row
 
 void SharedSync::set_members(const MemberRecords& records, const std::string& self, std::uint64_t time) {
   settle_early_rows(records, self, time);
-  if (const std::uint64_t silent = heard_.trim(); silent != 0) forget_until(silent);
+  if (const std::uint64_t silent = version_vector_.trim(); silent != 0) forget_until(silent);
   common_.reset();
   for (const auto& [node, record] : records) {
     // An autocleaned node rejoins by itself, so it must see the deletion too.
-    if (node == self || record.standing == MemberStatus::removed) continue;
-    if (!common_) common_ = heard_;
+    if (node == self || record.status == MemberStatus::removed) continue;
+    if (!common_) common_ = version_vector_;
     const auto known = known_.find(node);
     common_->narrow(known == known_.end() ? VersionVector() : known->second);
   }
@@ -180,14 +180,15 @@ void SharedSync::settle_early_rows(const MemberRecords& records, const std::stri
     }
   } else if (all_agree) {
     // Their writer id was the hash of their name.
-    for (const auto& [node, record] : records) heard_.raise(hash_bytes(node), time);
+    for (const auto& [node, record] : records) version_vector_.raise(hash_bytes(node), time);
     early_settled_ = true;
   }
 }
 
-bool SharedSync::known_to_all(RowStamp mark) const {
-  if (!early_.empty() && mark.time > early_marks_since()) return false;
-  return !common_ || mark.writer == nobody || mark.time <= forgotten_until_ || common_->covers(mark);
+bool SharedSync::known_to_all(RowStamp tombstone) const {
+  if (!early_.empty() && tombstone.time > early_tombstones_since()) return false;
+  return !common_ || tombstone.writer == nobody || tombstone.time <= forgotten_until_ ||
+         common_->covers(tombstone);
 }
 
 void SharedSync::forget_until(std::uint64_t time) {
@@ -204,7 +205,7 @@ std::string SharedSync::image() const {
   ByteWriter w(bytes);
   w.u64(cluster_.value);
   w.u64(forgotten_until_);
-  wire::write_heard(w, heard_);
+  wire::write_version_vector(w, version_vector_);
   w.u64(static_cast<std::uint64_t>(clocks_.latest()));
   return bytes;
 }
@@ -213,11 +214,11 @@ void SharedSync::restore(std::string_view image) {
   ByteReader r(image);
   const ClusterId cluster(r.u64());
   const std::uint64_t forgotten_until = r.u64();
-  const VersionVector heard = wire::read_heard(r);
+  const VersionVector heard = wire::read_version_vector(r);
   if (!r.ok() || cluster != cluster_) return;
   forgotten_until_ = forgotten_until;
   if (!r.at_end()) clocks_.has_shown(r.time());
-  heard_.merge(heard);
+  version_vector_.merge(heard);
 }
 
 // ---------------------------------------------------------------- comparing
@@ -312,7 +313,7 @@ void SharedSync::compare_anew() {
 }
 
 void SharedSync::count(wire::VerifyReply& reply) const {
-  const std::uint64_t early_marks = early_marks_since();
+  const std::uint64_t early_tombstones = early_tombstones_since();
   auto& rows = reply.rows.emplace();
   const auto add = [](wire::TableSum& sum, std::uint64_t digest) {
     ++sum.rows;
@@ -323,7 +324,7 @@ void SharedSync::count(wire::VerifyReply& reply) const {
     const auto table = static_cast<std::uint8_t>(key[0]);
     const std::uint64_t digest = row_digest(key, stamp);
     if (!value.empty()) add(rows[table], digest);
-    if (!value.empty() || stamp.time > early_marks) add(reply.shared[table], digest);
+    if (!value.empty() || stamp.time > early_tombstones) add(reply.shared[table], digest);
   });
 }
 

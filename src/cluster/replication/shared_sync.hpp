@@ -44,7 +44,7 @@ class SharedSync final : public Deletions {
 
   /// The stamp for a row that is written here now.
   RowStamp stamp(std::uint64_t time) {
-    heard_.raise(writer_, time);
+    version_vector_.raise(writer_, time);
     return {time, writer_};
   }
 
@@ -78,7 +78,7 @@ class SharedSync final : public Deletions {
   // --- Deletions
   /// Call before a sweep with the members that must see deletions. `time` is that of a stamp made now.
   void set_members(const MemberRecords& records, const std::string& self, std::uint64_t time);
-  bool known_to_all(RowStamp mark) const override;
+  bool known_to_all(RowStamp tombstone) const override;
   void forget_until(std::uint64_t time) override;
 
   // --- the version vector, for the disk
@@ -101,7 +101,7 @@ class SharedSync final : public Deletions {
     bool caught_up = false;     ///< its log gives us everything that it writes
     bool agrees = false;        ///< since settle_early_rows() last checked
     bool late_parts = false;    ///< a pull was abandoned, and its parts may still arrive
-    VersionVector log_heard;    ///< what its log has delivered
+    VersionVector log_vector;   ///< what its log has delivered
     std::uint64_t refused = 0;  ///< rows of the current pull that had been deleted
   };
 
@@ -116,15 +116,15 @@ class SharedSync final : public Deletions {
   bool was_deleted(const std::string& node, const wire::SharedRow& row) const;
   /// Rows written by earlier versions count as seen by all once all members are running and in sync.
   void settle_early_rows(const MemberRecords& records, const std::string& self, std::uint64_t time);
-  std::uint64_t early_marks_since() const;
+  std::uint64_t early_tombstones_since() const;
 
   SharedRows& rows_;
   ClusterPorts& ports_;
   Clocks& clocks_;
   const Logger log_;
   std::uint64_t writer_;
-  ClusterId cluster_;  ///< to which heard_ belongs
-  VersionVector heard_;
+  ClusterId cluster_;  ///< to which version_vector_ belongs
+  VersionVector version_vector_;
   std::uint64_t forgotten_until_ = 0;  ///< set by forget_until()
   std::map<std::string, Peer> peers_;
   std::map<std::string, VersionVector> known_;  ///< other nodes' vectors, also of those that are down

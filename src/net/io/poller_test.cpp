@@ -49,9 +49,9 @@ TEST(TickPace, SlowsDownAfterFiveQuietSecondsUntilSomethingHappens) {
   TickPace pace(Duration(100));
   for (int i = 0; i < 49; ++i) ASSERT_EQ(pace.next(), Duration(100));
   EXPECT_EQ(pace.next(), Duration(1000));
-  EXPECT_TRUE(pace.stir());
+  EXPECT_TRUE(pace.note_activity());
   EXPECT_EQ(pace.next(), Duration(100));
-  EXPECT_FALSE(pace.stir());
+  EXPECT_FALSE(pace.note_activity());
 }
 
 }  // namespace

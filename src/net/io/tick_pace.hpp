@@ -19,7 +19,7 @@ class TickPace {
   explicit TickPace(Duration interval) : interval_(interval) {}
 
   /// Notes an event. Returns whether it ends an idle time: the next tick has to be set anew then.
-  bool stir() { return std::exchange(quiet_, Duration(0)) >= idle_after; }
+  bool note_activity() { return std::exchange(quiet_, Duration(0)) >= idle_after; }
   /// The interval of the tick that is set now.
   Duration next() {
     quiet_ += interval_;

@@ -154,7 +154,7 @@ void WorkerLoop::read_mail() {
   if (orders_at_ == taken_orders_.size()) tasks_.take(taken_tasks_);
   for (Task& task : taken_tasks_) {
     turn();
-    stir();
+    note_activity();
     has_chores_ = true;
     task(*this);
   }
@@ -178,7 +178,7 @@ void WorkerLoop::read_orders() {
   const std::size_t resumed_max = connections_.resumed() + newcomers_.take(began);
   while (orders_at_ < taken_orders_.size()) {
     if (connections_.resumed() >= resumed_max) return newcomers_.used_up(monotonic_us());
-    if (!is_routine(taken_orders_[orders_at_])) stir();
+    if (!is_routine(taken_orders_[orders_at_])) note_activity();
     worker_->handle(std::exchange(taken_orders_[orders_at_++], node::ToWorker()), turn());
     if (monotonic_us() >= began + orders_us_max) return;
   }
@@ -197,9 +197,9 @@ void WorkerLoop::read_messages() {
     bytes += rest[count++].message->footprint();
   }
   if (count > 0) {
-    stir();
+    note_activity();
     worker_->deliver(rest.first(count), turn());
-    for (node::Envelope& parcel : rest.first(count)) parcel = {};
+    for (node::Envelope& envelope : rest.first(count)) envelope = {};
     taken_at_ += count;
     load_.remove(count, bytes);
   }
@@ -225,7 +225,7 @@ void WorkerLoop::end_turn() {
   constexpr int passes_max = 4;
   hand_on();
   for (int pass = 0; pass < passes_max && connections_.flush(); ++pass) hand_on();
-  if (connections_.has_worked() || links_.has_read()) stir();
+  if (connections_.has_worked() || links_.has_read()) note_activity();
   left_over_ = busy();
   link_count_.set(links_.size());
   turns_.add();
@@ -264,8 +264,8 @@ void WorkerLoop::set_tick() {
   });
 }
 
-void WorkerLoop::stir() {
-  if (pace_.stir()) set_tick();
+void WorkerLoop::note_activity() {
+  if (pace_.note_activity()) set_tick();
 }
 
 void WorkerLoop::clean_up() {
@@ -339,10 +339,10 @@ void WorkerLoop::hand_over(broker::WorkerIndex home, MovedConnection connection)
   peers_[home.value]->put(std::move(connection));
 }
 
-bool WorkerLoop::to_worker(broker::WorkerIndex worker, node::Envelope parcel) {
+bool WorkerLoop::to_worker(broker::WorkerIndex worker, node::Envelope envelope) {
   HintedHandoff& out = outboxes_[worker.value];
-  out.bytes += parcel.message->footprint();
-  out.messages.push_back(std::move(parcel));
+  out.bytes += envelope.message->footprint();
+  out.messages.push_back(std::move(envelope));
   const bool high = peers_[worker.value]->load().high(out.messages.size(), out.bytes);
   if (high) out.told = true;
   if (out.messages.size() >= outbox_messages_max) send_outbox(worker);

@@ -91,7 +91,7 @@ class WorkerLoop final : public WorkerScope,
   void hand_over(broker::WorkerIndex home, MovedConnection connection) override;
 
   // --- node::WorkerPorts
-  bool to_worker(broker::WorkerIndex worker, node::Envelope parcel) override;
+  bool to_worker(broker::WorkerIndex worker, node::Envelope envelope) override;
   void to_control(node::ToControl message) override;
   void dial(cluster::Slot slot, const std::string& node) override;
   std::size_t link_send(node::LinkId link, Gathered frame) override;
@@ -138,7 +138,7 @@ class WorkerLoop final : public WorkerScope,
   void end_turn();
   void tell_of_turn(WakeModeration& moderation) const;
   void set_tick();
-  void stir();
+  void note_activity();
 
   WorkerThread& owner_;
   const WorkerThreadOptions options_;

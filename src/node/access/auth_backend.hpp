@@ -58,14 +58,14 @@ struct AuthQuestion {
 };
 
 struct AuthAnswer {
-  enum class Says : std::uint8_t {
+  enum class Decision : std::uint8_t {
     allow,
     deny,
     unknown,  ///< the chain continues with the next backend
     failed,   ///< refused with 0x88, because a backend that is down might have denied
     check,    ///< allow if the client's password matches `password`, otherwise deny
   };
-  Says says = Says::failed;
+  Decision decision = Decision::failed;
   mqtt::ReasonCode reason = mqtt::ReasonCode::not_authorized;  ///< of deny and check
   std::string why{};      ///< for the log and for operators, without secrets; not sent to the client
   bool reached = false;   ///< of failed: the server responded, so the circuit breaker stays closed
@@ -82,30 +82,34 @@ struct AuthAnswer {
   broker::AnswerOriginPtr origin{};
   TimePoint fresh_until{};
 
-  static AuthAnswer allow() { return {.says = Says::allow}; }
+  static AuthAnswer allow() { return {.decision = Decision::allow}; }
   static AuthAnswer deny(mqtt::ReasonCode code, std::string text) {
-    return {Says::deny, code, std::move(text)};
+    return {Decision::deny, code, std::move(text)};
   }
-  static AuthAnswer unknown(std::string text = {}) { return {.says = Says::unknown, .why = std::move(text)}; }
+  static AuthAnswer unknown(std::string text = {}) {
+    return {.decision = Decision::unknown, .why = std::move(text)};
+  }
   /// The user's stored password. The chain compares it, and refuses a client without a password.
   static AuthAnswer check(StoredPassword stored) {
-    return {.says = Says::check, .password = std::move(stored)};
+    return {.decision = Decision::check, .password = std::move(stored)};
   }
   /// The first matching rule decides. An allowlist ends with broker::AclRule::deny_the_rest().
   static AuthAnswer with_rules(broker::AclRules list) {
-    return {.says = Says::allow, .rules = std::make_shared<const broker::AclRules>(std::move(list))};
+    return {.decision = Decision::allow, .rules = std::make_shared<const broker::AclRules>(std::move(list))};
   }
   /// The server is unreachable, or refuses the node.
-  static AuthAnswer failed(std::string text) { return {.says = Says::failed, .why = std::move(text)}; }
+  static AuthAnswer failed(std::string text) {
+    return {.decision = Decision::failed, .why = std::move(text)};
+  }
   /// The server's response to this one request is an error or is invalid. One client with an odd name must
   /// not open the circuit breaker for all.
   static AuthAnswer unusable(std::string text) {
-    return {.says = Says::failed, .why = std::move(text), .reached = true};
+    return {.decision = Decision::failed, .why = std::move(text), .reached = true};
   }
   /// The server cannot process one of the client's values. The client must not escape its rules by choosing
   /// such a name.
   static AuthAnswer provoked_error(std::string text) {
-    return {.says = Says::failed, .why = std::move(text), .reached = true, .provoked = true};
+    return {.decision = Decision::failed, .why = std::move(text), .reached = true, .provoked = true};
   }
   static AuthAnswer busy() {
     return deny(mqtt::ReasonCode::server_busy, "too many pending authentications (auth.max_pending)");

@@ -70,7 +70,7 @@ void AuthChain::answered(AuthQuestionId id, AuthAnswer answer) {
 
 void AuthChain::backend_answered(AuthQuestionId id, const AuthAnswer& answer, Now now) {
   context_.now = now;
-  password_checks_.finished(id, answer.says == AuthAnswer::Says::allow);
+  password_checks_.finished(id, answer.decision == AuthAnswer::Decision::allow);
   for_each_gate([&](BackendGate& gate) { gate.answered(id, answer); });
   take_answers();
 }

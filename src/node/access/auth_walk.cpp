@@ -11,7 +11,7 @@
 namespace meshmq::node {
 
 using About = AuthQuestion::About;
-using Says = AuthAnswer::Says;
+using Decision = AuthAnswer::Decision;
 using broker::AclLayer;
 using broker::AdmissionPurpose;
 using mqtt::ReasonCode;
@@ -37,7 +37,7 @@ AuthQuestion question_of(const broker::AdmissionRequest& request) {
 
 /// A full queue is not a backend failure: with on_error = ignore, a flood must not bypass the backend.
 bool is_busy(const AuthAnswer& answer) {
-  return answer.says == Says::deny && answer.reason == ReasonCode::server_busy;
+  return answer.decision == Decision::deny && answer.reason == ReasonCode::server_busy;
 }
 
 bool authenticates(AdmissionPurpose purpose) {
@@ -45,7 +45,7 @@ bool authenticates(AdmissionPurpose purpose) {
 }
 
 bool is_ignored(const AuthMember& member, const AuthAnswer& answer) {
-  return answer.says == Says::failed && member.on_error == OnError::ignore && !answer.provoked;
+  return answer.decision == Decision::failed && member.on_error == OnError::ignore && !answer.provoked;
 }
 
 }  // namespace
@@ -118,8 +118,9 @@ void AuthWalk::take(AuthAnswer answer) {
   steps_.pop_front();
   if (step.about != About::connect) return take_rights(step, answer);
   if (step.member->gate) rights_.reviewable = true;
-  if (step.source == hashes_ && !is_busy(answer)) return take_comparison(step, answer.says == Says::allow);
-  if (answer.says == Says::check) return take_row(step, std::move(answer));
+  if (step.source == hashes_ && !is_busy(answer))
+    return take_comparison(step, answer.decision == Decision::allow);
+  if (answer.decision == Decision::check) return take_row(step, std::move(answer));
   take_verdict(step, std::move(answer));
 }
 
@@ -127,7 +128,7 @@ void AuthWalk::take(AuthAnswer answer) {
 
 void AuthWalk::take_row(const Step& step, AuthAnswer row) {
   if (!question_.password) {
-    row.says = Says::deny;
+    row.decision = Decision::deny;
     row.why = "no password provided";
     return take_verdict(step, std::move(row));
   }
@@ -148,32 +149,32 @@ void AuthWalk::take_comparison(const Step& step, bool fits) {
                               .source = step.member->gate.get(),
                               .uncached = true});
   }
-  row.says = fits ? Says::allow : Says::deny;
+  row.decision = fits ? Decision::allow : Decision::deny;
   if (!fits) row.why = "wrong password";
   take_verdict(step, std::move(row));
 }
 
 void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
-  if (answer.says == Says::allow && answer.until && *answer.until <= context_.now.wall) {
-    answer.says = Says::deny;
+  if (answer.decision == Decision::allow && answer.until && *answer.until <= context_.now.wall) {
+    answer.decision = Decision::deny;
     answer.why = "its credentials have expired";
   }
-  const Says says = answer.says;
-  count(step, is_busy(answer) ? Says::failed : says);
+  const Decision decision = answer.decision;
+  count(step, is_busy(answer) ? Decision::failed : decision);
   outcome_.answer = std::move(answer);
-  if (says == Says::allow) return accept(*step.member);
-  if (says != Says::unknown && !is_ignored(*step.member, outcome_.answer))
+  if (decision == Decision::allow) return accept(*step.member);
+  if (decision != Decision::unknown && !is_ignored(*step.member, outcome_.answer))
     return refuse(*step.member, outcome_.answer);
   if (steps_.empty()) decide_unknown();
 }
 
-void AuthWalk::count(const Step& step, Says says) const {
+void AuthWalk::count(const Step& step, Decision decision) const {
   if (plan_.trial) return;
   AuthMember::Verdicts& verdicts = step.member->verdicts;
-  if (says == Says::allow) ++verdicts.allow;
-  if (says == Says::deny) ++verdicts.deny;
-  if (says == Says::failed) ++verdicts.failed;
-  if (says == Says::unknown && step.source == step.member->sources.back()) ++verdicts.unknown;
+  if (decision == Decision::allow) ++verdicts.allow;
+  if (decision == Decision::deny) ++verdicts.deny;
+  if (decision == Decision::failed) ++verdicts.failed;
+  if (decision == Decision::unknown && step.source == step.member->sources.back()) ++verdicts.unknown;
 }
 
 void AuthWalk::accept(AuthMember& member) {
@@ -277,15 +278,15 @@ void AuthWalk::plan_topics(const std::vector<AuthMember*>& order) {
 }
 
 void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
-  const bool failed = answer.says == Says::failed;
-  const bool denies_all = answer.says == Says::deny && step.about == About::rules;
+  const bool failed = answer.decision == Decision::failed;
+  const bool denies_all = answer.decision == Decision::deny && step.about == About::rules;
   if (is_busy(answer) || denies_all || (failed && !is_ignored(*step.member, answer)))
     return refuse(*step.member, answer);
   // A result without a query, because the client lacks a value, never changes.
   const TimePoint good_until = answer.origin ? answer.fresh_until : TimePoint::max();
   const TimePoint fresh_until = failed ? context_.now.mono + std::chrono::seconds(1) : good_until;
   if (step.about == About::superuser) {
-    rights_.superuser = answer.says == Says::allow;
+    rights_.superuser = answer.decision == Decision::allow;
     plan_acl();
   } else if (step.about == About::rules) {
     rights_.layers[step.index].rules = answer.rules;
@@ -294,8 +295,8 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
   } else {
     broker::TopicVerdict& verdict = rights_.topics[step.index].verdict;
     verdict.fresh_until = std::min(verdict.fresh_until, fresh_until);
-    if (failed || answer.says == Says::unknown) return;
-    verdict.allow = answer.says == Says::allow;
+    if (failed || answer.decision == Decision::unknown) return;
+    verdict.allow = answer.decision == Decision::allow;
     verdict.origin = answer.origin;
     while (!steps_.empty() && steps_.front().index == step.index) steps_.pop_front();
   }
@@ -307,7 +308,7 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
   steps_.clear();
   outcome_.member = member.name;
   broker::Admission& admission = outcome_.admission;
-  if (answer.says == Says::failed) {
+  if (answer.decision == Decision::failed) {
     admission = {
         .reason = answer.reason == ReasonCode::server_busy ? answer.reason : ReasonCode::server_unavailable,
         .why = fmt::format("{} failed: {}", member.name, answer.why)};
@@ -323,7 +324,7 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
 
 void AuthWalk::give_up() {
   const Step step = steps_.front();
-  if (step.about == About::connect) count(step, Says::failed);
+  if (step.about == About::connect) count(step, Decision::failed);
   outcome_.answer = AuthAnswer::failed("no response within auth.timeout");
   refuse(*step.member, outcome_.answer);
   if (!step.member->gate) outcome_.admission.why = "the password was not checked within auth.timeout";

@@ -15,8 +15,8 @@ namespace meshmq::node {
 
 struct AuthOutcome {
   broker::Admission admission;
-  std::string member{};                                  ///< the member that decided; empty: allow_anonymous
-  AuthAnswer answer{.says = AuthAnswer::Says::unknown};  ///< the last result for CONNECT
+  std::string member{};  ///< the member that decided; empty: allow_anonymous
+  AuthAnswer answer{.decision = AuthAnswer::Decision::unknown};  ///< the last result for CONNECT
 };
 
 /// The first CONNECT result other than `unknown` decides; if there is none, allow_anonymous does. For an
@@ -57,7 +57,7 @@ class AuthWalk {
   void take_comparison(const Step& step, bool fits);
   void take_verdict(const Step& step, AuthAnswer answer);
   void take_rights(const Step& step, const AuthAnswer& answer);
-  void count(const Step& step, AuthAnswer::Says says) const;
+  void count(const Step& step, AuthAnswer::Decision decision) const;
   void accept(AuthMember& member);
   void decide_unknown();
   /// Puts the attributes into the mountpoint of the zone. False: the client is refused.

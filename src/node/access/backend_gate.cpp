@@ -12,7 +12,7 @@
 namespace meshmq::node {
 
 using About = AuthQuestion::About;
-using Says = AuthAnswer::Says;
+using Decision = AuthAnswer::Decision;
 
 namespace {
 
@@ -123,7 +123,7 @@ void BackendGate::settle(AuthQuestionId id, AuthAnswer answer) {
       broker::AnswerOrigin{traits_.name, describe(query.question), now.mono});
   answer.password.serial = id.value;
   answer.fresh_until = now.mono;
-  const bool failed = answer.says == Says::failed;
+  const bool failed = answer.decision == Decision::failed;
   failed && !answer.reached ? breaker_.failed(user_asked_about(query.question), now.mono)
                             : breaker_.succeeded();
   int& unusable = unusable_in_a_row_[query.question.about];
@@ -159,7 +159,7 @@ Duration BackendGate::lifetime(const Query& query, const AuthAnswer& answer) con
   if (scope_of(query.question).of_rules) {
     time = cache.rules ? cache.acl_ttl : Duration();
   } else if (query.question.about == About::connect &&
-             (answer.says == Says::deny || answer.says == Says::unknown)) {
+             (answer.decision == Decision::deny || answer.decision == Decision::unknown)) {
     time = std::min(cache.ttl, cache.negative_ttl);
   }
   time = answer.keep.value_or(time);

@@ -20,19 +20,19 @@ class PeerGate {
   /// `cluster` may be constructed later.
   explicit PeerGate(Cluster& cluster) : cluster_(cluster) {}
 
-  /// `patience` is the time-out, which must be the same for all tickets of a gate; 0: no wait.
-  void wait(Ticket ticket, Duration patience, Now now) {
-    const std::uint64_t entry = patience > Duration(0) ? log().last() : 0;
-    waiting_.push_back({std::move(ticket), entry, now.mono + patience});
+  /// `timeout` must be the same for all tickets of a gate; 0: no wait.
+  void wait(Ticket ticket, Duration timeout, Now now) {
+    const std::uint64_t entry = timeout > Duration(0) ? log().last() : 0;
+    waiting_.push_back({std::move(ticket), entry, now.mono + timeout});
   }
   /// Restarts the wait of the chosen tickets at the log's current position.
   template <class Chosen>
-  void wait_anew(Chosen&& chosen, Duration patience, Now now) {
+  void wait_anew(Chosen&& chosen, Duration timeout, Now now) {
     const auto others = std::stable_partition(waiting_.begin(), waiting_.end(),
                                               [&](const Waiting& one) { return !chosen(one.ticket); });
     for (auto it = others; it != waiting_.end(); ++it) {
       it->entry = log().last();
-      it->deadline = now.mono + patience;
+      it->deadline = now.mono + timeout;
     }
   }
   template <class Wanted>

@@ -63,12 +63,12 @@ bool ForwardLinks::usable(Slot slot) const {
 
 template <class Which>
 void ForwardLinks::hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back) {
-  out.sender.withdraw_shared([&](cluster::ForwardSender::Kept& kept, std::uint64_t number, bool sent) {
-    if (!which(kept, sent)) return;
-    back.push_back({{kept.message, decode_picks(std::exchange(kept.picks, {}))}, 0, out.slot, number});
+  out.sender.withdraw_shared([&](cluster::ForwardSender::Queued& queued, std::uint64_t number, bool sent) {
+    if (!which(queued, sent)) return;
+    back.push_back({{queued.message, decode_picks(std::exchange(queued.picks, {}))}, 0, out.slot, number});
     if (back.back().envelope.ordinary()) return;
-    back.back().token = std::exchange(kept.token, 0);
-    kept.message = nullptr;
+    back.back().token = std::exchange(queued.token, 0);
+    queued.message = nullptr;
   });
 }
 
@@ -78,8 +78,8 @@ void ForwardLinks::peer_down(Slot slot, std::vector<HandedBack>& back) {
   out->peer_up = false;
   // A link to an unresponsive node is useless, even if TCP has not noticed yet.
   if (out->connected) ports_.link_close(out->link);
-  const auto another_may_get_it = [](const auto& kept, bool sent) {
-    return !sent || kept.message->qos() != mqtt::QoS::exactly_once;
+  const auto another_may_get_it = [](const auto& queued, bool sent) {
+    return !sent || queued.message->qos() != mqtt::QoS::exactly_once;
   };
   hand_back(*out, another_may_get_it, back);
 }
@@ -391,8 +391,8 @@ void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<Handed
                         HintRetention retention) {
   for (auto& [slot, out] : outbound_) {
     const bool failed_over = !out->peer_up && std::ranges::count(retention.promoted, out->node) != 0;
-    const auto is_late = [&](const auto& kept, bool) {
-      return failed_over || kept.since + config_.forward_keep <= now.mono;
+    const auto is_late = [&](const auto& queued, bool) {
+      return failed_over || queued.since + config_.forward_keep <= now.mono;
     };
     if (out->sender.unacknowledged() != 0 && !out->sender.ready()) hand_back(*out, is_late, back);
     if (out->peer_up && !out->connected && !out->dialing && out->next_dial <= now.mono) dial(*out, now);

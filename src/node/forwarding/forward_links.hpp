@@ -145,7 +145,7 @@ class ForwardLinks {
   };
 
   Outbound* outbound(Slot slot);
-  /// `which(ForwardSender::Kept, sent)` selects the messages.
+  /// `which(ForwardSender::Queued, sent)` selects the messages.
   template <class Which>
   void hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back);
   void send_frame(LinkId link, std::string_view frame) { ports_.link_send(link, {&frame, 1}); }

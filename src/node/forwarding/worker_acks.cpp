@@ -18,8 +18,8 @@ bool WorkerAcks::end_slowly() {
   return current_ != 0;
 }
 
-void WorkerAcks::take(const Envelope& receipts) {
-  for (ByteReader r(receipts.message->payload()); !r.at_end();) confirm(r.u64());
+void WorkerAcks::take(const Envelope& acks) {
+  for (ByteReader r(acks.message->payload()); !r.at_end();) confirm(r.u64());
 }
 
 void WorkerAcks::confirm(std::uint64_t id) {

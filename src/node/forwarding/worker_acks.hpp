@@ -61,7 +61,7 @@ class WorkerAcks {
   static bool are_in(const Envelope& envelope) {
     return envelope.message->topic() == worker_acks_topic && envelope.message->publisher().empty();
   }
-  void take(const Envelope& receipts);
+  void take(const Envelope& acks);
   /// Calls send(worker, envelope) for each worker that is owed acknowledgements.
   template <class Send>
   void flush(Send&& send) {

@@ -41,7 +41,7 @@ bool RetainedStore::put(std::string_view topic, cluster::RowStamp stamp, mqtt::M
   } else {
     count(*it);
     if (!old.message) {
-      marks_.remove(old.stamp, it->first);
+      tombstones_.remove(old.stamp, it->first);
     } else if (const auto end = end_of(*old.message)) {
       ends_.erase({*end, it->first});
     }
@@ -49,7 +49,7 @@ bool RetainedStore::put(std::string_view topic, cluster::RowStamp stamp, mqtt::M
   it->second = {stamp, std::move(message)};
   count(*it);
   if (!it->second.message) {
-    marks_.add(stamp, it->first);
+    tombstones_.add(stamp, it->first);
   } else if (const auto end = end_of(*it->second.message)) {
     ends_.emplace(*end, it->first);
   }
@@ -194,7 +194,7 @@ void RetainedStore::expire(WallMillis now, cluster::Deletions& deletions, const 
     forgotten(it->first);
     messages_.erase(it);
   };
-  marks_.sweep(deletions, drop);
+  tombstones_.sweep(deletions, drop);
   while (!ends_.empty() && ends_.begin()->first <= now) {
     const std::string_view topic = ends_.begin()->second;
     ends_.erase(ends_.begin());

@@ -13,7 +13,7 @@
 #include "base/time.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "mqtt/message.hpp"
-#include "node/tables/deletion_marks.hpp"
+#include "node/tables/tombstones.hpp"
 
 namespace meshmq::node {
 
@@ -41,13 +41,13 @@ class RetainedStore final : public cluster::SharedRows {
   /// Live messages whose topic matches, in order of topics.
   std::vector<mqtt::MessagePtr> match(std::string_view filter, WallMillis now) const;
   /// Messages, without tombstones.
-  std::size_t size() const { return messages_.size() - marks_.size(); }
+  std::size_t size() const { return messages_.size() - tombstones_.size(); }
 
   // --- cluster::SharedRows; the value is Message::encode(), empty for a tombstone
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
   const cluster::BucketDigests& digests() const override { return digests_; }
-  void add_marks(cluster::BucketDigests& sums, std::uint64_t since) const override {
-    marks_.add_to(sums, since);
+  void add_tombstones(cluster::BucketDigests& sums, std::uint64_t since) const override {
+    tombstones_.add_to(sums, since);
   }
   std::uint64_t sum() const override { return sum_; }
   void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
@@ -78,7 +78,7 @@ class RetainedStore final : public cluster::SharedRows {
 
   Duration lifetime_;
   Messages messages_;
-  DeletionMarks marks_;
+  Tombstones tombstones_;
   /// Messages that expire; the topic is the key in messages_.
   std::set<std::pair<WallMillis, std::string_view>> ends_;
   cluster::BucketDigests digests_{};

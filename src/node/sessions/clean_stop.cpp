@@ -40,7 +40,7 @@ bool CleanStop::links_are_down() const {
 bool CleanStop::ask_for_sessions(Now now) {
   if (saving_worker_ == config_.workers) return true;
   if (since_ + (asked_ ? worker_wait : disk_timeout()) <= now.mono) return true;
-  if (store_.idle()) kept_ += std::exchange(handed_, 0);
+  if (store_.idle()) saved_ += std::exchange(handed_, 0);
   // One batch at a time: the next one when the disk has this one.
   if (asked_ || !store_.idle()) return false;
   asked_ = true;
@@ -54,13 +54,13 @@ bool CleanStop::disk_is_done(Now now) const {
 }
 
 void CleanStop::conclude() {
-  if (store_.idle()) kept_ += std::exchange(handed_, 0);
-  kept_ += journal_.size();
-  if (kept_ > 0) log_.info("Saved {} sessions to disk", kept_);
+  if (store_.idle()) saved_ += std::exchange(handed_, 0);
+  saved_ += journal_.size();
+  if (saved_ > 0) log_.info("Saved {} sessions to disk", saved_);
   const std::size_t held = moves_.client_ids().size();
-  if (held > kept_) {
+  if (held > saved_) {
     const std::string why = disk_.trouble().empty() ? "timed out" : disk_.trouble();
-    lost_ = fmt::format("{} sessions are not saved to disk: {}", held - kept_, why);
+    lost_ = fmt::format("{} sessions are not saved to disk: {}", held - saved_, why);
   } else if (!store_.idle()) {
     lost_ = fmt::format("The last changes are not on disk: {}", disk_.trouble());
   } else if (!journal_.writer().idle()) {

@@ -90,7 +90,7 @@ class CleanStop final : public ControlPart {
   std::uint16_t saving_worker_ = 0;      ///< the worker whose sessions are being saved
   bool asked_ = false;
   std::size_t handed_ = 0;  ///< sessions of the batch that the disk may not have yet
-  std::size_t kept_ = 0;
+  std::size_t saved_ = 0;
   std::string lost_;  ///< what is not on disk although it should be
 };
 

@@ -57,7 +57,7 @@ void FlushBarriers::end_if_passed() {
 }
 
 void FlushBarriers::write_rows(Now now) {
-  if (asked_ && now.mono - begun_ >= (waiting_.empty() ? interval : patience)) begin(now);
+  if (asked_ && now.mono - begun_ >= (waiting_.empty() ? interval : barrier_timeout)) begin(now);
 }
 
 bool FlushWait::is_over(Now now) {
@@ -68,7 +68,7 @@ bool FlushWait::is_over(Now now) {
   const bool over = barriers_.has_passed(round_) || since_ + timeout <= now.mono;
   if (over) round_ = 0;
   // A barrier can be lost with a link.
-  if (!over && since_ + FlushBarriers::patience <= now.mono) barriers_.ask();
+  if (!over && since_ + FlushBarriers::barrier_timeout <= now.mono) barriers_.ask();
   return over;
 }
 

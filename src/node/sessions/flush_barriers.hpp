@@ -24,7 +24,7 @@ class FlushBarriers final : public ControlPart {
  public:
   /// The minimum between the starts of two rounds; the clock's resolution.
   static constexpr Duration interval{1};
-  static constexpr Duration patience{200};
+  static constexpr Duration barrier_timeout{200};
 
   FlushBarriers(const Config& config, ControlPorts& ports, cluster::Cluster& cluster)
       : config_(config), ports_(ports), cluster_(cluster) {}

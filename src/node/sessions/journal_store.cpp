@@ -50,7 +50,7 @@ void JournalStore::distrust(broker::ReplayedSession& replayed) const {
   broker::Arrival& arrival = *replayed.session->arrival;
   arrival.former_owners.promote_from(config_.name);
   arrival.received.ids().clear();
-  replayed.taken.clear();
+  replayed.dedup_ids.clear();
   replayed.attributes.packet_ids_uncertain = true;
   replayed.head_changed = true;
   remember_waiting(*replayed.session);
@@ -75,7 +75,7 @@ std::size_t JournalStore::loaded(bool damaged, Duration grace, Now now) {
   if (readable_) garbage_ = std::move(replayed.garbage_messages);
   erase_garbage();
   if (replayed.stopped) erase(RowKind::stopped, 0);
-  for (const auto& [row, ids] : replayed.taken) remember_dedup_ids(row, ids, now);
+  for (const auto& [row, ids] : replayed.dedup_rows) remember_dedup_ids(row, ids, now);
   readers_ = std::move(replayed.readers);
   message_bytes_ = replayed.message_bytes;
   qos2_records_ = std::move(replayed.qos2_records);
@@ -228,7 +228,7 @@ bool JournalStore::answer_waiting(Now now) {
   if (unaware_workers_ != 0) return false;
   for (; !batches_.empty() && batches_.front().change <= replication_->committed(); batches_.pop_front()) {
     const Batch& batch = batches_.front();
-    keeping_times_.add_ms((now.mono - batch.since).count());
+    commit_latency_.add_ms((now.mono - batch.since).count());
     for (const std::string& client_id : batch.saved) sessions_.shutdown_snapshots().changed(client_id);
     ports_.to_worker(batch.worker, JournalWritten{batch.number});
   }
@@ -242,8 +242,8 @@ void JournalStore::enable_worker_acks(bool on) {
 }
 
 void JournalStore::remember_dedup_ids(broker::RowNumber row, std::size_t ids, Now now) {
-  taken_.push_back({row, ids, now.mono});
-  taken_ids_ += ids;
+  dedup_rows_.push_back({row, ids, now.mono});
+  dedup_id_count_ += ids;
 }
 
 void JournalStore::tick(Now now) {
@@ -252,13 +252,13 @@ void JournalStore::tick(Now now) {
   erase_garbage();
   if (size() + sessions_.shutdown_snapshots().size() == 0) enable_worker_acks(false);
   if (!cluster_.everybody_runs() || !qos2_records_.empty() || writer_.failing()) incomplete_at_ = now.mono;
-  for (; !taken_.empty(); taken_.pop_front()) {
-    const Taken& oldest = taken_.front();
-    if (taken_ids_ <= taken_max &&
+  for (; !dedup_rows_.empty(); dedup_rows_.pop_front()) {
+    const DedupRow& oldest = dedup_rows_.front();
+    if (dedup_id_count_ <= dedup_ids_max &&
         std::max(oldest.since, incomplete_at_) + broker::SessionJournal::dedup_retention > now.mono)
       return;
     erase(RowKind::dedup, oldest.row);
-    taken_ids_ -= oldest.ids;
+    dedup_id_count_ -= oldest.ids;
   }
 }
 

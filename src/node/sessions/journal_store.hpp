@@ -40,7 +40,7 @@ class JournalReplication {
 class JournalStore final : public ControlPart, private StorePort {
  public:
   /// The limit of deduplication ids on disk.
-  static constexpr std::size_t taken_max = 1'000'000;
+  static constexpr std::size_t dedup_ids_max = 1'000'000;
 
   JournalStore(const Config& config, ControlPorts& ports, const cluster::Cluster& cluster, Sessions& sessions,
                Alarms& alarms, Logger log);
@@ -76,7 +76,7 @@ class JournalStore final : public ControlPart, private StorePort {
   std::size_t size() const;
   std::size_t message_bytes() const { return message_bytes_; }
   std::uint64_t spared_messages() const { return spared_; }
-  const Histogram& keeping_times() const { return keeping_times_; }
+  const Histogram& commit_latency() const { return commit_latency_; }
   JournalReads& reads() { return reads_; }
   /// An additional reason for the alarm session_store_full; empty: none.
   void set_warning(std::string text) { disk_.set_warning(std::move(text)); }
@@ -92,7 +92,7 @@ class JournalStore final : public ControlPart, private StorePort {
     std::uint64_t change = 0;          ///< its last one
     std::vector<std::string> saved{};  ///< client ids whose shutdown snapshots it replaces
   };
-  struct Taken {
+  struct DedupRow {
     broker::RowNumber row = 0;
     std::size_t ids = 0;
     TimePoint since{};
@@ -122,14 +122,14 @@ class JournalStore final : public ControlPart, private StorePort {
   std::uint64_t last_barrier_ = 0;
   std::size_t message_bytes_ = 0;
   std::uint64_t spared_ = 0;
-  Histogram keeping_times_;
+  Histogram commit_latency_;
   std::unique_ptr<broker::JournalReplay> replay_ = std::make_unique<broker::JournalReplay>(config_.broker);
   bool readable_ = true;
   std::vector<broker::InboundQos2Record> qos2_records_;  ///< until the node has rejoined
   broker::MessageReaders readers_;
   broker::PagedIndex garbage_;  ///< messages that no session needed at the start
-  std::deque<Taken> taken_;
-  std::size_t taken_ids_ = 0;
+  std::deque<DedupRow> dedup_rows_;
+  std::size_t dedup_id_count_ = 0;
   TimePoint incomplete_at_{};       ///< when a member was last unreachable
   std::vector<std::size_t> sizes_;  ///< durable sessions of each worker
   bool worker_acks_ = false;

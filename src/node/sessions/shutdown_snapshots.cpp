@@ -22,7 +22,7 @@ Result<void> ShutdownSnapshots::load(std::string_view client_id, std::string_vie
     writer_.erase(StoreArea::sessions, client_id);
     return {};
   }
-  kept_.emplace(client_id);
+  saved_ids_.emplace(client_id);
   moves_.restore(std::string(client_id), {stamp, void_before});
   node_.to_home(client_id, SessionRestore{std::string(client_id), std::string(r.rest()), grace});
   return {};
@@ -38,14 +38,14 @@ void ShutdownSnapshots::keep(const broker::SessionSnapshot& session) {
   w.u64(row.stamp.writer);
   w.u64(row.void_before);
   w.bytes(session.snapshot);
-  kept_.insert(session.client_id);
+  saved_ids_.insert(session.client_id);
   writer_.write(StoreArea::sessions, session.client_id, std::move(record));
 }
 
 void ShutdownSnapshots::changed(std::string_view client_id) {
-  const auto it = kept_.find(client_id);
-  if (it == kept_.end()) return;
-  kept_.erase(it);
+  const auto it = saved_ids_.find(client_id);
+  if (it == saved_ids_.end()) return;
+  saved_ids_.erase(it);
   writer_.erase(StoreArea::sessions, client_id);
 }
 

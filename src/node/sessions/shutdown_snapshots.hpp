@@ -31,14 +31,14 @@ class ShutdownSnapshots {
   void keep(const broker::SessionSnapshot& session);
   /// Erases the record: the session has moved, ended, or got a client.
   void changed(std::string_view client_id);
-  bool has(std::string_view client_id) const { return kept_.contains(client_id); }
-  std::size_t size() const { return kept_.size(); }
+  bool has(std::string_view client_id) const { return saved_ids_.contains(client_id); }
+  std::size_t size() const { return saved_ids_.size(); }
 
  private:
   SessionMovesPorts& node_;
   SessionMoves& moves_;
   StoreWriter& writer_;
-  std::unordered_set<std::string, StringHash, std::equal_to<>> kept_;  ///< client ids of the records
+  std::unordered_set<std::string, StringHash, std::equal_to<>> saved_ids_;  ///< client ids of the records
 };
 
 }  // namespace meshmq::node

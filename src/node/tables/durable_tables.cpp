@@ -11,14 +11,14 @@ namespace {
 
 constexpr std::uint8_t row_version = 1;
 /// The only row of table 0: the version vector. Earlier versions do not know its format and leave it alone.
-constexpr std::string_view heard_key("\0", 1);
-constexpr std::uint8_t heard_version = 2;
+constexpr std::string_view version_vector_key("\0", 1);
+constexpr std::uint8_t version_vector_format = 2;
 
 }  // namespace
 
 Result<cluster::RowStamp> DurableTables::load(std::string_view key, std::string_view value) {
-  if (key == heard_key) {
-    heard_ = value;
+  if (key == version_vector_key) {
+    version_vector_ = value;
     return cluster::RowStamp();
   }
   ByteReader r(value);
@@ -51,23 +51,23 @@ std::uint64_t DurableTables::save(std::string_view key, cluster::RowStamp stamp,
   return writer_.write(StoreArea::rows, key, std::move(row));
 }
 
-void DurableTables::save_heard(std::string_view image) {
+void DurableTables::save_version_vector(std::string_view image) {
   // Rows that are not persisted would look deleted after a restart.
   if (!retained_) return;
   std::string row;
   ByteWriter w(row);
-  w.u8(heard_version);
+  w.u8(version_vector_format);
   w.u64(tables_.sum());
   w.bytes(image);
-  writer_.write(StoreArea::rows, heard_key, std::move(row));
+  writer_.write(StoreArea::rows, version_vector_key, std::move(row));
 }
 
-std::string DurableTables::take_heard() {
-  const std::string row = std::exchange(heard_, {});
+std::string DurableTables::take_version_vector() {
+  const std::string row = std::exchange(version_vector_, {});
   ByteReader r(row);
-  const bool known = r.u8() == heard_version;
+  const bool known = r.u8() == version_vector_format;
   if (known && r.u64() == tables_.sum() && retained_ && r.ok()) return std::string(r.rest());
-  if (!row.empty()) writer_.erase(StoreArea::rows, heard_key);
+  if (!row.empty()) writer_.erase(StoreArea::rows, version_vector_key);
   return {};
 }
 

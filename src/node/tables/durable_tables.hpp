@@ -35,10 +35,10 @@ class DurableTables {
   void expire(WallMillis now, cluster::Deletions& deletions);
 
   /// Saves the version vector with every batch, because it is valid only for these rows.
-  void save_heard(std::string_view image);
+  void save_version_vector(std::string_view image);
   /// Call after loading the last row. Returns the version vector if the rows are those that it was saved
   /// with, and otherwise an empty string.
-  std::string take_heard();
+  std::string take_version_vector();
 
  private:
   bool kept(std::string_view key) const {
@@ -48,7 +48,7 @@ class DurableTables {
   SharedTables& tables_;
   StoreWriter& writer_;
   bool retained_;
-  std::string heard_;  ///< the version vector as it was on disk
+  std::string version_vector_;  ///< the version vector as it was on disk
 };
 
 }  // namespace meshmq::node

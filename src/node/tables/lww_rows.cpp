@@ -26,12 +26,12 @@ bool LwwRows::apply(std::string_view key, cluster::RowStamp stamp, std::string_v
     return false;
   } else {
     count(*it);
-    if (it->second.value.empty()) marks_.remove(it->second.stamp, it->first);
+    if (it->second.value.empty()) tombstones_.remove(it->second.stamp, it->first);
     if (on_replace && !it->second.value.empty() && !value.empty()) on_replace(key, it->second.value, value);
   }
   it->second = {stamp, std::string(value)};
   count(*it);
-  if (value.empty()) marks_.add(stamp, it->first);
+  if (value.empty()) tombstones_.add(stamp, it->first);
   if (on_change) on_change(it->first, it->second.value);
   return true;
 }
@@ -69,7 +69,7 @@ void LwwRows::clock_stepped(WallMillis by, const Visit& changed) {
 }
 
 void LwwRows::expire(WallMillis now, cluster::Deletions& deletions, const Forgotten& forgotten) {
-  marks_.sweep(deletions, [&](std::string_view key) {
+  tombstones_.sweep(deletions, [&](std::string_view key) {
     const auto it = rows_.find(key);
     count(*it);
     forgotten(key);

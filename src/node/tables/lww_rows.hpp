@@ -10,7 +10,7 @@
 
 #include "base/time.hpp"
 #include "cluster/contract/shared_rows.hpp"
-#include "node/tables/deletion_marks.hpp"
+#include "node/tables/tombstones.hpp"
 
 namespace meshmq::node {
 
@@ -32,8 +32,8 @@ class LwwRows final : public cluster::SharedRows {
 
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
   const cluster::BucketDigests& digests() const override { return digests_; }
-  void add_marks(cluster::BucketDigests& sums, std::uint64_t since) const override {
-    marks_.add_to(sums, since);
+  void add_tombstones(cluster::BucketDigests& sums, std::uint64_t since) const override {
+    tombstones_.add_to(sums, since);
   }
   std::uint64_t sum() const override { return sum_; }
   void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
@@ -50,7 +50,7 @@ class LwwRows final : public cluster::SharedRows {
   /// Visits the rows that are not deleted, in key order.
   void for_each_live(const std::function<void(std::string_view key, std::string_view value)>& visit) const;
   /// The number of rows that are not deleted.
-  std::size_t size() const { return rows_.size() - marks_.size(); }
+  std::size_t size() const { return rows_.size() - tombstones_.size(); }
 
  private:
   struct Row {
@@ -62,7 +62,7 @@ class LwwRows final : public cluster::SharedRows {
   void count(const Rows::value_type& item);
 
   Rows rows_;
-  DeletionMarks marks_;
+  Tombstones tombstones_;
   cluster::BucketDigests digests_{};
   std::uint64_t sum_ = 0;
 };

@@ -71,7 +71,8 @@ TEST(LwwRows, MarksStayUntilAllKnow) {
 TEST(LwwRows, TheOldestMarksGoWhenThereAreTooMany) {
   LwwRows rows;
   TestDeletions deletions;
-  for (std::uint64_t i = 1; i <= DeletionMarks::marks_max + 2; ++i) rows.apply(std::to_string(i), {i, 1}, "");
+  for (std::uint64_t i = 1; i <= Tombstones::tombstones_max + 2; ++i)
+    rows.apply(std::to_string(i), {i, 1}, "");
   rows.expire(0, deletions, [](std::string_view) {});
   EXPECT_EQ(deletions.forgotten_until, 2U);
   EXPECT_FALSE(rows.holds("2"));

@@ -26,19 +26,19 @@ class OperatorWrites final : public ControlPart {
         writer_(writer),
         store_(store),
         disk_(disk),
-        known_(cluster),
-        kept_(store) {}
+        peer_gate_(cluster),
+        disk_gate_(store) {}
 
   /// Counts the rows written here that are not client messages.
   std::uint64_t count() const { return writer_.written(); }
   /// Ends in ControlPorts::operation_done(). Waits first until all running nodes have everything written so
   /// far (at most cluster.suback_wait), and then until the disk has it (at most cluster.forward_ack_wait).
-  void await(OperationId operation, Now now) { known_.wait(operation, config_.suback_wait, now); }
+  void await(OperationId operation, Now now) { peer_gate_.wait(operation, config_.suback_wait, now); }
   bool answer_waiting(Now now) override {
-    known_.open(now, [&](OperationId operation) {
-      kept_.wait(operation, store_.last(), now.mono + config_.forward_ack_wait);
+    peer_gate_.open(now, [&](OperationId operation) {
+      disk_gate_.wait(operation, store_.last(), now.mono + config_.forward_ack_wait);
     });
-    kept_.open(now, [&](OperationId operation, bool durable) {
+    disk_gate_.open(now, [&](OperationId operation, bool durable) {
       if (!durable) disk_.too_late();
       ports_.operation_done(operation, {});
     });
@@ -51,8 +51,8 @@ class OperatorWrites final : public ControlPart {
   const SharedWriter& writer_;
   const StoreWriter& store_;
   DiskWatch& disk_;
-  PeerGate<OperationId> known_;
-  DiskGate<OperationId> kept_;
+  PeerGate<OperationId> peer_gate_;
+  DiskGate<OperationId> disk_gate_;
 };
 
 }  // namespace meshmq::node

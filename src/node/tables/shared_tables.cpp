@@ -32,9 +32,9 @@ const cluster::BucketDigests& SharedTables::digests() const {
   return digests_;
 }
 
-void SharedTables::add_marks(cluster::BucketDigests& sums, std::uint64_t since) const {
-  for (const auto& [id, rows] : tables_) rows->add_marks(sums, since);
-  for (const auto& [id, rows] : unknown_) rows.add_marks(sums, since);
+void SharedTables::add_tombstones(cluster::BucketDigests& sums, std::uint64_t since) const {
+  for (const auto& [id, rows] : tables_) rows->add_tombstones(sums, since);
+  for (const auto& [id, rows] : unknown_) rows.add_tombstones(sums, since);
 }
 
 std::uint64_t SharedTables::sum() const {

@@ -33,7 +33,7 @@ class SharedTables final : public cluster::SharedRows {
 
   bool apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) override;
   const cluster::BucketDigests& digests() const override;
-  void add_marks(cluster::BucketDigests& sums, std::uint64_t since) const override;
+  void add_tombstones(cluster::BucketDigests& sums, std::uint64_t since) const override;
   std::uint64_t sum() const override;
   void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
   bool holds(std::string_view key) const override;

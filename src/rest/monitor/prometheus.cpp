@@ -115,7 +115,7 @@ void add_durable_sessions(Exposition& page, const node::ControlStats& stats) {
       stats.messages_spared);
   page.histogram("meshmq_session_keeping_seconds",
                  "Time to commit a batch of session changes to the disk and the replicas",
-                 stats.keeping_times);
+                 stats.commit_latency);
 }
 
 void add_cluster(Exposition& page, const Exposed& exposed) {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "admin/commands/command_table.hpp"
-#include "admin/commands/kept.hpp"
+#include "admin/commands/when_committed.hpp"
 #include "admin/context/accounts.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
@@ -266,13 +266,14 @@ void ApiServer::run(const http::Request& request, Call call) {
   call.respond = [&context = context_, count, deletes, now = call.now, v5 = call.v5,
                   respond = std::move(call.respond)](http::Response response) {
     if (!context.has_written_since(count) && !deletes) return respond(std::move(response));
-    admin::when_kept(context, now, [response = std::move(response), respond, v5](const Result<void>& kept) {
-      if (kept || response.status >= 300) return respond(response);
-      Call refusal{};
-      refusal.respond = respond;
-      refusal.v5 = v5;
-      refusal.fail(Code::unknown, kept.error().message, 503);
-    });
+    admin::when_committed(context, now,
+                          [response = std::move(response), respond, v5](const Result<void>& committed) {
+                            if (committed || response.status >= 300) return respond(response);
+                            Call refusal{};
+                            refusal.respond = respond;
+                            refusal.v5 = v5;
+                            refusal.fail(Code::unknown, committed.error().message, 503);
+                          });
   };
   call.endpoint->run(*this, call);
 }

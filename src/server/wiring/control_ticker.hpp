@@ -28,13 +28,13 @@ class ControlTicker {
     timer_.async_wait([this, due](boost::system::error_code error) {
       if (error) return;
       tick_(std::chrono::duration_cast<std::chrono::microseconds>(Clock::now() - due));
-      if (has_traffic()) pace_.stir();
+      if (has_traffic()) pace_.note_activity();
       arm();
     });
   }
   /// Notes an event.
-  void stir() {
-    if (pace_.stir()) arm();
+  void note_activity() {
+    if (pace_.note_activity()) arm();
   }
 
  private:

@@ -119,7 +119,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
     shell_.event([&](node::Control& c) { c.link_up(node, net::read_clock()); });
   }
   void link_frame(const std::string& node, std::string_view frame) override {
-    if (!cluster::wire::is_routine(frame)) ticker_.stir();
+    if (!cluster::wire::is_routine(frame)) ticker_.note_activity();
     shell_.routine([&](node::Control& c) { c.link_frame(node, frame, net::read_clock()); });
   }
   void link_down(const std::string& node, cluster::LinkError error, const std::string& detail) override {
@@ -252,7 +252,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
   if (auto written = write_run_file(data_, config_, mesh_); !written) return written;
-  shell_.on_event = [this] { ticker_.stir(); };
+  shell_.on_event = [this] { ticker_.note_activity(); };
   ticker_.arm();
   await_signal();
   shell_.end_turn_soon();
@@ -441,7 +441,7 @@ void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
   const Now now = net::read_clock();
   shell_.routine([&](node::Control& control) {
     for (node::ToControl& message : batch) {
-      if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.stir();
+      if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.note_activity();
       control.handle(std::move(message), now);
     }
   });

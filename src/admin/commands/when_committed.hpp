@@ -10,7 +10,7 @@ namespace meshmq::admin {
 
 /// `done` is called when all running nodes and the disk have what this node has written, or with an error if
 /// it holds, but the disk does not take it.
-inline void when_kept(Context& context, Now now, std::function<void(const Result<void>&)> done) {
+inline void when_committed(Context& context, Now now, std::function<void(const Result<void>&)> done) {
   context.when_known(now, [&context, done = std::move(done)] {
     if (!context.control.stats().store_refusing) return done({});
     done(fail(Errc::io,
