@@ -1,11 +1,11 @@
-# Flags that hold for every file. Warnings are errors from the first commit.
+# Flags for every file. Warnings are errors.
 
 set(MESHMQ_FUZZ OFF CACHE BOOL "Only the pure libraries and the fuzzers; needs clang")
 set(MESHMQ_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them")
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM)
-  # Clones and worktrees share one cache: no path of theirs is part of its keys.
+  # Clones and worktrees share one cache: its keys contain no absolute paths.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE_PROGRAM})
 endif()
 
@@ -30,14 +30,14 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 if(MESHMQ_SANITIZE)
-  # Sanitized code is slow to optimise: what runs rarely (tests, command lines) is compiled as it stands.
+  # Sanitized code is slow to optimise: what runs rarely (tests, command lines) is not optimised.
   add_compile_options(-fsanitize=${MESHMQ_SANITIZE} -fno-omit-frame-pointer
                       $<IF:$<BOOL:$<TARGET_PROPERTY:MESHMQ_COLD>>,-O0,-Og>)
   add_link_options(-fsanitize=${MESHMQ_SANITIZE})
   if(MESHMQ_SANITIZE MATCHES "undefined")
     add_compile_options(-fno-sanitize-recover=undefined)
     if(NOT MESHMQ_FUZZ)
-      # A third of the compiler's time, for what ASan sees too or x86 does not mind. The fuzzers keep them.
+      # These checks cost a third of the compile time; ASan covers them or x86 tolerates it. Fuzzers keep them.
       add_compile_options(-fno-sanitize=null,alignment,vptr,pointer-overflow)
       # Checks as calls instead of inline code save another quarter.
       add_compile_options(--param=asan-instrumentation-with-call-threshold=0)
@@ -51,7 +51,7 @@ if(MESHMQ_SANITIZE)
   endif()
 endif()
 if(MESHMQ_FUZZ)
-  # The compiler of everyday is g++; clang's other opinions shall not stop the fuzzers.
+  # g++ is the main compiler; clang's additional warnings must not break the fuzzer build.
   add_compile_options(-fsanitize=fuzzer-no-link -Wno-error)
 endif()
 

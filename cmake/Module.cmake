@@ -1,12 +1,12 @@
 # meshmq_module(NAME n LAYER l [UNTHREADED] [DEPS modules...] [LIBS external targets...] [TEST_HELPERS files...])
 #
 # Declares one module as a static library `meshmq_<n>` with its unit tests in `<n>_test`.
-# Its sources are all .cpp files below it, but for tests (*_test.cpp), their helpers (testing/) and programs.
-# A module may use modules of a lower layer only; an upward or sideways dependency stops the configuration.
+# Its sources are all .cpp files below it, except tests (*_test.cpp), their helpers (testing/) and programs.
+# A module may use modules of a lower layer only; an upward or sideways dependency is a configure error.
 # LAYER <= 3 marks the module as pure: the purity test inspects its archive (tools/check_purity.py).
-# Files of a module are compiled several as one (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
+# A module is compiled as a unity build (CMAKE_UNITY_BUILD), its tests too: their private names must differ.
 # Unit tests of higher layers carry the label `threads`: they also run under the thread sanitizer;
-# UNTHREADED: not those of this one, which has no threads.
+# UNTHREADED omits that label, for a module without threads.
 
 function(meshmq_module)
   cmake_parse_arguments(M "UNTHREADED" "NAME;LAYER" "DEPS;LIBS;TEST_HELPERS" ${ARGN})

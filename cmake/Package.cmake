@@ -4,7 +4,7 @@ set(MESHMQ_PACKAGE_VERSION "${PROJECT_VERSION}" CACHE STRING "Version of the pac
 set(packaging ${CMAKE_SOURCE_DIR}/packaging/deb)
 set(made ${CMAKE_BINARY_DIR}/package)
 
-# ---- manual pages and completion, written by the program that knows the tables
+# ---- manual pages and completion, generated from the command and key tables
 set(pages meshmq.1 meshmq_ctl.1 meshmq.conf.5)
 list(TRANSFORM pages PREPEND ${made}/ OUTPUT_VARIABLE page_files)
 list(TRANSFORM page_files APPEND .gz OUTPUT_VARIABLE page_archives)
@@ -41,7 +41,7 @@ install(FILES ${made}/meshmq.bash DESTINATION share/bash-completion/completions 
 install(FILES ${made}/_meshmq ${made}/_meshmq_ctl DESTINATION share/zsh/vendor-completions COMPONENT package OPTIONAL)
 install(FILES ${packaging}/copyright DESTINATION share/doc/meshmq COMPONENT package)
 
-# ---- settings below a prefix; those that are there are somebody's
+# ---- settings below a prefix; existing files are not overwritten
 install(CODE "
   get_filename_component(prefix \"\${CMAKE_INSTALL_PREFIX}\" ABSOLUTE)
   file(GLOB_RECURSE settings RELATIVE \"${CMAKE_SOURCE_DIR}/etc\" \"${CMAKE_SOURCE_DIR}/etc/*\")

@@ -1,5 +1,5 @@
-# meshmq_portable(PROGRAM...): the same programs once more, in build/PRESET/portable, which need nothing of the system but
-# its kernel: the same objects, linked with archives (tools/link_archives.py). The target `portable` makes them all.
+# meshmq_portable(PROGRAM...): statically linked copies of the programs in build/PRESET/portable, made from
+# the same objects (tools/link_archives.py). The target `portable` makes them all.
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_custom_target(portable)
@@ -23,14 +23,14 @@ function(meshmq_portable)
   endforeach()
 endfunction()
 
-# meshmq_portable_dynamic(PROGRAM): libcurl needs libraries of which Debian has no archives. So the node looks for its
+# meshmq_portable_dynamic(PROGRAM): libcurl needs libraries that Debian does not ship as static. So the node looks for its
 # shared libraries in its own directory, and a static launcher starts it (packaging/portable/launcher.c).
 function(meshmq_portable_dynamic program)
   get_target_property(libraries ${program} LINK_LIBRARIES)
   add_executable(${program}_portable EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${program}>
                                      ${CMAKE_SOURCE_DIR}/packaging/portable/lookups.cpp)
   target_link_libraries(${program}_portable PRIVATE ${libraries})
-  # Unlike RUNPATH, RPATH also holds for what the libraries need, and comes before LD_LIBRARY_PATH.
+  # Unlike RUNPATH, RPATH also applies to indirect dependencies, and takes precedence over LD_LIBRARY_PATH.
   target_link_options(${program}_portable PRIVATE LINKER:--disable-new-dtags $<TARGET_PROPERTY:${program},LINK_OPTIONS>)
   set_target_properties(
     ${program}_portable

@@ -1,7 +1,7 @@
 # Headers of the standard library, fmt and GoogleTest are compiled once in a tree, not in each unit.
 #
 # g++ finds precompiled.hpp.gch on the include path by itself, and reads the plain header where its flags do not fit.
-# So ccache sees only text and clones keep sharing it, which target_precompile_headers() would end.
+# So ccache sees only text and clones keep sharing it, which target_precompile_headers() would prevent.
 
 # meshmq_precompiled(KIND COLD LIBRARIES...): the target precompiled_KIND, with the flags of its users.
 function(meshmq_precompiled kind cold)
@@ -53,7 +53,7 @@ function(meshmq_use_precompiled directory)
   endforeach()
 endfunction()
 
-# The debug tree goes without, so that a missing include shows.
+# The debug build uses none, so that missing includes are detected.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_UNITY_BUILD)
   meshmq_precompiled(product OFF fmt::fmt)
   meshmq_precompiled(tests ON fmt::fmt GTest::gtest)

@@ -1,4 +1,4 @@
-# The checks of our style and of the layers, and the end-to-end tests. Unit tests stand with their rooms.
+# The checks of our style and of the layers, and the end-to-end tests. Unit tests are in their modules.
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
@@ -43,7 +43,7 @@ meshmq_tidy_test(containers ${CMAKE_SOURCE_DIR}/tools/check_containers.py $<TARG
 add_subdirectory(conformance)
 
 # meshmq_e2e_test(NAME [threads]): tests/e2e/test_<NAME>.py against the binaries of this build.
-# `threads` names what the thread sanitizer runs too.
+# With `threads` it also runs under the thread sanitizer.
 function(meshmq_e2e_test NAME)
   add_test(NAME e2e.${NAME} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/test_${NAME}.py)
   set_tests_properties(
@@ -145,11 +145,11 @@ set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ME
 
 add_subdirectory(clients)
 
-# What `make check` builds: unit tests, and the programs that the checks of documents ask.
+# What `make check` builds: unit tests, and the programs that the documentation checks run.
 get_property(unit_tests GLOBAL PROPERTY MESHMQ_UNIT_TESTS)
 add_custom_target(checks DEPENDS ${unit_tests} config_keys rest_reference meshmq_write_manual meshmq meshmq_ctl)
 
-# What `make test` builds under the thread sanitizer: rooms with threads, and the server for the tests marked so.
+# What `make test` builds under the thread sanitizer: modules with threads, and the server for the tests marked so.
 get_property(threaded_tests GLOBAL PROPERTY MESHMQ_THREADED_TESTS)
 set(threaded_programs)
 foreach(program meshmq meshmq_ctl)

@@ -74,7 +74,7 @@ class ByteBuffer {
   void grow(std::size_t capacity) {
     if (is_large(capacity) && move_to_kept_block(capacity)) return;
     void* const grown = std::realloc(block_.data, capacity);
-    MESHMQ_ASSERT(grown != nullptr, "there is memory for a buffer");
+    MESHMQ_ASSERT(grown != nullptr, "out of memory for a buffer");
     block_ = {static_cast<char*>(grown), block_.size, capacity};
   }
 

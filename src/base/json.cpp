@@ -8,8 +8,8 @@
 
 namespace meshmq {
 
-/// Also what a terminal takes for a command: it is the same text to whoever reads JSON. Bytes that are no
-/// UTF-8 have no place in it.
+/// Also escapes terminal control characters, which changes nothing for a JSON parser. Invalid UTF-8 is not
+/// passed through.
 std::string Json::quote(std::string_view value) {
   std::string result = "\"";
   while (!value.empty()) {

@@ -31,7 +31,7 @@ void* LargeBlockCache::allocate(std::size_t bytes) {
   const std::size_t capacity = capacity_for(bytes);
   void* block = take(capacity, capacity).data;
   if (block == nullptr) block = std::malloc(capacity);
-  MESHMQ_ASSERT(block != nullptr, "there is memory for a large block");
+  MESHMQ_ASSERT(block != nullptr, "out of memory for a large block");
   return block;
 }
 

@@ -6,7 +6,7 @@ namespace meshmq::config {
 
 namespace {
 
-/// Who comes in has shown a certificate or a key of his own.
+/// Whether every client must present a certificate or a pre-shared key.
 bool knows_everybody(const Listener& listener) {
   if (!listener.has_tls()) return false;
   const tls::Options& tls = listener.tls;

@@ -1,5 +1,5 @@
 #pragma once
-// Whether people whom nobody knows come in from other machines.
+// Detects whether anonymous clients can connect from other machines.
 
 #include <string>
 #include <string_view>
@@ -11,7 +11,7 @@ namespace meshmq::config {
 /// 127.0.0.1, ::1, localhost
 bool is_loopback(std::string_view host);
 
-/// By which listeners they do, and what closes them; empty: by none.
+/// Describes the listeners that allow it, and how to disable it; empty if there are none.
 std::string anonymous_access(const Config& config);
 
 }  // namespace meshmq::config

@@ -92,7 +92,7 @@ class Loader {
         listener.kind = kind;
         listener.name = name_in(pattern, key);
         name_tls(listener.tls, fmt::format("listener.{}.{}", kind, listener.name));
-        // What is answered to those who ask for a protocol, unless the key alpn says otherwise.
+        // The default ALPN protocol, which the key alpn overrides.
         if (listener.kind == "ssl") listener.tls.alpn = "mqtt";
         if (listener.kind == "wss") listener.tls.alpn = "http/1.1";
         add_host_names(listener);
@@ -405,7 +405,7 @@ class Loader {
     }
   }
 
-  /// Who wants names of certificates may think that all names are.
+  /// An operator who takes names from certificates may assume that every client's name is verified.
   void warn_of_names_without_proof(const Listener& listener) {
     const tls::Options& tls = listener.tls;
     const bool username = tls.peer_cert_as_username != tls::PeerCertAs::nothing;

@@ -29,9 +29,9 @@ std::nullopt_t give_up(const std::string& line) {
   return std::nullopt;
 }
 
-/// Who types here, for the audit log: not root if somebody has become it with sudo.
+/// The user name for the audit log; under sudo, that of the invoking user.
 std::string user() {
-  // One thread: nobody changes the environment or the entry meanwhile.
+  // Single-threaded, so the environment and the passwd entry cannot change meanwhile.
   const char* before = std::getenv("SUDO_USER");  // NOLINT(concurrency-mt-unsafe)
   if (before != nullptr && *before != '\0') return before;
   const passwd* entry = ::getpwuid(::geteuid());  // NOLINT(concurrency-mt-unsafe)

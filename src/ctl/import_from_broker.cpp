@@ -36,7 +36,7 @@ int complain(const std::string& line, int status) {
   return status;
 }
 
-/// Without showing it, if somebody types it.
+/// Input from a terminal is not echoed.
 std::string ask_password(const std::string& user) {
   termios before{};
   const bool typed = ::tcgetattr(STDIN_FILENO, &before) == 0;
@@ -122,7 +122,7 @@ int import_from_broker(const CtlRequest& request) {
   if (url->user && !url->password) url->password = ask_password(*url->user);
   const std::string from = url->shown();
   Import import;
-  // Whoever cannot take them is found out before they are read.
+  // Checks that the node accepts the messages before reading them.
   if (const int status = give(request, from, {}, import); status != done) return status;
   const auto fetched = fetch_retained(*url);
   if (!fetched) return complain(fetched.error().message, refused);

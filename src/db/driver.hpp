@@ -20,7 +20,7 @@
 
 namespace meshmq::db {
 
-/// Values of clients stand in `arguments` and are never read as the database's language.
+/// Client-supplied values go in `arguments` and are never interpreted as query text.
 ///
 ///              text                 arguments            names            fields
 ///   SQL        the statement        its parameters                        columns by name; none: all

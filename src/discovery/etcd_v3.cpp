@@ -38,7 +38,7 @@ class V3 final : public EtcdApi {
     caller_.call(request("/v3/auth/authenticate", body),
                  [this, next = std::move(next)](const http::Response& answer) {
                    const std::string why = json_text_at(answer.body, "/error");
-                   // A server that asks nobody for a name takes this one, too.
+                   // A server without authentication accepts the request anyway.
                    if (why.find("authentication is not enabled") != std::string::npos) return next();
                    token_ = answer.status == 200 ? json_text_at(answer.body, "/token") : std::string();
                    if (token_.empty()) return caller_.refused(answer, why.empty() ? "no token" : why);
@@ -46,7 +46,7 @@ class V3 final : public EtcdApi {
                  });
   }
 
-  /// Written if nobody has; gone with its lease.
+  /// The key is created only if absent, and expires with its lease.
   void lock(std::function<void(bool)> next) override {
     post("/v3/lease/grant", json::object{{"TTL", EtcdNames::lock_ttl_s}},
          [this, next = std::move(next)](const http::Response& granted) {

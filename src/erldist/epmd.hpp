@@ -39,7 +39,7 @@ struct Registered {
 };
 /// nullopt: more bytes are needed.
 std::optional<Result<Registered>> decode_registered(std::string_view bytes);
-/// The whole reply: EPMD closes behind it. not_found if nobody has that name.
+/// Takes the whole reply, after which EPMD closes. not_found if the name is not registered.
 Result<Registration> decode_lookup(std::string_view bytes);
 
 /// Serving side: a table of names, each held by one open connection.

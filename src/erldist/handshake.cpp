@@ -186,7 +186,7 @@ void Handshake::handle_name(std::string_view message) {
   step_ = Step::wait_welcome;
 }
 
-/// The caller has said only its host, and asks for the rest. The challenge is a number that nobody else has.
+/// The caller sent only its host and requests a name. The challenge serves as a unique number.
 void Handshake::give_name() {
   peer_.name = "dyn" + std::to_string(challenge_) + "@" + peer_.name;
   peer_.creation = challenge_ | 1;
@@ -202,7 +202,7 @@ void Handshake::send_named() {
 }
 
 void Handshake::welcome(Welcome decision, Now now) {
-  MESHMQ_ASSERT(wants_welcome(), "nobody asked");
+  MESHMQ_ASSERT(wants_welcome(), "the handshake is not waiting for a decision");
   deadline_ = now.mono + wait_;
   if (decision == Welcome::not_allowed || !missing_flags(peer_.flags, flag::mandatory).empty()) {
     send("snot_allowed");
@@ -362,7 +362,7 @@ void Handshake::tick(Now now) {
 }
 
 void Handshake::closed() {
-  // Whoever gets a wrong digest just closes: after our reply that is the only likely reason.
+  // A peer that gets a wrong digest just closes; after our reply that is the only likely reason.
   if (step_ == Step::wait_ack) {
     return fail_with(HandshakeError::cookie_refused, "node '" + peer_.name + "' refused our cookie");
   }

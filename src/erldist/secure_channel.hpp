@@ -1,6 +1,6 @@
 #pragma once
-// What may stand between a socket's bytes and those of the distribution protocol: TLS (cluster.proto_dist =
-// inet_tls). An interface, so that who speaks the protocol knows nothing of TLS.
+// An optional TLS layer below the distribution protocol (cluster.proto_dist = inet_tls). An interface, so
+// that the protocol code does not depend on TLS.
 
 #include <cstdint>
 #include <memory>

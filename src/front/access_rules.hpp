@@ -18,7 +18,7 @@ class AccessRule {
   /// Fails with what was expected.
   static Result<AccessRule> parse(std::string_view text);
 
-  /// Nothing: the rule does not speak of this address (4 or 16 bytes).
+  /// nullopt: the rule does not match this address (4 or 16 bytes).
   std::optional<bool> judge(std::string_view raw_address) const;
 
  private:
@@ -27,7 +27,7 @@ class AccessRule {
   AddressRange range_;
 };
 
-/// In order: the first rule that speaks of an address decides; if none does, it may connect.
+/// The first rule that matches an address decides; if none does, it may connect.
 class AccessRules {
  public:
   void add(AccessRule rule) { rules_.push_back(std::move(rule)); }

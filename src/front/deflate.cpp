@@ -24,7 +24,7 @@ Bytef* writable(const char* bytes) {
 struct Inflator::Stream {
   explicit Stream(int window_bits) {
     const int result = ::inflateInit2(&z, -window_bits);
-    MESHMQ_ASSERT(result == Z_OK, "zlib takes its parameters, and memory does not run out");
+    MESHMQ_ASSERT(result == Z_OK, "cannot initialize zlib");
   }
   ~Stream() { ::inflateEnd(&z); }
   Stream(const Stream&) = delete;
@@ -93,7 +93,7 @@ struct Deflator::Stream {
   explicit Stream(const DeflateParams& params) {
     const int result = ::deflateInit2(&z, params.level, Z_DEFLATED, -params.server_window_bits,
                                       params.mem_level, params.strategy);
-    MESHMQ_ASSERT(result == Z_OK, "zlib takes its parameters, and memory does not run out");
+    MESHMQ_ASSERT(result == Z_OK, "cannot initialize zlib");
   }
   ~Stream() { ::deflateEnd(&z); }
   Stream(const Stream&) = delete;

@@ -19,8 +19,8 @@ struct DeflateParams {
   int strategy = 0;   ///< zlib's number
 };
 
-/// Makes the client's messages plain. Without takeover it holds memory only within a message. Never puts out
-/// more than is asked for at a time: a bomb is met by whoever counts the plain bytes.
+/// Decompresses the client's messages. Without context takeover it holds memory only within a message. Output
+/// is limited per call, so the caller can stop a decompression bomb by counting bytes.
 class Inflator {
  public:
   explicit Inflator(const DeflateParams& params);

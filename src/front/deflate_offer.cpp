@@ -78,7 +78,7 @@ struct Offer {
   int client_bits = window_bits_max;
 };
 
-/// Nothing: a parameter that nobody knows, has no business there or a wrong value.
+/// nullopt if a parameter is unknown, not allowed in an offer, or has an invalid value.
 std::optional<Offer> read(const ExtensionOffer& extension) {
   Offer offer;
   std::set<std::string_view> seen;

@@ -96,8 +96,8 @@ Tlv take_tlv(ByteReader& reader) {
   return {type, reader.bytes16()};
 }
 
-/// Five bytes about the connection and the certificate's verification, then extensions of its own. The name
-/// in a certificate that the balancer has not verified is what anybody may write there.
+/// Five bytes about the connection and the certificate's verification, then nested extensions. The name in an
+/// unverified certificate cannot be trusted.
 Result<void> read_ssl(std::string_view value, ProxyHeader& header) {
   ByteReader reader(value);
   reader.u8();

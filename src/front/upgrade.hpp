@@ -19,7 +19,7 @@ struct UpgradeOptions {
   bool check_origin_enable = false;
   bool allow_origin_absence = true;
   std::vector<std::string> check_origins = {};           ///< http://localhost:18083
-  std::string proxy_address_header = {};                 ///< empty: nobody in front is believed
+  std::string proxy_address_header = {};                 ///< empty: no proxy header is trusted
   std::string proxy_port_header = {};                    ///< of the client whose address is in the other one
   std::optional<DeflateParams> compress = std::nullopt;  ///< nothing: never
 };

@@ -65,7 +65,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
       accept();
     });
   }
-  /// Out of descriptors, as a rule: a silent client gives one back, and whoever waits goes on waiting.
+  /// Usually out of descriptors: closing an idle client frees one, and pending connections stay queued.
   void accept_later(error_code reason) {
     if (!std::exchange(told_, true)) log_.error("HTTP: cannot accept connections: {}", reason.message());
     if (const auto silent = slots_.yield_silent()) (*silent)->close();
@@ -111,7 +111,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
   std::uint16_t port_ = 0;
   std::set<Connection*> connections_;
   FairSlots<Connection*> slots_;
-  bool told_ = false;  ///< that nobody can be accepted
+  bool told_ = false;  ///< accept failure has been logged
 };
 
 Result<std::unique_ptr<Server>> Server::start(asio::io_context& io, const ServerOptions& options,

@@ -73,7 +73,7 @@ void Acceptor::admit(tcp::socket socket) {
   if (verdict.admitted) events_.comes(caller, std::move(socket));
 }
 
-/// No descriptors, as a rule: a silent caller gives one back, and who waits goes on waiting.
+/// Usually out of descriptors: closing an idle caller frees one, and pending connections stay queued.
 void Acceptor::accept_later(const std::string& reason) {
   if (!std::exchange(told_, true)) log_.error("{}: cannot accept connections: {}", name_, reason);
   if (const auto silent = slots_.yield_silent()) events_.goes(*silent);

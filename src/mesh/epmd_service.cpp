@@ -151,7 +151,7 @@ class EpmdService::Impl : public std::enable_shared_from_this<Impl> {
                       });
   }
 
-  /// A registered node is no stranger: only this machine's may be.
+  /// A registered node no longer counts as a pending connection; only local nodes can register.
   void wait_for_close(const SessionPtr& session) {
     session->timer.cancel();
     acceptor_->leave(session->id);

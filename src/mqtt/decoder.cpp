@@ -100,7 +100,7 @@ DecodeResult Decoder::decode(std::string_view bytes, const DecodeOptions& option
   if (header.state == FixedHeader::State::malformed) {
     return refuse({ReasonCode::malformed_packet, "remaining length of more than four bytes"});
   }
-  // The version of a CONNECT stands in its body; so do its flags wait, which 3.1 does not use.
+  // The version of a CONNECT is in its body, so the check of its flags, which 3.1 does not use, is deferred.
   const bool bad_length = !header.shortest && options.strict;
   if (bad_length && options.version == Version::v5 && result.type != PacketType::connect) {
     return refuse({ReasonCode::malformed_packet, needless_length});

@@ -76,7 +76,7 @@ std::uint8_t subscription_options(const Subscription& entry, Version version) {
 
 void LengthPrefix::close() {
   std::size_t length = out_.size() - at_ - 1;
-  MESHMQ_ASSERT(length <= remaining_length_max, "longer than MQTT can say");
+  MESHMQ_ASSERT(length <= remaining_length_max, "the length exceeds MQTT's maximum");
   char encoded[4];
   std::size_t count = 0;
   for (; length >= 0x80; length >>= 7) encoded[count++] = static_cast<char>(length | 0x80);
@@ -86,7 +86,7 @@ void LengthPrefix::close() {
 }
 
 void encode_packet(const Connect& packet, Version version, std::string& out) {
-  MESHMQ_ASSERT(packet.version == version, "CONNECT says its own version");
+  MESHMQ_ASSERT(packet.version == version, "the version must match the CONNECT packet's");
   const PacketFrame frame(PacketType::connect, 0, out);
   ByteWriter w(out);
   w.bytes16(version == Version::v3_1 ? "MQIsdp" : "MQTT");

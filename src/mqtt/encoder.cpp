@@ -110,7 +110,7 @@ std::size_t PublishEncoder::write(char* out) const {
 }
 
 std::size_t PublishEncoder::write_head(char* out) const {
-  MESHMQ_ASSERT(remaining_length_ <= remaining_length_max, "larger than MQTT can say: check size() first");
+  MESHMQ_ASSERT(remaining_length_ <= remaining_length_max, "too large for MQTT: check size() first");
   const auto qos = static_cast<std::uint8_t>(publish_.qos);
   RawWriter w(out);
   w.u8(first_byte(PacketType::publish, static_cast<std::uint8_t>((publish_.dup ? 0x08 : 0) | qos << 1 |

@@ -13,10 +13,10 @@ PartList::PartList(std::vector<ControlPart*> parts, Logger log) : parts_(std::mo
   for (ControlPart* part : parts_) {
     if (part->frames() == FrameOwner::nobody) continue;
     const bool is_new = owners_.emplace(part->frames(), part).second;
-    MESHMQ_ASSERT(is_new, "frames come to one part");
+    MESHMQ_ASSERT(is_new, "each frame type has only one handler");
   }
   for (const FrameRow& row : peer_frames)
-    MESHMQ_ASSERT(owners_.contains(row.owner), "somebody hears a frame");
+    MESHMQ_ASSERT(owners_.contains(row.owner), "every frame type has a handler");
 }
 
 void PartList::pass_on(const PeerEvent& event, Now now) const {

@@ -34,8 +34,8 @@ inline constexpr std::uint32_t scram_iterations_max = 1'000'000;
 /// Slow, see pbkdf2().
 ScramVerifier make_scram_verifier(Digest digest, std::string_view password, std::string_view salt,
                                   std::uint32_t iterations);
-/// For a name that nobody has: nothing proves anything against it, and its salt is always the same, so that
-/// asking does not tell which names there are. `secret` is the server's.
+/// A mock verifier for an unknown user. No proof matches it, and its salt is constant, which prevents user
+/// enumeration. `secret` is the server's.
 ScramVerifier make_mock_verifier(Digest digest, std::string_view username, std::string_view secret,
                                  std::uint32_t iterations);
 

@@ -45,7 +45,7 @@ bool CommitThread::take(std::vector<Submission>& submissions) {
   std::unique_lock lock(mutex_);
   const auto ready = [this] { return stopping_ || !queue_.empty(); };
   if (unsynced_ && options_.sync == SyncPolicy::interval) {
-    // The sync is due also if nothing else comes.
+    // The fsync is due even if no further batch arrives.
     if (!wake_.wait_for(lock, options_.sync_interval, ready)) return true;
   } else if (database_->wants_reclaim()) {
     if (!wake_.wait_for(lock, std::chrono::seconds(1), ready)) return true;
@@ -98,7 +98,7 @@ void CommitThread::commit(std::span<Submission> submissions) {
 Result<void> CommitThread::write() {
   const bool sync = options_.sync == SyncPolicy::every;
   Result<void> result = database_->write(batches_, sync ? Sync::yes : Sync::no);
-  // All of it again: what was written of it is the same.
+  // Retrying all batches is safe, because writes are idempotent.
   if (!result && reserve_.release()) result = database_->write(batches_, sync ? Sync::yes : Sync::no);
   unsynced_ = unsynced_ || (result && !sync);
   return result;

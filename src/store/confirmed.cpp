@@ -23,7 +23,7 @@ std::string content_of(const std::string& path) {
   return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
 }
 
-/// RocksDB gives every opening a manifest of its own, and CURRENT names it.
+/// RocksDB creates a manifest each time it opens a database, and names it in CURRENT.
 struct Session {
   std::uint64_t id = 0;
   std::string manifest;
@@ -96,7 +96,7 @@ void Confirmed::begin(const std::string& path, std::uint64_t change) {
   session_ = session.id;
   manifest_ = ::open(session.manifest.c_str(), O_RDONLY | O_CLOEXEC);
   manifest_bytes_ = size_of(manifest_);
-  // A new file: the old one may have another name in a copy.
+  // Creates a new file, because the old one may be hard-linked into a copy.
   ::unlink((path + file_name).c_str());
   fd_ = ::open((path + file_name).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
   note(change);
@@ -106,7 +106,7 @@ void Confirmed::note(std::uint64_t change) {
   if (fd_ < 0) return;
   const std::string bytes = record(session_, change, manifest_bytes_);
   manifest_bytes_ = size_of(manifest_);
-  // What a full disk refuses leaves an earlier change there, and that is true as well.
+  // If the write fails, the file keeps an earlier sequence number, which is still valid.
   [[maybe_unused]] const ssize_t written = ::pwrite(fd_, bytes.data(), bytes.size(), 0);
 }
 

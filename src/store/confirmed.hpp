@@ -27,7 +27,7 @@ class Confirmed {
   static std::optional<Found> read(const std::string& path);
   /// Repairs a truncated CURRENT file, if the record proves which manifest it named.
   static void repair_torn_current(const std::string& path);
-  /// The session that is open now begins with this change. Without the file nothing is noted.
+  /// Starts recording at sequence number `change`. If the file cannot be created, note() does nothing.
   void begin(const std::string& path, std::uint64_t change);
   void note(std::uint64_t change);
 

@@ -22,20 +22,20 @@ namespace {
 
 constexpr std::size_t write_bytes_max = 4 * 1024 * 1024;
 
-/// Without its first file RocksDB would take the rest for rubbish and begin anew.
+/// Without CURRENT, RocksDB would discard the other files and create an empty database.
 bool lacks_current_file(const std::string& path) {
   std::error_code error;
   if (std::filesystem::exists(path + "/CURRENT", error)) return false;
   for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
     const std::string name = entry.path().filename().string();
-    // The first manifest stands before there is a CURRENT, and says nothing yet.
+    // The first manifest is written before CURRENT, and describes no data yet.
     if (name == "MANIFEST-000001") continue;
     if (name.starts_with("MANIFEST") || name.ends_with(".sst") || name.ends_with(".log")) return true;
   }
   return false;
 }
 
-/// Sessions and hashes of passwords are nobody's business but this node's. RocksDB makes files for everybody.
+/// The store holds sessions and password hashes, and RocksDB creates world-readable files.
 void restrict_permissions(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
@@ -50,9 +50,9 @@ tl::unexpected<Error> too_new(const std::string& path, const std::string& what) 
                           path, what, format));
 }
 
-/// How much of the log counts. What lies behind the last confirmed change may be torn in any way, and the
-/// sum tells whether anything before it is missing. Without that number only a record that is cut short at
-/// the very end is what a crash leaves.
+/// The write-ahead log may be torn in any way after the last confirmed change; the sequence number shows
+/// whether anything before it is missing. If that number is unknown, only a truncated last record is
+/// tolerated.
 rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
   return confirmed_is_known ? rocksdb::WALRecoveryMode::kPointInTimeRecovery
                             : rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
@@ -69,7 +69,7 @@ node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query)
   return page;
 }
 
-/// The next keys and values, each behind its length, in the memory of `rows`; empty at the end.
+/// Returns the next keys and values, length-prefixed, reusing the memory of `rows`; empty at the end.
 std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   constexpr std::size_t packed_bytes = 512 * 1024;
   rows.clear();
@@ -80,7 +80,7 @@ std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   return rows;
 }
 
-/// One iterator serves all keys: Get() would read a large file's index anew for each, past the small cache.
+/// One iterator serves all keys: Get() would reread a large file's index, which exceeds the cache, each time.
 node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) {
   node::StorePage page;
   for (const std::string& key : query.keys) {
@@ -92,12 +92,12 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
   return page;
 }
 
-/// Rows of the journal count together: a message, and the id by which it is known when it comes again.
+/// Journal rows must be written atomically, such as a message and its deduplication id.
 bool must_be_atomic(const node::StoreChange& change) {
   return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
 }
 
-/// RocksDB finds the place of a key fastest behind the one before. A batch that may be cut keeps its order.
+/// RocksDB inserts sorted keys fastest. A batch that may be split across writes keeps its order.
 std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& batch) {
   std::vector<const node::StoreChange*> changes;
   changes.reserve(batch.size());
@@ -178,7 +178,7 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(area)));
   after.empty() ? it->SeekToFirst() : it->Seek(slice(after));
   if (it->Valid() && !after.empty() && it->key() == slice(after)) it->Next();
-  // Another thread reads ahead, where one can be had: a start waits for this loop.
+  // Startup waits for this loop, so another thread reads ahead if one is available.
   std::string spare;
   for (std::string rows = read_packed(*it); !rows.empty();) {
     const auto policy = it->Valid() ? std::launch::async | std::launch::deferred : std::launch::deferred;
@@ -206,8 +206,8 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
   return page;
 }
 
-/// RocksDB's own way on after an error, Resume(), may keep the log that has failed: the next write to it ends
-/// the process by an assertion.
+/// Used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it would
+/// abort the process.
 Result<void> Database::reopen() {
   reclaimer_.reset();
   rocks_.reset();
@@ -266,7 +266,7 @@ void Database::confirm() {
 }
 
 Result<void> Database::sync() {
-  // An assertion of RocksDB ends the process that syncs a log behind a write that failed.
+  // RocksDB aborts if the write-ahead log is synced after a failed write.
   if (write_failed_) return fail(Errc::io, "disk writes are failing");
   const rocksdb::Status status = rocks_->db->SyncWAL();
   write_failed_ = !status.ok();

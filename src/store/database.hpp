@@ -60,11 +60,11 @@ class Database {
   void confirm();
 
   std::string path_;
-  std::unique_ptr<Rocks> rocks_;        ///< absent while it cannot be opened again
+  std::unique_ptr<Rocks> rocks_;        ///< null while reopening fails
   std::optional<Reclaimer> reclaimer_;  ///< of rocks_
   std::string owner_;
   Confirmed confirmed_;
-  bool write_failed_ = false;  ///< the last write: its log takes nothing more
+  bool write_failed_ = false;  ///< the database must be reopened before the next write
 };
 
 }  // namespace meshmq::store

@@ -31,7 +31,7 @@ std::uint64_t allocated_bytes(const std::string& path) {
 
 bool DiskReserve::take() {
   if (held_) return true;
-  // That of a process which was killed.
+  // Reuses the reserve of a process that was killed.
   if (bytes_ == 0) bytes_ = std::min(bytes_max, allocated_bytes(path_));
   if (bytes_ >= bytes_min && allocated_bytes(path_) >= bytes_) return held_ = true;
   const std::uint64_t half = free_bytes(path_) / 2;

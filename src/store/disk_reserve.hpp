@@ -23,7 +23,7 @@ class DiskReserve {
 
  private:
   std::string path_;
-  std::uint64_t bytes_ = 0;  ///< of the first time
+  std::uint64_t bytes_ = 0;  ///< size of the reserve
   bool held_ = false;
 };
 

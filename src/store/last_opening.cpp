@@ -10,7 +10,7 @@ namespace meshmq::store {
 
 namespace {
 
-/// RocksDB writes its options down at each opening.
+/// RocksDB writes an OPTIONS file each time it opens a database.
 std::string newest_options_file(const std::string& path) {
   std::string newest;
   std::error_code error;
@@ -24,8 +24,8 @@ std::string newest_options_file(const std::string& path) {
 
 }  // namespace
 
-/// That version leaves no note of its own, and a sequence number does not tell its writes from those before a
-/// crash. But it keeps a default of RocksDB that database_options() changes.
+/// That version writes no marker, and sequence numbers cannot distinguish its writes from those before a
+/// crash. It is recognized by a RocksDB default that database_options() overrides.
 bool opened_by_version_without_journal(const std::string& path) {
   if (Confirmed::read(path)) return false;
   std::ifstream file(newest_options_file(path));

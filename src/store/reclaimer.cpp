@@ -70,7 +70,7 @@ void Reclaimer::step(Clock::time_point now) {
   try {
     compaction_ = std::async(std::launch::async, [this] { compact(); });
   } catch (const std::system_error&) {
-    return;  // no thread is to be had now
+    return;  // no thread is available
   }
   deleted_bytes_ = 0;
   not_before_ = now + interval;

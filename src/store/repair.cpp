@@ -23,7 +23,7 @@ namespace {
 
 /// Version, time and writer of a row's stamp: the larger one is the newer row.
 constexpr std::size_t stamp_bytes = 17;
-/// Halvings of the way to the next readable row: beyond that they are next to each other.
+/// Bisection steps in the search for the next readable row; after these the bounds are adjacent.
 constexpr int bisections_max = 64;
 
 enum class Copy : std::uint8_t { links_only, bytes_too };
@@ -91,7 +91,7 @@ class Reader {
   }
   bool readable(const std::string& key) const { return seek(key)->status().ok(); }
 
-  /// The first key behind `bad` from which on there is something to read; nothing if there is none.
+  /// The first key after `bad` at which reading can resume; nullopt if there is none.
   std::optional<std::string> next_readable(std::string bad) const {
     std::optional<std::string> good;
     std::string prefix = bad;
@@ -119,7 +119,7 @@ class Reader {
   StoreArea area_;
 };
 
-/// Takes what is newer than what it has.
+/// Merges rows into a database, keeping the newest version of each key.
 class RowMerger {
  public:
   RowMerger(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
@@ -149,8 +149,8 @@ class RowMerger {
   rocksdb::Status status_;
 };
 
-/// RepairDB learns of families from files of rows, and drops what a log has for others. So each gets a file,
-/// with nothing but the deletion of a key that nobody uses.
+/// RepairDB discovers column families from SST files, and drops log records of unknown families. So each
+/// family gets an SST file that only deletes an unused key.
 rocksdb::Status make_families_known(const fs::path& work) {
   const std::string seed = work.string() + ".seed";
   std::error_code error;
@@ -173,7 +173,7 @@ rocksdb::Status make_families_known(const fs::path& work) {
   return status;
 }
 
-/// What the database says itself, past damage in its log, and then what its files say without it.
+/// Reads the database twice: first normally, skipping corrupt log records, then as rebuilt by RepairDB.
 Result<void> collect(const fs::path& from, const fs::path& work, RowMerger& to) {
   rocksdb::DBOptions options = database_options();
   options.create_if_missing = false;
@@ -224,10 +224,10 @@ std::string dated_name(const std::string& path) {
 
 void keep_files(const std::string& path) {
   std::error_code error;
-  // A repair has ended between its last two steps.
+  // Completes a repair that was interrupted between its last two renames.
   if (!fs::exists(path, error) && fs::exists(path + ".new", error)) fs::rename(path + ".new", path, error);
   const std::string kept = path + ".before";
-  // From a start that did not come to its end: they are the older ones.
+  // Links left by an interrupted start are older, so they are preserved.
   if (fs::exists(kept, error) || !fs::exists(path + "/CURRENT", error)) return;
   if (copy_files(path, path + ".linking", Copy::links_only)) {
     fs::remove_all(path + ".linking", error);
@@ -238,7 +238,7 @@ void keep_files(const std::string& path) {
 
 void forget_kept_files(const std::string& path) {
   std::error_code error;
-  // Under another name first: what is half gone must not be taken for what was there.
+  // Renames first, so that a partly deleted directory is never mistaken for a complete copy.
   fs::rename(path + ".before", path + ".linking", error);
   fs::remove_all(path + ".linking", error);
 }

@@ -22,12 +22,12 @@ struct Repaired {
   std::size_t sessions = 0;
 };
 
-/// Whether values begin with a stamp that tells the newer of two. Without, the database is believed first.
+/// Whether values begin with a timestamp that selects the newer version. Otherwise the first one read wins.
 enum class Stamped : bool { no, yes };
 
-/// Puts a new database in the place of a damaged one, which must be closed. It has every row that any file or
-/// log still holds whole, the newest of each key, and `damage` as node::damage_note. Until it is complete the
-/// old one stays where it is: an end in between costs nothing, and a failure neither.
+/// Replaces a damaged database, which must be closed. The new one has the newest intact version of every row
+/// in any file or log, and `damage` as node::damage_note. The old one stays in place until the new one is
+/// complete, so a crash or failure loses nothing.
 Result<Repaired> repair(const std::string& path, const std::string& node, const std::string& damage,
                         Stamped stamped = Stamped::yes);
 

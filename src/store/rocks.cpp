@@ -13,8 +13,8 @@ namespace meshmq::store {
 
 namespace {
 
-/// RocksDB's diary: a file on the disk that may be the one that is full, and then an assertion of its writer
-/// ends the process. What matters comes as a status.
+/// Discards RocksDB's info log, whose writer aborts the process if the disk is full. Errors that matter are
+/// returned as a status.
 class NullLogger final : public rocksdb::Logger {
  public:
   NullLogger() : Logger(rocksdb::FATAL_LEVEL) {}
@@ -22,7 +22,7 @@ class NullLogger final : public rocksdb::Logger {
   void Logv(const char*, va_list) override {}
 };
 
-/// A database that has failed is opened anew (Database::reopen()): no thread of RocksDB's is to resume it.
+/// Disables RocksDB's automatic recovery: Database::reopen() handles failures.
 class NoRecovery final : public rocksdb::EventListener {
  public:
   void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status, bool* automatic) override {
@@ -36,7 +36,7 @@ rocksdb::ColumnFamilyOptions family_options() {
   options.max_write_buffer_number = 2;
   options.compression = rocksdb::kLZ4Compression;
   options.level_compaction_dynamic_level_bytes = true;
-  // A key is looked for near the last one of its kind, which is the first byte.
+  // Inserts use the position of the last key with the same first byte as a hint.
   options.memtable_insert_with_hint_prefix_extractor.reset(rocksdb::NewCappedPrefixTransform(1));
   rocksdb::BlockBasedTableOptions table;
   table.block_cache = block_cache();
@@ -61,7 +61,7 @@ rocksdb::DBOptions database_options() {
   options.max_open_files = 256;
   options.info_log = std::make_shared<NullLogger>();
   options.listeners.push_back(std::make_shared<NoRecovery>());
-  options.max_bgerror_resume_count = 0;  // last_opening.cpp knows this version by it
+  options.max_bgerror_resume_count = 0;  // last_opening.cpp identifies this version by it
   options.bytes_per_sync = 1024 * 1024;
   return options;
 }

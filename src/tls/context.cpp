@@ -352,7 +352,7 @@ SslPtr Context::make_ssl(const std::string& host) const {
   }
   SSL_set_connect_state(ssl.get());
   if (host.empty()) return ssl;
-  // An address is no server name [RFC 6066 3], but stands in certificates as such.
+  // An IP address is not a valid server name [RFC 6066 3], but certificates can list it as an address.
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl.get()), host.c_str()) == 1) return ssl;
   ERR_clear_error();
   if (SSL_set1_host(ssl.get(), host.c_str()) != 1) return nullptr;

@@ -11,7 +11,7 @@ namespace meshmq::topic {
 
 namespace {
 
-/// More than that nobody can name: `$9` is the last.
+/// Only `$1` to `$9` can be referenced.
 constexpr int groups_max = 9;
 
 bool is_group(std::string_view target, std::size_t at) {

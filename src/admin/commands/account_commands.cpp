@@ -1,4 +1,4 @@
-// Who may use the management API: applications and administrators.
+// Commands for the accounts of the management API: applications and administrators.
 
 #include <fmt/format.h>
 

@@ -61,7 +61,7 @@ Context::OperationDone then_status(const Context& context, const Call& call, std
   };
 }
 
-/// A node is in one cluster: who stays behind in the other one.
+/// A node belongs to one cluster only: describes the members of the one that it leaves.
 std::string parting(const Context& context) {
   const node::ClusterStatus status = context.control.status();
   std::vector<std::string> others = status.running_nodes;

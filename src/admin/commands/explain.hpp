@@ -18,7 +18,7 @@ struct ExplainRequest {
   std::string topic{};
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   std::string from{};       ///< node where it is published; empty: this one
-  std::string publisher{};  ///< client id; empty: nobody in particular
+  std::string publisher{};  ///< client id; empty: no particular client
 };
 
 struct Explanation {

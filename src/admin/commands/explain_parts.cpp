@@ -1,4 +1,4 @@
-// What one node says about the way of a message.
+// One node's part of `trace explain`.
 
 #include <fmt/format.h>
 
@@ -19,7 +19,7 @@ std::optional<mqtt::QoS> qos_of(const std::string& word) {
   return static_cast<mqtt::QoS>(word[0] - '0');
 }
 
-/// Whoever has something to say that is not so speaks for all.
+/// The steps of a worker that reports a failure, otherwise those of the first that reports any.
 const Steps* worst(const std::vector<node::QueryReply>& replies) {
   const Steps* result = nullptr;
   for (const node::QueryReply& reply : replies) {
@@ -37,7 +37,7 @@ void answer(const Call& call, const Steps& steps) {
 void explain_publish(Context& context, const Call& call, node::Query query) {
   query.kind = node::QueryKind::explain_publish;
   context.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
-    // The publisher's worker knows its rules; the others speak of nobody in particular.
+    // Only the publisher's worker knows its ACL; the others reply for a generic client.
     const node::QueryReply* best = nullptr;
     for (const node::QueryReply& reply : replies) {
       if (best == nullptr || reply.done) best = &reply;
@@ -76,7 +76,7 @@ Steps routes_to(const Context& context, const std::string& topic, const std::str
   return steps;
 }
 
-/// `explain-way <Node> <Topic> <QoS>`: from here to where the client is.
+/// `explain-way <Node> <Topic> <QoS>`: the route from this node to the client's node.
 void explain_way(Context& context, const Call& call, const std::string& to, const std::string& topic,
                  mqtt::QoS qos) {
   Steps steps = routes_to(context, topic, to, qos);

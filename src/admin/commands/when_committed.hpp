@@ -1,5 +1,5 @@
 #pragma once
-// Success means kept: answers to operators who have written something.
+// Delays the response to an operator's change until the change is committed.
 
 #include <functional>
 #include <utility>
@@ -8,8 +8,8 @@
 
 namespace meshmq::admin {
 
-/// `done` is called when all running nodes and the disk have what this node has written, or with an error if
-/// it holds, but the disk does not take it.
+/// Calls `done` once all running nodes and the disk have this node's writes. Passes an error if the change is
+/// in effect but the disk write fails.
 inline void when_committed(Context& context, Now now, std::function<void(const Result<void>&)> done) {
   context.when_known(now, [&context, done = std::move(done)] {
     if (!context.control.stats().store_refusing) return done({});

@@ -19,12 +19,12 @@ node::Application default_application(const Context& context) {
       .secret = context.defaults.application.secret, .name = "Default", .description = "Application user"};
 }
 
-/// While tables are missing nobody knows whether others have taken their place.
+/// While tables are missing, it is unknown whether stored accounts override the configured ones.
 bool defaults_hold(const Context& context) {
   return !context.control.alarms().is_active(node::store_damaged_alarm);
 }
 
-/// He has no row until his password is changed.
+/// The configured user has no row until its password is changed.
 bool is_of_configuration(Context& context, const std::string& username) {
   return !username.empty() && defaults_hold(context) && username == context.defaults.user.id &&
          !context.control.access().accounts().administrator(username);

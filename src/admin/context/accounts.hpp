@@ -1,5 +1,5 @@
 #pragma once
-// Applications and administrators of the management API, as its commands and the API itself change them.
+// Accounts of the management API (applications and administrators), shared by the commands and the API.
 
 #include <cstdint>
 #include <functional>
@@ -18,49 +18,49 @@ inline constexpr const char* well_known_password = "public";
 
 Result<node::Role> parse_role(std::string_view word);
 
-/// The one of the configuration counts as long as no row of the tables has its id.
+/// The configured application applies unless a stored one has the same id.
 std::optional<node::Application> application_of(Context& context, const std::string& id);
 std::vector<std::pair<std::string, node::Application>> applications_of(Context& context);
-/// Whether the secret that everybody knows still does for programs of this machine: until the first
-/// administrator has a password of his own.
+/// Whether local programs may still use the default secret: until the first administrator's default password
+/// is changed.
 bool well_known_secret_counts(Context& context);
-/// As EMQ X has it.
+/// In EMQ X's format.
 Json application_json(const std::string& id, const node::Application& application);
-/// Makes a secret if there is none, and returns it. Fails if the id is known or empty.
+/// Returns the secret, which is generated if none is given. Fails if the id is empty or exists.
 Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
                                     Now now);
-/// Fails if the application of the configuration would become a viewer: a version without roles would take
-/// the configured secret for all rights.
+/// Fails if the configured application would become a viewer: a version without roles would grant full access
+/// to the configured secret.
 Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
                                Now now);
 
 struct NewPassword {
   std::string password;
   std::string tags{};
-  bool add = false;  ///< false: the user must be known, and keeps his tags and role
+  bool add = false;  ///< false: the user must exist, and keeps its tags and role
   node::Role role = node::Role::administrator;
 };
-/// The user of the configuration (dashboard.default_user.login) is one of them.
+/// Includes the configured user (dashboard.default_user.login).
 std::vector<std::pair<std::string, node::Administrator>> administrators_of(Context& context);
 /// Name, tags and role; never the hash.
 Json administrator_json(const std::string& username, const node::Administrator& user);
 /// A user that is not known counts as a viewer.
 node::Role role_of(Context& context, const std::string& username);
-/// Fails for the user of the configuration and for the last one with all rights: somebody has to keep them.
+/// Fails for the configured user and for the last user with full access, to prevent a lockout.
 Result<void> may_lose_rights(Context& context, const std::string& username);
-/// The role counts from the user's next request on, on all nodes.
+/// Takes effect on all nodes with the user's next request.
 Result<void> set_role(Context& context, const std::string& username, node::Role role, Now now);
 Result<void> delete_administrator(Context& context, const std::string& username, Now now);
-/// The hash is made where it holds up nobody. Fails if the user is known, or is not.
+/// Hashes the password off the control thread. Fails when adding an existing user or changing an unknown one.
 void put_administrator(Context& context, const std::string& username, const NewPassword& wanted, Now now,
                        std::function<void(const Result<void>&)> done);
 enum class Login : std::uint8_t {
   wrong,
   good,
-  change_first,  ///< it is the password that everybody knows
+  change_first,  ///< the default password, which must be changed
 };
-/// Takes as long for a user that is not known. As long as dashboard.default_user.login has no row of its own,
-/// the password of the configuration counts.
+/// Takes equally long for an unknown user. The configured password applies until dashboard.default_user.login
+/// has a stored row.
 void check_administrator(Context& context, const std::string& username, const std::string& password,
                          std::function<void(Login)> done);
 

@@ -1,5 +1,5 @@
 #pragma once
-// Where whoever serves operators asks the node, and where its answers come back.
+// The management interfaces' access to the node: sends requests and dispatches their responses.
 
 #include <algorithm>
 #include <functional>
@@ -28,14 +28,15 @@ struct Defaults {
   };
   Pair application{};  ///< management.default_application.*
   Pair user{};         ///< dashboard.default_user.*
-  /// By what strangers come in, as config::anonymous_access() says it; empty: by nothing.
+  /// The result of config::anonymous_access(); empty: no remote anonymous access.
   std::string anonymous_access{};
   std::vector<std::string> zone_names = {"external"};  ///< by number
 };
 
-/// Answers of node::Control find back to who asked by OperationId: operations are numbered here and nowhere
-/// else. The owner hands on what node::ControlPorts hears: operation_done(), query_done(), verified(),
-/// peer_answered(), never from within a call into node::Control. Thread rule: one owner, the control thread.
+/// Matches responses of node::Control to their requests by OperationId, which only this class assigns. The
+/// owner forwards the calls of node::ControlPorts (operation_done(), query_done(), verified(),
+/// peer_answered()), but never from within a call into node::Control. Thread rule: one owner, the control
+/// thread.
 class Context {
  public:
   using OperationDone = std::function<void(Result<void>)>;
@@ -69,14 +70,14 @@ class Context {
     queries_.emplace(id, std::move(done));
     control.query(id, std::move(query), now);
   }
-  /// Runs a command on another node; a failure is one of the way, not of the command.
+  /// Runs a command on another node. An error means that the transport failed, not the command.
   void ask_peer(const std::string& node, const RemoteCommand& command, Now now, PeerAnswered done) {
     ask_node(node, encode(command), now, [done = std::move(done)](const Result<std::string>& answer) {
       if (!answer) return done(tl::unexpected<Error>(answer.error()));
       done(decode_answer(*answer));
     });
   }
-  /// The same for any question: docs/wire/call-v1.md.
+  /// The same for any request: docs/wire/call-v1.md.
   void ask_node(const std::string& node, const std::string& question, Now now, NodeAnswered done) {
     const node::OperationId id(++last_);
     asked_.emplace(id, std::move(done));
@@ -88,7 +89,7 @@ class Context {
   void operation_done(node::OperationId id, Result<void> result) {
     if (auto waiting = operations_.extract(id)) waiting.mapped()(std::move(result));
   }
-  /// Whether this node has written for all nodes since `count` was node::OperatorWrites::count().
+  /// Whether this node has made a cluster-wide write since node::OperatorWrites::count() returned `count`.
   bool has_written_since(std::uint64_t count) const { return control.operator_writes().count() != count; }
   /// `done` is called when all running nodes have what this node has written.
   void when_known(Now now, std::function<void()> done) {
@@ -105,7 +106,7 @@ class Context {
   void query_done(node::OperationId id, std::vector<node::QueryReply> replies) {
     if (auto waiting = queries_.extract(id)) waiting.mapped()(std::move(replies));
   }
-  /// Why clients are not to be sent to this node; empty: they are.
+  /// Why this node is not ready for clients; empty if it is ready.
   std::string hindrance() const {
     if (host.stopping()) return "stopping";
     if (control.stats().store_refusing) return "disk writes are failing";
@@ -117,10 +118,10 @@ class Context {
     return peaks_[counter] = std::max(peaks_[counter], value);
   }
 
-  /// Who may use the management API as long as the tables say nothing else: of the configuration.
+  /// The configured accounts of the management API, which stored ones override.
   Defaults defaults{};
 
-  /// nullptr: nobody has set it.
+  /// nullptr if not set.
   Configuration* configuration = nullptr;
   /// nullptr: this node keeps no exported files.
   BackupFiles* backups = nullptr;
@@ -129,7 +130,7 @@ class Context {
   node::Control& control;
   Host& host;
   const Now started;
-  Audit audit;  ///< of whoever serves operators
+  Audit audit;  ///< shared by all management interfaces
 
  private:
   bool has_closed() const {

@@ -70,7 +70,7 @@ class Host {
  public:
   virtual ~Host() = default;
   virtual std::string_view version() const = 0;
-  /// The node ends: nobody new is to be sent to it.
+  /// The node is shutting down and must get no new clients.
   virtual bool stopping() const = 0;
   /// Those that run.
   virtual std::vector<ListenerInfo> listeners() const = 0;
@@ -89,7 +89,7 @@ class Host {
   /// Reads acl_file again; returns how many rules there are. If the file is bad its lines say why, and the
   /// rules stay as they are.
   virtual Result<std::size_t> reload_acl() = 0;
-  /// Runs `work` where it holds up nobody, then `done` on the control thread.
+  /// Runs `work` on a background thread, then `done` on the control thread.
   virtual void offload(std::function<void()> work, std::function<void()> done) = 0;
   /// Connects to the destination and writes nothing. `done` is called once, on the control thread.
   virtual void test_resource(const rule::Resource&, std::function<void(Result<void>)> done) {

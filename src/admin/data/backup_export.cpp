@@ -39,7 +39,7 @@ Accounts with_role(Accounts accounts, node::Role role) {
   return accounts;
 }
 
-/// Those of the tables: what stands in the configuration is not entered by anybody.
+/// Only stored applications; the configured one is not exported.
 Json applications(Context& context, node::Role role) {
   return Json::array(
       with_role(context.control.access().accounts().applications(), role), [](const auto& item) {
@@ -121,7 +121,7 @@ Json acl_lists(Context& context) {
   return Json::array(rows);
 }
 
-/// What the broker says of itself is not entered by anybody either.
+/// The broker's own system messages are not exported.
 Json retained_messages(Context& context) {
   return Json::array(context.control.messages().retained("#"), [](const mqtt::MessagePtr& message) {
     std::string bytes;

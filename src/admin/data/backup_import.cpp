@@ -112,7 +112,7 @@ class Import {
     }
   }
 
-  /// For what nobody misses.
+  /// Skips a row without reporting a failure.
   std::string pass_over(std::string_view why) {
     passed_over_ = true;
     return std::string(why);

@@ -9,7 +9,7 @@ namespace meshmq::admin {
 
 namespace {
 
-/// What separates things in a line must not stand in them.
+/// Replaces the separator characters of the StatsD line format.
 std::string plain(std::string text) {
   for (char& c : text) {
     if (c == ':' || c == '|' || c == '#' || c == ',' || c == '\n' || c == '@') c = '_';

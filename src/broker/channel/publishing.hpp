@@ -23,9 +23,10 @@
 
 namespace meshmq::broker {
 
-/// The receiving half of sessions. Every message of every origin goes through enter(), and is settled when
-/// all durable sessions that it matches, or hints for them, are committed. A client's PUBACK or PUBREC and
-/// the completion of submit() both wait for that. Thread rule: one owner.
+/// The receiving half of sessions. Published messages go through enter(); $SYS messages (publish_system())
+/// and records for sinks bypass it. A message is settled when all durable sessions that it matches, or hints
+/// for them, are committed. A client's PUBACK or PUBREC and the completion of submit() both wait for that.
+/// Thread rule: one owner.
 class Publishing {
  public:
   Publishing(World& world, Pacing& pacing) : world_(world), pacing_(pacing), checks_(world) {}

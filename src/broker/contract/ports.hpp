@@ -96,8 +96,9 @@ struct RouteResult {
   bool congested = false;  ///< stop reading this publisher until Publishing::resume_publishers()
 };
 
-/// Routes messages from one worker to the other workers and nodes. Never calls back into the broker from
-/// within a call. A worker's other ports are in node_ports.hpp.
+/// Routes messages from one worker to the other workers and nodes. Within a call it may use the broker's
+/// journal (node/forwarding/worker_acks.hpp), but must not re-enter message or connection handling. A
+/// worker's other ports are in node_ports.hpp.
 class Router {
  public:
   virtual ~Router() = default;

@@ -72,7 +72,7 @@ std::optional<GroupWeight> SharedGroups::leave(Session& session, std::string_vie
 
 GroupWeight SharedGroups::departed(std::string_view name) {
   const auto it = groups_.find(name);
-  MESHMQ_ASSERT(it != groups_.end() && it->second->departing != 0, "who departs is counted");
+  MESHMQ_ASSERT(it != groups_.end() && it->second->departing != 0, "no member of the group is departing");
   --it->second->departing;
   const GroupWeight weight = it->second->weight();
   if (weight.total == 0) groups_.erase(it);

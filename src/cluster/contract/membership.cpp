@@ -86,13 +86,13 @@ void Membership::remove(const std::string& node, Stamp stamp) {
 }
 
 void Membership::clean(const std::string& node, Stamp stamp) {
-  MESHMQ_ASSERT(is_member(node), "only members are cleaned away");
+  MESHMQ_ASSERT(is_member(node), "only a member can be removed by autoclean");
   if (was_stopped(node)) stamp.writer += MemberRecord::stopped_mark;
   set(node, MemberStatus::cleaned, records_.at(node).term, std::move(stamp));
 }
 
 void Membership::revive(const std::string& node, Stamp stamp) {
-  MESHMQ_ASSERT(is_cleaned(node), "only who was cleaned away is revived");
+  MESHMQ_ASSERT(is_cleaned(node), "only a node removed by autoclean can be revived");
   set(node, MemberStatus::member, records_.at(node).term, std::move(stamp));
 }
 

@@ -67,8 +67,8 @@ class ForwardSender {
     for (Queued& queued : unacknowledged_) visit(queued.token);
   }
 
-  /// Treats the link as down. `change(Queued&, number, bool sent)` may take the picks, message and token out of
-  /// each numbered message for groups. `sent`: the receiver may already have it.
+  /// Treats the link as down. `change(Queued&, number, bool sent)` may take the picks, message and token out
+  /// of each numbered message for groups. `sent`: the receiver may already have it.
   template <class Change>
   void withdraw_shared(Change&& change) {
     link_down();

@@ -1,5 +1,5 @@
 #pragma once
-// The settings of one node, typed. What each means stands in the schema (schema.cpp) beside its key.
+// The typed settings of one node. Each key is documented in the schema (schema.cpp).
 
 #include <cstddef>
 #include <cstdint>
@@ -67,7 +67,7 @@ struct Listener {
   Duration proxy_protocol_timeout{};
   std::vector<AccessLine> access;  ///< in order
   std::string zone;
-  std::uint16_t zone_index = 0;  ///< where it stands in Config::zone_names
+  std::uint16_t zone_index = 0;  ///< index into Config::zone_names
   std::string mountpoint;        ///< empty: its zone's
   std::string rate_limit;        ///< as Type::rate; empty: none
   std::string unix_path;         ///< of unix
@@ -217,9 +217,9 @@ struct Config {
   std::vector<std::string> zone_names;  ///< as node.broker has them: zone 0 first
 };
 
-/// The cookie that everybody knows.
+/// The publicly known default cookie.
 inline constexpr const char* default_cookie = "meshmqsecretcookie";
-/// The password of the API that everybody knows.
+/// The publicly known default password of the API.
 inline constexpr const char* default_application_secret = "public";
 
 }  // namespace meshmq::config

@@ -42,7 +42,7 @@ std::optional<std::int64_t> parse_percent(std::string_view text) {
   return parse_integer(text.substr(0, text.size() - 1));
 }
 
-/// Splits `host:port`; an IPv6 address stands in brackets.
+/// Splits `host:port`; an IPv6 address is in brackets.
 std::optional<Value> parse_address(std::string_view text) {
   Value value;
   std::string_view port = text;

@@ -1,4 +1,4 @@
-// Keys of who may come in and do what: for all zones, then for one.
+// Authentication and authorization keys: global ones, then those of a zone.
 
 #include "config/schema/assign.hpp"
 #include "config/schema/chain_order.hpp"

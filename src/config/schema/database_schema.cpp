@@ -1,4 +1,4 @@
-// Keys of the databases in which clients are looked up. Those of TLS stand in backend_schema.cpp.
+// Keys of the authentication databases. Their TLS keys are in backend_schema.cpp.
 
 #include "config/schema/schema.hpp"
 

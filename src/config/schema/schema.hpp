@@ -25,7 +25,7 @@ struct Target {
   std::string_view name =
       {};  ///< of `module.subscription.<name>`: what the `*` of a key of modules stands for
   std::string_view key = {};  ///< as the user writes it
-  bool is_set = false;        ///< by somebody, not by its default
+  bool is_set = false;        ///< explicitly, not by default
 };
 
 /// The kinds of listeners, as their keys have them.
@@ -47,9 +47,9 @@ struct Key {
   std::string_view words = {};  ///< for Type::word
 };
 
-/// A key of EMQ X 4.3 without effect here. The rule: a value that asks for what we do anyway is accepted in
-/// silence; one whose absence would let in or reveal what the operator shut out is an error; all others are
-/// warned about, so that a 4.3 file can be used as it is and nothing is ignored unsaid.
+/// A key of EMQ X 4.3 without effect here. A value that matches MeshMQ's behaviour is accepted silently. One
+/// that would weaken security if ignored is an error. All others cause a warning, so that a 4.3 file works
+/// unchanged and nothing is ignored silently.
 struct ForeignKey {
   enum class Reason : std::uint8_t {
     not_yet,   ///< belongs to a later version
@@ -65,7 +65,7 @@ struct ForeignKey {
 std::span<const Key> keys();
 /// Those of clients: mqtt.* count in every zone, zone.*.* in one and come later.
 std::span<const Key> zone_keys();
-/// Who may come in and do what; those without a dot count in every zone.
+/// Authentication and authorization keys; those without a dot apply to every zone.
 std::span<const Key> access_keys();
 /// Keys of backends of authentication, whose Key::apply is backend_setting().
 std::span<const Key> backend_keys();

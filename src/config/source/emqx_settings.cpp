@@ -25,7 +25,8 @@ constexpr std::pair<std::string_view, std::string_view> keys_of_plugins[] = {
     {"lua_hook.", "emqx_lua_hook"}, {"psk.file.", "emqx_psk_file"},
 };
 
-/// Plugins that let nobody in or out, or whose users come with an export. Any other may decide about clients.
+/// Plugins that do not control access, or whose users are imported from an export. Any other plugin may
+/// control access.
 constexpr std::string_view plugins_without_say[] = {
     "emqx_management", "emqx_dashboard",   "emqx_retainer",      "emqx_prometheus",    "emqx_modules",
     "emqx_recon",      "emqx_reloader",    "emqx_telemetry",     "emqx_rule_engine",   "emqx_bridge_mqtt",
@@ -34,8 +35,8 @@ constexpr std::string_view plugins_without_say[] = {
     "emqx_statsd",     "emqx_auth_mnesia", "emqx_auth_clientid", "emqx_auth_username",
 };
 
-/// Keys that keep somebody out, and the value that does so if theirs cannot be taken over. Empty: nobody
-/// comes in by the listener, or by those of the zone.
+/// Keys that restrict access, each with a safe value for when the original cannot be translated. Empty: the
+/// listener, or all listeners of the zone, deny all clients.
 struct GuardingKey {
   std::string_view key;
   std::string_view lockout;
@@ -204,7 +205,8 @@ class Taking {
     result_.taken.push_back({"allow_anonymous", "false", names, true});
   }
 
-  /// There one file has the keys of all listeners with psk_ciphers, and nobody without such a key comes in.
+  /// In EMQ X, one file has the keys of all listeners with psk_ciphers, and clients without a key are
+  /// refused.
   void take_psk() {
     const std::string path = value_of("psk.file.path");
     bool used = path.empty();

@@ -1,5 +1,5 @@
 #pragma once
-// Settings of EMQ X 4.3 in our words, from its files or from variables EMQX_...
+// Translates settings of EMQ X 4.3, from its files or from EMQX_... variables.
 
 #include <span>
 #include <string>
@@ -18,18 +18,19 @@ struct LeftOut {
 
 struct EmqxSettings {
   std::vector<Setting> taken;
-  /// What decided there who comes in and cannot do so here, a line each. `taken` shuts these doors.
+  /// Access restrictions that MeshMQ cannot apply, one line each. `taken` denies access in their place.
   std::vector<std::string> lockout;
-  std::vector<LeftOut> left_out;  ///< what means nothing here comes last
+  std::vector<LeftOut> left_out;  ///< irrelevant settings come last
 };
 
-/// `settings`: each key once. `plugins`: those that are loaded there; keys of others say that they are, too.
+/// `settings`: each key once. `plugins`: those loaded in EMQ X; a key of another plugin implies that it is
+/// loaded too.
 EmqxSettings take_emqx_settings(std::span<const Setting> settings, std::span<const std::string> plugins);
 
-/// What variables EMQX_... of a container or a service say. Those that have no effect are one warning.
+/// Reads the EMQX_... environment variables. Those without effect are reported in a single warning.
 Source read_emqx_environment(std::span<const std::pair<std::string, std::string>> variables);
 
-/// Settings in braces: a file of EMQX 5.
+/// Whether the text has blocks in braces, as a file of EMQX 5 does.
 bool has_blocks(std::string_view text);
 
 /// The key that NAME__OF__A__VARIABLE stands for.

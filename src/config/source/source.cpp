@@ -200,7 +200,8 @@ Result<void> read_into(const std::string& path, std::size_t depth, Source& sourc
     return true;
   };
   parse_lines(*text, path, include, source);
-  // Who comments it out closes it (docs/secure/management.md); who never had the line has the default.
+  // Commenting the key out disables the dashboard (docs/secure/management.md); without the line, the default
+  // applies.
   constexpr std::string_view dashboard = "dashboard.listener.http";
   if (is_commented_out(dashboard, *text))
     source.settings.insert(source.settings.begin(), {std::string(dashboard), "", path});

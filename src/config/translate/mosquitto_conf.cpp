@@ -283,7 +283,7 @@ class MosquittoReader {
     (own ? listener().options : result_.options).set(read);
   }
 
-  /// A value that mosquitto refuses lets nobody in here.
+  /// A value that mosquitto rejects must not grant access here.
   std::optional<bool> flag_of(const MosquittoLine& line) {
     const std::string_view word = first_word(line.value);
     if (word == "true" || word == "1") return true;

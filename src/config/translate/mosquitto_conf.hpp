@@ -58,7 +58,7 @@ struct MosquittoBridge {
 
 struct MosquittoConf {
   MosquittoOptions options;   ///< of the whole broker
-  bool per_listener = false;  ///< each listener says who comes in, not `options`
+  bool per_listener = false;  ///< access is set per listener, not by `options`
   std::vector<MosquittoLine> plugins;
   std::vector<MosquittoListener> listeners;  ///< none: this machine only
   std::vector<MosquittoLine> logs;           ///< log_dest, log_type

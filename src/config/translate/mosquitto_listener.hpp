@@ -1,5 +1,5 @@
 #pragma once
-// A listener of mosquitto's in keys of ours.
+// Translates a mosquitto listener into MeshMQ's keys.
 
 #include <cstdint>
 #include <optional>
@@ -17,7 +17,7 @@ using MosquittoSettings = std::vector<std::pair<std::string, std::string>>;
 
 /// tcp, ssl, ws, wss, unix
 std::string_view kind_of(const MosquittoListener& listener);
-/// `access`: what says who may come in by it.
+/// `access`: the options that control access to it.
 MosquittoSettings listener_settings(const MosquittoListener& listener, const MosquittoOptions& access);
 
 /// tls_versions for mosquitto's tls_version, which is a minimum.
@@ -25,7 +25,7 @@ std::string_view versions_from(std::string_view oldest);
 bool has_tls(const MosquittoOptions& listener);
 /// With pre-shared keys instead of a certificate.
 bool has_psk(const MosquittoOptions& listener);
-/// Whether certificate or key say who a client is, and nothing else is asked.
+/// Whether the certificate or pre-shared key alone authenticates a client.
 bool names_by_certificate(const MosquittoOptions& listener);
 
 std::optional<std::uint64_t> mosquitto_number(std::string_view text);

@@ -26,7 +26,7 @@ namespace {
 constexpr std::size_t include_depth_max = 8;
 constexpr std::string_view include_word = "include";
 
-/// Loaded where nobody has changed that; their files have keys of ours.
+/// The plugins that EMQ X loads by default; their files contain keys that MeshMQ supports.
 constexpr std::string_view plugins_by_default[] = {"emqx_management", "emqx_dashboard", "emqx_retainer"};
 
 /// What holds in 4.3 where its file says nothing, and something else here.
@@ -218,7 +218,7 @@ class EmqxTranslator {
     if (std::none_of(found.taken.begin(), found.taken.end(), is_dashboard)) result_.text += no_dashboard;
     result_.text += '\n';
     for (const Setting& setting : found.taken) {
-      // What could not be read may have shut it.
+      // An unreadable part of the configuration may have disabled it.
       const bool doubtful = !result_.errors.empty() && setting.key.ends_with("allow_anonymous");
       line(setting.key, doubtful ? "false" : setting.value);
     }
@@ -240,7 +240,7 @@ class EmqxTranslator {
 
   void line(std::string_view key, std::string_view value) { result_.text += format_line(key, value); }
 
-  /// Whoever uses the result nevertheless has no open door.
+  /// The result denies access, in case it is used despite the error.
   static Translation of_emqx_5(const std::string& path) {
     return {
         .text = "allow_anonymous = false\n",

@@ -22,19 +22,19 @@ namespace meshmq::config {
 
 namespace {
 
-/// What mosquitto takes where nothing limits it: the largest packet that all clients understand.
+/// mosquitto's default limit: the largest packet that MQTT allows.
 constexpr std::uint64_t packet_bytes_max = 268435455;
-/// Topic and properties of a message whose payload is limited.
+/// Allowance for the topic and properties when only the payload is limited.
 constexpr std::uint64_t payload_margin = 1024;
 constexpr std::string_view no_end = "36500d";
 
-/// An option, and what is to be said of it.
+/// An option and the note to print about it.
 struct Remark {
   std::string_view word;
   std::string_view text;
 };
 
-/// Left out, though somebody may miss it.
+/// Options that are not translated and get a note.
 constexpr Remark remarks[] = {
     {"mount_point", "topics that begin with $SYS remain inaccessible to clients"},
     {"http_dir", "MeshMQ does not serve static files"},
@@ -55,7 +55,7 @@ struct MosquittoLog {
   std::string_view type;
   std::string_view level;
 };
-/// The finest that is named counts.
+/// The most verbose level that is named applies.
 constexpr MosquittoLog mosquitto_logs[] = {
     {"all", "debug"},         {"debug", "debug"},      {"subscribe", "debug"},
     {"unsubscribe", "debug"}, {"information", "info"}, {"notice", "notice"},
@@ -86,7 +86,7 @@ class MosquittoTranslator {
   Translation run(const std::string& path) {
     result_.text = fmt::format("## Translated from {} (mosquitto).\n{}\n", path, no_dashboard);
     result_.errors = std::move(conf_.errors);
-    // Nobody knows what such a line would have kept out.
+    // An unreadable or unknown line may have restricted access.
     is_misread_ = !result_.errors.empty() || !conf_.unknown.empty();
     if (is_misread_)
       result_.text +=
@@ -96,9 +96,9 @@ class MosquittoTranslator {
     rules_ = first_file("acl_file");
     users_ = first_file("password_file");
     for (const MosquittoListener& listener : conf_.listeners) write_listener(listener);
-    // Without acl_file everything is allowed: a file without rules, not the shipped one.
+    // Without acl_file mosquitto allows everything, so use an empty file instead of the shipped one.
     set("acl_file", rules_.empty() ? "/dev/null" : rules_);
-    // There an empty one allows nothing.
+    // In mosquitto, an empty ACL file denies everything.
     if (!rules_.empty()) {
       set("acl_nomatch", "deny");
       set("acl_filter_delivery", "on");
@@ -115,7 +115,7 @@ class MosquittoTranslator {
  private:
   // ---------------------------------------------------------------- listeners
 
-  /// Without `listener` mosquitto serves this machine only, and there everybody.
+  /// Without `listener`, mosquitto accepts only local clients, including anonymous ones.
   void stay_local(const std::string& path) {
     machine_.localhost_ipv6 = true;
     MosquittoListener local{
@@ -162,7 +162,7 @@ class MosquittoTranslator {
 
   // ---------------------------------------------------------------- zones
 
-  /// What says who may come in by this listener: its own options, or those of the broker.
+  /// The options that control access to this listener: its own, or the global ones.
   const MosquittoOptions& access_of(const MosquittoListener& listener) const {
     return conf_.per_listener ? listener.options : conf_.options;
   }
@@ -179,7 +179,7 @@ class MosquittoTranslator {
     return name;
   }
 
-  /// Who may come in is said once where it is the same for all.
+  /// Access settings that are equal in all zones are written once.
   void write_zones() {
     const auto common = [&](const std::pair<std::string, std::string>& setting) {
       return setting.first == "allow_anonymous" &&
@@ -197,7 +197,7 @@ class MosquittoTranslator {
     }
   }
 
-  /// Who may come in by this listener and do what. Users and rules are those of the whole node here.
+  /// The listener's authentication and ACL settings. In MeshMQ, users and ACL rules are node-wide.
   MosquittoSettings access_settings(const MosquittoListener& listener) {
     const MosquittoOptions& access = access_of(listener);
     const MosquittoOptions& own = listener.options;
@@ -219,7 +219,7 @@ class MosquittoTranslator {
     }
     if (anonymous && !certified && users)
       note(*access.find("allow_anonymous"), "a client with an unknown username is also treated as anonymous");
-    // Until the users are here anybody could call himself one of them.
+    // Until the users are imported, an anonymous client could claim a user's name and ACL rules.
     if (anonymous && !certified && users && rules) {
       danger(*access.find("allow_anonymous"),
              "anonymous access is disabled until the users are imported: set it to true after `meshmq_ctl "
@@ -230,7 +230,7 @@ class MosquittoTranslator {
     return settings;
   }
 
-  /// Why nobody comes in by it. Nothing: somebody does.
+  /// Why the listener must deny all clients; nullopt if it need not.
   std::optional<std::string> reason_to_deny(const MosquittoListener& listener) {
     const MosquittoOptions& access = access_of(listener);
     const MosquittoOptions& own = listener.options;
@@ -261,7 +261,7 @@ class MosquittoTranslator {
                                      : std::nullopt;
   }
 
-  /// The first file that any listener has counts for the node.
+  /// The first such file of any listener applies to the whole node.
   std::string first_file(std::string_view word) const {
     for (const MosquittoListener& listener : conf_.listeners) {
       if (const MosquittoLine* line = access_of(listener).find(word)) return line->value;
@@ -269,7 +269,7 @@ class MosquittoTranslator {
     return {};
   }
 
-  /// What decides there who comes in, and is not here.
+  /// The listener's authentication plugin, which MeshMQ cannot run.
   const MosquittoLine* plugin_of(const MosquittoListener& listener) const {
     if (!listener.plugins.empty()) return &listener.plugins.front();
     if (!conf_.plugins.empty()) return &conf_.plugins.front();
@@ -375,7 +375,7 @@ class MosquittoTranslator {
 
   void set(std::string_view key, std::string_view value) {
     const Key* known = find_key(key);
-    MESHMQ_ASSERT(known != nullptr, "the tables above name keys of ours");
+    MESHMQ_ASSERT(known != nullptr, "the translation uses an unknown key");
     if (const auto parsed = parse_value(known->type, value, known->range, known->words); !parsed)
       return result_.errors.push_back(
           fmt::format("{} = {}: expected {}", key, value, parsed.error().message));

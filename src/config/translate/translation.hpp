@@ -1,5 +1,5 @@
 #pragma once
-// Configurations of other brokers in MeshMQ's words.
+// Translates the configurations of other brokers.
 
 #include <functional>
 #include <string>
@@ -10,28 +10,29 @@
 
 namespace meshmq::config {
 
-/// What came of it. Lines of `notes` and `errors` begin with the place in the other broker's file.
+/// Each line of `notes` and `errors` begins with a position in the other broker's file.
 struct Translation {
-  std::string text;  ///< a configuration file of ours
-  /// Who would come in here and could not there. `text` keeps him out, too, unless the line says otherwise.
+  std::string text;  ///< a MeshMQ configuration file
+  /// Access restrictions that could not be translated. `text` denies that access unless the line says
+  /// otherwise.
   std::vector<std::string> dangers;
-  std::vector<std::string> notes;   ///< what has no counterpart, or another one than the words suggest
-  std::vector<std::string> errors;  ///< what is no configuration of that broker
+  std::vector<std::string> notes;   ///< settings with no equivalent, or with a different meaning
+  std::vector<std::string> errors;  ///< input that is invalid for that broker
 };
 
-/// For a configuration that opened none: a node has one by default.
+/// Disables the dashboard, which is on by default, for a configuration that had none.
 inline constexpr std::string_view no_dashboard =
     "## Uncomment the next line to enable the dashboard and the API on localhost.\n#dashboard.listener.http "
     "= 127.0.0.1:18083\n";
 
-/// How files are read: that of the configuration, and those it includes.
+/// Reads the configuration file and the files that it includes.
 using ReadText = std::function<Result<std::string>(const std::string& path)>;
 
-/// An `emqx.conf` of EMQ X 4.3 with the files that it includes. Its keys are ours; those that mean nothing
-/// here are left out, each with a note.
+/// Translates an `emqx.conf` of EMQ X 4.3 and its includes. Keys keep their names; those without effect here
+/// are omitted, each with a note.
 Translation translate_emqx(const std::string& path, const ReadText& read);
 
-/// What mosquitto finds out of the machine it runs on.
+/// Properties of the host that affect mosquitto's behaviour.
 struct Machine {
   bool ipv6 = true;
   bool localhost_ipv6 = true;  ///< whether `localhost` is ::1, too

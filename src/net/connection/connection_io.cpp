@@ -153,7 +153,7 @@ void ConnectionTable::throw_away_input(Connection& c) {
 
 // ---------------------------------------------------------------- out
 
-/// Writes until the queue is empty or the kernel has enough. Ends nothing and calls nobody.
+/// Writes until the queue is empty or the socket buffer is full. Closes nothing and makes no callbacks.
 void ConnectionTable::write(Connection& c) {
   if (c.writing_paused && c.state == State::open) return;
   if (c.transport) return write_staged(c);
@@ -234,7 +234,7 @@ void ConnectionTable::write_all_dirty() {
   queued_bytes_ = 0;
   pressed_ = false;
   take_backlog(backlog_.size());
-  // The list stays: whoever is to end does so in flush(), when the broker may be called.
+  // The list is preserved: connections are closed in flush(), when the broker may be called.
   const std::size_t count = dirty_.size();
   for (std::size_t i = 0; i < count; ++i) {
     if (dirty_[i]->state == State::open) write(*dirty_[i]);

@@ -24,7 +24,7 @@ ConnectionTable::~ConnectionTable() {
 
 Connection& ConnectionTable::at(broker::ConnId conn) const {
   MESHMQ_ASSERT(conn.value < connections_.size() && connections_[conn.value] != nullptr,
-                "the broker names connections that it has been given and that it has not been told closed");
+                "the broker uses an unknown or closed connection");
   return *connections_[conn.value];
 }
 
@@ -142,7 +142,7 @@ void ConnectionTable::hand_over(Connection& c, std::string_view unread) {
   host_.hand_over(home, std::move(moved));
 }
 
-/// Tells everybody that a connection has ended; its socket may live on to deliver the last words.
+/// Reports that a connection has ended. Its socket may stay open to send the remaining bytes.
 void ConnectionTable::finish(Connection& c) {
   c.ledger->connections.fetch_sub(1, std::memory_order_relaxed);
   c.ledger->shutdowns[c.cause].fetch_add(1, std::memory_order_relaxed);
@@ -179,7 +179,7 @@ void ConnectionTable::bury(Connection& c) {
   dead_.push_back(&c);
 }
 
-/// Frees the dead who are in no list any more.
+/// Frees closed connections that are no longer in any list.
 void ConnectionTable::reap() {
   std::erase_if(dead_, [this](Connection* c) {
     if (c->dirty || c->behind || c->timed) return false;
@@ -329,7 +329,7 @@ bool ConnectionTable::flush() {
       called = called || served;
     }
   }
-  // Who has had to wait is served first in the next turn.
+  // Connections that had to wait are served first in the next turn.
   if (turn_refilled_ >= turn_refill_max)
     std::stable_partition(dirty_.begin(), dirty_.end(), [this](const Connection* c) {
       return c->pressed && c->output.bytes() < pressure_bytes_;

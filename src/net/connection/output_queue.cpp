@@ -171,7 +171,7 @@ void OutputQueue::gather(Gather& out) const {
 }
 
 std::size_t OutputQueue::consume(OutputPool& pool, std::size_t written) {
-  MESHMQ_ASSERT(written <= bytes_, "more was written than waited");
+  MESHMQ_ASSERT(written <= bytes_, "more bytes were written than were queued");
   if (written == bytes_) return consume_all(pool);
   bytes_ -= written;
   std::size_t packets = 0;

@@ -30,7 +30,7 @@ void SocketBatch::add_send(int fd, std::span<const iovec> parts) {
   char* const buffer = next_buffer();
   std::size_t size = 0;
   for (const iovec& part : parts) {
-    MESHMQ_ASSERT(size + part.iov_len <= call_bytes_max, "larger writes are made alone");
+    MESHMQ_ASSERT(size + part.iov_len <= call_bytes_max, "the write is too large for a batch");
     std::memcpy(buffer + size, part.iov_base, part.iov_len);
     size += part.iov_len;
   }

@@ -75,7 +75,7 @@ Acceptor::Outcome Acceptor::accept_one(Now now) {
   switch (error) {
     case EAGAIN:
       return Outcome::empty;
-    // The client has gone again, or the network reports what concerned only him (accept(2)).
+    // The client has already disconnected, or a network error affects only this connection (accept(2)).
     case EINTR:
     case ECONNABORTED:
     case EPROTO:

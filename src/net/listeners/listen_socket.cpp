@@ -63,8 +63,8 @@ Result<UniqueFd> make_socket(const SocketAddress& address, const ListenerOptions
   return fd;
 }
 
-/// The first is bound alone, so that a port on which anybody else listens (another node of ours would share
-/// it too) is refused; only then sharing is allowed, for the others.
+/// The first socket is bound exclusively, so that a port in use is refused even if another node would share
+/// it. Only then is sharing enabled for the others.
 Result<std::vector<UniqueFd>> open_tcp(const ListenerOptions& options, std::size_t count) {
   auto resolved = resolve_address(options.address, options.port);
   if (!resolved) return tl::unexpected(resolved.error());
@@ -93,7 +93,7 @@ UniqueFd unix_socket() {
   return UniqueFd(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
 }
 
-/// Removes what an earlier process has left; nothing that somebody uses, and no file of another kind.
+/// Removes a stale socket file, but not one in use, nor any other kind of file.
 Result<void> remove_stale(const std::string& path, const SocketAddress& address) {
   struct stat found {};
   if (::lstat(path.c_str(), &found) != 0) return {};

@@ -335,7 +335,7 @@ WorkerThreadStats WorkerLoop::stats() const {
 // ---------------------------------------------------------------- ports
 
 void WorkerLoop::hand_over(broker::WorkerIndex home, MovedConnection connection) {
-  MESHMQ_ASSERT(home.value < peers_.size(), "a home is a worker of this node");
+  MESHMQ_ASSERT(home.value < peers_.size(), "the home worker does not exist");
   peers_[home.value]->put(std::move(connection));
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// How a node was in the last minutes, for charts that are full when somebody begins to look.
+// A node's rates of the last minutes, so that the dashboard's charts start with history.
 
 #include <cstddef>
 #include <cstdint>
@@ -51,7 +51,7 @@ class RateHistory {
   /// Call once in each step; what comes twice is left out. The first call has no rates.
   /// Returns the new point, if there is one.
   std::optional<RatePoint> record(const Figures& figures, TimePoint at);
-  /// The last one is of the step of `now`, each of the others one step older. Nothing: nobody knows.
+  /// The last point is for the interval of `now`, each earlier one is one interval older. nullopt: unknown.
   std::vector<std::optional<RatePoint>> points(TimePoint now) const;
 
  private:

@@ -12,7 +12,7 @@ namespace meshmq::rest {
 
 class ApiServer;
 
-/// Measured while somebody looks. Thread rule: one owner.
+/// Measured only while a dashboard is open. Thread rule: one owner.
 class RoundTrips {
  public:
   /// Nodes are not asked more often.

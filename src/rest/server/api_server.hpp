@@ -63,7 +63,7 @@ class ApiServer {
   using AllAnswered = std::function<void(const Gathered&)>;
   void ask_all(const Question& question, Now now, AllAnswered done);
 
-  /// Other settings. Who is logged in stays so for as long as was said.
+  /// Applies new settings. Existing logins keep their expiry times.
   void reconfigure(Settings settings) {
     tokens_.set_lifetime(settings.token_lifetime);
     settings_ = std::move(settings);
@@ -82,12 +82,12 @@ class ApiServer {
   double cpu_use(const admin::SystemLoad& load);
   /// False: a page of a name that is not the node's may have made the browser ask.
   bool is_meant(const http::Request& request) const {
-    // Who has shown the certificate of that name is who it says.
+    // Over TLS, the certificate already protects against DNS rebinding.
     return request.secure || may_mean_this_node(request.header("host"), settings_.hosts);
   }
   /// Whether the token is of a login that may look, whatever its role.
   bool logged_in(std::string_view token, Now now) const;
-  /// Of somebody who may log in; empty: the password stands in the configuration.
+  /// The hash of a user who may log in; empty: the password is in the configuration.
   std::optional<std::string> password_hash(const std::string& username) const;
 
   // --- guessing of passwords, by the address that a call comes from
@@ -100,7 +100,7 @@ class ApiServer {
   void admit(const http::Request& request, Call call);
   /// Nothing: id or secret is wrong.
   std::optional<node::Role> role_of(const Credential& credential, Now now);
-  /// Of the secret that everybody knows. False: it has been refused.
+  /// Checks a request that uses the default secret. False: it has been refused.
   bool admit_well_known(const http::Request& request, const Call& call, const Credential& credential);
   bool admit_token(Call& call);
   /// nullptr: there is none, or it is over.
@@ -117,7 +117,7 @@ class ApiServer {
   WeekHistory week_;
   WallMillis newest_acl_rule_ = 0;
   std::optional<admin::SystemLoad> seen_load_;
-  TimePoint next_warning_{};  ///< of a secret that everybody knows
+  TimePoint next_warning_{};  ///< about the default secret
 };
 
 // --- how routes are written

@@ -79,7 +79,7 @@ Duration LoginGuard::wait(std::string_view address, Now now) const {
 void LoginGuard::failed(const std::string& address, Now now) {
   if (failures_.size() >= addresses_max) {
     std::erase_if(failures_, [&](const auto& entry) { return entry.second.last + memory <= now.mono; });
-    // A flood from everywhere: whoever is new is not remembered.
+    // The table is full, as in a distributed attack: new addresses are not tracked.
     if (failures_.size() >= addresses_max && failures_.find(address) == failures_.end()) return;
   }
   Failures& failures = failures_[address];

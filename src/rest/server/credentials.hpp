@@ -1,5 +1,5 @@
 #pragma once
-// Who asks, and how often somebody may guess.
+// Credentials and origin of API requests, and rate limiting of failed logins.
 
 #include <cstddef>
 #include <map>
@@ -18,19 +18,18 @@ struct Credential {
   std::string secret;
 };
 
-/// Of the header `Authorization: Basic ...`; nothing if it is none.
+/// Parses `Authorization: Basic ...`; nullopt for any other header.
 std::optional<Credential> basic_credential(std::string_view header);
-/// Whether a page of another site sends it ([RFC 6454] Origin).
+/// Whether the request is cross-origin ([RFC 6454] Origin).
 bool has_foreign_origin(const http::Request& request);
-/// Whether a program of this machine sends it: not another one's, by a proxy that runs here.
+/// Whether the request comes from a local program, and not through a local proxy.
 bool comes_from_here(const http::Request& request);
-/// Whether a page that asks for `host` (of the header Host, perhaps with a port) may have this node in mind.
-/// Strangers can give a name of theirs to this node's address, and their pages then ask as whoever looks at
-/// them (DNS rebinding). Addresses, localhost and names without dots are nobody's; `names` are the node's
-/// own, `*.example.com` and `*` among them.
+/// Validates the Host header (perhaps with a port) against DNS rebinding, where an attacker points a domain
+/// at this node so that a victim's browser calls the API. IP addresses, localhost and names without dots are
+/// always accepted. `names` are the node's own, and may include `*.example.com` and `*`.
 bool may_mean_this_node(std::string_view host, std::span<const std::string> names);
 
-/// Slows down guessing: an address that was wrong `free_attempts` times waits, twice as long each time, up to
+/// Throttles password guessing: after `free_attempts` failures an address backs off exponentially, up to
 /// `wait_max`. Thread rule: one owner.
 class LoginGuard {
  public:

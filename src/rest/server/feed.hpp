@@ -1,6 +1,5 @@
 #pragma once
-// What the dashboard hears without asking: how the nodes of the cluster were in the last minutes, and then
-// how they are, every other second.
+// Pushes node statistics to the dashboard: the last minutes' history, then an update every two seconds.
 
 #include <cstddef>
 #include <cstdint>
@@ -17,17 +16,17 @@
 
 namespace meshmq::rest {
 
-/// A WebSocket at `path`. Its first message is `{"token":...}`, one of a login on this node: a page of
-/// another site has none, and it stands in no log. When the login ends the socket is closed. Nothing is asked
-/// of the cluster while nobody listens. Thread rule: one owner, the control thread.
+/// A WebSocket at `path`. Its first message is `{"token":...}` with a login token of this node, which a
+/// cross-origin page lacks and which, unlike a URL, is not logged. The socket is closed when the login ends.
+/// The cluster is queried only while there are subscribers. Thread rule: one owner, the control thread.
 class Feed {
  public:
   static constexpr std::string_view path = "/api/v4/live";
   static constexpr Duration interval = std::chrono::seconds(2);
   static constexpr Duration login_wait = std::chrono::seconds(5);
-  /// Who does not take what is sent misses some; after so many times he is closed.
+  /// A slow subscriber misses updates, and is disconnected after this many.
   static constexpr unsigned misses_max = 15;
-  /// Codes of the end: the token is wrong or over; no token came; too slow.
+  /// Close codes: the token is invalid or expired; no token was sent; the subscriber is too slow.
   static constexpr std::uint16_t login_over = 4401;
   static constexpr std::uint16_t login_missing = 4408;
   static constexpr std::uint16_t too_slow = 4413;
@@ -35,12 +34,12 @@ class Feed {
   /// `api` must outlive it. `clock` is asked when a message comes.
   Feed(ApiServer& api, std::function<Now()> clock) : api_(api), clock_(std::move(clock)) {}
 
-  /// Whether a request for a WebSocket is for this: the path, and no page of another site.
+  /// Whether an upgrade request is for this feed: the path matches and it is not cross-origin.
   static bool wants(const http::Request& request);
   void opened(const std::shared_ptr<http::WebSocket>& socket);
-  /// Call every second, as long as somebody listens; sooner while in_hurry().
+  /// Call every second while there are subscribers, and more often while in_hurry().
   void tick(Now now);
-  /// Somebody has not been told anything yet.
+  /// Whether a subscriber still waits for its first update.
   bool in_hurry() const;
   std::size_t listeners() const { return listeners_.size(); }
 
@@ -50,7 +49,7 @@ class Feed {
     TimePoint since{};
     std::string token{};  ///< empty: not logged in yet
     unsigned misses = 0;
-    bool told = false;  ///< how the nodes were
+    bool told = false;  ///< has received the history
   };
   void log_in(std::uint64_t id, std::string_view text);
   void end_logins(Now now);
@@ -63,7 +62,7 @@ class Feed {
   std::map<std::uint64_t, Listener> listeners_;
   std::uint64_t last_id_ = 0;
   TimePoint gathered_{};
-  std::string history_;  ///< for those who have not been told; empty: not gathered
+  std::string history_;  ///< for new subscribers; empty: not gathered
   bool gathering_ = false;
 };
 

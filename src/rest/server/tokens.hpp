@@ -1,5 +1,5 @@
 #pragma once
-// Who has logged in: bearer tokens, for this node and for a while.
+// Bearer tokens of logins. They expire, and are valid on this node only.
 
 #include <cstddef>
 #include <map>
@@ -24,7 +24,7 @@ class Tokens {
 
   explicit Tokens(Duration lifetime) : lifetime_(lifetime) {}
 
-  /// `token` is one that nobody can guess.
+  /// `token` must be unguessable.
   void add(std::string token, Session session, Now now);
   /// nullptr: there is none, or it is over.
   const Session* find(std::string_view token, Now now) const;

@@ -20,7 +20,7 @@ using node::SubjectKind;
 
 // ---------------------------------------------------------------- bans
 
-/// EMQ X: as long as that unless it is said.
+/// EMQ X's default duration of a ban.
 constexpr std::int64_t ban_seconds = 300;
 
 Json ban_row(const Subject& subject, const BanRow& row) {

@@ -1,4 +1,4 @@
-// Logging in, and who may: administrators and applications.
+// Login, and the accounts of administrators and applications.
 
 #include "admin/context/accounts.hpp"
 #include "node/access/access_admin.hpp"

@@ -102,7 +102,7 @@ void list_sessions(ApiServer& api, const Call& call) {
   answer_page_of_all(api, call, std::move(question), ClientFilter::any(call.params));
 }
 
-/// `clientid` or `username` stand in the path.
+/// `clientid` or `username` is a path parameter.
 void look_up_client(ApiServer& api, const Call& call) {
   answer_rows_of_all(api, call, clients_like(call));
 }

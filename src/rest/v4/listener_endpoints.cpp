@@ -10,7 +10,7 @@ bool speaks_http(std::string_view id) {
   return id.starts_with("http:") || id.starts_with("https:");
 }
 
-/// EMQ X: no shutdowns at all are an empty list; listeners of HTTP have a port and no identifier.
+/// As in EMQ X, empty shutdown counts are an empty list, and HTTP listeners have a port but no identifier.
 Json listener_row(const admin::ListenerInfo& listener) {
   Call::Members counts;
   for (const auto& [reason, count] : listener.shutdown_counts) counts.emplace_back(reason, count);
@@ -27,7 +27,7 @@ Json listener_row(const admin::ListenerInfo& listener) {
   return Json::object(row);
 }
 
-/// `_bare`: without the node around it.
+/// `_bare`: without the enclosing node object.
 void report_listeners(ApiServer& api, const Question& question, Now, const ReportDone& done) {
   std::vector<admin::ListenerInfo> all = api.context().host.listeners();
   for (admin::ListenerInfo& stopped : api.context().host.stopped_listeners())
@@ -37,7 +37,7 @@ void report_listeners(ApiServer& api, const Question& question, Now, const Repor
   done(Report::one(Json::object({{"node", api.context().name}, {"listeners", listeners}})));
 }
 
-/// The question's name says what is to be done: restart_listener, stop_listener, start_listener.
+/// The request's name selects the action: restart_listener, stop_listener or start_listener.
 void report_listener_done(ApiServer& api, const Question& question, Now, const ReportDone& done) {
   admin::Host& host = api.context().host;
   const auto found = question.params.find("identifier");
@@ -63,7 +63,7 @@ void answer_listener_done(const Call& call, bool any) {
   call.ok();
 }
 
-/// The end of the door through which this came would end it.
+/// Refuses to act on HTTP listeners: stopping one could abort this very request.
 bool refuses(const Call& call) {
   if (!speaks_http(call.get("identifier"))) return false;
   call.fail(Code::unknown, "HTTP listeners cannot be started, stopped or restarted through the API", 403);

@@ -48,8 +48,8 @@ bool write_all(int fd, std::string_view bytes) {
   return true;
 }
 
-/// Locks that belong to the open file, not to the process: nobody loses one by closing another descriptor,
-/// and whether one is held can be asked without taking it.
+/// Open file description locks: closing another descriptor does not release one, and it can be tested without
+/// being acquired.
 struct flock whole_file() {
   struct flock lock {};
   lock.l_type = F_WRLCK;

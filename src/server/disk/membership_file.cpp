@@ -10,7 +10,7 @@ Result<std::string> MembershipFile::read(const std::string& former) const {
   if (!former.empty()) return adopt(former);
   auto image = data_.read(name_for(node_));
   if (!image || image->empty() || cluster::Membership::restore(*image, node_)) return image;
-  // The core says what is wrong with it and begins anew; whoever wants to look at it still can.
+  // The core reports the damage and starts afresh; a copy is saved for inspection.
   if (auto kept = data_.replace(name_for(node_) + ".damaged", *image, 0640); !kept)
     return tl::unexpected<Error>(kept.error());
   return image;

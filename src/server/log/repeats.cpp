@@ -14,7 +14,7 @@ bool has_digit(std::string_view word) {
   return std::any_of(word.begin(), word.end(), [](char c) { return c >= '0' && c <= '9'; });
 }
 
-/// Names in it.
+/// The quoted part of the message, which contains the names.
 std::string_view quoted(std::string_view text) {
   const std::size_t first = text.find('\'');
   return first == std::string_view::npos
@@ -22,7 +22,7 @@ std::string_view quoted(std::string_view text) {
              : text.substr(first, std::min<std::size_t>(text.rfind('\'') - first, 256));
 }
 
-/// What no stranger has chosen: nothing between the first quote and the last, no word with a digit.
+/// The message without its client-controlled parts: the quoted text and all words with digits.
 std::string kind_of(std::string_view text) {
   const std::size_t first = text.find('\'');
   const std::size_t last = text.rfind('\'');

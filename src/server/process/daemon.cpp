@@ -48,7 +48,7 @@ ReadyPipe::~ReadyPipe() {
 
 void ReadyPipe::say(const std::string& text) {
   if (fd_ < 0) return;
-  // Nobody listens any more: then nobody needs to know.
+  // If the reader has gone, the message is not needed.
   if (::write(fd_, text.data(), text.size()) < 0) errno = 0;
   ::close(fd_);
   fd_ = -1;

@@ -190,8 +190,8 @@ int with_config(const Options& options, Then&& then) {
   return exit_failure;
 }
 
-/// For those who ask after a node that runs: mistakes that have been made in its configuration since then
-/// matter only if they hide where it is.
+/// For commands that address a running node: later errors in its configuration matter only if they prevent
+/// locating it.
 template <class Then>
 int with_directory(const Options& options, Then&& then) {
   const config::Loaded loaded = load(options).loaded;

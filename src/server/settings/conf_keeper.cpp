@@ -228,7 +228,7 @@ std::vector<ConfigChange> RuntimeConfig::reload() {
   if (on_reload) on_reload();
   config::Layers layers = config::read_layers(request_);
   layers.saved = layers_.saved;
-  // A full disk or an editor has emptied it; defaults would open doors.
+  // A full disk or an editor may have truncated the file, and the defaults could weaken access control.
   if (layers.file.errors.empty() && layers.file.settings.empty() && !layers_.file.settings.empty())
     layers.file.errors.push_back(request_.file.value_or("the configuration") + " contains no settings");
   for (const std::string& file : layers_.emqx5.files) {

@@ -24,7 +24,7 @@ namespace meshmq::server {
 namespace {
 
 constexpr Duration feed_interval = std::chrono::seconds(1);
-/// While somebody looks at an empty page.
+/// Tick interval while a dashboard waits for its first update.
 constexpr Duration feed_hurry = std::chrono::milliseconds(100);
 
 /// By which names people know this node, besides addresses.
@@ -205,7 +205,7 @@ http::WebSocketOpened Management::upgrade(const http::Request& request) {
   if (!rest::Feed::wants(request) || !api_->is_meant(request)) return nullptr;
   return [this](const std::shared_ptr<http::WebSocket>& socket) {
     feed_->opened(socket);
-    // Whoever opens many does not put it off again and again.
+    // Opening many feeds must not postpone the tick repeatedly.
     const auto soon = boost::asio::steady_timer::clock_type::now() + feed_hurry;
     if (!std::exchange(feeding_, true) || feed_timer_.expiry() > soon) arm_feed();
   };

@@ -17,7 +17,7 @@ namespace meshmq::server {
 
 namespace {
 
-/// Whoever reads the run file may stand elsewhere.
+/// A reader of the run file may have another working directory.
 std::string absolute(const std::string& path) {
   std::error_code ignored;
   return path.empty() ? path : std::filesystem::absolute(path, ignored).string();

@@ -359,7 +359,7 @@ Result<void> NodeProcess::Impl::start_discovery() {
 }
 
 Result<void> NodeProcess::Impl::start_listeners() {
-  // Workers know who may come in before anybody does.
+  // Workers must get the access rules before the first client connects.
   if (control_->end_of_turn(net::read_clock())) shell_.end_turn_soon();
   clients_wait_ = !control_->ready();
   return clients_wait_ ? Result<void>() : let_clients_in();
@@ -428,7 +428,7 @@ void NodeProcess::Impl::take_cluster_settings() {
   conf_.cluster_changed(values);
 }
 
-/// Nobody acts here: it was set for all nodes.
+/// Without a local author, the change was made cluster-wide.
 admin::Author NodeProcess::Impl::author_of(const SettingChange& change) const {
   const admin::Author& acting = context_->audit.author();
   if (!acting.who.empty()) return acting;

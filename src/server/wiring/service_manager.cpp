@@ -47,7 +47,7 @@ std::int64_t number_in(const char* name) {
   return number;
 }
 
-/// WatchdogSec= of this process; 0: nobody waits for a sign of life.
+/// WatchdogSec= of this process; 0: no watchdog.
 std::chrono::microseconds watchdog_time() {
   const bool others = !variable("WATCHDOG_PID").empty() && number_in("WATCHDOG_PID") != ::getpid();
   return std::chrono::microseconds(others ? 0 : number_in("WATCHDOG_USEC"));

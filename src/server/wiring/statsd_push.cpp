@@ -66,7 +66,7 @@ void StatsdPush::push(std::vector<std::string> datagrams) {
             if (!error) socket_.send_to(asio::buffer(datagram), server, 0, error);
           }
         }
-        // Nobody there yet is no reason for a line each time.
+        // An unreachable server is logged only once.
         if (error && !std::exchange(complained_, true)) {
           log_.warning("StatsD at {}:{} (statsd.server): {}", settings_.host, settings_.port,
                        error.message());
