@@ -20,6 +20,7 @@ struct Call {
   bool json = false;
   Now now;
   CommandTable::Done done;
+  std::span<const UsageLine> usage{};
 
   bool is(std::string_view sub, std::size_t arguments) const {
     return words.size() == arguments + 1 && words[0] == sub;
@@ -30,6 +31,11 @@ struct Call {
   /// One line, without its newline.
   void refuse(const std::string& line) const {
     done({Outcome::refused, (json ? Json::object({{"error", line}}).text() : line) + "\n"});
+  }
+  /// Reports an invalid argument in one line, followed by the usage. Returns true, for Command::run.
+  bool reject_argument(const std::string& line) const {
+    done({Outcome::usage, "Error: " + line + "\n" + format_usage(usage)});
+    return true;
   }
 };
 

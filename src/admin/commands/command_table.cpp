@@ -67,7 +67,7 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
                      Call{{}, json, now, done}.refuse(committed.error().message);
                    });
   };
-  const Call call{{words.begin() + 1, words.end()}, json, now, known};
+  const Call call{{words.begin() + 1, words.end()}, json, now, known, command->usage};
   if (!command->run(context_, call)) call.done({Outcome::usage, format_usage(command->usage)});
 }
 

@@ -86,6 +86,22 @@ TEST_F(CommandTableTest, DeletingAnUnknownUserSucceedsButSaysSo) {
   EXPECT_EQ(answer.text, "ok: Ann does not exist, nothing was deleted\n");
 }
 
+TEST_F(CommandTableTest, AnInvalidArgumentIsNamedBeforeTheUsage) {
+  const auto expect_error = [this](const std::vector<std::string>& words, const std::string& line) {
+    const Answer answer = run(words);
+    EXPECT_EQ(answer.outcome, Outcome::usage) << line;
+    EXPECT_EQ(answer.text, "Error: " + line + "\n" + run({"help", words[0]}).text);
+  };
+  const std::string bad_rate = "--rate must be a number of clients per second, from 1 to 4294967295";
+  expect_error({"cluster", "evacuate", "start", "--rate", "0"}, bad_rate);
+  expect_error({"cluster", "rebalance", "start", "--rate"}, bad_rate);
+  expect_error({"trace", "explain", "joe", "a/1", "--qos", "3"}, "--qos must be 0, 1 or 2");
+  expect_error({"trace", "start", "user", "joe"}, "the trace kind must be client, topic or ip");
+  expect_error({"trace", "stop", "user", "joe"}, "the trace kind must be client, topic or ip");
+  expect_error({"user", "import", "users.csv", "force"},
+               "the options after <File> must be hash or overwrite");
+}
+
 TEST_F(CommandTableTest, UnknownWordsGetTheUsage) {
   EXPECT_EQ(run({"nonsense"}).outcome, Outcome::usage);
   EXPECT_EQ(run({"nonsense", "list"}).text,

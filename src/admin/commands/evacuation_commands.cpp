@@ -14,7 +14,7 @@ namespace {
 using node::EvacuationStatus;
 using node::Shedding;
 
-/// 0: none was said; nothing: it is no rate.
+/// 0: no rate was given; nullopt: the arguments are invalid.
 std::optional<std::size_t> rate_of(const Call& call) {
   if (call.words.size() == 2) return 0;
   if (call.words.size() != 4 || call.words[2] != "--rate") return std::nullopt;
@@ -63,7 +63,10 @@ void answer_status(const Context& context, const Call& call, Shedding what) {
 
 bool start(Context& context, const Call& call, Shedding what) {
   const auto rate = rate_of(call);
-  if (!rate) return false;
+  if (!rate) {
+    if (call.words[2] != "--rate" || call.words.size() > 4) return false;
+    return call.reject_argument("--rate must be a number of clients per second, from 1 to 4294967295");
+  }
   node::Evacuation& evacuation = context.control.evacuation();
   const bool all = what == Shedding::evacuation;
   const auto begun = all ? evacuation.evacuate(*rate, call.now) : evacuation.rebalance(*rate, call.now);

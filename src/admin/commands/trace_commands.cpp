@@ -31,6 +31,7 @@ constexpr UsageLine trace_usage[] = {
     {"trace explain ... --qos <QoS> --from <Node> --publisher <ClientId>",
      "Explain for a given QoS, source node and publisher"},
 };
+constexpr const char* bad_trace_kind = "the trace kind must be client, topic or ip";
 constexpr std::size_t log_bytes_shown = 1024 * 1024;
 
 std::optional<std::uint64_t> number_of(std::string_view word) {
@@ -82,7 +83,7 @@ bool start_trace(Context& context, const Call& call) {
   const std::string seconds = take_option(words, "--for");
   if (words.size() < 3 || words.size() > 5) return false;
   const auto kind = trace_kind_of(words[1]);
-  if (!kind) return false;
+  if (!kind) return call.reject_argument(bad_trace_kind);
   const auto failed = [&](std::string_view why) {
     call.refuse(fmt::format("[error] trace {} {}: {}", name_of(*kind), words[2], why));
     return true;
@@ -141,7 +142,8 @@ bool run_explain(Context& context, const Call& call) {
   ExplainRequest request{.from = take_option(words, "--from"),
                          .publisher = take_option(words, "--publisher")};
   const bool good_qos = qos.empty() || qos == "0" || qos == "1" || qos == "2";
-  if (words.size() != 3 || !good_qos) return false;
+  if (!good_qos) return call.reject_argument("--qos must be 0, 1 or 2");
+  if (words.size() != 3) return false;
   if (words[1] != "--rules") request.client_id = words[1];
   request.topic = words[2];
   if (!qos.empty()) request.qos = static_cast<mqtt::QoS>(qos[0] - '0');
@@ -158,8 +160,10 @@ bool run_trace(Context& context, const Call& call) {
     list_traces(context, call);
   } else if (call.words[0] == "start") {
     return start_trace(context, call);
-  } else if (call.is("stop", 2) && trace_kind_of(call.words[1])) {
-    stop(context, call, *trace_kind_of(call.words[1]));
+  } else if (call.is("stop", 2)) {
+    const auto kind = trace_kind_of(call.words[1]);
+    if (!kind) return call.reject_argument(bad_trace_kind);
+    stop(context, call, *kind);
   } else if (call.is("delete", 1)) {
     remove_trace(context, call);
   } else if (call.is("log", 1)) {

@@ -77,7 +77,8 @@ void change_user(Context& context, const Call& call, SubjectKind kind, const Use
 bool import_user_file(Context& context, const Call& call, SubjectKind kind) {
   UserImport how{.kind = kind};
   for (const std::string& word : std::span(call.words).subspan(2)) {
-    if (word != "hash" && word != "overwrite") return false;
+    if (word != "hash" && word != "overwrite")
+      return call.reject_argument("the options after <File> must be hash or overwrite");
     (word == "hash" ? how.hashed : how.overwrite) = true;
   }
   const auto done = [call](const Result<UserImportReport>& report) {

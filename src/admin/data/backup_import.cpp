@@ -131,11 +131,12 @@ class Import {
   std::string ban(const ImportRow& row) {
     const json::value* who = row.find("who");
     const auto* object = who == nullptr ? nullptr : who->if_object();
-    if (object == nullptr || object->size() != 1) return "invalid ban subject";
+    if (object == nullptr || object->size() != 1)
+      return R"(who must be an object with one member, such as {"clientid":"c1"})";
     const std::string as(object->begin()->key());
     const std::string name = ImportRow(*who).text(as);
     const auto subject = Subject::of_ban(as, name);
-    if (!subject) return "invalid ban subject";
+    if (!subject) return R"(invalid who, expected {"<as>":"<who>"}: )" + subject.error().message;
     const auto until = row.expiry("until");
     if (!until) return "until must be seconds since 1970";
     if (*until != 0 && *until * 1000 <= now_.wall) return pass_over("the ban has expired");
@@ -233,11 +234,13 @@ class Import {
     const auto action = action_of(row.text("action"));
     const std::string access = row.text("access");
     const SubjectKind kind = kind_of(type);
-    const bool known = kind == SubjectKind::everybody ? type == "all" || type == "_all" : is_name(name);
-    if (!known || !topic::is_valid_filter(broker::AclTopic::from_text(row.text("topic")).filter))
-      return "invalid subject or topic";
+    if (kind == SubjectKind::everybody && type != "all" && type != "_all")
+      return "type must be clientid, username or all";
+    if (kind != SubjectKind::everybody && !is_name(name)) return "type_value must be 1 to 65535 bytes long";
+    if (!topic::is_valid_filter(broker::AclTopic::from_text(row.text("topic")).filter))
+      return "topic must be a valid topic filter";
     if (access != "allow" && access != "deny") return "access must be allow or deny";
-    if (!action) return "invalid action";
+    if (!action) return "action must be pub, sub or pubsub";
     context_.control.access().tables().put_acl_rule(
         {kind, kind == SubjectKind::everybody ? std::string() : name}, row.text("topic"),
         {.created_at = row.integer("created_at"), .action = *action, .allow = access == "allow"}, now_);
@@ -258,8 +261,9 @@ class Import {
   std::string rule_of_login(const ImportRow& row) {
     const std::string login = row.text("login");
     const auto action = action_of(row.text("action"));
-    if (!is_name(login) || !topic::is_valid_filter(row.text("topic"))) return "invalid subject or topic";
-    if (!action) return "invalid action";
+    if (!is_name(login)) return "login must be 1 to 65535 bytes long";
+    if (!topic::is_valid_filter(row.text("topic"))) return "topic must be a valid topic filter";
+    if (!action) return "action must be pub, sub or pubsub";
     const Subject subject =
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
     context_.control.access().tables().put_acl_rule(

@@ -247,6 +247,28 @@ TEST_F(BackupTest, WhatEverybodyKnowsOpensNothing) {
   EXPECT_FALSE(accounts().administrator("admin"));
 }
 
+TEST_F(BackupTest, ASkippedRowNamesTheFieldAndItsAcceptedValues) {
+  const auto report = import(R"({"version":"4.3",
+      "blacklist":[{"who":"c1"},{"who":{"peerhost":"x"}}],
+      "acl_mnesia":[{"type":"group","topic":"a","action":"pub","access":"deny"},
+                    {"type":"username","type_value":"","topic":"a","action":"pub","access":"deny"},
+                    {"type":"all","topic":"a/#/b","action":"pub","access":"deny"},
+                    {"type":"all","topic":"a","action":"read","access":"deny"},
+                    {"login":"","topic":"a","action":"pub","allow":true}]})");
+  ASSERT_TRUE(report) << report.error().message;
+  const std::vector<std::string> endings = {
+      R"(who must be an object with one member, such as {"clientid":"c1"})",
+      R"(invalid who, expected {"<as>":"<who>"}: with peerhost, who must be an IP address)",
+      "type must be clientid, username or all",
+      "type_value must be 1 to 65535 bytes long",
+      "topic must be a valid topic filter",
+      "action must be pub, sub or pubsub",
+      "login must be 1 to 65535 bytes long"};
+  ASSERT_EQ(report->notes.size(), endings.size());
+  for (std::size_t i = 0; i < endings.size(); ++i)
+    EXPECT_TRUE(report->notes[i].ends_with(endings[i])) << report->notes[i];
+}
+
 TEST_F(BackupTest, WhatIsLeftOutDecidesTheExitStatus) {
   ASSERT_TRUE(files_.write("part.json", R"({"version":"4.3","rules":[{"id":"rule:1"}],"acl_mnesia":
       [{"type":"all","topic":"a","action":"pub","access":"deny"}]})"));
