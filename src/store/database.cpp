@@ -22,21 +22,21 @@ namespace {
 
 constexpr std::size_t write_bytes_max = 4 * 1024 * 1024;
 
-/// Without its first file RocksDB would take the rest for rubbish and begin anew.
-bool is_headless(const std::string& path) {
+/// Without CURRENT, RocksDB would discard the other files and create an empty database.
+bool lacks_current_file(const std::string& path) {
   std::error_code error;
   if (std::filesystem::exists(path + "/CURRENT", error)) return false;
   for (const auto& entry : std::filesystem::directory_iterator(path, error)) {
     const std::string name = entry.path().filename().string();
-    // The first manifest stands before there is a CURRENT, and says nothing yet.
+    // The first manifest is written before CURRENT, and describes no data yet.
     if (name == "MANIFEST-000001") continue;
     if (name.starts_with("MANIFEST") || name.ends_with(".sst") || name.ends_with(".log")) return true;
   }
   return false;
 }
 
-/// Sessions and hashes of passwords are nobody's business but this node's. RocksDB makes files for everybody.
-void keep_private(const std::string& path) {
+/// The store holds sessions and password hashes, and RocksDB creates world-readable files.
+void restrict_permissions(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directories(path, error);
   const bool directory = !error && std::filesystem::is_directory(path, error);
@@ -50,9 +50,9 @@ tl::unexpected<Error> too_new(const std::string& path, const std::string& what) 
                           path, what, format));
 }
 
-/// How much of the log counts. What lies behind the last confirmed change may be torn in any way, and the
-/// sum tells whether anything before it is missing. Without that number only a record that is cut short at
-/// the very end is what a crash leaves.
+/// The write-ahead log may be torn in any way after the last confirmed change; the sequence number shows
+/// whether anything before it is missing. If that number is unknown, only a truncated last record is
+/// tolerated.
 rocksdb::WALRecoveryMode recovery_mode(bool confirmed_is_known) {
   return confirmed_is_known ? rocksdb::WALRecoveryMode::kPointInTimeRecovery
                             : rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
@@ -69,7 +69,7 @@ node::StorePage read_range(rocksdb::Iterator& it, const node::StoreQuery& query)
   return page;
 }
 
-/// The next keys and values, each behind its length, in the memory of `rows`; empty at the end.
+/// Returns the next keys and values, length-prefixed, reusing the memory of `rows`; empty at the end.
 std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   constexpr std::size_t packed_bytes = 512 * 1024;
   rows.clear();
@@ -80,7 +80,7 @@ std::string read_packed(rocksdb::Iterator& it, std::string rows = {}) {
   return rows;
 }
 
-/// One iterator serves all keys: Get() would read a large file's index anew for each, past the small cache.
+/// One iterator serves all keys: Get() would reread a large file's index, which exceeds the cache, each time.
 node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) {
   node::StorePage page;
   for (const std::string& key : query.keys) {
@@ -92,17 +92,17 @@ node::StorePage read_keys(rocksdb::Iterator& it, const node::StoreQuery& query) 
   return page;
 }
 
-/// Rows of the journal count together: a message, and the id by which it is known when it comes again.
-bool counts_together(const node::StoreChange& change) {
+/// Journal rows must be written atomically, such as a message and its deduplication id.
+bool must_be_atomic(const node::StoreChange& change) {
   return change.area != node::StoreArea::rows && change.area != node::StoreArea::sessions;
 }
 
-/// RocksDB finds the place of a key fastest behind the one before. A batch that may be cut keeps its order.
+/// RocksDB inserts sorted keys fastest. A batch that may be split across writes keeps its order.
 std::vector<const node::StoreChange*> in_writing_order(const node::StoreBatch& batch) {
   std::vector<const node::StoreChange*> changes;
   changes.reserve(batch.size());
   for (const node::StoreChange& change : batch) changes.push_back(&change);
-  if (std::ranges::all_of(batch, counts_together))
+  if (std::ranges::all_of(batch, must_be_atomic))
     std::ranges::stable_sort(changes, {}, [](const auto* one) { return std::tie(one->area, one->key); });
   return changes;
 }
@@ -115,7 +115,7 @@ Database::~Database() = default;
 
 Result<std::unique_ptr<Database>> Database::open(const std::string& path, const std::string& node) {
   Confirmed::repair_torn_current(path);
-  if (is_headless(path))
+  if (lacks_current_file(path))
     return fail(Errc::malformed, "the store " + path + " is damaged: CURRENT is missing");
   rocksdb::DBOptions options = database_options();
   std::vector<std::string> names;
@@ -126,9 +126,9 @@ Result<std::unique_ptr<Database>> Database::open(const std::string& path, const 
         return too_new(path, "it contains " + name);
     }
   }
-  keep_private(path);
+  restrict_permissions(path);
   const auto confirmed = Confirmed::read(path);
-  if (confirmed && confirmed->manifest_is_cut)
+  if (confirmed && confirmed->manifest_truncated)
     return fail(Errc::malformed, "the store " + path + " is damaged: its MANIFEST is truncated");
   options.wal_recovery_mode = recovery_mode(confirmed.has_value());
   auto rocks = Rocks::open(path, options, Rocks::Compact::later);
@@ -178,7 +178,7 @@ Result<void> Database::for_each(node::StoreArea area, const Visit& visit, std::s
   const std::unique_ptr<rocksdb::Iterator> it(rocks_->db->NewIterator(options, rocks_->of(area)));
   after.empty() ? it->SeekToFirst() : it->Seek(slice(after));
   if (it->Valid() && !after.empty() && it->key() == slice(after)) it->Next();
-  // Another thread reads ahead, where one can be had: a start waits for this loop.
+  // Startup waits for this loop, so another thread reads ahead if one is available.
   std::string spare;
   for (std::string rows = read_packed(*it); !rows.empty();) {
     const auto policy = it->Valid() ? std::launch::async | std::launch::deferred : std::launch::deferred;
@@ -206,8 +206,8 @@ Result<node::StorePage> Database::read(const node::StoreQuery& query) const {
   return page;
 }
 
-/// RocksDB's own way on after an error, Resume(), may keep the log that has failed: the next write to it ends
-/// the process by an assertion.
+/// Used instead of RocksDB's Resume(), which may keep the failed write-ahead log: the next write to it would
+/// abort the process.
 Result<void> Database::reopen() {
   reclaimer_.reset();
   rocks_.reset();
@@ -227,7 +227,7 @@ void Database::start_compactions() {
 }
 
 Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync sync) {
-  if (auto usable = refused_ ? reopen() : Result<void>(); !usable) return usable;
+  if (auto usable = write_failed_ ? reopen() : Result<void>(); !usable) return usable;
   start_compactions();
   reclaimer_->note(batches);
   rocksdb::WriteBatch pending;
@@ -236,7 +236,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
     options.sync = last && sync == Sync::yes;
     rocksdb::Status status = rocks_->db->Write(options, &pending);
     pending.Clear();
-    refused_ = !status.ok();
+    write_failed_ = !status.ok();
     return status;
   };
   for (const node::StoreBatch& batch : batches) {
@@ -247,7 +247,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
       } else {
         pending.Delete(family, slice(change->key));
       }
-      if (pending.GetDataSize() < write_bytes_max || counts_together(*change)) continue;
+      if (pending.GetDataSize() < write_bytes_max || must_be_atomic(*change)) continue;
       if (const auto status = flush(false); !status.ok()) return failure(status, path_);
     }
   }
@@ -258,7 +258,7 @@ Result<void> Database::write(std::span<const node::StoreBatch> batches, Sync syn
 }
 
 void Database::reclaim(Reclaimer::Clock::time_point now) {
-  if (reclaimer_ && !refused_) reclaimer_->step(now);
+  if (reclaimer_ && !write_failed_) reclaimer_->step(now);
 }
 
 void Database::confirm() {
@@ -266,10 +266,10 @@ void Database::confirm() {
 }
 
 Result<void> Database::sync() {
-  // An assertion of RocksDB ends the process that syncs a log behind a write that failed.
-  if (refused_) return fail(Errc::io, "disk writes are failing");
+  // RocksDB aborts if the write-ahead log is synced after a failed write.
+  if (write_failed_) return fail(Errc::io, "disk writes are failing");
   const rocksdb::Status status = rocks_->db->SyncWAL();
-  refused_ = !status.ok();
+  write_failed_ = !status.ok();
   if (!status.ok()) return failure(status, path_);
   confirm();
   return {};

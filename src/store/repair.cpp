@@ -23,8 +23,8 @@ namespace {
 
 /// Version, time and writer of a row's stamp: the larger one is the newer row.
 constexpr std::size_t stamp_bytes = 17;
-/// Halvings of the way to the next readable row: beyond that they are next to each other.
-constexpr int halvings = 64;
+/// Bisection steps in the search for the next readable row; after these the bounds are adjacent.
+constexpr int bisections_max = 64;
 
 enum class Copy : std::uint8_t { links_only, bytes_too };
 
@@ -77,7 +77,7 @@ class Reader {
         last = it->key().ToString();
         visit(last, {it->value().data(), it->value().size()});
       }
-      at = it->status().ok() ? std::nullopt : behind(last + '\0');
+      at = it->status().ok() ? std::nullopt : next_readable(last + '\0');
     }
   }
 
@@ -91,8 +91,8 @@ class Reader {
   }
   bool readable(const std::string& key) const { return seek(key)->status().ok(); }
 
-  /// The first key behind `bad` from which on there is something to read; nothing if there is none.
-  std::optional<std::string> behind(std::string bad) const {
+  /// The first key after `bad` at which reading can resume; nullopt if there is none.
+  std::optional<std::string> next_readable(std::string bad) const {
     std::optional<std::string> good;
     std::string prefix = bad;
     while (!good && !prefix.empty()) {
@@ -108,7 +108,7 @@ class Reader {
         if (prefix.size() > 1) prefix.pop_back();
       }
     }
-    for (int i = 0; good && i < halvings; ++i) {
+    for (int i = 0; good && i < bisections_max; ++i) {
       std::string middle = between(bad, *good);
       (readable(middle) ? *good : bad) = std::move(middle);
     }
@@ -119,10 +119,10 @@ class Reader {
   StoreArea area_;
 };
 
-/// Takes what is newer than what it has.
-class Collection {
+/// Merges rows into a database, keeping the newest version of each key.
+class RowMerger {
  public:
-  Collection(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
+  RowMerger(Rocks& to, Stamped stamped) : to_(to), stamped_(stamped) {}
 
   void add(const Rocks& from) {
     for (const StoreArea area : {node::about_store, StoreArea::rows, StoreArea::sessions}) {
@@ -149,8 +149,8 @@ class Collection {
   rocksdb::Status status_;
 };
 
-/// RepairDB learns of families from files of rows, and drops what a log has for others. So each gets a file,
-/// with nothing but the deletion of a key that nobody uses.
+/// RepairDB discovers column families from SST files, and drops log records of unknown families. So each
+/// family gets an SST file that only deletes an unused key.
 rocksdb::Status make_families_known(const fs::path& work) {
   const std::string seed = work.string() + ".seed";
   std::error_code error;
@@ -173,8 +173,8 @@ rocksdb::Status make_families_known(const fs::path& work) {
   return status;
 }
 
-/// What the database says itself, past damage in its log, and then what its files say without it.
-Result<void> collect(const fs::path& from, const fs::path& work, Collection& to) {
+/// Reads the database twice: first normally, skipping corrupt log records, then as rebuilt by RepairDB.
+Result<void> collect(const fs::path& from, const fs::path& work, RowMerger& to) {
   rocksdb::DBOptions options = database_options();
   options.create_if_missing = false;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
@@ -224,10 +224,10 @@ std::string dated_name(const std::string& path) {
 
 void keep_files(const std::string& path) {
   std::error_code error;
-  // A repair has ended between its last two steps.
+  // Completes a repair that was interrupted between its last two renames.
   if (!fs::exists(path, error) && fs::exists(path + ".new", error)) fs::rename(path + ".new", path, error);
   const std::string kept = path + ".before";
-  // From a start that did not come to its end: they are the older ones.
+  // Links left by an interrupted start are older, so they are preserved.
   if (fs::exists(kept, error) || !fs::exists(path + "/CURRENT", error)) return;
   if (copy_files(path, path + ".linking", Copy::links_only)) {
     fs::remove_all(path + ".linking", error);
@@ -238,7 +238,7 @@ void keep_files(const std::string& path) {
 
 void forget_kept_files(const std::string& path) {
   std::error_code error;
-  // Under another name first: what is half gone must not be taken for what was there.
+  // Renames first, so that a partly deleted directory is never mistaken for a complete copy.
   fs::rename(path + ".before", path + ".linking", error);
   fs::remove_all(path + ".linking", error);
 }
@@ -257,8 +257,8 @@ Result<Repaired> repair(const std::string& path, const std::string& node, const 
   {
     auto rocks = Rocks::open(fresh, database_options());
     if (!rocks) return tl::unexpected<Error>(rocks.error());
-    Collection collection(**rocks, stamped);
-    auto collected = collect(before, work, collection);
+    RowMerger merger(**rocks, stamped);
+    auto collected = collect(before, work, merger);
     fs::remove_all(work, error);
     if (!collected) return tl::unexpected<Error>(collected.error());
   }

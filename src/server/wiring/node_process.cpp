@@ -119,7 +119,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
     shell_.event([&](node::Control& c) { c.link_up(node, net::read_clock()); });
   }
   void link_frame(const std::string& node, std::string_view frame) override {
-    if (!cluster::wire::is_routine(frame)) ticker_.stir();
+    if (!cluster::wire::is_routine(frame)) ticker_.note_activity();
     shell_.routine([&](node::Control& c) { c.link_frame(node, frame, net::read_clock()); });
   }
   void link_down(const std::string& node, cluster::LinkError error, const std::string& detail) override {
@@ -252,7 +252,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
   if (auto written = write_run_file(data_, config_, mesh_); !written) return written;
-  shell_.on_event = [this] { ticker_.stir(); };
+  shell_.on_event = [this] { ticker_.note_activity(); };
   ticker_.arm();
   await_signal();
   shell_.end_turn_soon();
@@ -359,7 +359,7 @@ Result<void> NodeProcess::Impl::start_discovery() {
 }
 
 Result<void> NodeProcess::Impl::start_listeners() {
-  // Workers know who may come in before anybody does.
+  // Workers must get the access rules before the first client connects.
   if (control_->end_of_turn(net::read_clock())) shell_.end_turn_soon();
   clients_wait_ = !control_->ready();
   return clients_wait_ ? Result<void>() : let_clients_in();
@@ -428,7 +428,7 @@ void NodeProcess::Impl::take_cluster_settings() {
   conf_.cluster_changed(values);
 }
 
-/// Nobody acts here: it was set for all nodes.
+/// Without a local author, the change was made cluster-wide.
 admin::Author NodeProcess::Impl::author_of(const SettingChange& change) const {
   const admin::Author& acting = context_->audit.author();
   if (!acting.who.empty()) return acting;
@@ -441,7 +441,7 @@ void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
   const Now now = net::read_clock();
   shell_.routine([&](node::Control& control) {
     for (node::ToControl& message : batch) {
-      if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.stir();
+      if (!holds_alternative<std::unique_ptr<node::QueryReply>>(message)) ticker_.note_activity();
       control.handle(std::move(message), now);
     }
   });
