@@ -56,6 +56,13 @@ class WebHook(SinkChecks, SceneTest):
         self.wait_stored([b"known"])
         self.assertIn("HTTP 404", json.dumps(self.dead_letter()))
 
+    def test_a_dead_letter_has_the_id_that_the_destination_saw(self):
+        self.answer_with(lambda request: 422)
+        self.sink({"body": "${payload}", "headers": {"x-id": "${record_id}"}})
+        self.device.publish_all(GOOD, numbered("", 5))
+        letters = {self.dead_letter()["id"] for _ in range(5)}
+        self.assertEqual(letters, {request.headers["x-id"] for _, request in self.server.requests})
+
     def test_clients_are_served_concurrently_up_to_the_pool_size_and_each_in_order(self):
         lock, active, counts = threading.Lock(), [], []
 

@@ -1,7 +1,5 @@
 #include "node/integration/worker_lanes.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -10,6 +8,7 @@
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/lanes.hpp"
+#include "rule/actions/field_template.hpp"
 
 namespace meshmq::node {
 
@@ -101,7 +100,7 @@ void WorkerLanes::add_dead_letter(const mqtt::Message& message, const rule::Batc
   const std::string topic = plan != nullptr && !plan->options.dead_letter_topic.empty()
                                 ? plan->options.dead_letter_topic
                                 : "$SYS/sinks/" + resource + "/dead_letter";
-  const Json letter = Json::object({{"id", fmt::format("{:016X}", message.id())},
+  const Json letter = Json::object({{"id", rule::record_id_text(message.id())},
                                     {"resource", resource},
                                     {"rule_id", record.rule_id},
                                     {"action_id", record.action_id},
