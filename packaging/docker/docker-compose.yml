@@ -1,5 +1,5 @@
 # Three nodes that find each other: docker compose -f packaging/docker/docker-compose.yml up
-# MQTT on 1883 of this machine (the first node), 1884 and 1885; the management API on 18083.
+# MQTT on 1883 of this machine (the first node), 1884 and 1885; the management API on 127.0.0.1:18083.
 
 x-node: &node
   build:
@@ -26,7 +26,7 @@ services:
     networks:
       mesh:
         aliases: [node1.mesh]
-    ports: ["1883:1883", "8083:8083", "18083:18083"]
+    ports: ["1883:1883", "8083:8083", "127.0.0.1:18083:18083"]
     volumes: ["data1:/var/lib/meshmq"]
   node2:
     <<: *node
