@@ -122,7 +122,8 @@ def start_report(products: list[Product], options: argparse.Namespace) -> Report
         100-byte payloads, P-256 certificates. CPU time is the sum over all nodes. A figure is the median of alternating
         rounds, with their minimum and maximum; continuous loads run for {options.seconds:g} s per round. {scaled}""",
     )
-    versions = installed()
+    own_version = subprocess.check_output([options.bin / "meshmq", "version"], text=True).split()[-1]
+    versions = {MESHMQ: own_version, **installed()}
     report.table("broker", "version", "an acknowledged message for a persistent session is")
     for product in products:
         report.row(product.name, versions.get(product.name, ""), product.guarantee)
