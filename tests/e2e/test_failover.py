@@ -2,6 +2,7 @@
 
 import os
 import signal
+import statistics
 import time
 
 from harness import SceneTest, eventually, main, wait_running
@@ -26,6 +27,26 @@ class Moves(SceneTest):
         began = time.monotonic()
         self.assertFalse(third.client("sleeper", clean=False).session_present)
         self.assertLess(time.monotonic() - began, 3.5)
+
+
+class Acknowledgements(SceneTest):
+    def test_a_puback_that_a_publisher_waits_for_is_read_at_once(self):
+        """Late reads come every 3 ms, which shows in the upper quartile. A noisy attempt is repeated."""
+
+        def round_trip(node):
+            reader, publisher = node.client("reader", clean=False), node.client("publisher")
+            reader.subscribe("q", qos=1)
+            times = []
+            for _ in range(800):
+                began = time.monotonic()
+                packet_id = publisher.start_publish("q", "x", qos=1)
+                reader.receive()
+                publisher.finish_publish(packet_id, 1)
+                times.append(time.monotonic() - began)
+            return statistics.quantiles(times, n=4)[-1]
+
+        on, off = (self.scene.node(settings={"node.wake_moderation": value}).start() for value in ("on", "off"))
+        eventually(lambda: round_trip(on) < round_trip(off) + 0.001, "moderation delays nothing")
 
 
 class Damage(SceneTest):
