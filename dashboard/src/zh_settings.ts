@@ -50,7 +50,7 @@ export const zhSettings: Record<string, string> = {
   "When writes are fsynced. on: before they are acknowledged; interval: every node.store_sync_interval; off: when the kernel decides. A process crash without power loss loses nothing in any mode":
     "写入该目录的数据何时能经受断电：on：在答复已保存之前；interval、off：稍后。仅进程崩溃时，任何设置都不会丢失数据",
   "Interval between fsyncs with node.store_sync = interval": "使用 interval 时延后多久写盘",
-  "Number of worker threads; 0: one per CPU core": "工作线程数；0：每个 CPU 核一个",
+  "Number of worker threads; 0: one per CPU core, within the CPU quota": "工作线程数；0：每个 CPU 核一个，不超过 CPU 配额",
   "Batch socket reads and writes with io_uring, if the kernel allows it":
     "内核允许 io_uring 时，多个小的读写共用一次系统调用",
   "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency":
@@ -408,8 +408,8 @@ export const zhSettings: Record<string, string> = {
     "其他用户恢复会话时重新授权；挂载点不同时丢弃该会话",
   "Accept a slash in a client ID or username that is substituted into the mountpoint":
     "允许代入挂载点的客户端 ID 或用户名包含斜杠",
-  "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the rules of the bundled etc/acl.conf apply":
-    "访问控制规则文件，也可使用 mosquitto 的格式；或直接写规则，或写 `none`。未设置：使用自带的 etc/acl.conf 中的规则",
+  "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the installed acl.conf applies, or else the built-in copy of it":
+    "访问控制规则文件，也可使用 mosquitto 的格式；或直接写规则，或写 `none`。未设置：使用已安装的 acl.conf，没有则使用其内置副本",
   "Username of a static user, who authenticates with auth.user.*.password":
     "使用 auth.user.*.password 接入的客户端的用户名",
   "What happens while the backend is unavailable. deny: clients are refused and can retry; ignore: the next backend in the chain is queried":

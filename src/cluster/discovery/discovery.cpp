@@ -218,6 +218,7 @@ std::string Discovery::standing(const std::string& node, const Candidate& candid
   if (node == joining_) return "being joined";
   if (!candidate.meeting) return "not contacted yet";
   const Meeting& meeting = *candidate.meeting;
+  if (meeting.error == LinkError::unreachable) return "unreachable";
   if (meeting.error) return "unreachable: " + std::string(to_string(*meeting.error));
   if (!meeting.open) return "does not rejoin: an operator removed it";
   if (membership_.removed_from(meeting.cluster))

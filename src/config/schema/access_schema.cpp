@@ -141,8 +141,8 @@ constexpr Key access_table[] = {
      {},
      "refuse ignore"},
     {"acl_file", Type::text, at_once, "",
-     "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the rules of the "
-     "bundled etc/acl.conf apply",
+     "ACL file, in EMQ X or mosquitto format; or the rules themselves, or `none`. If unset, the installed "
+     "acl.conf applies, or else the built-in copy of it",
      access<&Access::acl_file>},
     {"auth.user.*.username", Type::text, at_once, "",
      "Username of a static user, who authenticates with auth.user.*.password", user<&U::name>},

@@ -121,7 +121,7 @@ constexpr Key node_table[] = {
      Type::integer,
      restart,
      "0",
-     "Number of worker threads; 0: one per CPU core",
+     "Number of worker threads; 0: one per CPU core, within the CPU quota",
      node<&N::workers>,
      {0, 1024}},
     {"node.io_uring", Type::flag, restart, "on",

@@ -77,7 +77,7 @@ constexpr Endpoint about_rows[] = {
      .path = "/status",
      .name = "status",
      .help = "Plain-text health check for load balancers: status 503 and the reason while the node is "
-             "starting, stopping or being evacuated",
+             "not ready, for example while it starts, stops or is evacuated",
      .run = status,
      .query = status_parameters,
      .credentials = Credentials::none,

@@ -88,7 +88,8 @@ constexpr Endpoint data_rows[] = {
     {.method = "POST",
      .path = "/data/export",
      .name = "export_data",
-     .help = "Export users, ACL rules, bans, accounts, settings and retained messages to a file on this node",
+     .help = "Export users, ACL rules, bans, accounts, settings, rules and retained messages to a file on "
+             "this node",
      .run = export_file,
      .data = "ExportedFile"},
     {.method = "GET",
