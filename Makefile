@@ -27,7 +27,7 @@ help:
 	@echo "  make test             test-asan, test-tsan and test-release"
 	@echo "  make test-asan        unit and end-to-end tests under AddressSanitizer and UBSan"
 	@echo "  make test-tsan        tests of the threaded parts under ThreadSanitizer"
-	@echo "  make test-release     cluster simulator and instruction budgets"
+	@echo "  make test-release     cluster simulator, and budgets of instructions and memory"
 	@echo "  make upgrade-test     rolling upgrade from the last release"
 	@echo "  make chart-test       the Helm chart, rendered by Helm (needs micromamba, or KUBE_BIN=DIR)"
 	@echo "  make kubernetes-test  chart-test, then install, upgrade and scale on a real control plane (needs root)"
@@ -114,7 +114,7 @@ test-tsan: deps
 
 test-release: deps
 	@cmake --preset release >/dev/null
-	@cmake --build --preset release --target meshmq_sim meshmq meshmq_bench
+	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench
 	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"
 
 sim: deps

@@ -59,6 +59,7 @@ meshmq_e2e_test(crash_restart threads)
 meshmq_e2e_test(refusals)
 meshmq_e2e_test(scripts)
 meshmq_e2e_test(life_cycle)
+meshmq_e2e_test(diagnostics)
 meshmq_e2e_test(migration)
 meshmq_e2e_test(operators)
 meshmq_e2e_test(qos_sessions threads)
@@ -139,6 +140,11 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl PROPERTIES PROCESSORS 2)
+
+# Sanitizers hide the node's own use of memory, so this test checks its bound in the release build.
+if(NOT MESHMQ_SANITIZE)
+  set_tests_properties(e2e.backlog PROPERTIES LABELS "e2e;budget")
+endif()
 
 add_test(NAME e2e.chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/chaos.py --seconds 12 split)
 set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")

@@ -35,7 +35,18 @@ std::string usage_of_all() {
   return text;
 }
 
+Answer unknown_command(const std::string& name) {
+  return {Outcome::usage,
+          fmt::format("unknown command {}\nRun `meshmq_ctl help` for a list of commands\n", name)};
+}
+
 }  // namespace
+
+Answer help(const std::vector<std::string>& words) {
+  if (words.size() < 2) return {Outcome::done, usage_of_all()};
+  const Command* command = find(words[1]);
+  return command == nullptr ? unknown_command(words[1]) : Answer{Outcome::done, format_usage(command->usage)};
+}
 
 std::vector<CommandUsage> all_commands() {
   std::vector<CommandUsage> result;
@@ -46,16 +57,9 @@ std::vector<CommandUsage> all_commands() {
 }
 
 void CommandTable::run(const std::vector<std::string>& words, RunOptions options, Now now, Done done) {
-  if (words.empty() || words == std::vector<std::string>{"help"})
-    return done({Outcome::done, usage_of_all()});
-  const bool wants_help = words[0] == "help";
-  const std::string& name = words[wants_help ? 1 : 0];
-  const Command* command = find(name);
-  if (command == nullptr) {
-    return done({Outcome::usage,
-                 fmt::format("unknown command {}\nRun `meshmq_ctl help` for a list of commands\n", name)});
-  }
-  if (wants_help) return done({Outcome::done, format_usage(command->usage)});
+  if (words.empty() || words[0] == "help") return done(help(words));
+  const Command* command = find(words[0]);
+  if (command == nullptr) return done(unknown_command(words[0]));
   const std::uint64_t count = context_.control.operator_writes().count();
   const bool json = options.json;
   const bool deletes_messages = words[0] == "retainer" || words[0] == "delayed";

@@ -21,6 +21,8 @@ struct CommandUsage {
 };
 /// In the order in which they are listed.
 std::vector<CommandUsage> all_commands();
+/// The answer to `help [COMMAND]`, which needs no running node.
+Answer help(const std::vector<std::string>& words);
 
 /// Commands run at the same time do not wait for each other. Thread rule: one owner, the control thread.
 class CommandTable {
@@ -30,9 +32,9 @@ class CommandTable {
   /// `context` must outlive the table.
   explicit CommandTable(Context& context) : context_(context) {}
 
-  /// `done` is called once, perhaps before run() returns.
   /// A RemoteCommand of another node; `done` gets an encoded Answer.
   void serve(std::string_view question, Now now, std::function<void(const std::string&)> done);
+  /// `done` is called once, perhaps before run() returns.
   void run(const std::vector<std::string>& words, RunOptions options, Now now, Done done);
 
  private:

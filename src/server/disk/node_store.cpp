@@ -1,6 +1,8 @@
 #include "server/disk/node_store.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <utility>
@@ -77,6 +79,11 @@ Result<void> NodeStore::note(const std::string& damage) {
 Result<std::string> NodeStore::adopt(const config::Config& config) {
   const std::string path = config.data_dir + "/store";
   if (!std::filesystem::exists(path + "/CURRENT")) return fail(Errc::not_found, "no store at " + path);
+  // Opening the store rewrites files, which the node could not read if they belonged to another user.
+  if (struct stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != ::geteuid()) {
+    return fail(Errc::io, fmt::format("{} belongs to user ID {}: run `meshmq adopt` as that user", path,
+                                      status.st_uid));
+  }
   const auto opened = store::Database::open(path, config.node.name);
   if (!opened) return tl::unexpected<Error>(opened.error());
   const node::StoreBatch batch{{node::about_store, heir_note, config.node.name}};

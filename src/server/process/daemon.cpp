@@ -54,12 +54,12 @@ void ReadyPipe::say(const std::string& text) {
   fd_ = -1;
 }
 
-std::string daemonise(const std::string& console_file, std::chrono::seconds wait,
-                      const std::function<int(ReadyPipe&)>& child) {
+Result<std::string> daemonise(const std::string& console_file, std::chrono::seconds wait,
+                              const std::function<int(ReadyPipe&)>& child) {
   int ends[2];
-  if (::pipe2(ends, O_CLOEXEC) != 0) return std::strerror(errno);
+  if (::pipe2(ends, O_CLOEXEC) != 0) return fail(Errc::io, std::strerror(errno));
   const pid_t pid = ::fork();
-  if (pid < 0) return std::strerror(errno);
+  if (pid < 0) return fail(Errc::io, std::strerror(errno));
   if (pid == 0) {
     ::close(ends[0]);
     ::setsid();
@@ -71,11 +71,13 @@ std::string daemonise(const std::string& console_file, std::chrono::seconds wait
   bool in_time = false;
   const std::string line = read_line(ends[0], std::chrono::steady_clock::now() + wait, in_time);
   ::close(ends[0]);
-  if (line == "ready") return {};
+  if (line.starts_with(ReadyPipe::ready_prefix)) return line.substr(ReadyPipe::ready_prefix.size());
   if (!in_time)
-    return "the node was not ready within " + std::to_string(wait.count()) + " seconds, see " + console_file;
+    return fail(Errc::io, "the node was not ready within " + std::to_string(wait.count()) + " seconds, see " +
+                              console_file);
   ::waitpid(pid, nullptr, 0);
-  return line.empty() ? "the node exited without an error message, see " + console_file : line;
+  return fail(Errc::io,
+              line.empty() ? "the node exited without an error message, see " + console_file : line);
 }
 
 }  // namespace meshmq::server

@@ -4,6 +4,9 @@
 #include <chrono>
 #include <functional>
 #include <string>
+#include <string_view>
+
+#include "base/result.hpp"
 
 namespace meshmq::server {
 
@@ -14,7 +17,10 @@ class ReadyPipe {
   ReadyPipe(const ReadyPipe&) = delete;
   ReadyPipe& operator=(const ReadyPipe&) = delete;
   ~ReadyPipe();
-  void ready() { say("ready\n"); }
+  static constexpr std::string_view ready_prefix = "ready:";
+
+  /// `warning`: a line for the operator, or empty.
+  void ready(const std::string& warning) { say(std::string(ready_prefix) + warning + "\n"); }
   /// A line for the operator.
   void failed(const std::string& why) { say(why + "\n"); }
 
@@ -24,9 +30,8 @@ class ReadyPipe {
 };
 
 /// Runs `child` in a process of its own session, its output appended to `console_file`. Call before any
-/// thread is made. Returns in the parent: an empty text when the child said ready(), otherwise why there is
-/// no child.
-std::string daemonise(const std::string& console_file, std::chrono::seconds wait,
-                      const std::function<int(ReadyPipe&)>& child);
+/// thread is made. Returns in the parent, with the warning that the child passed to ready().
+Result<std::string> daemonise(const std::string& console_file, std::chrono::seconds wait,
+                              const std::function<int(ReadyPipe&)>& child);
 
 }  // namespace meshmq::server

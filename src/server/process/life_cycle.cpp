@@ -130,10 +130,12 @@ LogOutputOptions log_options(const config::Config& config, bool to_console) {
   return options;
 }
 
-/// Runs a node until it is told to stop. `ready` is called when it accepts clients, `failed` if it never
-/// does.
-int run_node(const Options& options, Configured configured, bool to_console,
-             const std::function<void()>& ready, const std::function<void(const std::string&)>& failed) {
+using Report = std::function<void(const std::string&)>;
+
+/// Runs a node until it is told to stop. `ready` is called once it has started, with a warning if it refuses
+/// clients; `failed` if it does not start.
+int run_node(const Options& options, Configured configured, bool to_console, const Report& ready,
+             const Report& failed) {
   std::signal(SIGPIPE, SIG_IGN);
   config::Loaded& loaded = configured.loaded;
   const OwnLines lines(loaded.config);
@@ -173,7 +175,9 @@ int run_node(const Options& options, Configured configured, bool to_console,
   }
   net::give_way_to_workers();
   const HeapTrimmer trimmer;
-  ready();
+  ready(process.store_is_damaged()
+            ? "The store is damaged, and the node refuses all clients: see `meshmq_ctl alarms list`"
+            : "");
   const std::string lost = process.run();
   if (!lost.empty()) data->write_exit_note(lost);
   data->remove(config::RunFile::name);
@@ -208,7 +212,8 @@ int foreground(const Options& options) {
   for (const std::string& error : configured.loaded.errors) lines.complain(error);
   if (!configured.loaded.errors.empty()) return exit_failure;
   return run_node(
-      options, std::move(configured), true, [] {}, [&](const std::string& why) { lines.complain(why); });
+      options, std::move(configured), true, [](const std::string&) {},
+      [&](const std::string& why) { lines.complain(why); });
 }
 
 int start(const Options& options) {
@@ -219,16 +224,18 @@ int start(const Options& options) {
     std::error_code error;
     std::filesystem::create_directories(std::filesystem::path(output).parent_path(), error);
     const OwnLines lines(loaded.config);
-    const std::string why = daemonise(output, start_wait, [&](ReadyPipe& pipe) {
+    const Result<std::string> warning = daemonise(output, start_wait, [&](ReadyPipe& pipe) {
       return run_node(
-          options, std::move(configured), false, [&] { pipe.ready(); },
+          options, std::move(configured), false, [&](const std::string& text) { pipe.ready(text); },
           [&](const std::string& reason) {
             lines.complain(reason);
             pipe.failed(reason);
           });
     });
-    if (!why.empty())
-      return complain(fmt::format("MeshMQ Broker {} failed to start: {}", MESHMQ_VERSION, why));
+    if (!warning)
+      return complain(
+          fmt::format("MeshMQ Broker {} failed to start: {}", MESHMQ_VERSION, warning.error().message));
+    if (!warning->empty()) complain(*warning);
     print(fmt::format("MeshMQ Broker {} is started successfully!", MESHMQ_VERSION));
     return success;
   });

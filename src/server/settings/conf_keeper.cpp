@@ -9,6 +9,7 @@
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
+#include "config/source/spelling.hpp"
 #include "sasl/same_secret.hpp"
 #include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
@@ -178,7 +179,7 @@ std::string RuntimeConfig::obstacle(const std::string& key, const std::string& v
   if (row == nullptr || key.find('*') != std::string::npos) return "unknown key" + hint(key);
   if (config::effect_of(key) == Effect::file_only)
     return "this key can only be set in the configuration file, because other programs read it there";
-  if (!value.empty() && !config::can_be_saved(key, value))
+  if (!value.empty() && !config::can_be_saved(key, config::canonical_spelling(key, value)))
     return "the value must be a single line and must not contain a comment (#)";
   if (!value.empty()) {
     const auto parsed = config::parse_value(row->type, value, row->range, row->words);

@@ -132,6 +132,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
     bridge_.accepted(worker_pointers_, origin, worker, std::move(socket));
   }
   void rpc_call(RpcId id, const erldist::RpcCall& call) override;
+  bool is_damaged() const { return control_->alarms().is_active(node::store_damaged_alarm); }
 
  private:
   std::vector<std::unique_ptr<net::WorkerThread>> make_workers();
@@ -143,7 +144,6 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   Result<void> start_listeners();
   Result<void> let_clients_in();
   void let_clients_in_late();
-  bool is_damaged() const { return control_->alarms().is_active(node::store_damaged_alarm); }
   Result<void> write_ports() const;
 
   void reconfigure(const RuntimeConfig::Applied& applied);
@@ -580,6 +580,9 @@ NodeProcess::NodeProcess(NodeOptions options, const DataDir& data, LogOutput& lo
 NodeProcess::~NodeProcess() = default;
 Result<void> NodeProcess::start() {
   return impl_->start();
+}
+bool NodeProcess::store_is_damaged() const {
+  return impl_->is_damaged();
 }
 std::string NodeProcess::run() {
   return impl_->run();

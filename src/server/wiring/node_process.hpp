@@ -31,6 +31,8 @@ class NodeProcess {
 
   /// Starts the node, up to accepting clients. The error is one line for operators; destroy the object then.
   Result<void> start();
+  /// After start(): the node runs, but refuses clients until its store is repaired.
+  bool store_is_damaged() const;
   /// Runs until SIGTERM, SIGINT or a terminal hang-up has led to a graceful shutdown; a second signal ends
   /// the process at once. Returns a description of what could not be saved, or an empty string.
   std::string run();
