@@ -125,6 +125,7 @@ class LateHint : public Journal {
                                               .created_at = accepted_at,
                                               .id = id});
     h->broker.transfer().follow({0, Config().node_name, message}, h->now);
+    h->broker.transfer().caught_up("a", h->now);
     return waits_for("a").find(payload) != std::string::npos;
   }
 

@@ -80,7 +80,8 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
       world_.node.sessions.relay(session.client_id, outgoing);
       keep(session, std::move(outgoing));
     } else if (session.journal) {
-      const bool holds = awaits_hints(session) || (holding_.restored && session.arrival);
+      // During a move, a hint would overtake older messages that are still being relayed.
+      const bool holds = session.arrival && (session.arrival->buffering || holding_.restored);
       if (!holds || !hold(session, outgoing, now))
         world_.delivery.deliver_late(session, std::move(outgoing), now);
     }

@@ -81,6 +81,19 @@ TEST_F(Recovery, HintsOfSeveralFormerOwnersComeInOrderOnceAndBeforeDirectMessage
   EXPECT_EQ(resumed(), "abc");
 }
 
+TEST_F(Recovery, AHintDoesNotOvertakeWhatIsRelayedDuringAMove) {
+  start_other_node();
+  promote();
+  const std::string snapshot = exported();
+  h->delivers(accepted(1, 1, 0, "a"));
+  const std::string relayed = h->router.relayed.at(0).second;
+  arrives(snapshot);
+  hint(accepted(1, 2, 0, "b"));
+  transfer().relayed("a", relayed, Relayed::in_order, h->now);
+  transfer().caught_up("a", h->now);
+  EXPECT_EQ(resumed(), "ab");
+}
+
 TEST_F(Recovery, AHeldMessageSurvivesCrashesAndComesOnce) {
   for (int start = 0; start < 2; ++start) {
     crash();
