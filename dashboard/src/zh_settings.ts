@@ -50,7 +50,8 @@ export const zhSettings: Record<string, string> = {
   "When writes are fsynced. on: before they are acknowledged; interval: every node.store_sync_interval; off: when the kernel decides. A process crash without power loss loses nothing in any mode":
     "写入该目录的数据何时能经受断电：on：在答复已保存之前；interval、off：稍后。仅进程崩溃时，任何设置都不会丢失数据",
   "Interval between fsyncs with node.store_sync = interval": "使用 interval 时延后多久写盘",
-  "Number of worker threads; 0: one per CPU core, within the CPU quota": "工作线程数；0：每个 CPU 核一个，不超过 CPU 配额",
+  "Number of worker threads; 0: one per CPU core, within the CPU quota":
+    "工作线程数；0：每个 CPU 核一个，不超过 CPU 配额",
   "Batch socket reads and writes with io_uring, if the kernel allows it":
     "内核允许 io_uring 时，多个小的读写共用一次系统调用",
   "Coalesce worker wake-ups under load: saves CPU time, adds up to 0.2 ms of latency":
