@@ -57,8 +57,10 @@ package: deps
 
 # Needs root, a mirror, and some minutes: not part of `make test`.
 package-test: deps
-	@packaging/test/test_archive.py $$(tools/package_portable.sh | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
-	@packaging/test/test_package.py $$(tools/package.sh | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
+	@built=$$(tools/package_portable.sh) && \
+	  packaging/test/test_archive.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/oldest)
+	@built=$$(tools/package.sh) && \
+	  packaging/test/test_package.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
 
 # Builds the last release into build/releases/, unless EARLIER_BIN names its programs. Not part of `make test`.
 upgrade-test: deps build
@@ -112,9 +114,10 @@ test-tsan: deps
 	@cmake --build --preset tsan --target threaded_tests
 	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
 
+# Linking the portable programs here shows when a change breaks `make package`.
 test-release: deps
 	@cmake --preset release >/dev/null
-	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench
+	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench portable
 	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"
 
 sim: deps
