@@ -84,17 +84,21 @@ void Lanes::set_down(std::string_view lane, bool down) {
   if (session != nullptr && session->zone->queue_store_qos0 == down) session->zone = &zone(down);
 }
 
+std::vector<mqtt::MessagePtr> Lanes::in_flight(std::string_view lane) const {
+  std::vector<mqtt::MessagePtr> records;
+  Session* session = world_.sessions.find(lane);
+  if (session == nullptr) return records;
+  for (const InflightEntry* entry : session->inflight.in_order()) records.push_back(entry->outgoing.message);
+  return records;
+}
+
 std::vector<mqtt::MessagePtr> Lanes::take(std::string_view lane, PageSize size, Now now) {
   std::vector<mqtt::MessagePtr> records;
   Session* session = world_.sessions.find(lane);
   // A queue that is being copied or merged must stay as it is.
   if (session == nullptr || (session->journal && (session->journal->stream || session->journal->pinned)))
     return records;
-  if (!session->inflight.empty()) {
-    for (const InflightEntry* entry : session->inflight.in_order())
-      records.push_back(entry->outgoing.message);
-    return records;
-  }
+  if (!session->inflight.empty()) return in_flight(lane);
   if (!session->has_waiting()) return records;
   session->inflight.set_window(batch_max);
   size.messages = std::min(size.messages, batch_max);

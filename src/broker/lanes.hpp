@@ -55,6 +55,8 @@ class Lanes {
   /// While a sink is down, its lanes do not queue QoS 0 records.
   void set_down(std::string_view lane, bool down);
 
+  /// The records that were taken and are not finished, oldest first.
+  std::vector<mqtt::MessagePtr> in_flight(std::string_view lane) const;
   /// The next batch: the records that are still in flight or, if there are none, the front of the queue.
   std::vector<mqtt::MessagePtr> take(std::string_view lane, PageSize size, Now now);
   /// Erases the records of a batch.

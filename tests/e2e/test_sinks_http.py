@@ -63,6 +63,20 @@ class WebHook(SinkChecks, SceneTest):
         letters = {self.dead_letter()["id"] for _ in range(5)}
         self.assertEqual(letters, {request.headers["x-id"] for _, request in self.server.requests})
 
+    def test_a_disabled_sink_stays_full(self):
+        def report():
+            return self.node.ctl("sinks", "list").out
+
+        self.answer_with(lambda request: 503)
+        self.sink(max_backlog_bytes="64KB")
+        self.device.publish(GOOD, "x" * 80_000, qos=1)
+        eventually(lambda: "state=failing" in report() and "full=true" in report(), "the record is being retried")
+        self.node.ctl("resources", "update", "out", "-e", "false")
+        eventually(lambda: "state=stopped" in report(), "the sink has stopped")
+        # The figures and the limit follow a few ticks later.
+        time.sleep(3)
+        self.assertRegex(report(), r"backlog=1, backlog_bytes=8\d{4}, .*full=true")
+
     def test_clients_are_served_concurrently_up_to_the_pool_size_and_each_in_order(self):
         lock, active, counts = threading.Lock(), [], []
 

@@ -153,7 +153,9 @@ void WorkerLanes::list_lanes() {
   for (const std::string& name : worker_.broker.lanes().names()) {
     const broker::Lanes::Backlog backlog = *worker_.broker.lanes().backlog(name);
     LaneState& state = states.emplace_back(LaneState{name, backlog.records, backlog.bytes, backlog.next_at});
-    const std::vector<mqtt::MessagePtr>& batch = lanes_[name].batch;
+    // A disabled sink has no batch, but the records of its last one are still in flight.
+    std::vector<mqtt::MessagePtr> batch = lanes_[name].batch;
+    if (batch.empty()) batch = worker_.broker.lanes().in_flight(name);
     if (batch.empty() || backlog.records == 0) continue;
     state.oldest_at = batch.front()->created_at();
     for (const mqtt::MessagePtr& record : batch) state.bytes += record->footprint();
