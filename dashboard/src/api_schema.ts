@@ -375,6 +375,53 @@ export interface components {
             } | unknown[];
             running?: boolean;
         };
+        LiveLink: {
+            node: string;
+            forwarded: number;
+            rtt_us?: number;
+        };
+        LiveNode: {
+            node: string;
+            version: string;
+            uptime_s: number;
+            at: number;
+            connections: number;
+            sessions: number;
+            subscriptions: number;
+            topics: number;
+            retained: number;
+            delayed: number;
+            replicated_bytes: number;
+            alarms: number;
+            received: number;
+            sent: number;
+            dropped: number;
+            dropped_no_subscribers: number;
+            delivery_dropped: number;
+            bytes_received: number;
+            bytes_sent: number;
+            forwarded: number;
+            forward_received: number;
+            load1: number;
+            cpu_ms: number;
+            cpu_ticks: number;
+            cpu_busy_ticks: number;
+            memory_used: number;
+            memory_total: number;
+            memory_available: number;
+            links: components["schemas"]["LiveLink"][];
+        };
+        LiveUpdate: {
+            type: string;
+            at: number;
+            node: string;
+            nodes: components["schemas"]["LiveNode"][];
+            stopped: string[];
+            unanswered: string[];
+            partitions: string[][];
+            apart: string[];
+            healed_at: number;
+        };
         Module: {
             name: string;
             description: string;

@@ -1,53 +1,8 @@
-// The one WebSocket: how the nodes of the cluster were, how they are every other second, and the rates made of it.
+// The live feed: the nodes' recent history, an update every two seconds, and the rates computed from them.
 
 import { useMemo, useSyncExternalStore } from "react";
 import { loginIsOver, onSession, session } from "./session";
-import type { RateHistory } from "./types";
-
-export interface LiveNode {
-  node: string;
-  version: string;
-  uptime_s: number;
-  at: number;
-  connections: number;
-  sessions: number;
-  subscriptions: number;
-  topics: number;
-  retained: number;
-  delayed: number;
-  replicated_bytes: number;
-  alarms: number;
-  received: number;
-  sent: number;
-  dropped: number;
-  dropped_no_subscribers: number;
-  delivery_dropped: number;
-  bytes_received: number;
-  bytes_sent: number;
-  forwarded: number;
-  forward_received: number;
-  load1: number;
-  cpu_ms: number;
-  cpu_ticks: number;
-  cpu_busy_ticks: number;
-  memory_used: number;
-  memory_total: number;
-  memory_available: number;
-  /** `forwarded`: messages to that node. Without `rtt_us`: not measured yet. */
-  links: { node: string; forwarded: number; rtt_us?: number }[];
-}
-
-export interface Snapshot {
-  at: number;
-  node: string;
-  nodes: LiveNode[];
-  stopped: string[];
-  unanswered: string[];
-  partitions: string[][];
-  /** When the last split was over; 0: never. */
-  healed_at: number;
-  apart: string[];
-}
+import type { LiveNode, LiveUpdate, RateHistory } from "./types";
 
 type Drawn = Exclude<keyof RateHistory["nodes"][number], "node">;
 
@@ -80,7 +35,7 @@ export interface Sample {
 
 export interface Live {
   state: "connecting" | "open" | "closed";
-  snapshot: Snapshot | null;
+  snapshot: LiveUpdate | null;
   history: Sample[];
 }
 
@@ -155,7 +110,7 @@ function total(points: Point[]): Point {
 }
 
 /** A node that stopped while it was asked did not answer either. */
-function withoutDoubles(snapshot: Snapshot): Snapshot {
+function withoutDoubles(snapshot: LiveUpdate): LiveUpdate {
   const { stopped, unanswered } = snapshot;
   return { ...snapshot, unanswered: unanswered.filter((node) => !stopped.includes(node)) };
 }
@@ -176,7 +131,7 @@ function withRates(point: Point, node: string): Point {
   return { ...point, received, sent, dropped, forwarded, bytesIn, bytesOut };
 }
 
-function take(snapshot: Snapshot): void {
+function take(snapshot: LiveUpdate): void {
   const at = snapshot.at / 1000;
   const before = new Map(live.snapshot?.nodes.map((node) => [node.node, node]));
   const nodes = new Map(
@@ -249,7 +204,7 @@ function connect(): void {
   opened.onmessage = (event) => {
     attempts = 0;
     const message = JSON.parse(event.data) as
-      | ({ type: "live" } & Snapshot)
+      | ({ type: "live" } & LiveUpdate)
       | ({ type: "history" } & RateHistory);
     if (message.type === "history") return remember(message);
     if (live.state !== "open") change({ state: "open" });

@@ -8,6 +8,7 @@
 #include "rest/openapi/built_in_shapes.hpp"
 #include "rest/openapi/chain_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
+#include "rest/openapi/live_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
 
 namespace meshmq::rest {
@@ -477,6 +478,9 @@ constexpr Shape table[] = {
     {"Healing", "The nodes that a partition is being healed with", healing},
     {"Health", "The result of a health check", health},
     {"Listener", "A listener", listener},
+    {"LiveLink", "A node's link to another node, in a live update", live_shapes::link},
+    {"LiveNode", "A node in a live update; counters are totals since its start", live_shapes::one_node},
+    {"LiveUpdate", "An update on the WebSocket /api/v4/live", live_shapes::update},
     {"Module", "An EMQ X module or plugin", module_info},
     {"NewAdministrator", "A dashboard user to create", new_administrator},
     {"NewApplication", "An API application to create", new_application},

@@ -2,11 +2,12 @@ import { Link } from "wouter";
 import { nodePage } from "../address";
 import { bytes, compact, count, duration, percent } from "../format";
 import { type TextKey, useText } from "../i18n";
-import { type Live, type LiveNode, type Point, useLive } from "../live";
+import { type Live, type Point, useLive } from "../live";
 import { Card, Loading, Meter, Note, Page, Tag } from "../parts/basics";
 import { Chart } from "../parts/chart";
 import { ClusterGraph } from "../parts/cluster_graph";
 import { useTimeRange } from "../parts/time_range";
+import type { LiveNode } from "../types";
 
 function Tile({ label, value, unit }: { label: string; value: string; unit?: string }) {
   return (

@@ -5,7 +5,8 @@ import { useLocation } from "wouter";
 import { nodePage } from "../address";
 import { compact, milliseconds, shortNode } from "../format";
 import { useText } from "../i18n";
-import type { Point, Snapshot } from "../live";
+import type { Point } from "../live";
+import type { LiveUpdate } from "../types";
 
 interface Placed {
   node: string;
@@ -43,7 +44,7 @@ function stretch(values: number[], from: number, to: number): number[] {
   );
 }
 
-function place(snapshot: Snapshot, { width, height, side }: Size): Placed[] {
+function place(snapshot: LiveUpdate, { width, height, side }: Size): Placed[] {
   const running = snapshot.nodes.map((node) => node.node);
   const names = [...new Set([...running, ...snapshot.unanswered, ...snapshot.stopped])].sort();
   const angles = names.map((_, index) => (index / names.length) * 2 * Math.PI - Math.PI / 2);
@@ -58,7 +59,7 @@ function place(snapshot: Snapshot, { width, height, side }: Size): Placed[] {
 }
 
 /** Each pair once, with the mean of what both ends measured. */
-function links(snapshot: Snapshot): Map<string, number> {
+function links(snapshot: LiveUpdate): Map<string, number> {
   const found = new Map<string, number[]>();
   for (const node of snapshot.nodes) {
     for (const link of node.links) {
@@ -74,7 +75,7 @@ export function ClusterGraph({
   snapshot,
   points,
 }: {
-  snapshot: Snapshot;
+  snapshot: LiveUpdate;
   points: Map<string, Point> | undefined;
 }) {
   const t = useText();
