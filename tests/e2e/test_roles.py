@@ -63,6 +63,15 @@ class Roles(SceneTest):
         self.assertEqual({**exported(admin), "date": ""}, {**before, "date": ""})
         self.assertIn(("vera", "status 403"), [(row["who"], row["result"]) for row in admin.data("list_audit")])
 
+    def test_the_audit_log_names_the_user_of_a_successful_login_only(self):
+        node = self.scene.node(settings={"dashboard.listener.http": "0"}).start()
+        api = Api(node)
+        api.data("create_user", body={"username": "vera", "password": "hush-vera"})
+        log_in(api, "vera", "hush-vera")
+        api.call("auth_user", body={"username": "vera", "password": "guess"})
+        logins = [row for row in api.data("list_audit") if row["action"] == "POST /api/v4/auth"]
+        self.assertEqual(sorted((row["who"], row["result"] == "ok") for row in logins), [("", False), ("vera", True)])
+
     def check_route(self, viewer, method, target, operation, headers):
         name = operation["operationId"]
         is_open = name not in SHUT_GETS if method == "GET" else name in OPEN_BESIDES_GET

@@ -62,6 +62,14 @@ std::string text_of(const boost::json::object& object, std::string_view name) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
+/// The user that a login names; empty for other calls.
+std::string login_name(const Endpoint& endpoint, std::string_view body) {
+  if (endpoint.credentials != Credentials::none) return {};
+  boost::system::error_code error;
+  const boost::json::value value = boost::json::parse({body.data(), body.size()}, error);
+  return value.is_object() ? text_of(value.get_object(), "username") : std::string();
+}
+
 std::string outcome_of_rows(const boost::json::array& rows) {
   std::size_t failed = 0;
   std::int64_t first_code = 0;
@@ -130,10 +138,12 @@ void audit_call(admin::Audit& audit, const http::Request& request, Call& call) {
                           .from = call.peer,
                           .action = request.method + " " + std::string(target.substr(0, target.find('?'))),
                           .detail = detail_of(*call.endpoint, request.body)};
-  call.respond = [&audit, entry = std::move(entry),
+  call.respond = [&audit, entry = std::move(entry), user = login_name(*call.endpoint, request.body),
                   respond = std::move(call.respond)](http::Response response) {
     admin::AuditEntry done = entry;
     done.result = outcome_of(response);
+    // Anyone can claim a name, so a failed login has it in the detail only.
+    if (done.who.empty() && done.result == "ok") done.who = user;
     audit.record(std::move(done));
     respond(std::move(response));
   };
