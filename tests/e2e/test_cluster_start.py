@@ -97,7 +97,7 @@ class ClusterStart(SceneTest):
         lines = eventually(lambda: [w for w in second.ctl("cluster", "status").lines if "Unreachable" in w], "a line")
         line = lines[0]
         self.assertRegex(line, rf"{first.name}.*cookie refused.*{first.address}")
-        second.wait_log(rf"{first.name} is unreachable: cookie refused")
+        second.wait_log(rf"Cannot connect to member {first.name}: cookie refused")
         answer = second.ctl("cluster", "join", first.name, code=REFUSED)
         self.assertRegex(answer.out + answer.err, "already_in_cluster.*cookie refused")
         self.assertRegex(second.ctl("alarms", "list").out, rf"cluster_links.*{first.name}: cookie refused")
@@ -108,7 +108,7 @@ class ClusterStart(SceneTest):
         clone = self.scene.node(name=second.name)
         shutil.copytree(second.directory / "data", clone.directory / "data")
         wait_running([first, second.start()])
-        clone.start().wait_log(rf"{first.name} is unreachable: duplicate node name")
+        clone.start().wait_log(rf"Cannot connect to member {first.name}: duplicate node name")
         ask = [BIN / "meshmq_ctl", "--data-dir", clone.directory / "data", "cluster", "status"]
         eventually(lambda: "duplicate node name" in clone.host.run(ask).stdout, "the reason in the status")
         wait_running([first, second])

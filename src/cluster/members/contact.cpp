@@ -121,7 +121,7 @@ void Contact::tick(Now now) {
     auto obstacle = look_at(node, now);
     if (!obstacle || !(record.is_member() || is_rejection(obstacle->failure.error))) continue;
     if (told_.emplace(node, obstacle->messages_only, obstacle->failure.error).second)
-      world_.log.warning("Member {} is unreachable: {}", node, explain(*obstacle));
+      world_.log.warning("Cannot connect to member {}: {}", node, explain(*obstacle));
     names.insert(node);
     found.push_back(*std::move(obstacle));
   }

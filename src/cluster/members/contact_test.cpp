@@ -73,7 +73,7 @@ TEST_F(ContactTest, WhoHasStoppedIsNoObstacleButWhoIsNotMetIs) {
   world.settle();
   EXPECT_EQ(obstacles("b"), "c: unreachable (refused); ");
   EXPECT_EQ(world.join("b", "c"),
-            "{already_in_cluster,'c'}: it is a member, but unreachable: unreachable (refused)");
+            "{already_in_cluster,'c'}: it is a member, but connecting to it fails: unreachable (refused)");
   world["c"].start();
   world.settle();
   EXPECT_EQ(obstacles("b"), "");

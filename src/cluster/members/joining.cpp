@@ -30,7 +30,8 @@ void Joining::join(OperationId operation, const std::string& node, Proof proof, 
   if (w.membership.is_member(node)) {
     const Trouble* trouble = contact_.trouble_with(node);
     const std::string why =
-        trouble == nullptr ? "" : ": it is a member, but unreachable: " + explain(trouble->failure);
+        trouble == nullptr ? ""
+                           : ": it is a member, but connecting to it fails: " + explain(trouble->failure);
     return w.ports.operation_done(operation,
                                   fail(Errc::already_exists, "{already_in_cluster,'" + node + "'}" + why));
   }
@@ -159,7 +160,7 @@ std::string Joining::unproven() const {
     const Peer* p = world_.find(node);
     if (p == nullptr || !p->is_up() || contact_.is_proven(node)) continue;
     if (!p->called) {
-      text += ": '" + node + "' is unreachable";
+      text += ": this node cannot reach '" + node + "'";
       if (p->forward_trouble) text += ": " + explain(p->forward_trouble->failure);
     }
     if (!p->calls_here) text += ": '" + node + "' cannot reach this node";
