@@ -18,9 +18,9 @@ class Diagnostics(SceneTest):
     def run_program(self, *command):
         return self.host.run(command, timeout=90, check=False, env=self.scene.environment)
 
-    def meshmq(self, verb):
+    def meshmq(self, verb, *more, data=None, launcher=()):
         settings = ["--set", f"node.cookie={COOKIE}", "--set", "listener.tcp.external=127.0.0.1:0"]
-        return self.run_program(BIN / "meshmq", verb, "--data-dir", self.data, *settings)
+        return self.run_program(*launcher, BIN / "meshmq", verb, "--data-dir", data or self.data, *settings, *more)
 
     def ctl(self, *words):
         return self.run_program(BIN / "meshmq_ctl", "--data-dir", self.data, *words)
@@ -39,11 +39,33 @@ class Diagnostics(SceneTest):
         self.assertEqual(started.returncode, 0)
         self.assertIn("The store is damaged, and the node refuses all clients", started.stderr)
 
+    def test_a_node_whose_name_is_taken_starts_under_another_one(self):
+        self.meshmq("start")
+        second = self.scene.directory / "second"
+        self.assertIn("is taken", self.meshmq("foreground", data=second).stderr)
+        renamed = ("--set", "node.name=second@127.0.0.1", "--set", "dashboard.listener.http=0")
+        started = self.meshmq("start", *renamed, data=second)
+        self.meshmq("stop", *renamed, data=second)
+        self.assertEqual(started.returncode, 0, started.stderr)
+
     def test_a_refused_flag_names_the_accepted_values(self):
         self.meshmq("start")
         refused = self.ctl("conf", "set", "module.presence=true")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("expected on or off", refused.stdout)
+
+    def test_root_cannot_restart_the_node_of_another_user(self):
+        # The capability lets the user reach the programs and the test's directory.
+        as_nobody = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
+        if self.run_program(*as_nobody, "true").returncode != 0:
+            self.skipTest("needs root")
+        started = self.meshmq("start", launcher=as_nobody)
+        self.assertEqual(started.returncode, 0, started.stderr)
+        pid = self.meshmq("pid").stdout
+        refused = self.meshmq("restart")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("runs as user ID 65534", refused.stderr)
+        self.assertEqual(self.meshmq("pid").stdout, pid)
 
     def test_adopt_refuses_the_store_of_another_user(self):
         self.meshmq("start")

@@ -31,6 +31,11 @@ store::CommitOptions commit_options(const config::Config& config) {
 
 }  // namespace
 
+bool NodeStore::exists(const config::Config& config) {
+  std::error_code error;
+  return std::filesystem::exists(config.data_dir + "/store", error);
+}
+
 Result<std::unique_ptr<NodeStore>> NodeStore::open(const config::Config& config, Logger log) {
   std::unique_ptr<NodeStore> result(new NodeStore(config.data_dir, config.node.name, log));
   const bool known = std::filesystem::exists(config.data_dir + "/membership." + config.node.name);

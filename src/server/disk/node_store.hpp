@@ -18,7 +18,9 @@ namespace meshmq::server {
 /// Thread rule: the control thread.
 class NodeStore {
  public:
-  /// Opens the store. The error is one line for operators.
+  /// Whether the data directory has a store, intact or not.
+  static bool exists(const config::Config& config);
+  /// Opens or creates the store. The error is one line for operators.
   static Result<std::unique_ptr<NodeStore>> open(const config::Config& config, Logger log);
 
   /// Records that node.name is the new name of the node that owns the data, and returns the old name. The

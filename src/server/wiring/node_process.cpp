@@ -64,11 +64,11 @@ using boost::system::error_code;
 namespace {
 
 constexpr auto sample_interval = std::chrono::seconds(30);
-/// How often the files of certificates are looked at.
+/// How often certificate files are checked for changes.
 constexpr auto certificate_interval = std::chrono::seconds(10);
-/// How long a stopping node waits for its goodbyes to be written, and how often it looks.
-constexpr auto goodbye_wait = std::chrono::seconds(5);
-constexpr auto goodbye_interval = std::chrono::milliseconds(20);
+/// How long a stopping node waits for its connections and links to close, and how often it checks.
+constexpr auto drain_wait = std::chrono::seconds(5);
+constexpr auto drain_interval = std::chrono::milliseconds(20);
 
 }  // namespace
 
@@ -138,12 +138,13 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::vector<std::unique_ptr<net::WorkerThread>> make_workers();
   std::vector<net::WorkerThread*> pointers() const;
   Result<void> secure_mesh();
+  Result<void> start_store_and_mesh();
   Result<void> start_store();
   Result<void> start_control();
   Result<void> start_discovery();
   Result<void> start_listeners();
-  Result<void> let_clients_in();
-  void let_clients_in_late();
+  Result<void> open_listeners();
+  void open_listeners_when_ready();
   Result<void> write_ports() const;
 
   void reconfigure(const RuntimeConfig::Applied& applied);
@@ -158,7 +159,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::string service_status() const { return status_line(*context_, connections()); }
   void await_signal();
   void await_hangup();
-  void say_goodbye();
+  void shut_down();
   void stop_when_quiet(std::chrono::steady_clock::time_point deadline);
   void stop_threads();
 
@@ -174,7 +175,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   asio::signal_set hangups_{io_, SIGHUP};
   const bool at_terminal_ = ::isatty(STDIN_FILENO) == 1;
   asio::steady_timer sample_timer_{io_};
-  asio::steady_timer goodbye_timer_{io_};
+  asio::steady_timer drain_timer_{io_};
   asio::steady_timer certificate_timer_{io_};
   net::SharedRouteTable routes_;
   net::ControlMailbox mailbox_;
@@ -240,15 +241,14 @@ std::vector<net::WorkerThread*> NodeProcess::Impl::pointers() const {
 Result<void> NodeProcess::Impl::start() {
   options_.say("Starting meshmq on node " + config_.node.name);
   if (auto secured = secure_mesh(); !secured) return secured;
-  if (auto started = start_store(); !started) return started;
-  if (auto started = mesh_.start(); !started) return started;
+  if (auto started = start_store_and_mesh(); !started) return started;
   if (auto started = start_discovery(); !started) return started;
   for (const auto& worker : workers_) {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }
   if (auto started = start_control(); !started) return started;
   if (auto added = add_auth_backends(io_, config_.access, shell_, pool_, log_); !added) return added;
-  // Operators can ask from here on, and are told that clients are not to come yet.
+  // The API answers from here on, and reports that the node is not ready yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
   if (auto written = write_run_file(data_, config_, mesh_); !written) return written;
@@ -256,7 +256,7 @@ Result<void> NodeProcess::Impl::start() {
   ticker_.arm();
   await_signal();
   shell_.end_turn_soon();
-  // Sessions that were on disk are there, and the routes of all, before a client can come.
+  // Stored sessions and all nodes' routes are loaded before the first client connects.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
   if (auto done = bootstrap(io_, config_, *context_, shell_, log_, stopping_); !done) return done;
   if (stopping_) return {};
@@ -283,7 +283,13 @@ Result<void> NodeProcess::Impl::secure_mesh() {
   return {};
 }
 
-/// Before anything that others see: a store that cannot be used ends the start.
+/// An existing store is opened before other nodes can see this one, because it may be unusable. A new
+/// store is created only once the name is registered, or it would keep a name that has to be changed.
+Result<void> NodeProcess::Impl::start_store_and_mesh() {
+  if (NodeStore::exists(config_)) return start_store().and_then([this] { return mesh_.start(); });
+  return mesh_.start().and_then([this] { return start_store(); });
+}
+
 Result<void> NodeProcess::Impl::start_store() {
   auto store = NodeStore::open(config_, log_);
   if (!store) return tl::unexpected<Error>(std::move(store.error()));
@@ -344,7 +350,7 @@ Result<void> NodeProcess::Impl::start_control() {
   return {};
 }
 
-/// Before anything is asked of it: that is done by the first tick.
+/// The first tick starts the discovery itself.
 Result<void> NodeProcess::Impl::start_discovery() {
   auto provider = discovery::make_provider(
       io_, discovery_options(config_),
@@ -362,19 +368,19 @@ Result<void> NodeProcess::Impl::start_listeners() {
   // Workers must get the access rules before the first client connects.
   if (control_->end_of_turn(net::read_clock())) shell_.end_turn_soon();
   clients_wait_ = !control_->ready();
-  return clients_wait_ ? Result<void>() : let_clients_in();
+  return clients_wait_ ? Result<void>() : open_listeners();
 }
 
-/// A node whose tables have come back, or that an operator has looked at.
-void NodeProcess::Impl::let_clients_in_late() {
+/// Ends the wait of a node that started with a damaged store.
+void NodeProcess::Impl::open_listeners_when_ready() {
   if (!clients_wait_ || stopping_ || !control_->ready()) return;
   clients_wait_ = false;
-  auto started = let_clients_in();
+  auto started = open_listeners();
   if (started) started = write_ports();
   if (!started) log_.critical("{}", started.error().message);
 }
 
-Result<void> NodeProcess::Impl::let_clients_in() {
+Result<void> NodeProcess::Impl::open_listeners() {
   await_orders(worker_pointers_);
   for (const config::Listener& listener : config_.listeners) {
     const std::string id = listener_id(listener);
@@ -466,7 +472,7 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
     os_monitor_->tick(now);
     tickets_.tick(*context_, now);
   });
-  let_clients_in_late();
+  open_listeners_when_ready();
   former_.tick(*context_);
 }
 
@@ -495,7 +501,7 @@ void NodeProcess::Impl::await_hangup() {
     if (error) return;
     // Not meant for the configuration: its terminal was closed.
     if (at_terminal_ && ::isatty(STDIN_FILENO) == 0) {
-      if (!stopping_) say_goodbye();
+      if (!stopping_) shut_down();
       return;
     }
     service_.reloading();
@@ -529,12 +535,12 @@ void NodeProcess::Impl::await_signal() {
   signals_.async_wait([this](error_code error, int) {
     if (error) return;
     if (stopping_) std::_Exit(EXIT_FAILURE);
-    say_goodbye();
+    shut_down();
     await_signal();
   });
 }
 
-void NodeProcess::Impl::say_goodbye() {
+void NodeProcess::Impl::shut_down() {
   stopping_ = true;
   host_.set_stopping();
   service_.stopping();
@@ -545,12 +551,12 @@ void NodeProcess::Impl::say_goodbye() {
   host_.stop_listeners();
   if (provider_) provider_->withdraw();
   shell_.event([](node::Control& control) { control.shut_down(net::read_clock()); });
-  stop_when_quiet(std::chrono::steady_clock::now() + goodbye_wait);
+  stop_when_quiet(std::chrono::steady_clock::now() + drain_wait);
 }
 
 void NodeProcess::Impl::stop_when_quiet(std::chrono::steady_clock::time_point deadline) {
-  goodbye_timer_.expires_after(goodbye_interval);
-  goodbye_timer_.async_wait([this, deadline](error_code error) {
+  drain_timer_.expires_after(drain_interval);
+  drain_timer_.async_wait([this, deadline](error_code error) {
     if (error) return;
     const std::size_t connections = this->connections();
     // The core ends by itself, however long its sessions take.
