@@ -43,6 +43,16 @@ class Tutorials(SceneTest):
     def test_rules(self):
         self.follow_alone("docs/integrate/rules.md")
 
+    def test_sinks(self):
+        self.follow_alone("docs/integrate/sinks.md")
+
+    def test_rule_sql(self):
+        machine = Machine(self.scene).with_programs()
+        machine.run("meshmq start")
+        machine.read("docs/integrate/sql.md")
+        machine.read("docs/integrate/sql-functions.md")
+        self.assert_sound(machine)
+
     def test_bridges(self):
         self.follow_alone("docs/integrate/bridges.md")
 
