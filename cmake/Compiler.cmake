@@ -12,7 +12,8 @@ endif()
 # Unity files include by absolute paths, which __FILE__ would carry into the program and into ccache's keys.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1 -ffunction-sections")
+# Release builds have symbols but no line tables, which cost compile time and are stripped from packages anyway.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2 -ffunction-sections")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Werror)
