@@ -58,6 +58,7 @@ endif()
 
 find_package(benchmark QUIET)
 if(benchmark_FOUND AND NOT MESHMQ_SANITIZE)
-  add_executable(meshmq_microbench micro/topic_bench.cpp micro/codec_bench.cpp micro/rule_bench.cpp)
+  add_executable(meshmq_microbench EXCLUDE_FROM_ALL micro/topic_bench.cpp micro/codec_bench.cpp
+                                                    micro/rule_bench.cpp)
   target_link_libraries(meshmq_microbench PRIVATE meshmq_topic meshmq_mqtt meshmq_rule benchmark::benchmark_main)
 endif()

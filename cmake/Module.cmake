@@ -56,9 +56,10 @@ function(meshmq_module)
 endfunction()
 
 # For modules on the hot path. Inlining has a budget for each unit: with many files in one, cold code would use it up.
-# g++ 12 then sees overlapping copies in std::string where there are none.
+# g++ 12 then sees overlapping copies in std::string where there are none. Further arguments are options for g++.
 function(meshmq_inline_freely name)
-  target_compile_options(
-    meshmq_${name}
-    PRIVATE "$<$<CONFIG:Release>:--param=inline-unit-growth=200;--param=max-inline-insns-single=200;-Wno-restrict>")
+  if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(meshmq_${name} PRIVATE --param=inline-unit-growth=200 --param=max-inline-insns-single=200
+                                                  -Wno-restrict ${ARGN})
+  endif()
 endfunction()

@@ -1,9 +1,15 @@
 # How the release preset divides the compiler's time. Code between a PUBLISH and its delivery has instruction budgets
 # (bench/instructions.py) and keeps -O2. Everything else is one unit per target at a lower level: most of a unit's
-# cost is parsing and instantiating the headers that its files share.
+# cost is parsing and instantiating the headers that its files share. The package preset has the same units, all at -O2.
+
+option(MESHMQ_OPTIMIZE_ALL "Compile the whole product at -O2, as packages are" OFF)
 
 # meshmq_optimize_less(LEVEL TARGETS...): one unit each, at -O<LEVEL>.
 function(meshmq_optimize_less level)
+  if(MESHMQ_OPTIMIZE_ALL AND NOT level STREQUAL "0")
+    set_target_properties(${ARGN} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+    return()
+  endif()
   foreach(target ${ARGN})
     set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0 MESHMQ_OPTIMIZE ${level})
     target_compile_options(${target} PRIVATE -O${level})
@@ -47,8 +53,14 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   meshmq_split_hot(rule "^(contract|sql|runtime)/|^language/(evaluator|interpreter)")
   meshmq_optimize_less(1 meshmq_access meshmq_boost_json meshmq_db meshmq_server meshmq_sinks meshmq_tls)
   # These run once, or wait for an operator or the network.
-  meshmq_optimize_less(g meshmq_admin meshmq_boost_url meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery
+  meshmq_optimize_less(g meshmq_admin meshmq_config meshmq_ctl meshmq_ctl_request meshmq_discovery
                        meshmq_hocon meshmq_http meshmq_manual meshmq_rest)
+  if(Boost_VERSION VERSION_LESS 1.83)
+    meshmq_optimize_less(g meshmq_boost_url)
+  endif()
+  # Test code takes much longer to optimize than to run.
+  get_property(unit_tests GLOBAL PROPERTY MESHMQ_UNIT_TESTS)
+  meshmq_optimize_less(0 ${unit_tests})
   set_target_properties(meshmq_broker meshmq_mqtt meshmq_net meshmq_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   foreach(program meshmq meshmq_portable)
     if(TARGET ${program})

@@ -27,7 +27,8 @@ if(MESHMQ_FUZZ)
   # Only what the fuzzers need of the larger rooms is compiled by clang.
   file(GLOB_RECURSE config_sources CONFIGURE_DEPENDS ${src}/config/*.cpp)
   list(FILTER config_sources EXCLUDE REGEX "_test\\.cpp$")
-  target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp ${CMAKE_SOURCE_DIR}/cmake/boost_url.cpp)
+  target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp)
+  target_link_libraries(fuzzed_config INTERFACE meshmq_boost_url)
   target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
                                       ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(

@@ -134,8 +134,9 @@ Result<std::unique_ptr<node::AuthBackend>> make_database_backend(const BackendCo
   if (!driver) return db::error_of(driver);
   const auto tls = load_database_tls(context, options.tls);
   if (!tls) return db::error_of(tls);
-  return std::make_unique<DatabaseBackend>(context, std::move(lookups),
-                                           std::make_unique<db::Pool>(**driver, std::move(options), *tls));
+  return std::make_unique<DatabaseBackend>(
+      context, std::move(lookups),
+      std::make_unique<db::Pool>(**driver, std::move(options), *tls, context.log));
 }
 
 }  // namespace meshmq::access

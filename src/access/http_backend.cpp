@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include <fmt/ranges.h>
 #include "access/backends.hpp"
 #include "access/http_answer.hpp"
 #include "access/http_exchange.hpp"

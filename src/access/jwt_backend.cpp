@@ -7,6 +7,7 @@
 #include <chrono>
 #include <map>
 
+#include <fmt/ranges.h>
 #include "access/backends.hpp"
 #include "access/jwt_token.hpp"
 #include "access/web_address.hpp"

@@ -1,7 +1,7 @@
 #pragma once
 // The logging interface. Pure modules are given a Logger; the shell decides where lines go.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <optional>
 #include <string>

@@ -71,6 +71,7 @@ class LocalNode final : public Router,
   void keep(std::string_view, const mqtt::MessagePtr&, std::uint32_t, WallMillis) override {}
   void drop(std::string_view) override {}
   void arrived(std::string_view, std::string_view) override {}
+  using Router::release;
   void release(std::string_view, std::string_view) override {}
   std::vector<SubscribeToken> asked;
 };

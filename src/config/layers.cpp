@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <set>
 
+#include <fstream>
+#include "base/read_all.hpp"
 #include "config/emqx5_layer.hpp"
 #include "config/installed.hpp"
 #include "config/schema/schema.hpp"
@@ -117,13 +119,24 @@ std::map<std::string, Override> overrides_of(const Source& file, std::span<const
   return overridden;
 }
 
+/// The container image keeps a copy of its acl.conf, which has the built-in rules. Only a file that was
+/// mounted or edited overrides the default rules of an EMQX 5 deployment.
+bool is_stock_file(const std::filesystem::path& path) {
+  std::ifstream stock(path.string() + ".stock");
+  if (!stock) return false;
+  std::ifstream file(path);
+  const auto text = read_at_most(file, 1, path.string());
+  return text && !text->empty() && *text == read_all(stock);
+}
+
 /// The acl.conf next to the installed configuration file is the default of acl_file.
 void add_installed_acl(const std::string& config_file, Source& source) {
   std::error_code error;
   const auto installed = installed_file();
   if (!installed || !std::filesystem::equivalent(*installed, config_file, error)) return;
   const std::filesystem::path acl = std::filesystem::path(*installed).replace_filename("acl.conf");
-  if (std::filesystem::exists(acl, error)) source.defaults.push_back({"acl_file", acl.string(), "installed"});
+  if (std::filesystem::exists(acl, error) && !is_stock_file(acl))
+    source.defaults.push_back({"acl_file", acl.string(), "installed"});
 }
 
 }  // namespace

@@ -1,8 +1,7 @@
 meshmq_module(
   NAME db
   LAYER 5
-  UNTHREADED
-  DEPS base tls
+  DEPS base os tls
   LIBS Boost::headers Threads::Threads fmt::fmt ${CMAKE_DL_LIBS})
 
 # What node and drivers share. Its version is a digest, so that a driver of other sources is refused.

@@ -1,8 +1,8 @@
 #include "db/pool.hpp"
 
-#include <pthread.h>
+#include <utility>
 
-#include <csignal>
+#include "os/thread.hpp"
 
 namespace meshmq::db {
 
@@ -17,10 +17,28 @@ Pool::~Pool() {
 }
 
 void Pool::submit(std::uint64_t id, Job job) {
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
+  if (queue_.size() >= idle_ && threads_.size() < options_.pool) {
+    if (const auto added = add_thread(); !added && threads_.empty()) {
+      lock.unlock();
+      return job.done(added);
+    }
+  }
   queue_.emplace(id, std::move(job));
-  if (queue_.size() > idle_ && threads_.size() < options_.pool) threads_.emplace_back([this] { serve(); });
   changed_.notify_one();
+}
+
+Result<void> Pool::add_thread() {
+  auto thread = os::start_thread(options_.user + "-" + options_.name, [this] { serve(); });
+  const bool was_short = std::exchange(short_of_threads_, !thread);
+  if (thread) {
+    threads_.push_back(std::move(*thread));
+    return {};
+  }
+  if (!was_short)
+    log_.warning("The {} pool has only {} of {} connections: {}", options_.name, threads_.size(),
+                 options_.pool, thread.error().message);
+  return error_of(thread);
 }
 
 void Pool::cancel(std::uint64_t id) {
@@ -38,10 +56,6 @@ std::optional<Pool::Job> Pool::next_job() {
 }
 
 void Pool::serve() {
-  sigset_t signals;
-  sigfillset(&signals);
-  pthread_sigmask(SIG_SETMASK, &signals, nullptr);
-  pthread_setname_np(pthread_self(), (options_.user + "-" + options_.name).c_str());
   Sockets sockets(options_.tls, tls_.get(), stop_);
   CachedConnection cached;
   while (const auto job = next_job()) {

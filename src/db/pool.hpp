@@ -8,6 +8,7 @@
 #include <mutex>
 #include <thread>
 
+#include "base/log.hpp"
 #include "db/driver.hpp"
 #include "db/sockets.hpp"
 
@@ -24,15 +25,15 @@ class Pool {
   };
 
   /// `tls` is nullptr for plain connections. Each job gets `options.timeout` from when it begins.
-  Pool(const Driver& driver, Options options, std::shared_ptr<const tls::Context> tls)
-      : driver_(driver), options_(std::move(options)), tls_(std::move(tls)) {}
+  Pool(const Driver& driver, Options options, std::shared_ptr<const tls::Context> tls, Logger log)
+      : driver_(driver), options_(std::move(options)), tls_(std::move(tls)), log_(log) {}
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
   /// Breaks off the jobs that run and drops the others.
   ~Pool();
 
   const Options& options() const { return options_; }
-  /// Jobs begin in the order of their ids.
+  /// Jobs begin in the order of their ids. If no thread can be started, `done` is called at once.
   void submit(std::uint64_t id, Job job);
   /// Drops the job unless it has begun.
   void cancel(std::uint64_t id);
@@ -43,6 +44,7 @@ class Pool {
     unsigned generation = 0;
   };
 
+  Result<void> add_thread();
   void serve();
   std::optional<Job> next_job();
   Result<void> perform(const Job& job, CachedConnection& cached, Sockets& sockets);
@@ -50,10 +52,12 @@ class Pool {
   const Driver& driver_;
   const Options options_;
   const std::shared_ptr<const tls::Context> tls_;
+  const Logger log_;
   const Event stop_;
   /// Rises with each time-out: a server that has vanished would cost one for each older connection.
   std::atomic<unsigned> generation_ = 0;
   std::vector<std::thread> threads_;
+  bool short_of_threads_ = false;
 
   std::mutex mutex_;  ///< guards what follows
   std::condition_variable changed_;

@@ -13,6 +13,7 @@
 #include <system_error>
 #include <thread>
 
+#include "os/thread.hpp"
 #include "tls/context.hpp"
 
 namespace meshmq::db {
@@ -140,9 +141,14 @@ class SocketWatch {
       ::shutdown(descriptor, SHUT_RDWR);
       return;
     }
-    thread_ = std::thread([this, own = std::move(limits)]() mutable {
+    auto thread = os::start_thread("db-deadline", [this, own = std::move(limits)]() mutable {
       if (!own.wait(done_.descriptor(), POLLIN)) ::shutdown(socket_, SHUT_RDWR);
     });
+    if (thread) {
+      thread_ = std::move(*thread);
+    } else {
+      ::shutdown(descriptor, SHUT_RDWR);
+    }
   }
   SocketWatch(const SocketWatch&) = delete;
   SocketWatch& operator=(const SocketWatch&) = delete;
@@ -205,12 +211,14 @@ Result<std::vector<std::string>> Sockets::resolve(const std::string& host) {
   if (address_list(host, 0, AI_NUMERICHOST)) return std::vector{host};
   const auto done = std::make_shared<Event>();
   if (done->descriptor() < 0) return socket_error(errno);
-  std::promise<Result<std::vector<std::string>>> promise;
-  auto addresses = promise.get_future();
-  std::thread([host, done, found = std::move(promise)]() mutable {
-    found.set_value(addresses_of(host));
+  const auto found = std::make_shared<std::promise<Result<std::vector<std::string>>>>();
+  auto addresses = found->get_future();
+  auto thread = os::start_thread("db-resolver", [host, done, found] {
+    found->set_value(addresses_of(host));
     done->raise();
-  }).detach();
+  });
+  if (!thread) return error_of(thread);
+  thread->detach();
   if (!wait(done->descriptor(), POLLIN)) return fail(Errc::timed_out, "DNS lookup timed out");
   return addresses.get();
 }

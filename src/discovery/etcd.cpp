@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include <fmt/ranges.h>
 #include "base/text.hpp"
 
 namespace meshmq::discovery {

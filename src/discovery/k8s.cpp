@@ -9,6 +9,7 @@
 #include <iterator>
 #include <utility>
 
+#include <fmt/ranges.h>
 #include "base/text.hpp"
 
 namespace meshmq::discovery {

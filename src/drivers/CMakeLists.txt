@@ -24,10 +24,7 @@ function(meshmq_driver name package)
                UNITY_BUILD OFF
                MESHMQ_COLD ON)
   set_source_files_properties(${name}.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  # No test under the thread sanitizer loads one: it cannot see into the client libraries.
-  if(NOT MESHMQ_SANITIZE MATCHES "thread")
-    add_dependencies(meshmq ${target})
-  endif()
+  add_dependencies(meshmq ${target})
   install(TARGETS ${target} LIBRARY DESTINATION lib/meshmq COMPONENT ${name})
   set_property(GLOBAL APPEND PROPERTY MESHMQ_DRIVERS ${name})
 endfunction()

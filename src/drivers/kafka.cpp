@@ -194,11 +194,13 @@ class KafkaConnection final : public Connection {
         continue;
       }
       const bool all_down = rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN;
+      login_failed_ = login_failed_ || rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__AUTHENTICATION;
       broken = broken || all_down || rd_kafka_event_error_is_fatal(event.get()) != 0;
       if (!all_down || last_error_.empty()) last_error_ = rd_kafka_event_error_string(event.get());
     }
     // The time that librdkafka appends would make each repetition a new error.
-    if (broken) return fail(Errc::unreachable, last_error_.substr(0, last_error_.rfind(" (after ")));
+    if (broken)
+      return fail(Errc::unreachable, last_error_.substr(0, last_error_.rfind(" (after ")) + scram_hint());
     return {};
   }
 
@@ -214,8 +216,20 @@ class KafkaConnection final : public Connection {
     }
   }
 
+  /// Older libraries repeat the client's nonce, which Kafka 4 reports like a wrong password.
+  std::string scram_hint() const {
+    constexpr int first_correct_version = 0x020601ff;
+    const bool uses_scram = std::ranges::any_of(options().properties, [](const auto& property) {
+      return property.first.starts_with("sasl.mechanism") && property.second.starts_with("SCRAM");
+    });
+    if (!login_failed_ || !uses_scram || rd_kafka_version() >= first_correct_version) return {};
+    return std::string("; SCRAM with Kafka 4 needs librdkafka 2.6.1 or later, and this node has ") +
+           rd_kafka_version_str();
+  }
+
   tl::unexpected<Error> timeout() const {
-    return fail(Errc::timed_out, last_error_.empty() ? "timed out" : "timed out: " + last_error_);
+    return fail(Errc::timed_out,
+                last_error_.empty() ? "timed out" : "timed out: " + last_error_ + scram_hint());
   }
 
   const int signal_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -224,6 +238,7 @@ class KafkaConnection final : public Connection {
   std::set<std::string> topics_;
   std::string topic_;  ///< of the last row
   std::string last_error_;
+  bool login_failed_ = false;
   std::size_t outstanding_ = 0;
   Result<void> outcome_;  ///< of the current write
 };

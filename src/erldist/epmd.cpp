@@ -1,6 +1,6 @@
 #include "erldist/epmd.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "base/bytes.hpp"
 

@@ -7,5 +7,4 @@ meshmq_module(
 
 # As good_packet_cases.cpp, it has short names for its own use.
 set_source_files_properties(testing/bad_packet_cases.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-meshmq_inline_freely(mqtt)
-target_compile_options(meshmq_mqtt PRIVATE "$<$<CONFIG:Release>:--param=max-inline-insns-auto=100;-fpeel-loops>")
+meshmq_inline_freely(mqtt --param=max-inline-insns-auto=100 -fpeel-loops)

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/ranges.h>
 #include "broker/channel/throttling.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"

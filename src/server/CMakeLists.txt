@@ -4,6 +4,18 @@ meshmq_module(
   DEPS access admin config discovery http mesh net rest sinks store)
 target_compile_definitions(meshmq_server PUBLIC MESHMQ_VERSION="${PROJECT_VERSION}")
 
+# The commit has a library of its own, so that a new commit recompiles one line.
+set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.cpp)
+add_custom_target(
+  write_commit
+  COMMAND ${CMAKE_COMMAND} -D SOURCE=${CMAKE_SOURCE_DIR} -D OUTPUT=${commit} -P
+          ${CMAKE_SOURCE_DIR}/cmake/WriteCommit.cmake
+  BYPRODUCTS ${commit}
+  COMMENT "Reading the commit")
+add_library(meshmq_commit STATIC ${commit})
+set_target_properties(meshmq_commit PROPERTIES UNITY_BUILD OFF)
+target_link_libraries(meshmq_server PUBLIC meshmq_commit)
+
 add_executable(meshmq main.cpp)
 target_link_libraries(meshmq PRIVATE meshmq_server)
 # A worker that wakes finds the processor's caches cold: what a message runs through lies together, on fewer pages.

@@ -193,7 +193,8 @@ Result<DestinationPtr> make_database(const Setup& setup, const rule::DatabaseKin
   const auto context = load_tls(setup.config, *files, options.tls);
   if (!context) return db::error_of(context);
   return std::make_shared<DatabaseDestination>(
-      setup, kind, std::move(files), std::make_unique<db::Pool>(**driver, std::move(options), *context));
+      setup, kind, std::move(files),
+      std::make_unique<db::Pool>(**driver, std::move(options), *context, setup.host->log()));
 }
 
 }  // namespace

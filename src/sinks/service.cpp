@@ -1,13 +1,11 @@
 #include "sinks/service.hpp"
 
-#include <pthread.h>
-
 #include <chrono>
-#include <csignal>
 #include <map>
 #include <thread>
 #include <utility>
 
+#include "os/thread.hpp"
 #include "sinks/running_sink.hpp"
 
 namespace meshmq::sinks {
@@ -21,7 +19,7 @@ class Service::Impl {
   // --- on the control thread
   void post(std::function<void()> call) {
     if (stopped_) return;
-    if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
+    if (!thread_.joinable() && !start_failed_) start();
     runtime.to_sinks.post(std::move(call));
   }
   void stop() {
@@ -41,11 +39,22 @@ class Service::Impl {
   std::set<std::shared_ptr<RunningSink>> tests;
 
  private:
+  /// Calls stay queued until a thread is available.
+  void start() {
+    auto thread = os::start_thread("sinks", [this] { run(); });
+    if (thread) {
+      thread_ = std::move(*thread);
+      return;
+    }
+    if (!std::exchange(start_failed_, true))
+      runtime.log.error("Sinks are waiting: {}", thread.error().message);
+    retry_.expires_after(std::chrono::seconds(1));
+    retry_.async_wait([this](boost::system::error_code error) {
+      if (!error && !stopped_) start();
+    });
+  }
+
   void run() {
-    sigset_t signals;
-    sigfillset(&signals);
-    pthread_sigmask(SIG_SETMASK, &signals, nullptr);
-    pthread_setname_np(pthread_self(), "sinks");
     on_start_();
     auto work = boost::asio::make_work_guard(runtime.io);
     runtime.io.run();
@@ -60,6 +69,8 @@ class Service::Impl {
 
   const std::function<void()> on_start_;
   std::thread thread_;
+  boost::asio::steady_timer retry_{runtime.control};
+  bool start_failed_ = false;
   bool stopped_ = false;
 };
 

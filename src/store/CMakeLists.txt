@@ -2,6 +2,6 @@ find_package(RocksDB REQUIRED)
 
 meshmq_module(
   NAME store
-  LAYER 4
-  DEPS base node
+  LAYER 5
+  DEPS base node os
   LIBS RocksDB::rocksdb-shared Threads::Threads fmt::fmt)

@@ -1,6 +1,7 @@
 #include "store/commit_thread.hpp"
 
 #include <utility>
+#include "os/thread.hpp"
 
 namespace meshmq::store {
 
@@ -9,7 +10,7 @@ CommitThread::CommitThread(std::unique_ptr<Database> database, CommitOptions opt
       options_(std::move(options)),
       log_(log),
       reserve_(options_.reserve),
-      thread_([this] { run(); }) {}
+      thread_(os::start_required_thread(options_.thread_name, [this] { run(); })) {}
 
 CommitThread::~CommitThread() {
   stop();

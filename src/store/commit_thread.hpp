@@ -29,6 +29,7 @@ struct CommitOptions {
   SyncPolicy sync = SyncPolicy::every;
   Duration sync_interval = std::chrono::milliseconds(100);
   std::string reserve{};  ///< file of a DiskReserve; empty: none
+  std::string thread_name = "store-writer";
 };
 
 /// Group commit: the batches that arrive during one write form the next.

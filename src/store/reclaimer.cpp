@@ -5,6 +5,7 @@
 #include <system_error>
 #include <utility>
 
+#include "os/thread.hpp"
 #include "store/rocks.hpp"
 
 namespace meshmq::store {
@@ -68,7 +69,10 @@ void Reclaimer::step(Clock::time_point now) {
   // The live rows are on disk twice for a moment.
   if (!has_room_for(size - std::min(size, deleted_bytes_))) return;
   try {
-    compaction_ = std::async(std::launch::async, [this] { compact(); });
+    compaction_ = std::async(std::launch::async, [this] {
+      os::name_this_thread("compaction");
+      compact();
+    });
   } catch (const std::system_error&) {
     return;  // no thread is available
   }

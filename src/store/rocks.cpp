@@ -39,6 +39,9 @@ rocksdb::ColumnFamilyOptions family_options() {
   // Inserts use the position of the last key with the same first byte as a hint.
   options.memtable_insert_with_hint_prefix_extractor.reset(rocksdb::NewCappedPrefixTransform(1));
   rocksdb::BlockBasedTableOptions table;
+  // Newer versions of RocksDB default to formats that Debian 12's cannot read.
+  table.format_version = 5;
+  table.checksum = rocksdb::kXXH3;
   table.block_cache = block_cache();
   table.cache_index_and_filter_blocks = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));

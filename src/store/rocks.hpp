@@ -14,6 +14,11 @@
 #include "base/result.hpp"
 #include "node/contract/store.hpp"
 
+// RocksDB 8 moved the class Cache.
+#if __has_include(<rocksdb/advanced_cache.h>)
+#include <rocksdb/advanced_cache.h>
+#endif
+
 namespace meshmq::store {
 
 inline constexpr int format = 1;

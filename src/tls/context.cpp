@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include <fmt/ranges.h>
 #include "tls/certificate_names.hpp"
 #include "tls/ciphers.hpp"
 #include "tls/session_tickets.hpp"

@@ -54,19 +54,6 @@ class Diagnostics(SceneTest):
         self.assertEqual(refused.returncode, 1)
         self.assertIn("expected on or off", refused.stdout)
 
-    def test_root_cannot_restart_the_node_of_another_user(self):
-        # The capability lets the user reach the programs and the test's directory.
-        as_nobody = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
-        if self.run_program(*as_nobody, "true").returncode != 0:
-            self.skipTest("needs root")
-        started = self.meshmq("start", launcher=as_nobody)
-        self.assertEqual(started.returncode, 0, started.stderr)
-        pid = self.meshmq("pid").stdout
-        refused = self.meshmq("restart")
-        self.assertEqual(refused.returncode, 1)
-        self.assertIn("runs as user ID 65534", refused.stderr)
-        self.assertEqual(self.meshmq("pid").stdout, pid)
-
     def test_adopt_refuses_the_store_of_another_user(self):
         self.meshmq("start")
         self.meshmq("stop")

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include <fmt/ranges.h>
 #include "admin/monitor/backend_metrics.hpp"
 #include "node/access/access_admin.hpp"
 

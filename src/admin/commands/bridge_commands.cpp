@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/ranges.h>
 #include "admin/commands/command.hpp"
 #include "admin/context/configuration.hpp"
 #include "admin/context/row.hpp"

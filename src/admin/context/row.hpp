@@ -26,8 +26,13 @@ auto shown(const T& value) {
 template <class... Args>
 std::string format_row(fmt::format_string<const Args&...> format, const Args&... args) {
   const std::tuple texts(shown(args)...);
-  return std::apply([&](const auto&... text) { return fmt::vformat(format, fmt::make_format_args(text...)); },
-                    texts);
+#if FMT_VERSION >= 100000
+  const fmt::string_view pattern = format.get();
+#else
+  const fmt::string_view pattern = format;
+#endif
+  return std::apply(
+      [&](const auto&... text) { return fmt::vformat(pattern, fmt::make_format_args(text...)); }, texts);
 }
 
 }  // namespace meshmq::admin

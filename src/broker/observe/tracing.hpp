@@ -1,7 +1,7 @@
 #pragma once
 // Traces that operators have started: a log of events for certain clients, topics or addresses.
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <cstdint>
 #include <memory>

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include <fmt/ranges.h>
 #include "base/quantity.hpp"
 #include "front/access_rules.hpp"
 #include "topic/filter.hpp"

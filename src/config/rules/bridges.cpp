@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/ranges.h>
 #include "base/text.hpp"
 #include "config/rules/collector.hpp"
 #include "config/schema/schema.hpp"

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/ranges.h>
 #include "base/text.hpp"
 #include "topic/filter.hpp"
 

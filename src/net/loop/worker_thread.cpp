@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 #include <pthread.h>
-#include <signal.h>
 
 #include <system_error>
 #include <utility>
@@ -12,25 +11,10 @@
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/shared_thread.hpp"
 #include "net/loop/worker_loop.hpp"
+#include "os/thread.hpp"
 
 namespace meshmq::net {
 namespace {
-
-/// Signals are for the main thread: those that are started meanwhile inherit that they take none.
-class SignalsBlocked {
- public:
-  SignalsBlocked() {
-    sigset_t all;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before_);
-  }
-  ~SignalsBlocked() { pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-  SignalsBlocked(const SignalsBlocked&) = delete;
-  SignalsBlocked& operator=(const SignalsBlocked&) = delete;
-
- private:
-  sigset_t before_;
-};
 
 Result<void> pin(std::thread& thread, unsigned cpu) {
   cpu_set_t set;
@@ -64,19 +48,14 @@ Result<void> WorkerThread::start(std::span<WorkerThread* const> peers) {
   for (WorkerThread* peer : peers) loops.push_back(peer->loop_.get());
   if (index().value == 0) shared_ = std::make_unique<SharedThread>(loops, sharing_);
   loop_->set_peers(std::move(loops));
-  try {
-    const SignalsBlocked blocked;
-    thread_ = std::thread([this] {
-      const BlockCache blocks;
-      const LargeBlockCache large_blocks;
-      shared_ ? shared_->run() : loop_->run();
-      loop_->clean_up();
-    });
-  } catch (const std::system_error& error) {
-    return fail(Errc::io,
-                fmt::format("cannot start the thread of worker {}: {}", index().value, error.what()));
-  }
-  pthread_setname_np(thread_.native_handle(), fmt::format("worker-{}", index().value).c_str());
+  auto started = os::start_thread(fmt::format("worker-{}", index().value), [this] {
+    const BlockCache blocks;
+    const LargeBlockCache large_blocks;
+    shared_ ? shared_->run() : loop_->run();
+    loop_->clean_up();
+  });
+  if (!started) return tl::unexpected<Error>(std::move(started.error()));
+  thread_ = std::move(*started);
   if (cpu_) {
     if (const auto pinned = pin(thread_, *cpu_); !pinned) {
       log_.warning("Cannot pin worker {} to a core: {}", index().value, pinned.error().message);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
 namespace meshmq::rule {
@@ -10,7 +11,8 @@ std::size_t Call::choice(std::size_t index, std::initializer_list<std::string_vi
   if (!has(index)) return 0;
   const auto found = std::find(words.begin(), words.end(), text(index));
   if (found != words.end()) return static_cast<std::size_t>(found - words.begin());
-  stop(fmt::format("argument {} must be one of '{}'", index + 1, fmt::join(words, "', '")));
+  stop(fmt::format("argument {} must be one of '{}'", index + 1,
+                   fmt::join(words.begin(), words.end(), "', '")));
   return 0;
 }
 

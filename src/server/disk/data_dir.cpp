@@ -109,6 +109,16 @@ Result<long> DataDir::find_holder(const std::string& path) {
   return held ? pid_in(lock.get()) : 0;
 }
 
+bool DataDir::is_locked_by(const std::string& path, long pid) {
+  const std::string lock = path + "/" + lock_name;
+  std::error_code error;
+  std::filesystem::directory_iterator descriptor(fmt::format("/proc/{}/fd", pid), error);
+  for (; descriptor != std::filesystem::directory_iterator(); descriptor.increment(error)) {
+    if (std::filesystem::equivalent(descriptor->path(), lock, error)) return true;
+  }
+  return false;
+}
+
 std::string DataDir::read_exit_note(const std::string& path) {
   std::ifstream file(path + "/" + lock_name);
   std::string pid;

@@ -17,6 +17,8 @@ class DataDir {
   static Result<long> find_holder(const std::string& path);
   /// Like find_holder(), but returns 0 instead of failing.
   static long holder(const std::string& path) { return find_holder(path).value_or(0); }
+  /// Whether the process has the lock file open, according to the kernel.
+  static bool is_locked_by(const std::string& path, long pid);
   /// The line that the last holder recorded with write_exit_note(); empty if none.
   static std::string read_exit_note(const std::string& path);
 

@@ -57,6 +57,7 @@ Result<void> SessionDatabase::load(node::Control& control, const NoteDamage& not
 
 void SessionDatabase::begin(store::CommitOptions options) {
   options.reserve = reserve_;
+  options.thread_name = "journal-writer";
   thread_ = std::make_unique<store::CommitThread>(std::move(database_), std::move(options), log_);
 }
 

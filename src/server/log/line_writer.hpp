@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 #include <vector>
+#include "os/thread.hpp"
 
 namespace meshmq::server {
 
@@ -33,8 +34,8 @@ class LineWriter {
   LineWriter(const LineWriter&) = delete;
   LineWriter& operator=(const LineWriter&) = delete;
 
-  void start() {
-    thread_ = std::thread([this] { run(); });
+  void start(const std::string& thread_name) {
+    thread_ = os::start_required_thread(thread_name, [this] { run(); });
   }
   void put(Line line) {
     const std::lock_guard lock(mutex_);

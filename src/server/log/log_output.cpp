@@ -68,7 +68,7 @@ class LogOutput::Writer {
       if (auto opened = file_->open("the log file"); !opened) return opened;
     }
     if (options_.syslog) ::openlog("meshmq", LOG_PID, LOG_DAEMON);
-    lines_.start();
+    lines_.start("log");
     return {};
   }
   void put(Line line) { lines_.put(std::move(line)); }

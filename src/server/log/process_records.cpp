@@ -44,7 +44,7 @@ Result<std::unique_ptr<ProcessRecords>> ProcessRecords::open(LogOutput& log, con
                                                         config.log.rotation_count, missing);
   if (auto opened = records->audit_file_->open("the audit log"); !opened)
     return tl::unexpected<Error>(std::move(opened.error()));
-  records->audit_.start();
+  records->audit_.start("audit");
   return records;
 }
 

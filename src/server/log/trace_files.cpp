@@ -37,7 +37,7 @@ class TraceFiles::Writer {
       : directory_(std::move(directory)),
         bytes_max_(bytes_max),
         lines_([this](const Line& line) { handle(line); }, [](std::size_t) {}) {
-    lines_.start();
+    lines_.start("trace");
   }
 
   void put(Line line) { lines_.put(std::move(line)); }

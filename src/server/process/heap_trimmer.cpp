@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "os/thread.hpp"
 #include "server/wiring/system_load.hpp"
 
 namespace meshmq::server {
@@ -50,10 +51,10 @@ Duration pause_after_trim(Duration took, std::uint64_t returned_bytes) {
 }
 
 HeapTrimmer::HeapTrimmer()
-    : thread_([stopped = stop_.get_future()] {
+    : thread_(os::start_required_thread("heap-trimmer", [stopped = stop_.get_future().share()] {
         Duration wait = trim_pause_min;
         while (stopped.wait_for(wait) == std::future_status::timeout) wait = trim_heap();
-      }) {
+      })) {
   bound_free_ends();
 }
 

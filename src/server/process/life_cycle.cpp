@@ -26,8 +26,10 @@
 #include "server/disk/node_store.hpp"
 #include "server/log/log_line.hpp"
 #include "server/log/log_output.hpp"
+#include "server/process/crash_report.hpp"
 #include "server/process/daemon.hpp"
 #include "server/process/heap_trimmer.hpp"
+#include "server/process/node_user.hpp"
 #include "server/process/restart_checks.hpp"
 #include "server/settings/config_sources.hpp"
 #include "server/settings/configuration.hpp"
@@ -147,9 +149,12 @@ int run_node(const Options& options, Configured configured, bool to_console, con
   };
   const auto data = DataDir::open(loaded.config.data_dir);
   if (!data) return fail_with(data.error().message);
-  const auto log = LogOutput::open(log_options(loaded.config, to_console));
+  const LogOutputOptions logging = log_options(loaded.config, to_console);
+  report_crashes(*data, logging);
+  const auto log = LogOutput::open(logging);
   if (!log) return fail_with(log.error().message);
   for (const std::string& line : describe_sources(configured.request, loaded)) (*log)->announce(line);
+  log_unclean_shutdown(*data, Logger(log->get()));
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
   if (const std::string open = config::anonymous_access(loaded.config); !open.empty())
     Logger(log->get()).warning("!!!! {}", open);
@@ -288,31 +293,43 @@ std::string end_before_start(const config::Loaded& loaded) {
   return {};
 }
 
+std::vector<const char*> command_line(const char* verb, const std::vector<std::string>& options) {
+  std::vector<const char*> arguments{"meshmq", verb};
+  for (const std::string& word : options) arguments.push_back(word.c_str());
+  return arguments;
+}
+
+/// Executes this program again. Returns only if that fails.
+int replace_process(std::vector<const char*> arguments) {
+  arguments.push_back(nullptr);
+  ::execv(config::portable_launcher().value_or("/proc/self/exe").c_str(),
+          const_cast<char* const*>(arguments.data()));
+  return complain(fmt::format("cannot start: {}", std::strerror(errno)));
+}
+
 /// `restart` without a configuration means the node as it runs, not one with the defaults. This program
 /// begins anew with its options, so that the next `restart` finds them.
 int restart_as_it_runs(long pid, const Options& given) {
-  std::vector<std::string> words = running_options(pid, given);
+  const std::vector<std::string> words = running_options(pid, given);
   std::error_code error;
   std::filesystem::current_path(fmt::format("/proc/{}/cwd", pid), error);
-  words.insert(words.begin(), {"meshmq", "start"});
-  std::vector<const char*> arguments;
-  for (const std::string& word : words) arguments.push_back(word.c_str());
+  const std::vector<const char*> arguments = command_line("start", words);
   const auto options = parse_options(static_cast<int>(arguments.size()), arguments.data());
   if (std::holds_alternative<ExitStatus>(options)) return exit_failure;
   return with_config(std::get<Options>(options), [&](const Configured& configured) {
     const std::string why = end_before_start(configured.loaded);
-    if (!why.empty()) return complain(why);
-    arguments.push_back(nullptr);
-    ::execv(config::portable_launcher().value_or("/proc/self/exe").c_str(),
-            const_cast<char* const*>(arguments.data()));
-    return complain(fmt::format("cannot start: {}", std::strerror(errno)));
+    return why.empty() ? replace_process(arguments) : complain(why);
   });
 }
 
 int restart(const Options& options) {
-  const long pid = options.config_file && !options.named_by_data_dir
-                       ? 0
-                       : DataDir::holder(load(options).loaded.config.data_dir);
+  const std::string data_dir = load(options).loaded.config.data_dir;
+  const std::vector<std::string> own_options = running_options(::getpid(), {});
+  const auto switched = switch_to_node_user(data_dir);
+  if (!switched) return complain(switched.error().message);
+  // A new process image keeps nothing that was read with root's rights.
+  if (*switched) return replace_process(command_line("restart", own_options));
+  const long pid = options.config_file && !options.named_by_data_dir ? 0 : DataDir::holder(data_dir);
   if (pid != 0) return restart_as_it_runs(pid, options);
   return with_config(options, [&](const Configured& configured) {
     const std::string why = end_before_start(configured.loaded);
@@ -388,8 +405,9 @@ int pid(const Options& options) {
   });
 }
 
-int version() {
+int version(const Options& options) {
   print(fmt::format("MeshMQ Broker {}", MESHMQ_VERSION));
+  if (options.verbose) print(fmt::format("commit {}", build_commit()));
   return success;
 }
 
@@ -436,7 +454,7 @@ int run(const Options& options) {
     case Action::pid:
       return pid(options);
     case Action::version:
-      return version();
+      return version(options);
     case Action::adopt:
       return adopt(options);
     case Action::check_config:

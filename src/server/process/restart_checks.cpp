@@ -1,7 +1,6 @@
 #include "server/process/restart_checks.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,13 +9,11 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <optional>
 #include <utility>
 
 #include "base/text.hpp"
 #include "config/run_file.hpp"
 #include "discovery/provider.hpp"
-#include "server/disk/data_dir.hpp"
 #include "server/disk/former_name.hpp"
 #include "server/settings/component_settings.hpp"
 #include "server/settings/configuration.hpp"
@@ -66,24 +63,9 @@ void check_discovery(const config::Config& config, std::vector<std::string>& err
   if (!provider) errors.push_back(provider.error().message);
 }
 
-/// The user of the running node, if root is about to restart it: the new process would run as root.
-std::optional<uid_t> other_user(const config::Config& config) {
-  const std::string process = fmt::format("/proc/{}", DataDir::holder(config.data_dir));
-  struct stat status {};
-  if (::geteuid() != 0 || ::stat(process.c_str(), &status) != 0 || status.st_uid == 0) return std::nullopt;
-  return status.st_uid;
-}
-
 }  // namespace
 
 std::vector<std::string> restart_errors(config::Loaded loaded) {
-  // Before the other checks, which create directories.
-  if (const auto user = other_user(loaded.config)) {
-    return {
-        fmt::format("the node runs as user ID {}: restart it as that user, or with `systemctl restart` if it "
-                    "is a service",
-                    *user)};
-  }
   check_files(loaded);
   const config::Config& config = loaded.config;
   std::vector<std::string> errors = std::move(loaded.errors);

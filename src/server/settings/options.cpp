@@ -93,6 +93,7 @@ std::variant<Options, ExitStatus> parse_options(int argc, const char* const* arg
   for (const Verb& verb : verbs) {
     CLI::App* sub = app.add_subcommand(verb.word, verb.help);
     add_options(*sub);
+    if (verb.action == Action::version) sub->add_flag("--verbose", options.verbose, "Also print the commit");
     if (verb.action == Action::check_config) {
       CLI::Option* emqx =
           sub->add_option("--from-emqx", options.from_emqx,

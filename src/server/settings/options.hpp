@@ -30,6 +30,7 @@ struct Options {
   /// check-config: configurations of other brokers, to be translated.
   std::optional<std::string> from_emqx;
   std::optional<std::string> from_mosquitto;
+  bool verbose = false;  ///< version: also the commit
 };
 
 /// The program is to end at once: help was asked for and printed, or the arguments are wrong.

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <boost/asio/post.hpp>
 #include <cerrno>
 #include <system_error>
 #include <utility>
@@ -25,7 +24,7 @@ HistoryFile::HistoryFile(const std::string& data_dir, rest::WeekHistory& history
 }
 
 HistoryFile::~HistoryFile() {
-  writer_.join();
+  writer_.drain();
   if (const auto records = history_.take_unsaved(); !records.empty()) write(records);
 }
 
@@ -35,7 +34,7 @@ void HistoryFile::tick(WallMillis now) {
   auto unsaved = history_.take_unsaved();
   if (unsaved.empty()) return;
   saved_minute_ = minute;
-  boost::asio::post(writer_, [this, records = std::move(unsaved)] { write(records); });
+  writer_.post([this, records = std::move(unsaved)] { write(records); });
 }
 
 /// No fsync: the checksums reveal records that a power failure has torn.

@@ -1,12 +1,12 @@
 #pragma once
 // The file that keeps the dashboard's history across restarts.
 
-#include <boost/asio/thread_pool.hpp>
 #include <cstdint>
 #include <string>
 
 #include "base/log.hpp"
 #include "rest/monitor/week_history.hpp"
+#include "server/wiring/task_threads.hpp"
 
 namespace meshmq::server {
 
@@ -30,7 +30,7 @@ class HistoryFile {
   const Logger log_;
   std::int64_t saved_minute_ = -1;
   bool failing_ = false;  ///< belongs to the writer
-  boost::asio::thread_pool writer_{1};
+  TaskThreads writer_{"history", 1};
 };
 
 }  // namespace meshmq::server

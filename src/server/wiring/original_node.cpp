@@ -18,7 +18,7 @@ constexpr Duration probe_pause = std::chrono::milliseconds(500);
 
 auto probe(mesh::RpcTarget target, const std::string& node, const char* function) {
   target.node = node;
-  return std::async(std::launch::async, [target = std::move(target), function] {
+  return std::async(std::launch::async | std::launch::deferred, [target = std::move(target), function] {
     return mesh::rpc_call(target, "meshmq", function, {}, probe_wait);
   });
 }

@@ -3,11 +3,11 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/thread_pool.hpp>
 #include <cstddef>
 #include <utility>
 
 #include "net/io/thread_priority.hpp"
+#include "server/wiring/task_threads.hpp"
 
 namespace meshmq::server {
 
@@ -15,27 +15,23 @@ namespace meshmq::server {
 /// Thread rule: used by the control thread, whose loop is `io`.
 class WorkPool {
  public:
-  WorkPool(boost::asio::io_context& io, std::size_t threads) : io_(io), pool_(threads) {}
-  ~WorkPool() { stop(); }
+  WorkPool(boost::asio::io_context& io, std::size_t threads) : io_(io), pool_("password-hash", threads) {}
 
   /// Runs `work` on some thread, then `done` on the control thread. Not after stop().
   template <class Work, class Done>
   void run(Work work, Done done) {
-    boost::asio::post(pool_, [this, work = std::move(work), done = std::move(done)]() mutable {
+    pool_.post([this, work = std::move(work), done = std::move(done)]() mutable {
       net::give_way_to_workers();
       work();
       boost::asio::post(io_, std::move(done));
     });
   }
   /// Stops the threads; work that has not begun is dropped.
-  void stop() {
-    pool_.stop();
-    pool_.join();
-  }
+  void stop() { pool_.stop(); }
 
  private:
   boost::asio::io_context& io_;
-  boost::asio::thread_pool pool_;
+  TaskThreads pool_;
 };
 
 }  // namespace meshmq::server

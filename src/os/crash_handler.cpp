@@ -1,0 +1,198 @@
+#include "os/crash_handler.hpp"
+
+#include <fcntl.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <chrono>
+#include <exception>
+#include <utility>
+
+#include "base/assertion_failure.hpp"
+#include "os/fatal_signals.hpp"
+#include "os/fixed_text.hpp"
+#include "os/stack_trace.hpp"
+
+// The heap may be corrupt and any lock may be held, so reporting uses neither the heap nor the logger.
+
+namespace meshmq::os {
+
+namespace {
+
+constexpr std::size_t report_bytes_max = 16 * 1024;
+/// A hung disk or a full pipe must not keep a crashed node from ending, because failover waits for that.
+constexpr unsigned report_seconds_max = 3;
+
+using Cause = FixedText<1024>;
+using Report = FixedText<report_bytes_max>;
+using LogEntry = FixedText<3 * report_bytes_max>;
+
+/// Never destroyed, because a process can also crash while it exits.
+struct CrashState {
+  CrashOptions options;
+  SignalStack main_stack{};
+  std::atomic<pid_t> reporting_thread{0};
+  std::atomic<int> signal{SIGABRT};
+  Report report{};
+  LogEntry text{};
+  LogEntry json{};
+};
+CrashState* crash = nullptr;
+
+void unblock(int number) {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, number);
+  ::pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
+}
+
+[[noreturn]] void end_process() {
+  const int number = crash->signal;
+  std::signal(number, SIG_DFL);
+  unblock(number);
+  std::raise(number);
+  // The first process of a container ignores a signal that it sends to itself.
+  ::_exit(128 + number);
+}
+
+/// Returns only in the first thread that crashes.
+void begin_report(int number) {
+  if (pid_t first = 0; !crash->reporting_thread.compare_exchange_strong(first, ::gettid())) {
+    if (first == ::gettid()) end_process();
+    while (true) ::pause();
+  }
+  crash->signal = number;
+  std::signal(SIGALRM, [](int) { end_process(); });
+  unblock(SIGALRM);
+  ::alarm(report_seconds_max);
+}
+
+/// In UTC, because converting to local time takes a lock.
+FixedText<32> current_time() {
+  namespace chrono = std::chrono;
+  const auto now = chrono::floor<chrono::milliseconds>(chrono::system_clock::now());
+  const auto midnight = chrono::floor<chrono::days>(now);
+  const chrono::year_month_day date(midnight);
+  const chrono::hh_mm_ss time(now - midnight);
+  FixedText<32> text;
+  text.add("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}+00:00", static_cast<int>(date.year()),
+           static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), time.hours().count(),
+           time.minutes().count(), time.seconds().count(), time.subseconds().count());
+  return text;
+}
+
+void add_frames(Report& report, const StackTrace& trace) {
+  const char* program = crash->options.program.c_str();
+  int number = 0;
+  for (const auto& [library, offset, symbol] : trace.frames()) {
+    report.add("\n  #{} {}+{:#x}", number++, *library == '\0' ? program : library, offset);
+    if (*symbol != '\0') report.add(" {:.100}", symbol);
+  }
+  report.add("\n  For functions, files and lines, run: addr2line -Cfipe '{}'", program);
+  for (const StackFrame& frame : trace.frames()) {
+    if (*frame.library == '\0') report.add(" {:#x}", frame.offset);
+  }
+}
+
+/// The text of an exception need not be UTF-8, so only ASCII is kept.
+void add_json_escaped(LogEntry& entry, std::string_view text) {
+  for (const char c : text) {
+    if (c == '\n' || c == '"' || c == '\\') {
+      entry.add("\\{}", c == '\n' ? 'n' : c);
+    } else {
+      entry.add("{}", c >= ' ' && c <= '~' ? c : '?');
+    }
+  }
+}
+
+std::string_view json_entry(std::string_view time, std::string_view report) {
+  LogEntry& entry = crash->json;
+  entry.add(R"({{"time":"{}","level":"critical","node":")", time);
+  add_json_escaped(entry, crash->options.node);
+  entry.add(R"(","msg":")");
+  add_json_escaped(entry, report);
+  entry.add("\"}}\n");
+  return entry.view();
+}
+
+void write_fully(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written <= 0) return;
+    text.remove_prefix(static_cast<std::size_t>(written));
+  }
+}
+
+void write_to_file(const std::string& path, int flags, std::string_view text) {
+  if (path.empty()) return;
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0640);
+  if (descriptor < 0) return;
+  write_fully(descriptor, text);
+  ::close(descriptor);
+}
+
+[[noreturn]] void finish_report(const Cause& cause, const void* signal_context) {
+  const CrashOptions& options = crash->options;
+  char name[16] = "control";
+  if (::gettid() != ::getpid()) ::prctl(PR_GET_NAME, name);
+  const auto time = current_time();
+  crash->report.add("{} crashed in thread {}: {}", options.build, std::string_view(name), cause.view());
+  // Unwinding a corrupt stack can crash again, so the cause is saved first.
+  crash->text.add("{} [critical] {}", time.view(), crash->report.view());
+  write_to_file(options.report_file, O_TRUNC, crash->text.view());
+
+  const std::size_t headline_bytes = crash->report.view().size();
+  add_frames(crash->report, StackTrace(signal_context));
+  crash->text.add("{}\n", crash->report.view().substr(headline_bytes));
+  write_to_file(options.report_file, O_TRUNC, crash->text.view());
+  const auto entry = options.json ? json_entry(time.view(), crash->report.view()) : crash->text.view();
+  write_to_file(options.log_file, O_APPEND, entry);
+  write_fully(STDERR_FILENO, entry);
+  end_process();
+}
+
+void on_fatal_signal(int number, siginfo_t* info, void* context) {
+  begin_report(number);
+  Cause cause;
+  for (const FatalSignal& signal : fatal_signals) {
+    if (signal.number == number) cause.add("fatal signal {} ({})", number, signal.name);
+  }
+  const bool from_kernel = info->si_code > 0;
+  if (from_kernel) cause.add(" at address {}", info->si_addr);
+  if (!from_kernel && info->si_pid != ::getpid()) cause.add(", sent by process {}", info->si_pid);
+  finish_report(cause, context);
+}
+
+[[noreturn]] void on_terminate() {
+  begin_report(SIGABRT);
+  Cause cause;
+  try {
+    if (std::current_exception()) throw;
+    cause.add("terminate called without an exception");
+  } catch (const AssertionFailure& failure) {
+    cause.add("{}", failure.what());
+  } catch (const std::exception& exception) {
+    cause.add("uncaught exception: {}", exception.what());
+  } catch (...) {
+    cause.add("uncaught exception of an unknown type");
+  }
+  finish_report(cause, nullptr);
+}
+
+}  // namespace
+
+void install_crash_handler(CrashOptions options) {
+  crash = new CrashState{std::move(options)};
+  [[maybe_unused]] const StackTrace loads_the_unwinder;
+  std::set_terminate(on_terminate);
+  for (const FatalSignal& signal : fatal_signals) {
+    struct sigaction action {};
+    if (::sigaction(signal.number, nullptr, &action) != 0 || action.sa_handler != SIG_DFL) continue;
+    action.sa_sigaction = on_fatal_signal;
+    action.sa_flags = SA_SIGINFO | SA_ONSTACK;
+    ::sigaction(signal.number, &action, nullptr);
+  }
+}
+
+}  // namespace meshmq::os

@@ -1,0 +1,21 @@
+#pragma once
+// Connects the crash handler to the node's log and data directory.
+
+#include <string>
+
+#include "base/log.hpp"
+#include "server/disk/data_dir.hpp"
+#include "server/log/log_output.hpp"
+
+namespace meshmq::server {
+
+/// The Git commit of this build, or `unknown`. Defined by cmake/WriteCommit.cmake.
+const char* build_commit();
+
+/// From now on a crash is reported on stderr, in the log file, and in the data directory for the next start.
+void report_crashes(const DataDir& data, const LogOutputOptions& log);
+
+/// Logs how the last run ended, unless it shut down cleanly. Call it before the run file is replaced.
+void log_unclean_shutdown(const DataDir& data, Logger log);
+
+}  // namespace meshmq::server
