@@ -1,7 +1,6 @@
 # Everything that `make test` needs from Debian, with a debugger and a language server.
 FROM debian:12
-COPY tools/deps.txt /opt/deps.txt
-RUN apt-get update -qq \
- && grep -v '^#' /opt/deps.txt | awk 'NF { print $1 }' \
-  | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y -qq --no-install-recommends ca-certificates clangd gdb \
+COPY tools/deps.txt tools/install_deps.sh /opt/tools/
+RUN /opt/tools/install_deps.sh all --no-npm \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends clangd gdb \
  && rm -rf /var/lib/apt/lists/*

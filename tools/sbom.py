@@ -13,6 +13,7 @@ import datetime
 import json
 import os
 import pathlib
+import platform
 import re
 import subprocess
 import sys
@@ -21,8 +22,10 @@ from sources import ROOT
 
 # Of Debian's source packages, in SPDX's words. Where there is a choice, it is the licence that is chosen here.
 LICENCES = {
+    "abseil": "Apache-2.0",
     "argon2": "CC0-1.0",
-    "boost1.81": "BSL-1.0",
+    "boost": "BSL-1.0",
+    "boost-defaults": "BSL-1.0",
     "brotli": "MIT",
     "bzip2": "bzip2-1.0.6",
     "c-ares": "MIT",
@@ -31,7 +34,7 @@ LICENCES = {
     "cyrus-sasl2": "BSD-3-Clause-Attribution",
     "e2fsprogs": "MIT",
     "fmtlib": "MIT",
-    "gcc-12": "GPL-3.0-or-later WITH GCC-exception-3.1",
+    "gcc": "GPL-3.0-or-later WITH GCC-exception-3.1",
     "gflags": "BSD-3-Clause",
     "glibc": "LGPL-2.1-or-later",
     "gmp": "LGPL-3.0-or-later",
@@ -46,11 +49,14 @@ LICENCES = {
     "libssh2": "BSD-3-Clause",
     "libtasn1-6": "LGPL-2.1-or-later",
     "libunistring": "LGPL-3.0-or-later",
+    "liburing": "MIT",
     "libxcrypt": "LGPL-2.1-or-later",
     "libzstd": "BSD-3-Clause",
     "lz4": "BSD-2-Clause",
     "nettle": "LGPL-3.0-or-later",
     "nghttp2": "MIT",
+    "nghttp3": "MIT",
+    "ngtcp2": "MIT",
     "openldap": "OLDAP-2.8",
     "openssl": "Apache-2.0",
     "p11-kit": "BSD-3-Clause",
@@ -98,12 +104,16 @@ def linked(binaries):
 
 def listed():
     text = (ROOT / "tools/deps.txt").read_text().partition("# libraries\n")[2].partition("\n\n")[0]
-    return sorted(line.split()[0] for line in text.splitlines() if line.strip())
+    installed = output("dpkg-query", "-W", "-f", "${db:Status-Status}:${Package}\n").split()
+    choices = [line.split()[0].split("|") for line in text.splitlines() if line.strip()]
+    return sorted({next(name for name in names if f"installed:{name}" in installed) for names in choices})
 
 
 def debian(name):
     fields = output("dpkg-query", "-W", "-f", "${Version} ${source:Package}\n", name).splitlines()[0]
     version, source = fields.split()
+    source = re.sub(r"^(boost|gcc)-?[\d.]+$", r"\1", source)
+    system = platform.freedesktop_os_release()
     if source not in LICENCES:
         sys.exit(f"{name}: name the licence of {source} in tools/sbom.py")
     return {
@@ -111,7 +121,7 @@ def debian(name):
         "name": name,
         "version": version,
         "licenses": [{"expression": LICENCES[source]}],
-        "purl": f"pkg:deb/debian/{name}@{version}?distro=debian-12",
+        "purl": f"pkg:deb/{system['ID']}/{name}@{version}?distro={system['ID']}-{system.get('VERSION_ID', 'sid')}",
     }
 
 

@@ -15,6 +15,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 STAND_INS = {
     "id": "echo 1000",
     "sudo": 'echo "$*" >>"$HOME/asked"; [ "$1" != tee ] || cat >/dev/null',
+    "apt-cache": 'shift; for p; do echo "$p | 1 | Packages"; done',
     "dpkg-query": "exit 1",
     "dpkg": 'for p; do case $p in mosquitto|etcd-server|prometheus) echo /lib/systemd/system/$p.service;;'
     ' slapd) echo /etc/init.d/$p; esac; done',
@@ -42,7 +43,7 @@ class Installing(SceneTest):
             subprocess.run(command, env={"PATH": tools, "HOME": home}, check=True, stdout=subprocess.DEVNULL)
             return (home / "asked").read_text()
 
-        heavy = {"mosquitto", "etcd-server", "prometheus", "chromium", "erlang-base", "clang-14", "slapd"}
+        heavy = {"mosquitto", "etcd-server", "prometheus", "chromium", "erlang-base", "clang", "slapd"}
         words = set(asked("node").split())
         self.assertLessEqual({"g++", "librocksdb-dev", "--no-install-recommends"}, words)
         self.assertEqual(words & heavy, set())
