@@ -2,18 +2,18 @@
 # One node of MeshMQ in a container: docs/get-started/docker.md. Build it from the top of the repository:
 #   docker build -f packaging/docker/Dockerfile -t meshmq .
 
-FROM debian:12-slim AS build
+FROM debian:13-slim AS build
 WORKDIR /src
-COPY tools/deps.txt tools/deps.txt
-# The list's first part builds a node; the others make the package and its SBOM.
-RUN apt-get update -qq \
- && sed '/^# ==== to test/,$d' tools/deps.txt | grep -v '^#' | awk 'NF { print $1 }' \
-  | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y -qq --no-install-recommends dpkg-dev file man-db \
- && rm -rf /var/lib/apt/lists/*
+COPY tools/deps.txt tools/install_deps.sh tools/
+RUN tools/install_deps.sh package --no-npm && rm -rf /var/lib/apt/lists/*
 COPY . .
 RUN tools/package.sh && mkdir /packages && cp build/packages/*.deb /packages
 
-FROM debian:12-slim
+# `--target symbols --output DIR` exports the packages that resolve this image's crash reports.
+FROM scratch AS symbols
+COPY --from=build /src/build/packages/symbols /
+
+FROM debian:13-slim
 # With all drivers, and with the authorities that vouch for the servers of backends.
 COPY --from=build /packages /tmp/packages
 RUN apt-get update -qq \
@@ -21,10 +21,13 @@ RUN apt-get update -qq \
  && rm -rf /var/lib/apt/lists/* /tmp/packages
 # No settings in ENV: they would outrank a file that is mounted in the place of this one.
 COPY packaging/docker/meshmq.conf /etc/meshmq/meshmq.conf
-# For deployments of EMQX: its commands, and the directory that its relative paths begin at. The package's ACL file
-# equals the built-in rules; without it, only a mounted one overrides the default rules of EMQX.
+# For deployments of EMQX: its commands, and the directory that its relative paths begin at.
 COPY packaging/docker/emqx /opt/emqx/bin/emqx
-RUN ln -s emqx /opt/emqx/bin/emqx_ctl && ln -s /opt/emqx/bin/* /usr/local/bin/ && rm /etc/meshmq/acl.conf
+RUN ln -s emqx /opt/emqx/bin/emqx_ctl && ln -s /opt/emqx/bin/* /usr/local/bin/
+# The node compares acl.conf with this copy: only a mounted file overrides the default rules of EMQX. The added line
+# makes a mounted copy of the package's file differ too.
+RUN echo '%% The file of the container image.' >>/etc/meshmq/acl.conf \
+ && cp /etc/meshmq/acl.conf /etc/meshmq/acl.conf.stock
 WORKDIR /opt/emqx
 USER meshmq
 VOLUME ["/var/lib/meshmq"]

@@ -9,13 +9,15 @@ Not part of `make test`.
 
 import argparse
 import pathlib
+import platform
 import shutil
 import subprocess
 import sys
 
 from clean_debian import clean_debian, expect, need_tools
+from production_checks import check_cluster, check_crash_report, check_hardening
 
-RELEASE = "bookworm"
+RELEASE = platform.freedesktop_os_release()["VERSION_CODENAME"]
 PATIENCE = 60
 TOOLS = {"debootstrap": "debootstrap", "lintian": "lintian", "systemd-nspawn": "systemd-container"}
 # The least that makes a node load each driver.
@@ -174,6 +176,9 @@ def main():
         debian.run("apt-get", "install", "-y", "-qq", "--no-install-recommends", "/tmp/meshmq.deb", network=True)
         check_files(debian)
         check_node(debian)
+        check_hardening(debian)
+        check_cluster(debian)
+        check_crash_report(debian, arguments.package)
         check_drivers(debian, arguments.package)
         check_service(debian)
         debian.run("apt-get", "remove", "-y", "-qq", "meshmq")
