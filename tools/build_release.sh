@@ -14,6 +14,9 @@ if [ ! -x "$cache/bin/meshmq" ]; then
   mkdir -p "$cache/source"
   git archive "$commit" | tar -x -C "$cache/source"
   (cd "$cache/source" && cmake --preset release && cmake --build --preset release --target meshmq) >&2
+  # The node loads its drivers from lib/ beside bin/.
+  mkdir -p "$cache/lib"
+  cp -r "$cache/source/build/release/lib/meshmq" "$cache/lib/" 2>/dev/null || true
   # Renamed last, so that an interrupted build is not taken for a finished one.
   mv "$cache/source/build/release/bin" "$cache/bin"
   rm -rf "$cache/source"

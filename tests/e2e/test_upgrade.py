@@ -3,6 +3,8 @@
 import json
 import os
 import pathlib
+import subprocess
+import unittest
 
 from harness import BIN, SceneTest, eventually, main, wait_running
 from pki import Authority
@@ -13,9 +15,11 @@ from test_tls_tickets import FULL, MAIN, Ticket, listener
 from workload import UNLIMITED_QUEUES, Workload
 
 EARLIER = pathlib.Path(os.environ["MESHMQ_EARLIER_BIN"])
+FROM_0_1 = b" 0.1." in subprocess.check_output([EARLIER / "meshmq", "version"])
+only_from_0_1 = unittest.skipUnless(FROM_0_1, "concerns a feature that only 0.1 lacks")
 
 
-class Upgrade(SceneTest):
+class MixedCluster(SceneTest):
     def cluster_of(self, programs, settings):
         nodes = [self.scene.node(settings=settings) for _ in programs]
         for node, directory in zip(nodes, programs, strict=True):
@@ -31,6 +35,8 @@ class Upgrade(SceneTest):
         node.programs = programs
         node.start()
 
+
+class Upgrade(MixedCluster):
     def test_under_load_there_and_back(self):
         nodes = self.cluster_of([EARLIER] * 3, UNLIMITED_QUEUES)
         load = Workload(self, nodes)
@@ -59,6 +65,7 @@ class Upgrade(SceneTest):
         later.client("publisher").publish_all("q", payloads)
         self.assertEqual(waiting(later, 50), payloads)
 
+    @only_from_0_1
     def test_tls_tickets_fall_back_to_a_full_handshake_between_the_versions(self):
         certificate = Authority(self.scene.directory / "ca").issue("server")
         earlier, later, other = self.cluster_of([EARLIER, BIN, BIN], listener(MAIN, certificate))
@@ -75,6 +82,7 @@ class Upgrade(SceneTest):
             self.assertEqual(waiting(replica, 1), ["one"])
             replica.kill()
 
+    @only_from_0_1
     def test_an_earlier_node_fails_closed_on_acl_lists_and_superusers(self):
         first, second = nodes = self.cluster_of([BIN, BIN], {})
         for name in ("ann", "bob", "chief"):
@@ -93,6 +101,7 @@ class Upgrade(SceneTest):
         self.switch(second, BIN)
         self.assertEqual([publishes(login(second, name), topic) for name, topic in probes], [True, True, True])
 
+    @only_from_0_1
     def test_rules_wait_for_all_members_and_survive_a_downgrade(self):
         first, second = nodes = self.cluster_of([BIN, EARLIER], {})
         create = ("rules", "create", 'SELECT * FROM "t"', '[{"name": "do_nothing"}]', "-i", "kept")

@@ -1,0 +1,55 @@
+"""Sink backlogs during a rolling upgrade from the programs in MESHMQ_EARLIER_BIN. Run by `make upgrade-test`."""
+
+import unittest
+
+from harness import BIN, eventually_equal, main, wait_running
+from sink_servers import GOOD, WebServer, create_sink
+from test_upgrade import EARLIER, FROM_0_1, MixedCluster
+
+DEVICES = [f"device{number}" for number in range(8)]
+
+
+@unittest.skipIf(FROM_0_1, "0.1 has no sinks")
+class SinkBacklog(MixedCluster):
+    def begin(self, programs):
+        """The webhook is down until assert_delivered()."""
+        self.server = WebServer(self.scene.host())
+        self.server.config = {"url": f"http://{self.server.host.address}:{WebServer.port}"}
+        self.sent = {device: [] for device in DEVICES}
+        nodes = self.cluster_of([programs] * 3, {})
+        create_sink(nodes[0], self.server)
+        return nodes
+
+    def publish(self, nodes):
+        for number, (device, sent) in enumerate(self.sent.items()):
+            payloads = [f"{device} {len(sent) + n}" for n in range(25)]
+            nodes[number % len(nodes)].client(device).publish_all(GOOD, payloads)
+            sent += payloads
+
+    def assert_delivered(self):
+        def by_device():
+            arrived = dict.fromkeys(body.decode() for body in self.server.stored())
+            return {device: [text for text in arrived if text.startswith(device)] for device in DEVICES}
+
+        self.server.start()
+        self.addCleanup(self.server.stop)
+        eventually_equal(by_device, self.sent, "each device's records, in order", seconds=90)
+
+    def roll(self, before, after):
+        nodes = self.begin(before)
+        for node in nodes:
+            self.publish(nodes)
+            self.switch(node, after)
+            wait_running(nodes)
+        self.publish(nodes)
+        self.assert_delivered()
+
+    def test_survives_an_upgrade(self):
+        self.roll(EARLIER, BIN)
+
+    def test_survives_a_downgrade(self):
+        self.roll(BIN, EARLIER)
+
+
+if __name__ == "__main__":
+    main()
