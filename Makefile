@@ -3,7 +3,12 @@
 SEEDS ?= 1000
 BIN = build/release/bin
 TRIES ?= 1
-CTEST = ctest --output-on-failure --no-tests=error --repeat until-pass:$(TRIES)
+# STRICT=1, for developers and CI: a compiler warning or a skipped test is a failure.
+STRICT ?=
+CONFIGURE = cmake --preset release $(if $(STRICT),-DMESHMQ_WERROR=ON) >/dev/null
+CTEST = python3 $(CURDIR)/tools/run_ctest.py $(if $(STRICT),--fail-on-skip) --repeat until-pass:$(TRIES)
+# ONLY=REGEX selects tests by name.
+CTEST += $(if $(ONLY),-R '$(ONLY)')
 JOBS ?= $(shell nproc)
 # End-to-end tests wait more than they work.
 TEST_JOBS ?= $(shell expr $(JOBS) \* 2)
@@ -13,6 +18,7 @@ WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BI
 
 .PHONY: help deps node-deps build package package-test run check test cluster sim chaos fuzz fuzzers bench format lint clean
 .PHONY: test-asan test-tsan test-release kubernetes-tools chart-test kubernetes-test manifest upgrade-test
+.PHONY: package-deps test-deps test-all distro-test coverage rolling-upgrade-test released-tests docs
 
 help:
 	@echo "Build and run"
@@ -20,15 +26,18 @@ help:
 	@echo "  make cluster          build and run a three-node cluster on this machine; Ctrl-C stops it"
 	@echo "  make build            build meshmq, meshmq_ctl and meshmq_bench into $(BIN)"
 	@echo "  make package          build a Debian package and a portable archive"
-	@echo "  make deps             install the Debian (tools/deps.txt) and npm packages that the tests need"
+	@echo "  make deps             install the Debian (tools/deps.txt) and npm packages of all targets"
 	@echo "  make clean            remove build/"
 	@echo "Test"
 	@echo "  make check            unit tests and the checks of style and documentation"
-	@echo "  make test             test-asan, test-tsan and test-release"
+	@echo "  make test             unit and end-to-end tests and a short simulation, on the build of make run"
+	@echo "  make test-all         test, test-release, test-asan and test-tsan"
 	@echo "  make test-asan        unit and end-to-end tests under AddressSanitizer and UBSan"
 	@echo "  make test-tsan        tests of the threaded parts under ThreadSanitizer"
-	@echo "  make test-release     cluster simulator, and budgets of instructions and memory"
-	@echo "  make upgrade-test     rolling upgrade from the last release"
+	@echo "  make test-release     all modes of the simulator, and instruction budgets"
+	@echo "  make coverage         line coverage by module"
+	@echo "  make distro-test      make run and make test in a fresh Debian 13 (needs root)"
+	@echo "  make upgrade-test     rolling upgrade from the last release, and that release's own tests"
 	@echo "  make chart-test       the Helm chart, rendered by Helm (needs micromamba, or KUBE_BIN=DIR)"
 	@echo "  make kubernetes-test  chart-test, then install, upgrade and scale on a real control plane (needs root)"
 	@echo "  make package-test     install package and archive in clean Debian systems (needs root)"
@@ -39,19 +48,20 @@ help:
 	@echo "Maintain"
 	@echo "  make format           format the sources (clang-format, Biome)"
 	@echo "  make lint             check formatting; run clang-tidy, tsc, pyflakes and mypy"
+	@echo "  make docs             build the manual as a searchable site in build/site"
 	@echo "  make manifest         render packaging/kubernetes/meshmq.yaml from the chart"
 
 deps:
 	@tools/install_deps.sh
 
-node-deps:
-	@tools/install_deps.sh node
+node-deps package-deps test-deps:
+	@tools/install_deps.sh $(@:-deps=)
 
 build: node-deps
-	@cmake --preset release >/dev/null
+	@$(CONFIGURE)
 	@cmake --build --preset release --target meshmq meshmq_ctl meshmq_bench dashboard
 
-package: deps
+package: package-deps
 	@tools/package.sh
 	@tools/package_portable.sh
 
@@ -62,10 +72,19 @@ package-test: deps
 	@built=$$(tools/package.sh) && \
 	  packaging/test/test_package.py $$(echo "$$built" | tail -1) $(if $(ROOT),--root $(ROOT)/newest)
 
-# Builds the last release into build/releases/, unless EARLIER_BIN names its programs. Not part of `make test`.
-upgrade-test: deps build
-	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh)) && \
-	  MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) python3 tests/e2e/test_upgrade.py
+upgrade-test:
+	@$(MAKE) --no-print-directory -j1 rolling-upgrade-test released-tests
+
+# Builds the last release, or FROM=VERSION, into build/releases/, unless EARLIER_BIN names its programs.
+rolling-upgrade-test: test-deps build
+	@earlier=$(if $(EARLIER_BIN),$(abspath $(EARLIER_BIN)),$$(tools/build_release.sh $(FROM))) && \
+	  export MESHMQ_EARLIER_BIN=$$earlier MESHMQ_BIN=$(abspath $(BIN)) && \
+	  python3 tests/e2e/test_upgrade.py && python3 tests/e2e/test_upgrade_sinks.py
+
+released-tests: test-deps
+	@$(CONFIGURE)
+	@cmake --build --preset release
+	@python3 tests/compatibility/run_released_tests.py --bin $(BIN) --jobs $(TEST_JOBS)
 
 # Helm and Kubernetes are not in Debian: they come from conda-forge, or from KUBE_BIN. Not part of `make test`.
 kubernetes-tools:
@@ -82,27 +101,25 @@ manifest: kubernetes-tools
 	@$(WITH_KUBERNETES) python3 tools/check_chart.py --update
 
 run: node-deps
-	@cmake --preset release >/dev/null
+	@$(CONFIGURE)
 	@cmake --build --preset release --target meshmq meshmq_ctl dashboard
 	@$(BIN)/meshmq foreground --data-dir data
 
 cluster: build
 	@python3 tools/cluster.py --bin $(BIN)
 
-check: deps
-	@cmake --preset release >/dev/null
+check: test-deps
+	@$(CONFIGURE)
 	@cmake --build --preset release --target checks
 	@cd build/release && $(CTEST) -j$(TEST_JOBS) -L "unit|tidy"
 
-# End-to-end tests mostly wait, so the next tree is built meanwhile at low priority.
-test: deps
-	@cmake --preset asan >/dev/null
-	@cmake --build --preset asan
-	@cmake --preset tsan >/dev/null
-	@nice -n 19 cmake --build --preset tsan --target threaded_tests -j$(JOBS) >build/tsan/build.log 2>&1 & \
-	  $(MAKE) --no-print-directory test-asan; status=$$?; wait; exit $$status
-	@$(MAKE) --no-print-directory test-tsan
-	@$(MAKE) --no-print-directory test-release
+test: test-deps
+	@$(CONFIGURE)
+	@cmake --build --preset release
+	@cd build/release && $(CTEST) -j$(TEST_JOBS) -L "unit|tidy|e2e|short"
+
+test-all:
+	@$(MAKE) --no-print-directory -j1 test test-release test-asan test-tsan
 
 test-asan: deps
 	@cmake --preset asan >/dev/null
@@ -116,12 +133,23 @@ test-tsan: deps
 
 # Linking the portable programs here shows when a change breaks `make package`.
 test-release: deps
-	@cmake --preset release >/dev/null
-	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench portable
+	@$(CONFIGURE)
+	@cmake --build --preset release --target meshmq_sim meshmq meshmq_ctl meshmq_bench meshmq_microbench portable
 	@cd build/release && $(CTEST) -j$(JOBS) -L "sim|budget"
 
-sim: deps
-	@cmake --preset release >/dev/null
+coverage: deps
+	@cmake --preset coverage >/dev/null
+	@cmake --build --preset coverage
+	@find build/coverage -name '*.gcda' -delete
+	@cd build/coverage && $(CTEST) -j$(TEST_JOBS) -L "unit|e2e"
+	@python3 tools/coverage_report.py build/coverage
+
+# Needs root and a mirror. ROOT=DIR keeps the system; CLANG=1 builds with its Clang.
+distro-test: deps build
+	@packaging/test/test_distribution.py --bin $(BIN) $(if $(ROOT),--root $(ROOT)) $(if $(CLANG),--clang)
+
+sim: node-deps
+	@$(CONFIGURE)
 	@cmake --build --preset release --target meshmq_sim
 	@$(BIN)/meshmq_sim $(if $(SEED),--seed $(SEED),--seeds $(SEEDS))
 
@@ -138,6 +166,9 @@ fuzz: fuzzers
 bench: build
 	@cmake --build --preset release --target bare_relay
 	@python3 bench/compare.py --bin $(BIN)
+
+docs: deps
+	@tools/build_docs.sh
 
 format:
 	@git ls-files '*.cpp' '*.hpp' | xargs clang-format -i

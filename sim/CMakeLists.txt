@@ -21,6 +21,10 @@ function(meshmq_sim_test NAME)
   endif()
 endfunction()
 
+# The short simulation of `make test`.
+meshmq_sim_test(short SEEDS 100 OPTIONS --combined)
+set_tests_properties(sim.short PROPERTIES LABELS short)
+
 meshmq_sim_test(
   seeds SEEDS 1000
   FIXED 21 55 61 110 239 303 331 2492 2566 4749

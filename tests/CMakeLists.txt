@@ -47,7 +47,8 @@ add_subdirectory(conformance)
 function(meshmq_e2e_test NAME)
   add_test(NAME e2e.${NAME} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/test_${NAME}.py)
   set_tests_properties(
-    e2e.${NAME} PROPERTIES LABELS "e2e;${ARGN}" TIMEOUT 600 ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")
+    e2e.${NAME} PROPERTIES LABELS "e2e;${ARGN}" TIMEOUT 600 SKIP_RETURN_CODE 77
+                           ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")
 endfunction()
 
 meshmq_e2e_test(seed_scenario threads)
@@ -60,6 +61,9 @@ meshmq_e2e_test(refusals)
 meshmq_e2e_test(scripts)
 meshmq_e2e_test(life_cycle)
 meshmq_e2e_test(diagnostics)
+meshmq_e2e_test(crash_report)
+meshmq_e2e_test(restored_setups)
+meshmq_e2e_test(installer)
 meshmq_e2e_test(live_feed)
 meshmq_e2e_test(migration)
 meshmq_e2e_test(operators)
@@ -116,10 +120,10 @@ meshmq_e2e_test(conf)
 meshmq_e2e_test(mosquitto)
 meshmq_e2e_test(mosquitto_compare)
 meshmq_e2e_test(saved_as)
-meshmq_e2e_test(databases)
-meshmq_e2e_test(sinks_http)
-meshmq_e2e_test(sinks_sql)
-meshmq_e2e_test(sinks_streams)
+meshmq_e2e_test(databases threads)
+meshmq_e2e_test(sinks_http threads)
+meshmq_e2e_test(sinks_sql threads)
+meshmq_e2e_test(sinks_streams threads)
 meshmq_e2e_test(devices)
 meshmq_e2e_test(contracts)
 meshmq_e2e_test(installing)
@@ -130,11 +134,12 @@ meshmq_e2e_test(durable_faults)
 meshmq_e2e_test(backlog)
 meshmq_e2e_test(acknowledged)
 meshmq_e2e_test(earlier_data)
+meshmq_e2e_test(earlier_integrations)
 meshmq_e2e_test(session_zones)
 meshmq_e2e_test(failover)
 meshmq_e2e_test(history)
 meshmq_e2e_test(wills threads)
-meshmq_e2e_test(bridges)
+meshmq_e2e_test(bridges threads)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.
 set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200)
@@ -142,13 +147,9 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl PROPERTIES PROCESSORS 2)
 
-# Sanitizers hide the node's own use of memory, so this test checks its bound in the release build.
-if(NOT MESHMQ_SANITIZE)
-  set_tests_properties(e2e.backlog PROPERTIES LABELS "e2e;budget")
-endif()
-
 add_test(NAME e2e.chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/chaos.py --seconds 12 split)
-set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")
+set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77
+                                          ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")
 
 add_subdirectory(clients)
 
@@ -156,7 +157,7 @@ add_subdirectory(clients)
 get_property(unit_tests GLOBAL PROPERTY MESHMQ_UNIT_TESTS)
 add_custom_target(checks DEPENDS ${unit_tests} config_keys rest_reference meshmq_write_manual meshmq meshmq_ctl)
 
-# What `make test` builds under the thread sanitizer: modules with threads, and the server for the tests marked so.
+# What `make test-tsan` builds: modules with threads, and the server for the tests marked so.
 get_property(threaded_tests GLOBAL PROPERTY MESHMQ_THREADED_TESTS)
 set(threaded_programs)
 foreach(program meshmq meshmq_ctl)

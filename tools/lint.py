@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""clang-format as a check on every file, then clang-tidy on the product and on new tests; pyflakes and mypy.
+"""clang-format as a check on every file, then clang-tidy on the product and on other new C++; pyflakes and mypy.
 
 usage: lint.py --build DIR [--jobs N] [FILE...]
 
@@ -162,10 +162,15 @@ def main():
     build = ROOT / options.build
     (build / "lint").mkdir(parents=True, exist_ok=True)
     commands = {row["file"]: row["command"] for row in json.loads((build / "compile_commands.json").read_text())}
-    tests = [path for path in new_files(".cpp") if path.stem.endswith("_test") or path.parts[0] == "sim"]
+    new = [path for path in new_files(".cpp") if path not in sources]
+    tests = [path for path in new if path.parts[0] in ("src", "sim")]
+    # These belong to separate programs, whose private names may collide.
+    programs = [] if options.paths else [[path] for path in new if path.parts[0] in ("bench", "fuzz", "tests")]
     parts = [[path] for path in options.paths] or [*pieces(sources), *pieces(tests)]
     clean = check_python(build) and clean
     work = batches([part for part in parts if not was_clean(part, build)], commands)
+    work += [[part] for part in programs if not was_clean(part, build)]
+    parts += programs
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         for complaints in pool.map(lambda batch: tidy(batch, build, commands), work):
             if complaints:

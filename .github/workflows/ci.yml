@@ -1,5 +1,4 @@
-# Each job is one make target, so a failure can be reproduced locally. .ci/run does the same on a single machine,
-# without the upgrade and Kubernetes tests.
+# Each job is one make target, so a failure can be reproduced locally. .ci/run runs a part of them on one machine.
 name: CI
 
 on:
@@ -18,16 +17,32 @@ concurrency:
 
 jobs:
   make:
-    name: ${{ matrix.target }}
+    name: ${{ matrix.target }} on ${{ matrix.image }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test-asan, test-tsan, test-release, upgrade-test, kubernetes-test]
+        # The instruction budgets and the formatting are those of Debian 12's tools.
+        image: ["debian:12"]
+        target:
+          - lint docs
+          - test STRICT=1
+          - test-release STRICT=1
+          - test-asan STRICT=1
+          - test-tsan STRICT=1
+          - upgrade-test
+          - rolling-upgrade-test FROM=0.1
+          - kubernetes-test
+          - package-test
+          - distro-test
+          - distro-test CLANG=1
+          - coverage
+          - fuzz
+        include:
+          - { image: "ubuntu:24.04", target: test }
     container:
-      # The instruction budgets are those of Debian 12's compiler.
-      image: debian:12
+      image: ${{ matrix.image }}
       # The tests create network and mount namespaces, and overlay mounts below /tmp.
       options: --privileged --init
       volumes: [/tmp]
@@ -38,7 +53,7 @@ jobs:
       - name: Prepare the container
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git make procps zstd
+          apt-get install -y -qq --no-install-recommends ca-certificates git make procps systemd-container zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           # The sanitizers of g++ 12 cannot start with more address randomization than this.
           sysctl -w vm.mmap_rnd_bits=28
@@ -52,10 +67,10 @@ jobs:
           path: ${{ env.CCACHE_DIR }}
           key: ccache-${{ matrix.target }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.target }}-
-      - if: matrix.target == 'kubernetes-test'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: make deps
+      - run: echo "MESHMQ_MONGOD=$(tools/install_mongodb.sh)" >>"$GITHUB_ENV"
       - run: make ${{ matrix.target }}

@@ -4,6 +4,7 @@ import json
 import pathlib
 
 from harness import BIN, SceneTest
+from requirements import need_program
 
 STEPS = pathlib.Path(__file__).resolve().parent.parent / "dashboard"
 PASSWORD = "another-password"
@@ -14,6 +15,7 @@ class BrowserTest(SceneTest):
         return self.scene.node(settings={"dashboard.listener.http": "0", "dashboard.default_user.password": PASSWORD})
 
     def follow(self, name, node):
+        need_program("/usr/bin/chromium")
         screenshots = BIN.parent / f"screenshots-{name}"
         screenshots.mkdir(exist_ok=True)
         scene = {

@@ -13,6 +13,7 @@ import subprocess
 import tempfile
 
 from harness import PATIENCE, Failed, eventually
+from requirements import need_program, need_system_module
 
 FILES = pathlib.Path(__file__).resolve().parent / "databases"
 MONGO_SCRIPT = ["/usr/bin/python3", FILES / "mongo.py"]
@@ -98,10 +99,11 @@ class Server:
 class Postgres(Server):
     name, port, tls_port, keys = "pgsql", 5432, 5432, SQL_KEYS
     stop_signal = signal.SIGINT
-    programs = pathlib.Path("/usr/lib/postgresql/15/bin")
+    programs = max(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=pathlib.Path("/bin/initdb")).parent
     not_as_root = ["unshare", "--map-user=65534", "--map-group=65534"]
 
     def prepare(self):
+        need_program(self.programs / "initdb")
         self.run(*self.not_as_root, self.programs / "initdb", "--no-sync", "--no-locale", "-EUTF8", "-Uadmin", "data")
         logins = ["host all admin all trust", "hostssl all all all md5 clientcert=verify-ca", "host all all all md5"]
         self.write("data/pg_hba.conf", "\n".join(logins))
@@ -226,6 +228,7 @@ class MockMongo(Server):
     }
 
     def command(self):
+        need_system_module("mockupdb")
         return [*MONGO_SCRIPT, "mock", self.cert, self.key, self.ca]
 
 

@@ -18,13 +18,14 @@ import time
 import unittest
 
 import network
+import requirements
 from mqtt_client import Client
 
-BIN = pathlib.Path(os.environ.get("MESHMQ_BIN", pathlib.Path(__file__).resolve().parents[2] / "build/asan/bin"))
+BIN = pathlib.Path(os.environ.get("MESHMQ_BIN", pathlib.Path(__file__).resolve().parents[2] / "build/release/bin"))
 COOKIE = "e2e-cookie"
 # Generous, because sanitizers and a busy machine are slow; nobody waits that long when things go well.
 PATIENCE = float(os.environ.get("MESHMQ_E2E_PATIENCE", "30"))
-BROKEN = re.compile(r"(ERROR|WARNING): \w+Sanitizer|runtime error:|assertion failed|terminate called")
+BROKEN = re.compile(r"(ERROR|WARNING): \w+Sanitizer|runtime error:|assertion failed|terminate called|crashed in thread")
 
 
 class Failed(AssertionError):
@@ -331,4 +332,4 @@ def main():
     for program in ("meshmq", "meshmq_ctl"):
         if not (BIN / program).exists():
             sys.exit(f"{BIN / program} is missing: build it first, or set MESHMQ_BIN")
-    unittest.main(verbosity=2)
+    requirements.run_tests()

@@ -13,6 +13,8 @@ import sys
 import threading
 import time
 
+import requirements
+
 _LIBC = ctypes.CDLL(None, use_errno=True)
 _CLONE_NEWNET = 0x40000000
 _PR_SET_PDEATHSIG = 1
@@ -28,6 +30,7 @@ def die_with_parent():
 
 def become_root():
     """Namespaces need privileges; an ordinary user gets them inside a user namespace of his own."""
+    requirements.need_namespaces()
     if os.geteuid() != 0:
         os.execvp("unshare", ["unshare", "--map-root-user", "--net", sys.executable, *sys.argv])
 
@@ -55,6 +58,7 @@ class Host:
         return self._holder.pid
 
     def wrap(self, command):
+        requirements.skip_if_optional_and_missing(command[0])
         return ["nsenter", f"--net={self.path}", "--", *map(str, command)]
 
     def run(self, command, timeout=20, check=True, **options):

@@ -18,6 +18,7 @@ import pki
 from harness import SceneTest, eventually, eventually_equal, main
 from health import MONITORED, gauge, get, not_ready, scrape
 from mqtt_client import binary, varint
+from requirements import need_program
 
 RULES = pathlib.Path(__file__).resolve().parents[2] / "packaging/monitoring/alerts.yml"
 COUNTER = re.compile(r"\w+_(total|bucket|sum|count)\{")
@@ -61,6 +62,7 @@ class Alerts(SceneTest):
         test = {"interval": "1m", "input_series": series, "promql_expr_test": [query]}
         path = self.scene.directory / "rules-test.json"
         path.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": [test]}))
+        need_program("promtool")
         done = subprocess.run(["promtool", "test", "rules", path], capture_output=True, text=True, check=False)
         names = set(re.findall(r'alertname=\\?"(\w+)', done.stdout + done.stderr))
         self.assertEqual(done.returncode != 0, bool(names), done.stdout + done.stderr)

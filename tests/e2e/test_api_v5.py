@@ -9,6 +9,7 @@ import time
 from emqx5_deployment import BAD_PASSWORD, NOT_AUTHORIZED, DeploymentTest
 from harness import eventually, eventually_equal, main, wait_running
 from pki import Authority
+from requirements import need_program
 from rest_api import Api
 from web_service import PORT, WebService
 
@@ -42,6 +43,7 @@ class V5Test(DeploymentTest):
     def metrics(self, **query):
         page = self.call("prometheus_metrics", query=query)
         # Status 3 is about style: EMQX's counters do not end in _total.
+        need_program("promtool")
         checked = subprocess.run(["promtool", "check", "metrics"], input=page, capture_output=True, text=True)
         self.assertIn(checked.returncode, (0, 3), checked.stderr)
         samples = (line.rsplit(" ", 1) for line in page.splitlines() if not line.startswith("#"))

@@ -8,6 +8,7 @@ import threading
 from harness import BIN, SceneTest, main
 from network import PLUG, PULL
 from pki import Authority
+from requirements import need_program
 from rest_api import Api
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -45,6 +46,7 @@ class Dashboard(SceneTest):
     def test_the_dashboard(self):
         self.pages_and_their_headers()
         self.certificates_are_checked()
+        need_program("/usr/bin/chromium")
         self.in_a_browser()
 
     def pages_and_their_headers(self):

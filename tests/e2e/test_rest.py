@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 from harness import SceneTest, eventually, eventually_equal, main
+from requirements import need_program
 from rest_api import ACCESS_AND_HISTORY_OPERATIONS, RULE_OPERATIONS, Api
 
 SETTINGS = {"dashboard.listener.http": "0", "prometheus.emqx_names": "off"}
@@ -32,6 +33,7 @@ class RestApi(SceneTest):
         self.api1, self.api2 = Api(self.node1), Api(self.node2)
 
     def promtool(self, what, text):
+        need_program("promtool")
         done = subprocess.run(["promtool", *what], input=text, capture_output=True, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""), text[:3000])
 
@@ -521,6 +523,7 @@ class Doors(SceneTest):
 class Rules(unittest.TestCase):
     def test_alert_rules(self):
         rules = os.path.join(os.path.dirname(__file__), "../../packaging/monitoring/alerts.yml")
+        need_program("promtool")
         done = subprocess.run(["promtool", "check", "rules", rules], capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 

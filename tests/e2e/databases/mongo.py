@@ -12,7 +12,6 @@ import signal
 import ssl
 import sys
 
-import mockupdb
 import pymongo
 
 HASHED = {"password": "f2ef7f9aedb2c3b5040bc16691a1177758a92ad91e1ee77770215a332bf6099f", "salt": "salt"}
@@ -104,6 +103,8 @@ class Protected:
 
 
 def mock(cert, key, ca):
+    import mockupdb  # Debian 13 lacks it, and fill() works without it
+
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(cert, key)
     context.load_verify_locations(ca)
