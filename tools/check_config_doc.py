@@ -14,6 +14,7 @@ import sys
 import textwrap
 
 import check_rest_doc
+from key_sections import with_headings
 from sources import ROOT
 
 MAIN_FILE = ROOT / "etc/meshmq.conf"
@@ -55,7 +56,7 @@ def main():
     if len(sys.argv) < 2:
         print(__doc__.strip())
         return 2
-    status = check_rest_doc.main("docs/reference/configuration.md")
+    status = check_rest_doc.main("docs/reference/configuration.md", with_headings)
     files = {path: path.read_text() for path in [MAIN_FILE, *sorted(ROOT.glob("etc/plugins/*.conf"))]}
     added = add_missing(files, plain_keys(sys.argv[1]))
     if not added:

@@ -10,11 +10,12 @@ import sys
 from sources import ROOT
 
 
-def main(page="docs/reference/rest-api.md"):
+def main(page="docs/reference/rest-api.md", layout=str):
     if len(sys.argv) < 2:
         print(__doc__.strip())
         return 2
     reference = subprocess.run([sys.argv[1]], capture_output=True, text=True, check=True).stdout.rstrip("\n") + "\n"
+    reference = layout(reference)
     path = ROOT / page
     first = reference.partition("\n")[0] + "\n"
     expected = path.read_text().partition(first)[0] + reference
