@@ -29,7 +29,7 @@ extra_css:
 plugins:
   - search:
       # Splits keys, so that max_mqueue_len finds zone.*.max_mqueue_len.
-      separator: '[\s\-.,/{}()*=]+'
+      separator: '[\s\-.,/{}()=]+'
 
 markdown_extensions:
   - pymdownx.highlight

@@ -21,6 +21,12 @@ CODE_OR_LINK = re.compile(rf"{FENCE}|`[^`]*`|(?<=\]\()(?!\w+:)(?P<target>[^)#\s]
 FENCE_OR_ROW = re.compile(rf"{FENCE}|^(?P<row>\|.*)", re.MULTILINE)
 FENCE_OR_ITEM = re.compile(rf"{FENCE}|^(?P<marker>- |\d+\. ).*(?:\n+  .*)*", re.MULTILINE)
 
+# Material 8 applies the search separator to pages but not to queries, so node.rack would find nothing. Later versions
+# ignore this setting.
+SPLIT_QUERY = r"""<script>
+var __search = {transform: query => query.replace(/\W+/g, " ").trim().replace(/\w$/, "$&*")}
+</script>"""
+
 
 def staged(source: Path) -> Path:
     # MkDocs skips names that begin with a dot.
@@ -37,7 +43,7 @@ def title(source: Path) -> str:
 def markdown_of(source: Path) -> str:
     if source.suffix == ".md":
         return source.read_text()
-    heading = f"# {source.relative_to(ROOT)}\n\n"
+    heading = f"---\nsearch: {{exclude: true}}\n---\n# {source.relative_to(ROOT)}\n\n"
     if not source.is_dir():
         return f"{heading}```{source.suffix[1:]}\n{source.read_text().rstrip()}\n```\n"
     if (source / "README.md").exists():
@@ -100,3 +106,7 @@ def on_config(config: Any) -> None:
             raise SystemExit(f"no page links to {page.relative_to(ROOT)}: add it to the table in README.md")
     config["docs_dir"] = str(STAGE)
     config["nav"] = list(navigation())
+
+
+def on_post_page(output: str, **_: Any) -> str:
+    return output.replace("</head>", SPLIT_QUERY + "</head>", 1)
