@@ -168,7 +168,7 @@ def kill(node: Broker) -> None:
 
 
 def meshmq(name: str, programs: pathlib.Path) -> Product:
-    guarantee = "fsynced, on two nodes in a cluster, unless the subscriber has already acknowledged it"
+    guarantee = "fsynced, and in a cluster replicated, unless the subscriber has already acknowledged it"
     return Product(name, functools.partial(ShippedMeshNode, programs), guarantee)
 
 
