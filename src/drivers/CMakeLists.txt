@@ -33,4 +33,8 @@ meshmq_driver(pgsql "libpq>=14")
 meshmq_driver(mysql libmariadb)
 meshmq_driver(ldap "ldap;lber")
 meshmq_driver(mongo libmongoc-1.0)
+if(TARGET driver_mongo AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+  # bson_t has its alignment on a typedef, which a template argument drops. The library allocates it aligned.
+  target_compile_options(driver_mongo PRIVATE -Wno-align-mismatch)
+endif()
 meshmq_driver(kafka rdkafka)
