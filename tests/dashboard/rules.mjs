@@ -49,7 +49,7 @@ await run({
     await hand.field("url").fill(`http://127.0.0.1:${port}/in`);
     await hand.button("Test connection").click();
     await page.getByText("The connection works.").waitFor();
-    await once(webhook.close(), "close");
+    await new Promise((closed) => webhook.close(closed));
     await hand.button("Test connection").click();
     await page.locator("main").getByRole("alert").waitFor();
     await browser.picture("resource");
