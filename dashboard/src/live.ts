@@ -1,6 +1,7 @@
 // The live feed: the nodes' recent history, an update every two seconds, and the rates computed from them.
 
 import { useMemo, useSyncExternalStore } from "react";
+import { RateWindow, WINDOW_S } from "./rate_window";
 import { loginIsOver, onSession, session } from "./session";
 import type { LiveNode, LiveUpdate, RateHistory } from "./types";
 
@@ -47,6 +48,9 @@ let live: Live = { state: "closed", snapshot: null, history: [] };
 let socket: WebSocket | null = null;
 let attempts = 0;
 let timer: ReturnType<typeof setTimeout> | undefined;
+const windows = new Map<string, RateWindow>();
+/** Each node's last point from before this page was connected. */
+const earlier = new Map<string, Point>();
 const listeners = new Set<() => void>();
 
 function change(next: Partial<Live>): void {
@@ -54,34 +58,34 @@ function change(next: Partial<Live>): void {
   for (const listener of listeners) listener();
 }
 
-/** A counter that has become smaller belongs to a node that was started again. */
-function rate(now: number, before: number | undefined, seconds: number): number {
-  if (before === undefined || now < before || seconds <= 0) return Number.NaN;
-  return (now - before) / seconds;
+function windowWith(report: LiveNode): RateWindow {
+  if (windows.get(report.node)?.continuesWith(report) === false) {
+    windows.delete(report.node);
+    earlier.delete(report.node);
+  }
+  const recent = windows.get(report.node) ?? new RateWindow();
+  windows.set(report.node, recent);
+  recent.add(report);
+  return recent;
 }
 
-function pointOf(now: LiveNode, before: LiveNode | undefined): Point {
-  const seconds = before ? (now.at - before.at) / 1000 : 0;
-  const per = (of: (node: LiveNode) => number) => rate(of(now), before && of(before), seconds);
-  const ticks = before ? now.cpu_ticks - before.cpu_ticks : 0;
+function pointOf(now: LiveNode, recent: RateWindow): Point {
+  const before = earlier.get(now.node);
+  const linkRate = (to: string) =>
+    recent.rate(({ links }) => links.find(({ node }) => node === to)?.forwarded);
   return {
     connections: now.connections,
     subscriptions: now.subscriptions,
     topics: now.topics,
-    received: per((node) => node.received),
-    sent: per((node) => node.sent),
-    dropped: per((node) => node.dropped + node.delivery_dropped),
-    bytesIn: per((node) => node.bytes_received),
-    bytesOut: per((node) => node.bytes_sent),
-    forwarded: per((node) => node.forwarded),
-    links: new Map(
-      now.links.map((link) => {
-        const old = before?.links.find((each) => each.node === link.node);
-        return [link.node, rate(link.forwarded, old?.forwarded, seconds)];
-      }),
-    ),
-    cpu: before && ticks > 0 ? (now.cpu_busy_ticks - before.cpu_busy_ticks) / ticks : Number.NaN,
-    process: per((node) => node.cpu_ms) / 1000,
+    received: recent.rate((node) => node.received, before?.received),
+    sent: recent.rate((node) => node.sent, before?.sent),
+    dropped: recent.rate((node) => node.dropped + node.delivery_dropped, before?.dropped),
+    bytesIn: recent.rate((node) => node.bytes_received, before?.bytesIn),
+    bytesOut: recent.rate((node) => node.bytes_sent, before?.bytesOut),
+    forwarded: recent.rate((node) => node.forwarded, before?.forwarded),
+    links: new Map(now.links.map(({ node }) => [node, linkRate(node)])),
+    cpu: recent.rate((node) => node.cpu_busy_ticks) / recent.rate((node) => node.cpu_ticks),
+    process: recent.rate((node) => node.cpu_ms) / 1000,
     memory: now.memory_used,
   };
 }
@@ -119,44 +123,34 @@ function sampleOf(at: number, nodes: Map<string, Point>): Sample {
   return { at, cluster: total([...nodes.values()]), nodes };
 }
 
-/** The first rates are those of a moment ago. */
-function withRates(point: Point, node: string): Point {
-  if (live.snapshot || !Number.isNaN(point.received)) return point;
-  const before = [...live.history]
-    .reverse()
-    .find((sample) => sample.nodes.has(node))
-    ?.nodes.get(node);
-  if (!before) return point;
-  const { received, sent, dropped, forwarded, bytesIn, bytesOut } = before;
-  return { ...point, received, sent, dropped, forwarded, bytesIn, bytesOut };
-}
-
 function take(snapshot: LiveUpdate): void {
   const at = snapshot.at / 1000;
-  const before = new Map(live.snapshot?.nodes.map((node) => [node.node, node]));
-  const nodes = new Map(
-    snapshot.nodes.map((node) => [node.node, withRates(pointOf(node, before.get(node.node)), node.node)]),
-  );
+  const nodes = new Map(snapshot.nodes.map((node) => [node.node, pointOf(node, windowWith(node))]));
   const recent = live.history.filter((sample) => sample.at > at - SPAN_S);
   change({ snapshot, history: [...recent, sampleOf(at, nodes)] });
 }
 
-/** The points of the nodes that have one, `back` intervals before the last. */
-function pointsAt(nodes: RateHistory["nodes"], back: number): Map<string, Point> {
+/** The points of the nodes that have one, `back` intervals before the last. Rates are means of `width` intervals. */
+function pointsAt(nodes: RateHistory["nodes"], back: number, width = 1): Map<string, Point> {
   const points = new Map<string, Point>();
   for (const node of nodes) {
     const value = (of: Drawn) => node[of][node[of].length - 1 - back] ?? Number.NaN;
     if (Number.isNaN(value("connections"))) continue;
+    const mean = (of: Drawn) => {
+      const end = node[of].length - back;
+      const known = node[of].slice(Math.max(0, end - width), end).filter((rate) => rate !== null);
+      return known.reduce((a, b) => a + b, 0) / known.length;
+    };
     points.set(node.node, {
       connections: value("connections"),
       subscriptions: value("subscriptions"),
       topics: value("topics"),
-      received: value("received"),
-      sent: value("sent"),
-      dropped: value("dropped"),
-      forwarded: value("forwarded"),
-      bytesIn: value("bytes_received"),
-      bytesOut: value("bytes_sent"),
+      received: mean("received"),
+      sent: mean("sent"),
+      dropped: mean("dropped"),
+      forwarded: mean("forwarded"),
+      bytesIn: mean("bytes_received"),
+      bytesOut: mean("bytes_sent"),
       links: new Map(),
       cpu: Number.NaN,
       process: Number.NaN,
@@ -181,8 +175,11 @@ function remember({ at, interval_ms, nodes }: RateHistory): void {
   const step = interval_ms / 1000;
   const length = Math.max(0, ...nodes.map((node) => node.connections.length));
   const samples: Sample[] = [];
+  windows.clear();
+  earlier.clear();
   for (let back = length - 1; back >= 0; back -= 1) {
-    const points = pointsAt(nodes, back);
+    const points = pointsAt(nodes, back, Math.ceil(WINDOW_S / step));
+    for (const [node, point] of points) earlier.set(node, point);
     // The last step has just begun: not every node may have noted it yet.
     if (back === 0 && points.size < nodes.length) continue;
     const then = at / 1000 - Math.max(back, 0.5) * step;
