@@ -227,6 +227,8 @@ export const zhRefusals: Record<string, string> = {
   "may not": "不可以",
   "'{client}' is not connected to this node: its ACL is not checked":
     "'{client}' 没有连接到此节点：不检查其规则",
+  "durable sessions have {n} of {wanted} replicas on other nodes (cluster.session_copies)":
+    "持久会话在其他节点上应有 {wanted} 个副本，现有 {n} 个（cluster.session_copies）",
   "'{topic}' becomes '{other}' (module.rewrite.pub.rule)":
     "'{topic}' 被重写为 '{other}'（module.rewrite.pub.rule）",
   "'{filter}' is routed to {node}": "'{filter}' 通往 {node}",

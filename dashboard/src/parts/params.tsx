@@ -1,14 +1,20 @@
 // The form of an action's or a resource's parameters, made from the broker's description of them.
 
-import { PasswordInput, Select, Textarea, TextInput } from "@mantine/core";
+import { Checkbox, PasswordInput, Select, Textarea, TextInput, VisuallyHidden } from "@mantine/core";
 import type { ReactNode } from "react";
-import { type Translate, useServerText, useText } from "../i18n";
+import { type Translate, textKeysBelow, useServerText, useText } from "../i18n";
 import type { ParamSpec, Params } from "../types";
 
 /** What the API shows instead of a secret. Sent back, it keeps the stored value. */
 const HIDDEN = "******";
 /** Parameters that hold a statement or a template, which may have several lines. */
-const MULTILINE = /sql|body|payload|tmpl|template/;
+const MULTILINE = /sql|body|payload|tmpl|template|cmd|syntax/;
+/** Parameters for which the empty text is a value other than the default. */
+const MAY_BE_EMPTY = ["mountpoint"];
+const LABELS = new Map(textKeysBelow("param."));
+const FOLDED = ["tls", "backlog", "advanced"] as const;
+
+export type ParamGroups = Record<"main" | (typeof FOLDED)[number], [string, ParamSpec][]>;
 
 export const CODE_INPUT = {
   spellCheck: false,
@@ -18,6 +24,11 @@ export const CODE_INPUT = {
 function textOf(value: unknown): string {
   if (value === undefined || value === null) return "";
   return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/** As the broker reads a boolean. */
+export function isOn(value: unknown): boolean {
+  return ["true", "on", "1"].includes(textOf(value));
 }
 
 export function parseJson(name: string, text: string, t: Translate): unknown {
@@ -42,6 +53,29 @@ export function typedParams(values: Params, specs: Record<string, ParamSpec>, t:
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, typed(name, value)]));
 }
 
+/** The key is shown too, because errors and the manual use it. It is also the accessible name, by which browser
+ *  scripts find the field in any language; screen readers get the label with the description. */
+function useCaption(name: string, spec: ParamSpec) {
+  const t = useText();
+  const help = useServerText()(spec.description.en);
+  const label = LABELS.get(name);
+  if (!label) return { label: name, description: help };
+  return {
+    "aria-label": name,
+    label: (
+      <>
+        {t(label)} <code className="param-key">{name}</code>
+      </>
+    ),
+    description: (
+      <>
+        <VisuallyHidden>{t(label)}. </VisuallyHidden>
+        {help}
+      </>
+    ),
+  };
+}
+
 function ParamField({
   name,
   spec,
@@ -54,16 +88,24 @@ function ParamField({
   onChange: (text: string) => void;
 }) {
   const t = useText();
-  const serverText = useServerText();
+  const caption = useCaption(name, spec);
   const { type } = spec;
+  if (type === "boolean")
+    return (
+      <Checkbox
+        {...caption}
+        checked={isOn(text || spec.default)}
+        onChange={(event) => onChange(String(event.currentTarget.checked))}
+      />
+    );
+  const fallback = MAY_BE_EMPTY.includes(name) ? t("params.none") : textOf(spec.default);
   const structured = type === "object" || type === "array" || type === "file";
   const common = {
-    label: name,
-    description: serverText(spec.description.en),
-    placeholder: textOf(spec.default) || (structured ? t(`params.${type}`) : ""),
+    ...caption,
+    placeholder: fallback || (structured ? t(`params.${type}`) : ""),
     required: spec.required && spec.default === undefined,
   };
-  const choices = spec.enum ?? (type === "boolean" ? ["true", "false"] : undefined);
+  const choices = spec.enum;
   if (choices) {
     const data = text === "" || choices.includes(text) ? choices : [...choices, text];
     return <Select {...common} data={data} value={text || null} onChange={(next) => onChange(next ?? "")} />;
@@ -80,31 +122,46 @@ function ParamField({
 
 /** An empty field is left out, so that its default applies. */
 export function ParamFields({
-  specs,
+  groups,
   values,
   onChange,
 }: {
-  specs: Record<string, ParamSpec>;
+  groups: ParamGroups;
   values: Params;
   onChange: (values: Params) => void;
 }) {
+  const t = useText();
   const set = (name: string, text: string) => {
     const { [name]: _, ...others } = values;
-    onChange(text === "" ? others : { ...values, [name]: text });
+    onChange(text === "" && !MAY_BE_EMPTY.includes(name) ? others : { ...values, [name]: text });
   };
-  return (
+  const fields = (group: keyof ParamGroups) => (
     <div className="grid-params">
-      {Object.entries(specs)
-        .sort(([, a], [, b]) => a.order - b.order)
-        .map(([name, spec]) => (
-          <ParamField
-            key={name}
-            name={name}
-            spec={spec}
-            text={textOf(values[name])}
-            onChange={(text) => set(name, text)}
-          />
-        ))}
+      {groups[group].map(([name, spec]) => (
+        <ParamField
+          key={name}
+          name={name}
+          spec={spec}
+          text={textOf(values[name] ?? (MAY_BE_EMPTY.includes(name) ? spec.default : ""))}
+          onChange={(text) => set(name, text)}
+        />
+      ))}
+    </div>
+  );
+  return (
+    <div className="stack">
+      {fields("main")}
+      {FOLDED.filter((group) => groups[group].length > 0).map((group) => {
+        const n = groups[group].filter(([name]) => textOf(values[name]) !== "").length;
+        return (
+          <details key={group} className="folded">
+            <summary>
+              {t(`params.${group}`)} {n > 0 && <span className="hint">{t("params.set", { n })}</span>}
+            </summary>
+            {fields(group)}
+          </details>
+        );
+      })}
     </div>
   );
 }

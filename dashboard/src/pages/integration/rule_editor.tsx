@@ -1,15 +1,18 @@
-import { Button, Select, Textarea, TextInput } from "@mantine/core";
+import { Button, Input, Select, Skeleton, TextInput } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
-import { useState } from "react";
+import { lazy, Suspense, useState } from "react";
 import { useLocation } from "wouter";
 import { path, post, put } from "../../api";
 import { useServerText, useText } from "../../i18n";
 import { ActButton, Card, ErrorNote, Loading, Note, Page, useAct } from "../../parts/basics";
-import { CODE_INPUT, Inputs, ParamFields, typedParams } from "../../parts/params";
+import { Inputs, ParamFields, typedParams } from "../../parts/params";
 import { useViewer } from "../../session";
 import type { ActionType, Params, Rule, RuleAction, RuleEvent } from "../../types";
 import { KEYS, NEW, useFixedList, useResources, useStored } from "./common";
+import { groupParams } from "./form_layouts";
 import { RuleTest } from "./rule_test";
+
+const SqlEditor = lazy(() => import("./sql_editor"));
 
 /** An action in the editor. A stored one keeps its ID, and with it its secrets and counters. */
 type Draft = Pick<RuleAction, "name" | "params"> & Partial<Pick<RuleAction, "id" | "fallbacks">>;
@@ -31,7 +34,10 @@ function ActionCard({
   const { $resource, ...specs } = type?.params ?? {};
   const fallbacks = action.fallbacks?.map(({ name }) => name).join(", ");
   return (
-    <Card title={action.name} hint={type && serverText(type.description.en)}>
+    <Card
+      title={type ? serverText(type.title.en) : action.name}
+      hint={type && serverText(type.description.en)}
+    >
       <div className="stack">
         {$resource && (
           <Select
@@ -45,7 +51,7 @@ function ActionCard({
           />
         )}
         {type ? (
-          <ParamFields specs={specs} values={action.params} onChange={onChange} />
+          <ParamFields groups={groupParams(action.name, specs)} values={action.params} onChange={onChange} />
         ) : (
           <pre className="code">{JSON.stringify(action.params)}</pre>
         )}
@@ -70,6 +76,7 @@ function ActionList({
   onChange: (actions: Draft[]) => void;
 }) {
   const t = useText();
+  const serverText = useServerText();
   return (
     <>
       {actions.map((action, index) => (
@@ -85,7 +92,13 @@ function ActionList({
       <Select
         aria-label={t("rules.addAction")}
         placeholder={t("rules.addAction")}
-        data={types.map(({ name }) => name)}
+        data={types.map(({ name, title }) => ({ value: name, label: serverText(title.en) }))}
+        // As with parameters, the accessible name is the API's.
+        renderOption={({ option }) => (
+          <span>
+            <span aria-hidden>{option.label}</span> <code className="param-key">{option.value}</code>
+          </span>
+        )}
         value={null}
         onChange={(name) => name && onChange([...actions, { name, params: {} }])}
       />
@@ -115,7 +128,8 @@ function RuleForm({
     on_action_failed: stored?.on_action_failed ?? "continue",
   });
   const [actions, setActions] = useState<Draft[]>(stored?.actions ?? []);
-  const change = (part: Partial<typeof rule>) => setRule({ ...rule, ...part });
+  const change = (part: Partial<typeof rule>) => setRule((old) => ({ ...old, ...part }));
+  const readOnly = viewer || stored?.configured === true;
   const request = ({ id, name, params, fallbacks }: Draft): object => ({
     id,
     name,
@@ -139,19 +153,24 @@ function RuleForm({
           save.mutate();
         }}
       >
-        <Inputs readOnly={viewer || stored?.configured === true}>
+        <Inputs readOnly={readOnly}>
           {stored?.configured && <Note>{t("rules.configured")}</Note>}
           {stored?.problem && <Note tone="bad">{serverText(stored.problem)}</Note>}
           <Card>
             <div className="stack">
-              <Textarea
-                {...CODE_INPUT}
-                label="SQL"
-                autosize
-                minRows={6}
-                value={rule.rawsql}
-                onChange={(event) => change({ rawsql: event.currentTarget.value })}
-              />
+              <Input.Wrapper label="SQL" labelElement="div" description={!readOnly && t("rules.sqlHelp")}>
+                <Suspense fallback={<Skeleton height={138} />}>
+                  <SqlEditor
+                    value={rule.rawsql}
+                    events={events}
+                    readOnly={readOnly}
+                    onChange={(rawsql) => {
+                      change({ rawsql });
+                      if (save.error) save.reset();
+                    }}
+                  />
+                </Suspense>
+              </Input.Wrapper>
               <div className="grid-params">
                 <TextInput
                   label="ID"

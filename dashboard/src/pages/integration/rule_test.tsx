@@ -9,6 +9,7 @@ import { useServerText, useText } from "../../i18n";
 import { Card, ErrorNote, Note } from "../../parts/basics";
 import { CODE_INPUT, parseJson } from "../../parts/params";
 import type { RuleEvent } from "../../types";
+import { eventsOf, PUBLISH_EVENT, sourcesOf, withMatchingTopic } from "./sql_sources";
 
 const NO_MATCH = 404;
 const pretty = (value: unknown) => JSON.stringify(value ?? {}, null, 2);
@@ -26,11 +27,33 @@ function ErrorPosition({ sql, message }: { sql: string; message: string }) {
   );
 }
 
+/** The API's samples have EMQ X's client and user names. */
+function sampleOf(event: RuleEvent): string {
+  return pretty(event.test_columns).replaceAll("c_emqx", "sensor").replaceAll("u_emqx", "user");
+}
+
+/** The event and the topic follow each change of FROM. Each event keeps its input, so that no edit is lost. */
+function useSample(sql: string, events: RuleEvent[]) {
+  const [event, setEvent] = useState(PUBLISH_EVENT);
+  const [inputs, setInputs] = useState(() =>
+    Object.fromEntries(events.map((one) => [one.event, sampleOf(one)])),
+  );
+  const [followed, setFollowed] = useState("");
+  const sources = sourcesOf(sql);
+  if (sources.join("\0") !== followed) {
+    setFollowed(sources.join("\0"));
+    const selected = eventsOf(sources, events).map((one) => one.event);
+    if (selected[0] && !selected.includes(event)) setEvent(selected[0]);
+    setInputs({ ...inputs, [PUBLISH_EVENT]: withMatchingTopic(inputs[PUBLISH_EVENT] ?? "{}", sources) });
+  }
+  const setInput = (text: string) => setInputs({ ...inputs, [event]: text });
+  return { event, setEvent, input: inputs[event] ?? "", setInput };
+}
+
 export function RuleTest({ sql, dialect, events }: { sql: string; dialect: number; events: RuleEvent[] }) {
   const t = useText();
   const serverText = useServerText();
-  const [event, setEvent] = useState(events.find((one) => sql.includes(one.event)) ?? events[0]);
-  const [input, setInput] = useState(pretty(event?.test_columns));
+  const { event, setEvent, input, setInput } = useSample(sql, events);
   const [rawsql] = useDebouncedValue(sql, 300);
   const [context] = useDebouncedValue(input, 300);
   const { data, error } = useQuery({
@@ -63,12 +86,8 @@ export function RuleTest({ sql, dialect, events }: { sql: string; dialect: numbe
           label={t("rules.sample")}
           allowDeselect={false}
           data={events.map((one) => ({ value: one.event, label: serverText(one.title.en) }))}
-          value={event?.event ?? null}
-          onChange={(name) => {
-            const chosen = events.find((one) => one.event === name);
-            setEvent(chosen);
-            setInput(pretty(chosen?.test_columns));
-          }}
+          value={event}
+          onChange={(name) => name && setEvent(name)}
         />
         <Textarea
           {...CODE_INPUT}

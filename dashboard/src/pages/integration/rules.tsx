@@ -7,8 +7,8 @@ import { type TextKey, useServerText, useText } from "../../i18n";
 import { ConfirmButton, Page, Refresh, Tag, useAct } from "../../parts/basics";
 import { useList } from "../../parts/list";
 import { type Column, DataTable } from "../../parts/table";
-import type { Rule } from "../../types";
-import { EnabledSwitch, KEYS, NewButton } from "./common";
+import type { ActionType, Rule } from "../../types";
+import { EnabledSwitch, KEYS, NewButton, useFixedList } from "./common";
 
 function RuleName({ rule }: { rule: Rule }) {
   const t = useText();
@@ -32,6 +32,14 @@ function Lines({ names }: { names: string[] }) {
     <div key={name}>
       <span className="mono">{name}</span>
     </div>
+  ));
+}
+
+function ActionTitles({ rule }: { rule: Rule }) {
+  const serverText = useServerText();
+  const types = useFixedList<ActionType>("actions").data?.data;
+  return [...new Set(rule.actions.map(({ name }) => name))].map((name) => (
+    <div key={name}>{serverText(types?.find((type) => type.name === name)?.title.en ?? name)}</div>
   ));
 }
 
@@ -69,7 +77,7 @@ export function Rules() {
         columns={[
           { title: "ID", kind: "wrap", sort: (row) => row.id, cell: (row) => <RuleName rule={row} /> },
           { title: "FROM", sort: (row) => row.for[0], cell: (row) => <Lines names={row.for} /> },
-          { title: t("rules.actions"), cell: (row) => <Lines names={row.actions.map(({ name }) => name)} /> },
+          { title: t("rules.actions"), cell: (row) => <ActionTitles rule={row} /> },
           counter("rules.matched", (row) => row.metrics.map((node) => node.matched)),
           counter("rules.passed", (row) => row.metrics.map((node) => node.passed)),
           counter("rules.errors", (row) => row.metrics.map((node) => node.exception)),

@@ -12,8 +12,9 @@ import { NodeLink } from "../../parts/links";
 import { Inputs, ParamFields, typedParams } from "../../parts/params";
 import { DataTable } from "../../parts/table";
 import { useViewer } from "../../session";
-import type { Params, Resource, ResourceType, SinkNode } from "../../types";
+import type { Resource, ResourceType, SinkNode } from "../../types";
 import { KEYS, NEW, useFixedList, useStored } from "./common";
+import { groupParams, presets, usesUnverifiedTls } from "./form_layouts";
 import { counterColumn, useFigureColumns, useSinks } from "./sinks";
 
 function SinkNodes({ id }: { id: string }) {
@@ -57,13 +58,14 @@ function ResourceForm({ stored, types }: { stored: Resource | undefined; types: 
   const viewer = useViewer();
   const [, navigate] = useLocation();
   const { attempt } = useAct(KEYS);
+  const typeNamed = (name: string) => types.find((one) => one.name === name);
   const [resource, setResource] = useState({
     id: stored?.id ?? "",
     type: stored?.type ?? "web_hook",
     description: stored?.description ?? "",
-    config: stored?.config ?? ({} as Params),
+    config: stored?.config ?? presets(typeNamed("web_hook")),
   });
-  const type = types.find(({ name }) => name === resource.type);
+  const type = typeNamed(resource.type);
   const send = useMutation({
     mutationFn: async (purpose: "test" | "save") => {
       const body = { ...resource, config: typedParams(resource.config, type?.params ?? {}, t) };
@@ -99,7 +101,7 @@ function ResourceForm({ stored, types }: { stored: Resource | undefined; types: 
               readOnly={stored !== undefined}
               data={types.map(({ name, title }) => ({ value: name, label: serverText(title.en) }))}
               value={resource.type}
-              onChange={(name) => name && change({ type: name, config: {} })}
+              onChange={(name) => name && change({ type: name, config: presets(typeNamed(name)) })}
             />
             <TextInput
               label="ID"
@@ -117,11 +119,14 @@ function ResourceForm({ stored, types }: { stored: Resource | undefined; types: 
         </Card>
         <Card title={t("nav.settings")} hint={t("params.defaults")}>
           <ParamFields
-            specs={type?.params ?? {}}
+            key={resource.type}
+            groups={groupParams(resource.type, type?.params ?? {})}
             values={resource.config}
             onChange={(config) => change({ config })}
           />
         </Card>
+        {type && usesUnverifiedTls(type, resource.config) && <Note tone="warn">{t("sinks.unverified")}</Note>}
+        {resource.type === "bridge_mqtt" && !stored?.configured && <Note>{t("sinks.bridgeHelp")}</Note>}
         {send.error && <ErrorNote error={send.error} />}
         {send.isSuccess && send.variables === "test" && <Note tone="good">{t("sinks.reachable")}</Note>}
         <div className="row" style={{ justifyContent: "flex-end" }}>
