@@ -26,7 +26,14 @@ import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { useViewer } from "../session";
-import type { AuditEntry, DeliveryExplanation, SlowSubscription, TopicMetrics, TraceRow } from "../types";
+import type {
+  AuditEntry,
+  Client,
+  DeliveryExplanation,
+  SlowSubscription,
+  TopicMetrics,
+  TraceRow,
+} from "../types";
 
 const LOG_BYTES = 65536;
 const KINDS = ["clientid", "topic", "ip_address"] as const;
@@ -211,6 +218,15 @@ function Traces() {
   );
 }
 
+/** Only the node that a publisher is connected to can check its ACL, so the message starts there. */
+async function explain(clientid: string, topic: string, publisher: string, chosenNode: string | null) {
+  const sessions = publisher ? (await get<Client[]>(path("clients", publisher))).data : [];
+  const node = publisher ? sessions.find((session) => session.connected)?.node : chosenNode;
+  const request = { clientid, topic, publisher, node: node ?? undefined };
+  const { data } = await post<DeliveryExplanation>("trace_explain", request);
+  return { ...data, offlinePublisher: node ? "" : publisher };
+}
+
 function WhyNot() {
   const t = useText();
   const serverText = useServerText();
@@ -219,7 +235,8 @@ function WhyNot() {
   const [clientid, setClient] = useState("");
   const [topic, setTopic] = useState("");
   const [node, setNode] = useState<string | null>(null);
-  const [found, setFound] = useState<DeliveryExplanation | null>(null);
+  const [publisher, setPublisher] = useState("");
+  const [found, setFound] = useState<Awaited<ReturnType<typeof explain>> | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [busy, setBusy] = useState(false);
   const ask = async () => {
@@ -227,10 +244,7 @@ function WhyNot() {
     setError(null);
     setFound(null);
     try {
-      setFound(
-        (await post<DeliveryExplanation>("trace_explain", { clientid, topic, ...(node ? { node } : {}) }))
-          .data,
-      );
+      setFound(await explain(clientid, topic, publisher, node));
     } catch (problem) {
       setError(problem);
     }
@@ -249,6 +263,7 @@ function WhyNot() {
         <TextInput
           className="grow"
           label={t("clients.clientid")}
+          placeholder={t("trace.subscriberHint")}
           value={clientid}
           onChange={(event) => setClient(event.currentTarget.value)}
         />
@@ -258,13 +273,21 @@ function WhyNot() {
           value={topic}
           onChange={(event) => setTopic(event.currentTarget.value)}
         />
+        <TextInput
+          className="grow"
+          label={t("trace.publisher")}
+          placeholder={t("trace.publisherHint")}
+          value={publisher}
+          onChange={(event) => setPublisher(event.currentTarget.value)}
+        />
         <Select
           w={230}
           label={t("topics.publishedOn")}
           clearable
-          placeholder={here}
+          disabled={publisher !== ""}
+          placeholder={publisher ? t("trace.publisherNode") : here}
           data={nodes}
-          value={node}
+          value={publisher ? null : node}
           onChange={setNode}
         />
         <Button type="submit" loading={busy} disabled={!clientid || !topic}>
@@ -275,7 +298,10 @@ function WhyNot() {
       {found && (
         <Card title={t("trace.verdict")}>
           <div className="stack">
-            <Note tone={found.steps.every((step) => step.ok) ? "good" : "warn"}>
+            {found.offlinePublisher && (
+              <Note tone="warn">{t("trace.publisherOffline", { id: found.offlinePublisher })}</Note>
+            )}
+            <Note tone={!found.offlinePublisher && found.steps.every((step) => step.ok) ? "good" : "warn"}>
               {serverText(found.verdict)}
             </Note>
             {found.steps.map((step, index) => (
