@@ -3,11 +3,12 @@ import { nodePage } from "../address";
 import { bytes, compact, count, duration, percent } from "../format";
 import { type TextKey, useText } from "../i18n";
 import { type Live, type Point, useLive } from "../live";
-import { Card, Loading, Meter, Note, Page, Tag } from "../parts/basics";
+import { Card, Loading, Meter, Page, Tag } from "../parts/basics";
 import { Chart } from "../parts/chart";
 import { ClusterGraph } from "../parts/cluster_graph";
 import { useTimeRange } from "../parts/time_range";
 import type { LiveNode } from "../types";
+import { DataSafety } from "./data_safety";
 
 function Tile({ label, value, unit }: { label: string; value: string; unit?: string }) {
   return (
@@ -72,18 +73,19 @@ function useCharts(live: Live, node?: string) {
   );
   return {
     range,
-    flows: [messages, forwarded, dropped],
-    sizes: [traffic, size("connections", 1), size("subscriptions", 2), size("topics", 4)],
+    flows: [messages, dropped],
+    transfers: [forwarded, traffic],
+    sizes: [size("connections", 1), size("subscriptions", 2), size("topics", 4)],
   };
 }
 
 export function NodeCharts({ live, node }: { live: Live; node: string }) {
-  const { range, flows, sizes } = useCharts(live, node);
+  const { range, flows, transfers, sizes } = useCharts(live, node);
   return (
     <>
       {range.select}
       {range.note}
-      <div className="grid-charts">{[...flows, ...sizes]}</div>
+      <div className="grid-charts">{[...flows, ...transfers, ...sizes]}</div>
     </>
   );
 }
@@ -184,7 +186,7 @@ export function Overview() {
   const t = useText();
   const live = useLive();
   const { snapshot, history } = live;
-  const { range, flows, sizes } = useCharts(live);
+  const { range, flows, transfers, sizes } = useCharts(live);
   const now = history.at(-1)?.cluster;
   if (!snapshot || !now) {
     return (
@@ -200,7 +202,7 @@ export function Overview() {
   return (
     <Page title={t("nav.overview")} aside={range.select}>
       {range.note}
-      {snapshot.partitions.length > 0 && <Note tone="bad">{t("overview.split")}</Note>}
+      <DataSafety cluster={snapshot} connected={live.state === "open"} />
       <div className="grid-tiles">
         <Tile label={t("overview.connections")} value={count(now.connections)} />
         <Tile label={t("overview.subscriptions")} value={count(now.subscriptions)} />
@@ -218,6 +220,7 @@ export function Overview() {
         </Card>
         <div className="stack">{flows}</div>
       </div>
+      <div className="grid-two">{transfers}</div>
       <div className="grid-four">{sizes}</div>
       <NodeCards live={live} />
     </Page>
