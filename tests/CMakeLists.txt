@@ -110,6 +110,7 @@ meshmq_e2e_test(limits)
 meshmq_e2e_test(dashboard)
 meshmq_e2e_test(dashboard_rules)
 meshmq_e2e_test(dashboard_acl)
+meshmq_e2e_test(dashboard_operating)
 meshmq_e2e_test(rest_access)
 meshmq_e2e_test(rate_history)
 meshmq_e2e_test(conf)
@@ -140,7 +141,7 @@ meshmq_e2e_test(evacuation threads)
 set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200)
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
-set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl PROPERTIES PROCESSORS 2)
+set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating PROPERTIES PROCESSORS 2)
 
 # Sanitizers hide the node's own use of memory, so this test checks its bound in the release build.
 if(NOT MESHMQ_SANITIZE)

@@ -13,7 +13,7 @@ class BrowserTest(SceneTest):
     def node(self):
         return self.scene.node(settings={"dashboard.listener.http": "0", "dashboard.default_user.password": PASSWORD})
 
-    def follow(self, name, node):
+    def follow(self, name, node, **more):
         screenshots = BIN.parent / f"screenshots-{name}"
         screenshots.mkdir(exist_ok=True)
         scene = {
@@ -22,6 +22,7 @@ class BrowserTest(SceneTest):
             "ctl": node.host.wrap(node.ctl_command()),
             "password": PASSWORD,
             "screenshots": str(screenshots),
+            **more,
         }
         command = ["node", STEPS / f"{name}.mjs", json.dumps(scene)]
         done = node.host.run(command, timeout=200, check=False, env=self.scene.environment)
