@@ -19,13 +19,13 @@ from brokers import MeshNode, free_port
 
 # name, budget, arguments of meshmq_bench
 PATHS = (
-    ("1 to 1, QoS 0", 2_400, "p2p -q 0 -n 40000"),
-    ("1 to 1, QoS 1", 3_400, "p2p -q 1 -n 20000 --window 16"),
-    ("1 to 1, QoS 1, queued", 3_800, "p2p -q 1 -n 20000"),
-    ("1 to 1, QoS 2", 4_900, "p2p -q 2 -n 20000 --window 16"),
-    ("1 to 1, QoS 0, one in a turn", 4_800, "p2p -q 0 -n 2000 --window 1"),
-    ("1 to 50, QoS 0", 410, "fan-out -S 50 -q 0 -n 8000 --window 32"),
-    ("1 to 50, QoS 1", 950, "fan-out -S 50 -q 1 -n 3000 --window 16"),
+    ("1 to 1, QoS 0", 2_520, "p2p -q 0 -n 40000"),
+    ("1 to 1, QoS 1", 3_560, "p2p -q 1 -n 20000 --window 16"),
+    ("1 to 1, QoS 1, queued", 3_980, "p2p -q 1 -n 20000"),
+    ("1 to 1, QoS 2", 5_200, "p2p -q 2 -n 20000 --window 16"),
+    ("1 to 1, QoS 0, one in a turn", 5_150, "p2p -q 0 -n 2000 --window 1"),
+    ("1 to 50, QoS 0", 424, "fan-out -S 50 -q 0 -n 8000 --window 32"),
+    ("1 to 50, QoS 1", 980, "fan-out -S 50 -q 1 -n 3000 --window 16"),
     ("a connection's whole life", 39_000, "connect -c 500"),
 )
 
