@@ -60,6 +60,7 @@ std::string meshmq_page() {
   text += item("--pid-file FILE", "Write the process ID to FILE while the node accepts clients.");
   text += item("--from-emqx FILE, --from-mosquitto FILE",
                "With check-config: translate another broker's configuration and print the result.");
+  text += item("--verbose", "With version: also print the commit.");
   text += ".SH EXIT STATUS\n";
   text += item("0", "Success.") + item("1", "Failure; the reason is printed.") +
           item("2", "Invalid command line.");

@@ -14,7 +14,7 @@ from harness import BIN, PATIENCE, SceneTest, eventually, main
 
 def threads_of(node):
     tasks = pathlib.Path(f"/proc/{node.process.pid}/task").iterdir()
-    return {(task / "comm").read_text().strip(): int(task.name) for task in tasks}
+    return {(task / "comm").read_text().strip(): int(task.name) for task in tasks} | {"control": node.process.pid}
 
 
 def crash(node, thread):
@@ -41,7 +41,7 @@ class CrashReport(SceneTest):
 
     def test_the_log_file_gets_the_report_in_its_format(self):
         node = self.scene.node(settings={"log.to": "file", "log.formatter": "json"}).start()
-        crash(node, "meshmq")
+        crash(node, "control")
         entries = map(json.loads, (node.directory / "data/log/meshmq.log").read_text().splitlines())
         (report,) = [entry for entry in entries if entry["level"] == "critical"]
         self.assertRegex(report["msg"], "thread control: .*\n  #0 ")

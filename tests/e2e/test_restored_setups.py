@@ -34,8 +34,8 @@ class NodeOfAnotherUser(SceneTest):
         command = [*launcher, BIN / "meshmq", *words, "--data-dir", self.data]
         return self.host.run(command, timeout=90, check=check, env=self.scene.environment, cwd="/")
 
-    def start(self):
-        self.meshmq("start", launcher=AS_USER)
+    def start(self, *settings):
+        self.meshmq("start", *(f"--set={setting}" for setting in settings), launcher=AS_USER)
         # The checks before a restart ignore capabilities.
         self.scene.directory.chmod(0o755)
         return int(self.meshmq("pid").stdout)
@@ -59,6 +59,18 @@ class NodeOfAnotherUser(SceneTest):
         (self.data / "meshmq.lock").write_text(f"{pid}\n")
         self.assertIn("does not hold the lock", refused.stderr)
         self.assertIsNone(third.poll())
+
+    def test_a_sink_waits_at_the_task_limit_and_then_starts(self):
+        pid = self.start("log.to=file")
+        limit = [*AS_USER, "prlimit", f"--pid={pid}"]
+        ctl = [BIN / "meshmq_ctl", "--data-dir", self.data]
+        self.host.run([*limit, "--nproc=1:"])
+        self.host.run([*ctl, "resources", "create", "web_hook", "-c", '{"url": "http://127.0.0.1:1"}'])
+        log = self.data / "log/meshmq.log"
+        eventually(lambda: "cannot start the thread sinks" in log.read_text(), "the log line")
+        self.host.run([*limit, "--nproc=500:"])
+        tasks = pathlib.Path(f"/proc/{pid}/task")
+        eventually(lambda: "sinks\n" in [name.read_text() for name in tasks.glob("*/comm")], "the thread")
 
 
 class AclFileOfTheImage(SceneTest):

@@ -1,5 +1,6 @@
 """Rules write to Redis and to librdkafka's mock Kafka cluster, which also stop, hang and refuse records."""
 
+import ctypes
 import json
 
 import sink_servers as servers
@@ -63,6 +64,12 @@ class Kafka(SinkChecks, SceneTest):
         self.assertIn("Connection refused", self.resource_test(servers="127.0.0.1:1"))
         self.assertRegex(self.resource_test(ssl=True, request_timeout="1s"), "ssl://|timed out")
         self.assertIn("SASL", self.resource_test(sasl_mechanism="scram_sha_256", username="ann", password="public"))
+
+    def test_a_failed_scram_login_names_a_library_that_is_too_old_for_kafka_4(self):
+        too_old = ctypes.CDLL("librdkafka.so.1").rd_kafka_version() < 0x020601FF
+        for mechanism, expected in (("scram_sha_512", too_old), ("plain", False)):
+            error = self.resource_test(sasl_mechanism=mechanism, username="ann", password="public")
+            self.assertEqual("needs librdkafka 2.6.1" in error, expected, error)
 
 
 if __name__ == "__main__":
