@@ -65,6 +65,7 @@ LICENCES = {
     "rtmpdump": "LGPL-2.1-or-later",
     "snappy": "BSD-3-Clause",
     "tl-expected": "CC0-1.0",
+    "xxhash": "BSD-2-Clause",
     "zlib": "Zlib",
 }
 COMMON = pathlib.Path("/usr/share/common-licenses")
