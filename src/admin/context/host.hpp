@@ -55,6 +55,8 @@ struct RuntimeInfo {
   std::size_t descriptors_max = 0;
   std::uint64_t cpu_ms = 0;      ///< used by the process
   Histogram control_lateness{};  ///< of the control thread's ticks: how long its loop is held up
+  /// By event loop: its longest recent step, in CPU time.
+  std::vector<std::pair<std::string, std::uint64_t>> longest_steps_us{};
 };
 
 /// How busy the machine is. Ticks are counted since it started; zeros: not known.

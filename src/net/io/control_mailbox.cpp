@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "net/io/mailbox.hpp"
+#include "net/io/step_meter.hpp"
 
 namespace meshmq::net {
 
@@ -18,6 +19,7 @@ struct ControlMailbox::State : std::enable_shared_from_this<State> {
   void drain() {
     // Cleared first: what comes while this batch is handled posts again.
     posted.store(false);
+    StepMeter::name_step("requests of the workers");
     mailbox.take(taken);
     if (!taken.empty() && handle) handle(taken);
     clear_roomy(taken);

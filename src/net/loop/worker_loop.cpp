@@ -232,6 +232,8 @@ void WorkerLoop::end_turn() {
   if (links_.has_read()) link_turns_.add();
   turn_ended_us_ = monotonic_us();
   turn_times_.add(turn_ended_us_ - turn_began_us_);
+  if (has_chores_) StepMeter::name_step("timers and requests of the control thread");
+  steps_.end_step(turn_ended_us_);
   busy_us_.add(turn_ended_us_ - turn_began_us_);
   if (!std::exchange(has_chores_, false) && connections_.has_served_one())
     solo_us_.add(turn_ended_us_ - turn_began_us_);

@@ -18,6 +18,7 @@
 #include "net/io/doorbell.hpp"
 #include "net/io/mailbox.hpp"
 #include "net/io/poller.hpp"
+#include "net/io/step_meter.hpp"
 #include "net/io/tick_pace.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/link_table.hpp"
@@ -73,6 +74,7 @@ class WorkerLoop final : public WorkerScope,
   void put(std::vector<node::Envelope>& messages, std::size_t bytes, broker::WorkerIndex from, bool told);
   void put_uncongested();
   const MailboxLoad& load() const { return load_; }
+  const StepMeter& steps() const { return steps_; }
   broker::WorkerIndex index() const { return options_.self; }
   WorkerThreadStats stats() const;
 
@@ -168,6 +170,7 @@ class WorkerLoop final : public WorkerScope,
   std::uint64_t turn_ended_us_ = 0;
   std::function<void()> interlude_;
   Histogram turn_times_;
+  StepMeter steps_{"worker " + std::to_string(options_.self.value), log_};
 
   // --- from other threads
   Doorbell doorbell_;

@@ -9,6 +9,7 @@
 
 #include "base/block_cache.hpp"
 #include "base/large_block_cache.hpp"
+#include "net/io/clock.hpp"
 #include "net/loop/forward_transport.hpp"
 #include "net/loop/shared_thread.hpp"
 #include "net/loop/worker_loop.hpp"
@@ -96,6 +97,9 @@ broker::WorkerIndex WorkerThread::index() const {
 }
 WorkerThreadStats WorkerThread::stats() const {
   return loop_->stats();
+}
+std::uint64_t WorkerThread::longest_step_us() const {
+  return loop_->steps().longest_us(monotonic_us());
 }
 void WorkerThread::send(node::ToWorker message) {
   leave(std::move(message));

@@ -79,6 +79,8 @@ class WorkerThread {
 
   broker::WorkerIndex index() const;
   WorkerThreadStats stats() const;
+  /// See StepMeter::longest_us().
+  std::uint64_t longest_step_us() const;
 
   /// Sends an order from the control core. Orders of one thread are handled in order.
   void send(node::ToWorker message);

@@ -268,6 +268,10 @@ void add_times(Exposition& page, const Exposed& exposed) {
       exposed.times.turns);
   page.histogram("meshmq_control_lateness_seconds", "Delay of the control thread's periodic timer",
                  exposed.runtime.control_lateness);
+  page.family("meshmq_loop_longest_step_seconds", "gauge",
+              "CPU time of an event loop's longest step in the last one to two minutes");
+  for (const auto& [loop, us] : exposed.runtime.longest_steps_us)
+    page.sample(static_cast<double>(us) / 1e6, {{"loop", loop}});
 }
 
 }  // namespace

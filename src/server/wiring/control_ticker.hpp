@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "net/io/clock.hpp"
+#include "net/io/step_meter.hpp"
 #include "net/io/tick_pace.hpp"
 #include "net/loop/worker_thread.hpp"
 
@@ -27,6 +28,7 @@ class ControlTicker {
     timer_.expires_at(due);
     timer_.async_wait([this, due](boost::system::error_code error) {
       if (error) return;
+      net::StepMeter::name_step("periodic maintenance");
       tick_(std::chrono::duration_cast<std::chrono::microseconds>(Clock::now() - due));
       if (has_traffic()) pace_.note_activity();
       arm();

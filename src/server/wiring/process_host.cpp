@@ -1,4 +1,5 @@
 #include "server/wiring/process_host.hpp"
+#include "net/io/clock.hpp"
 
 #include <fmt/format.h>
 #include <sys/resource.h>
@@ -265,6 +266,9 @@ admin::RuntimeInfo ProcessHost::runtime() const {
     info.cpu_ms = ms(usage.ru_utime) + ms(usage.ru_stime);
   }
   info.control_lateness = lateness_;
+  info.longest_steps_us.emplace_back("control", control_steps_.longest_us(net::monotonic_us()));
+  for (std::size_t i = 0; i < workers_.size(); ++i)
+    info.longest_steps_us.emplace_back(fmt::format("worker{}", i), workers_[i]->longest_step_us());
   return info;
 }
 

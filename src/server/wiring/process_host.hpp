@@ -14,6 +14,7 @@
 #include "admin/context/host.hpp"
 #include "base/log.hpp"
 #include "base/result.hpp"
+#include "net/io/step_meter.hpp"
 #include "net/listeners/listener.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "net/tls/dist_tls.hpp"
@@ -79,6 +80,7 @@ class ProcessHost final : public admin::Host {
   LogLevel log_level() const override { return log_.level(); }
   void set_log_level(LogLevel level) override { log_.set_level(level); }
   admin::Records& records() override { return records_; }
+  net::StepMeter& control_steps() { return control_steps_; }
   /// Records how late a tick of the control thread was.
   void note_lateness(std::chrono::microseconds late) {
     lateness_.add(static_cast<std::uint64_t>(std::max<std::int64_t>(late.count(), 0)));
@@ -102,6 +104,7 @@ class ProcessHost final : public admin::Host {
   LogOutput& log_;
   admin::Records& records_;
   Histogram lateness_;
+  net::StepMeter control_steps_{"control", Logger(&log_)};
   AclSource& acl_;
   WorkPool& pool_;
   std::vector<Entry> entries_;

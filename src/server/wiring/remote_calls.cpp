@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "mqtt/message.hpp"
+#include "net/io/step_meter.hpp"
 #include "server/wiring/call_audit.hpp"
 #include "topic/filter.hpp"
 
@@ -93,6 +94,7 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
   const auto note = [this, caller = who, words = *words, now](const admin::Answer& answer) {
     audit_command(audit_, caller, words, answer, now);
   };
+  net::StepMeter::name_step("a command");
   commands_.run(*words, {.json = json}, now,
                 [done = std::move(done), note, emqx, prints](admin::Answer answer) {
                   note(answer);
