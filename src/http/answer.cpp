@@ -74,6 +74,7 @@ BeastResponse make_answer(Response response, bool keep_alive, bool head) {
   message.keep_alive(keep_alive);
   message.body() = std::move(response.body);
   message.prepare_payload();
+  if (response.stream) message.content_length(message.body().size() + response.stream_bytes);
   // [RFC 9110 8.6] It would be taken for the length of what the client has.
   if (response.status == 304) message.erase(bhttp::field::content_length);
   if (head) message.body().clear();

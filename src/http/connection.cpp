@@ -1,5 +1,6 @@
 #include "http/connection.hpp"
 
+#include <boost/asio/write.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket/rfc6455.hpp>
@@ -37,17 +38,26 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   boost::beast::tcp_stream& tcp() { return stream_.next_layer(); }
   void limit_time() { tcp().expires_after(setup_.options.request_timeout); }
   void read_header();
+  void accept_header();
   void read_body();
   void serve();
+  void serve_stream();
+  void read_piece(BodyPiece done);
+  Request current_request();
+  void hand_over(Request request, bool keep_alive);
   bool upgrade(const Request& request);
   void refuse(const error_code& error);
   void answer(Response response, bool keep_alive);
+  void write_rest(BodyStream rest, bool keep_alive);
   /// After the last answer.
   void finish();
 
   Stream stream_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
+  /// Takes over from parser_ for a streamed body.
+  std::optional<boost::beast::http::request_parser<boost::beast::http::buffer_body>> piece_parser_;
+  std::string piece_;
   std::optional<BeastResponse> message_;
   std::string peer_;
   bool head_ = false;  ///< the request was HEAD: the answer has no body
@@ -64,21 +74,30 @@ void StreamConnection::start() {
 void StreamConnection::read_header() {
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(setup_.options.header_bytes_max));
-  parser_->body_limit(setup_.options.body_bytes_max);
+  parser_->body_limit(UINT64_MAX);  // depends on the header
   limit_time();
-  boost::beast::http::async_read_header(
-      stream_, buffer_, *parser_, [this, self = shared_from_this()](error_code error, std::size_t) {
-        namespace http = boost::beast::http;
-        if (error) return refuse(error);
-        head_ = parser_->get().method() == http::verb::head;
-        const boost::beast::string_view expected = parser_->get()[http::field::expect];
-        if (!boost::beast::iequals(expected, "100-continue")) return read_body();
-        // The client waits for a word before it sends a large body.
-        message_.emplace(http::status::continue_, 11);
-        http::async_write(stream_, *message_, [this, self](error_code failed, std::size_t) {
-          if (!failed) read_body();
-        });
-      });
+  boost::beast::http::async_read_header(stream_, buffer_, *parser_,
+                                        [this, self = shared_from_this()](error_code error, std::size_t) {
+                                          error ? refuse(error) : accept_header();
+                                        });
+}
+
+void StreamConnection::accept_header() {
+  namespace http = boost::beast::http;
+  const ServerOptions& options = setup_.options;
+  head_ = parser_->get().method() == http::verb::head;
+  const bool too_large = parser_->content_length().value_or(0) > options.body_bytes_max;
+  const bool streams =
+      (too_large || parser_->chunked()) && options.streams_body && options.streams_body(current_request());
+  if (too_large && !streams) return refuse(http::error::body_limit);
+  if (!streams) parser_->body_limit(options.body_bytes_max);
+  const auto go_on = [this, self = shared_from_this(), streams](error_code error, std::size_t) {
+    if (!error) streams ? serve_stream() : read_body();
+  };
+  if (!boost::beast::iequals(parser_->get()[http::field::expect], "100-continue")) return go_on({}, 0);
+  // The client waits for this before it sends a large body.
+  message_.emplace(http::status::continue_, 11);
+  http::async_write(stream_, *message_, go_on);
 }
 
 void StreamConnection::read_body() {
@@ -99,12 +118,47 @@ void StreamConnection::serve() {
   auto& message = parser_->get();
   const bool keep_alive = message.keep_alive();
   const bool wants_socket = setup_.options.upgrade && boost::beast::websocket::is_upgrade(message);
-  Request request = take_request(message, peer_);
-  request.secure = stream_.is_secure();
+  Request request = current_request();
   // However long the handler takes: it has limits of its own.
   tcp().expires_never();
   setup_.served(this, true);
   if (wants_socket && upgrade(request)) return;
+  hand_over(std::move(request), keep_alive);
+}
+
+Request StreamConnection::current_request() {
+  Request request = take_request(parser_->get(), peer_);
+  request.secure = stream_.is_secure();
+  return request;
+}
+
+void StreamConnection::serve_stream() {
+  Request request = current_request();
+  request.stream = [self = shared_from_this()](BodyPiece done) { self->read_piece(std::move(done)); };
+  piece_parser_.emplace(std::move(*parser_));
+  setup_.served(this, true);
+  // The handler may leave a part of the body unread, so no other request can follow.
+  hand_over(std::move(request), false);
+}
+
+void StreamConnection::read_piece(BodyPiece done) {
+  constexpr std::size_t piece_bytes = 128 * 1024;
+  if (piece_parser_->is_done()) return done(std::string());
+  buffer_.reserve(piece_bytes);  // Beast reads no more than fits
+  piece_.resize(piece_bytes);
+  piece_parser_->get().body().data = piece_.data();
+  piece_parser_->get().body().size = piece_.size();
+  limit_time();
+  boost::beast::http::async_read(
+      stream_, buffer_, *piece_parser_,
+      [this, self = shared_from_this(), done = std::move(done)](error_code error, std::size_t) {
+        if (error && error != boost::beast::http::error::need_buffer)
+          return done(fail(Errc::io, error.message()));
+        done(piece_.substr(0, piece_.size() - piece_parser_->get().body().size));
+      });
+}
+
+void StreamConnection::hand_over(Request request, bool keep_alive) {
   setup_.handler(std::move(request), [self = shared_from_this(), keep_alive](Response response) mutable {
     // The first answer counts; the connection lives until it has come.
     if (const auto connection = std::exchange(self, nullptr))
@@ -122,15 +176,31 @@ bool StreamConnection::upgrade(const Request& request) {
 }
 
 void StreamConnection::answer(Response response, bool keep_alive) {
+  const BodyStream rest = head_ ? nullptr : response.stream;
   message_.emplace(make_answer(std::move(response), keep_alive, head_));
   message_->set(boost::beast::http::field::date, date_of(std::time(nullptr)));
   limit_time();
-  const auto written = [this, self = shared_from_this(), keep_alive](error_code error, std::size_t) {
-    if (error) return;
+  boost::beast::http::async_write(
+      stream_, *message_, [self = shared_from_this(), rest, keep_alive](error_code error, std::size_t) {
+        if (!error) self->write_rest(rest, keep_alive);
+      });
+}
+
+void StreamConnection::write_rest(BodyStream rest, bool keep_alive) {
+  if (!rest) {
     setup_.served(this, false);
-    keep_alive ? read_header() : finish();
-  };
-  boost::beast::http::async_write(stream_, *message_, written);
+    return keep_alive ? read_header() : finish();
+  }
+  rest([this, self = shared_from_this(), rest, keep_alive](Result<std::string> piece) {
+    if (!piece) return close();
+    piece_.swap(*piece);
+    if (piece_.empty()) return write_rest(nullptr, keep_alive);
+    limit_time();
+    boost::asio::async_write(stream_, boost::asio::buffer(piece_),
+                             [self, rest, keep_alive](error_code error, std::size_t) {
+                               if (!error) self->write_rest(rest, keep_alive);
+                             });
+  });
 }
 
 void StreamConnection::finish() {

@@ -30,6 +30,9 @@ struct ServerOptions {
   int scarce_from = std::numeric_limits<int>::max();
   Upgrade upgrade{};   ///< whose WebSockets they are; empty: there are none
   MakeTls make_tls{};  ///< empty: no TLS
+  /// For a body that may exceed `body_bytes_max`. True: the handler gets the request at once, and reads
+  /// Request::stream if it wants to. `request_timeout` then applies to each piece.
+  std::function<bool(const Request&)> streams_body{};
 };
 
 /// HTTP/1.1 with keep-alive, one request of a connection at a time, with TLS or without; WebSockets. Every
