@@ -271,7 +271,8 @@ export const zhSettings: Record<string, string> = {
     "默认管理员的密码；若为 `public`，则登录后只能先修改密码",
   "Lifetime of a dashboard login token": "登录的有效时间",
   "Maximum number of rows per page in API responses": "列表每页的最大行数",
-  "Maximum size of a file that is imported or downloaded": "导入或下载的文件的最大字节数",
+  "Maximum size of an imported file; in a MeshMQ export, of each entry":
+    "导入文件的最大字节数；对于 MeshMQ 导出文件，指每个条目的最大字节数",
   "Maximum size of an API request body": "请求正文的最大字节数",
   "Use EMQ X's metric names in /metrics, for existing Grafana dashboards":
     "/metrics 是否使用 EMQ X 的指标名，以便沿用已有的仪表盘",

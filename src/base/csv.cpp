@@ -9,6 +9,9 @@ namespace meshmq {
 
 namespace {
 
+/// As many columns as a spreadsheet has.
+constexpr std::size_t csv_cells_max = 16384;
+
 tl::unexpected<Error> csv_error(std::size_t line, std::string_view what) {
   return fail(Errc::malformed, "line " + std::to_string(line) + ": " + std::string(what));
 }
@@ -30,14 +33,18 @@ class CsvReader {
 
   Result<CsvRow> row() {
     CsvRow made{.line = line_};
+    std::size_t column = 0;
     do {
+      if (++column > csv_cells_max)
+        return csv_error(line_, "more than " + std::to_string(csv_cells_max) + " cells");
       while (rest_.starts_with(' ')) rest_.remove_prefix(1);
       auto cell = take('"') ? quoted_cell() : Result<std::string>(trim(up_to_separator()));
       if (!cell) return tl::unexpected(cell.error());
+      if (cell->empty()) continue;
+      made.cells.resize(column - 1);
       made.cells.push_back(*std::move(cell));
     } while (take(separator_));
     if (take('\n')) ++line_;
-    while (!made.cells.empty() && made.cells.back().empty()) made.cells.pop_back();
     return made;
   }
 
@@ -99,13 +106,14 @@ std::string_view CsvTable::cell(const CsvRow& row, std::string_view column) cons
   return index < row.cells.size() ? std::string_view(row.cells[index]) : std::string_view();
 }
 
-Result<CsvTable> read_csv(std::string_view bytes) {
+Result<CsvTable> read_csv(std::string_view bytes, const CsvVisit& visit) {
   const std::string text = plain_text(bytes);
   if (const std::size_t at = find_no_utf8(text); at != std::string::npos) {
     const auto breaks = std::ranges::count(std::string_view(text).substr(0, at), '\n');
     return csv_error(static_cast<std::size_t>(breaks) + 1, "not UTF-8; save the file as CSV UTF-8");
   }
   CsvTable table;
+  bool has_rows = false;
   for (CsvReader reader(text); !reader.at_end();) {
     auto row = reader.row();
     if (!row) return tl::unexpected(row.error());
@@ -114,14 +122,19 @@ Result<CsvTable> read_csv(std::string_view bytes) {
       auto names = column_names(*std::move(row));
       if (!names) return tl::unexpected(names.error());
       table.columns = *std::move(names);
-    } else if (row->cells.size() > table.columns.size() && table.rows.empty()) {
+    } else if (row->cells.size() > table.columns.size() && !has_rows) {
       return csv_error(row->line,
                        "more cells than the first row has; remove any title above the column names, "
                        "and put a cell with a separator in quotes");
     } else if (row->cells.size() > table.columns.size()) {
       return csv_error(row->line, "more cells than the first row has; put a cell with a separator in quotes");
     } else {
-      table.rows.push_back(*std::move(row));
+      has_rows = true;
+      if (!visit) {
+        table.rows.push_back(*std::move(row));
+      } else if (const auto taken = visit(table, *row); !taken) {
+        return tl::unexpected(taken.error());
+      }
     }
   }
   return table;

@@ -2,6 +2,7 @@
 // CSV (RFC 4180) as editors and spreadsheets save it.
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,9 +25,12 @@ struct CsvTable {
   std::string_view cell(const CsvRow& row, std::string_view column) const;
 };
 
+/// Takes the rows instead of CsvTable::rows. An error ends the reading.
+using CsvVisit = std::function<Result<void>(const CsvTable&, const CsvRow&)>;
+
 /// The first row names the columns, and shows whether commas, semicolons or tabs separate them. Reads the
 /// encodings of plain_text(), skips empty rows, and trims cells that are not quoted. Errors start with the
 /// line, `line 3: ...`, and never repeat a cell.
-Result<CsvTable> read_csv(std::string_view bytes);
+Result<CsvTable> read_csv(std::string_view bytes, const CsvVisit& visit = {});
 
 }  // namespace meshmq

@@ -44,36 +44,82 @@ ClientInfo describe(const World& world, const Session& session) {
   return info;
 }
 
+/// Keeps the values with the smallest keys.
+template <class Key, class Value>
+class SmallestRows {
+ public:
+  using Row = std::pair<Key, Value>;
+  explicit SmallestRows(std::size_t limit) : limit_(limit) {}
+
+  void offer(Key key, Value value) {
+    ++offered_;
+    if (heap_.size() == limit_) {
+      if (heap_.empty() || heap_.front().first < key) return;
+      std::ranges::pop_heap(heap_, {}, &Row::first);
+      heap_.pop_back();
+    }
+    heap_.emplace_back(key, value);
+    std::ranges::push_heap(heap_, {}, &Row::first);
+  }
+  std::vector<Row> take(std::size_t* omitted) {
+    if (omitted != nullptr) *omitted = offered_ - heap_.size();
+    std::ranges::sort(heap_, {}, &Row::first);
+    return std::move(heap_);
+  }
+
+ private:
+  const std::size_t limit_;
+  std::size_t offered_ = 0;
+  std::vector<Row> heap_;
+};
+
+template <class Visit>
+void for_each_listed(const World& world, std::string_view client_id, Visit visit) {
+  const auto unless_lane = [&](const Session& session) {
+    if (!is_lane(session.client_id)) visit(session);
+  };
+  if (client_id.empty()) return world.sessions.for_each(unless_lane);
+  if (const Session* session = world.sessions.find(client_id)) unless_lane(*session);
+}
+
+using ClientAndFilter = std::pair<std::string_view, std::string_view>;
+
+SubscriptionInfo describe(ClientAndFilter key, const SubscriptionOptions& options) {
+  return {std::string(key.first), std::string(key.second), options.qos(), options.no_local != 0,
+          options.retain_as_published != 0};
+}
+
 }  // namespace
 
-std::vector<ClientInfo> Clients::list(std::string_view client_id) const {
+std::vector<ClientInfo> Clients::list(std::string_view client_id, const Selection& selection,
+                                      std::size_t* omitted) const {
+  SmallestRows<std::string_view, const Session*> first(selection.rows_max);
+  for_each_listed(world_, client_id, [&](const Session& session) {
+    if (!selection.wants_client || selection.wants_client(describe(world_, session)))
+      first.offer(session.client_id.view(), &session);
+  });
   std::vector<ClientInfo> result;
-  if (client_id.empty()) {
-    for (const Session* session : world_.sessions.sorted()) {
-      if (!is_lane(session->client_id)) result.push_back(describe(world_, *session));
-    }
-  } else if (const Session* session = world_.sessions.find(client_id); session && !is_lane(client_id)) {
-    result.push_back(describe(world_, *session));
-  }
+  for (const auto& [id, session] : first.take(omitted)) result.push_back(describe(world_, *session));
   return result;
 }
 
-std::vector<SubscriptionInfo> Clients::subscriptions() const {
-  std::vector<SubscriptionInfo> result;
-  for (const Session* session : world_.sessions.sorted()) {
-    if (is_lane(session->client_id)) continue;
-    const std::size_t first = result.size();
+std::vector<SubscriptionInfo> Clients::subscriptions(std::string_view client_id, const Selection& selection,
+                                                     std::size_t* omitted) const {
+  SmallestRows<ClientAndFilter, SubscriptionOptions> first(selection.rows_max);
+  for_each_listed(world_, client_id, [&](const Session& session) {
     const auto add = [&](std::string_view filter, const SubscriptionOptions& options) {
-      result.push_back({session->client_id.str(), std::string(filter), options.qos(), options.no_local != 0,
-                        options.retain_as_published != 0});
+      const ClientAndFilter key{session.client_id.view(), filter};
+      if (!selection.wants_subscription || selection.wants_subscription(describe(key, options)))
+        first.offer(key, options);
     };
-    for (const SubscriptionRef& ref : session->subscriptions)
+    for (const SubscriptionRef& ref : session.subscriptions)
       add(SubscriptionTable::filter_of(*ref.list), (*ref.list)[ref.index].options);
-    for (const SharedRef& ref : session->shared ? *session->shared : std::vector<SharedRef>())
+    if (!session.shared) return;
+    for (const SharedRef& ref : *session.shared)
       add(ref.group->name->text(), ref.group->members[ref.index].options);
-    std::sort(result.begin() + static_cast<std::ptrdiff_t>(first), result.end(),
-              [](const SubscriptionInfo& a, const SubscriptionInfo& b) { return a.filter < b.filter; });
-  }
+  });
+  std::vector<SubscriptionInfo> result;
+  for (const auto& [key, options] : first.take(omitted)) result.push_back(describe(key, options));
   return result;
 }
 

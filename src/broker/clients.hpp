@@ -24,9 +24,13 @@ class Clients {
   Clients(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
       : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {}
 
-  /// Ordered by client id; with a client id, only that client or nothing.
-  std::vector<ClientInfo> list(std::string_view client_id = {}) const;
-  std::vector<SubscriptionInfo> subscriptions() const;
+  /// Ordered by client id; with a client id, only that client or nothing. `omitted` receives the number of
+  /// wanted rows beyond the selection's limit.
+  std::vector<ClientInfo> list(std::string_view client_id = {}, const Selection& selection = {},
+                               std::size_t* omitted = nullptr) const;
+  std::vector<SubscriptionInfo> subscriptions(std::string_view client_id = {},
+                                              const Selection& selection = {},
+                                              std::size_t* omitted = nullptr) const;
   Stats stats() const;
   bool has_session(std::string_view client_id) const;
 

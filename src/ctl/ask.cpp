@@ -25,6 +25,13 @@ using namespace std::chrono_literals;
 /// A join may take as long as cluster.join_wait.
 constexpr Duration answer_wait = 60s;
 
+/// Bulk operations take as long as their data is large.
+Duration answer_wait_for(const std::vector<std::string>& words) {
+  const bool bulk = words.size() > 1 && (words[1] == "import" || words[1] == "export" ||
+                                         (words[0] == "retainer" && words[1] == "clean"));
+  return bulk ? Duration(1h) : answer_wait;
+}
+
 std::nullopt_t give_up(const std::string& line) {
   std::fprintf(stderr, "%s\n", line.c_str());
   return std::nullopt;
@@ -71,7 +78,7 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
   }
   const auto answer =
       mesh::rpc_call(target, "meshmq_ctl", "run_command",
-                     {Term::list(std::move(words)), Term::list(std::move(options))}, answer_wait);
+                     {Term::list(std::move(words)), Term::list(std::move(options))}, answer_wait_for(said));
   const std::string node = erldist::print_atom(request.target.node);
   if (!answer) {
     const auto& [error, detail] = answer.error();

@@ -80,10 +80,11 @@ void Control::tick(Now now) {
 
 /// The order is that described at ControlPart; the guarantee of SUBACK depends on it.
 bool Control::end_of_turn(Now now) {
+  parts_->jobs.run_slice(now);
   parts_->list.write_rows(now);
   const bool acknowledges = parts_->cluster.end_of_turn(now);
   parts_->store.end_of_turn(now);
-  return parts_->list.answer_waiting(now) || acknowledges;
+  return parts_->list.answer_waiting(now) || acknowledges || !parts_->jobs.idle();
 }
 
 // ---------------------------------------------------------------- operators

@@ -68,8 +68,10 @@ struct ControlParts {
   }
 
   ManagedParts managed() {
-    return {access,          alarms,   calls,       evacuation, listing,  messages,
-            operator_writes, settings, submissions, watches,    profiles, integration.managed()};
+    return {access,      alarms,   calls,           evacuation,
+            listing,     messages, operator_writes, settings,
+            submissions, watches,  profiles,        integration.managed(),
+            jobs};
   }
   ControlStats stats() const;
 
@@ -78,6 +80,7 @@ struct ControlParts {
   const Logger log;
 
   // --- shared by the parts
+  Jobs jobs;
   SharedTables tables;
   StoreWriter store;
   FlushBarriers flush_barriers;

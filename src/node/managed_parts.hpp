@@ -4,6 +4,7 @@
 #include "node/access/access_admin.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/contract/alarms.hpp"
+#include "node/contract/jobs.hpp"
 #include "node/profiles.hpp"
 #include "node/retained_and_delayed.hpp"
 #include "node/route_listing.hpp"
@@ -29,6 +30,7 @@ struct ManagedParts {
   Watches& watches;
   Profiles& profiles;
   Integration& integration;
+  Jobs& jobs;
 };
 
 }  // namespace meshmq::node

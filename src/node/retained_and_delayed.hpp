@@ -44,8 +44,9 @@ class RetainedAndDelayed final : public ControlPart {
   void publish_system(const mqtt::MessagePtr& message, Now now);
 
   std::vector<mqtt::MessagePtr> retained(std::string_view filter) const { return retained_.match(filter, 0); }
-  /// Deletes the matching messages on all nodes; returns how many.
+  /// Deletes the matching messages on all nodes, in one step; returns how many.
   std::size_t clean_retained(std::string_view filter, Now now) { return retainer_.clean(filter, now); }
+  RetainedStore& retained_store() { return retained_; }
   const RetainedStore& retained_store() const { return retained_; }
   Delayed& delayed() { return delayed_; }
   const Delayed& delayed() const { return delayed_; }

@@ -1,22 +1,23 @@
 #include "node/subscribe_control.hpp"
 
+#include <functional>
 #include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
 
-#include "topic/shared_filter.hpp"
-
 namespace meshmq::node {
 
 SubscribeControl::SubscribeControl(const Config& config, ControlPorts& ports, cluster::RouteWriter& routes,
                                    cluster::Cluster& cluster, const SessionMoves& moves,
-                                   const RetainedStore& retained)
+                                   RetainedStore& retained, Jobs& jobs, const MemoryGuard& memory, Logger log)
     : config_(config),
       ports_(ports),
       cluster_(cluster),
       moves_(moves),
-      retained_(retained),
+      lookups_(
+          retained, jobs, std::bind_front(&SubscribeControl::reply, this),
+          [&memory] { return memory.use() != broker::MemoryUse::normal; }, log),
       routes_(config, routes, cluster.replicator()),
       exclusive_(exclusive_rows_, *this),
       waiting_(cluster) {
@@ -36,6 +37,7 @@ void SubscribeControl::write_row(std::string_view name, std::string value) {
 
 void SubscribeControl::handle(SubscribeRequest& m, Now now) {
   routes_.add(m);
+  lookups_.expect(m);
   exclusive_.ask(m, now);
   m.asked_at = now.mono;
   // Another worker's SUBSCRIBE of the same filter may not be replicated yet, so wait for the whole log.
@@ -49,27 +51,19 @@ void SubscribeControl::peer(const PeerEvent& event, Now) {
 }
 
 bool SubscribeControl::answer_waiting(Now now) {
-  for (std::size_t found = 0; found < found_max && !ready_.empty(); ready_.pop_front()) {
-    found += reply(ready_.front(), now);
+  for (Budget budget(Jobs::slice_units); !budget.exhausted() && !ready_.empty(); ready_.pop_front()) {
+    SubscribeRequest& request = ready_.front();
+    if (!request.filters.empty()) lag_.add_ms((now.mono - request.asked_at).count());
+    budget.spend(lookups_.look_up(std::move(request), now));
   }
   waiting_.open(now, [this](SubscribeRequest request) { ready_.push_back(std::move(request)); });
   return !ready_.empty();
 }
 
-std::size_t SubscribeControl::reply(SubscribeRequest& request, Now now) {
+void SubscribeControl::reply(SubscribeRequest& request, RetainedLookups::Found found) {
   exclusive_.check(request);
-  if (!request.filters.empty()) lag_.add_ms((now.mono - request.asked_at).count());
-  SubscribeDone done{request.token, {}, std::move(request.refused)};
-  std::size_t found = 0;
-  for (const broker::SubscribeFilter& filter : request.filters) {
-    const auto shared = topic::parse_shared(filter.filter);
-    const std::string_view topics = shared ? shared->filter : filter.filter;
-    done.retained.push_back(filter.retained ? retained_.match(topics, now.wall)
-                                            : std::vector<mqtt::MessagePtr>());
-    found += done.retained.back().size();
-  }
-  ports_.to_worker(request.worker, std::move(done));
-  return found;
+  ports_.to_worker(request.worker,
+                   SubscribeDone{request.token, std::move(found), std::move(request.refused)});
 }
 
 }  // namespace meshmq::node

@@ -17,8 +17,9 @@
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
 #include "node/exclusive/exclusive_claims.hpp"
+#include "node/memory_guard.hpp"
 #include "node/own_routes.hpp"
-#include "node/retained/retained_store.hpp"
+#include "node/retained/retained_lookups.hpp"
 #include "node/sessions/session_moves.hpp"
 
 namespace meshmq::node {
@@ -29,9 +30,11 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
  public:
   /// The arguments must outlive it. Must be constructed before any peer is up.
   SubscribeControl(const Config& config, ControlPorts& ports, cluster::RouteWriter& routes,
-                   cluster::Cluster& cluster, const SessionMoves& moves, const RetainedStore& retained);
+                   cluster::Cluster& cluster, const SessionMoves& moves, RetainedStore& retained, Jobs& jobs,
+                   const MemoryGuard& memory, Logger log);
 
   void handle(SubscribeRequest& m, Now now);
+  void handle(SubscriberGone& m, Now now) { lookups_.abandon(m, now); }
   void handle(UnrouteRequest& m, Now) { routes_.remove(m); }
   void handle(GroupRequest& m, Now) { routes_.set_group(m); }
   void handle(ExclusiveArrived& m, Now now) { exclusive_.arrived(m, now); }
@@ -43,7 +46,7 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
     routes_.end_of_turn();
   }
   bool answer_waiting(Now now) override;
-  /// The time from a request to its answer.
+  /// The time from a request until all peers have its routes.
   const Histogram& lag() const { return lag_; }
 
  private:
@@ -55,18 +58,13 @@ class SubscribeControl final : public ControlPart, private ExclusiveClaimsPorts 
   bool is_here(const std::string& client_id) const override { return moves_.has_session(client_id); }
   bool is_leaving(const std::string& client_id) const override { return moves_.is_leaving(client_id); }
 
-  /// The limit of retained messages looked up per iteration, so that a hundred subscribers of `#` do not
-  /// starve the control thread.
-  static constexpr std::size_t found_max = 10'000;
-
-  /// Returns the number of retained messages in the reply.
-  std::size_t reply(SubscribeRequest& request, Now now);
+  void reply(SubscribeRequest& request, RetainedLookups::Found found);
 
   const Config& config_;
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   const SessionMoves& moves_;
-  const RetainedStore& retained_;
+  RetainedLookups lookups_;
   OwnRoutes routes_;
   ExclusiveRows exclusive_rows_;
   ExclusiveClaims exclusive_;

@@ -13,6 +13,7 @@
 #include "node/cluster_status.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/control_part.hpp"
+#include "node/contract/jobs.hpp"
 #include "node/retained/delayed.hpp"
 #include "node/tables/durable_tables.hpp"
 
@@ -31,11 +32,12 @@ class Upkeep final : public ControlPart {
   /// hardware clock all boot with the same wrong date.
   static constexpr WallMillis first_setting_min = 24LL * 3600 * 1000;
 
-  Upkeep(cluster::Cluster& cluster, DurableTables& tables, Delayed& delayed, Alarms& alarms, Logger log,
-         Now now)
+  Upkeep(cluster::Cluster& cluster, DurableTables& tables, Delayed& delayed, Jobs& jobs, Alarms& alarms,
+         Logger log, Now now)
       : cluster_(cluster),
         tables_(tables),
         delayed_(delayed),
+        jobs_(jobs),
         alarms_(alarms),
         log_(log),
         settled_(now.mono + clock_settles),
@@ -57,12 +59,23 @@ class Upkeep final : public ControlPart {
     alarms_.set("nodes_missing", missing_alarm(cluster_), now);
     if (now.mono < next_sweep_) return;
     next_sweep_ = now.mono + sweep_interval;
-    tables_.expire(now.wall, cluster_.deletions(now));
+    if (!sweeping_ && !sweep(now)) continue_sweep();
     alarms_.set("clocks", text_of(clocks_apart(cluster_)), now);
     alarms_.tick(now);
   }
 
  private:
+  /// True: nothing is left to drop.
+  bool sweep(Now now) {
+    sweeping_ = tables_.expire(now.wall, cluster_.deletions(now)) >= Tombstones::sweep_max;
+    return !sweeping_;
+  }
+  void continue_sweep() {
+    jobs_.start("removal of expired rows", [this](Budget& budget, Now now) {
+      budget.exhaust();
+      return sweep(now);
+    });
+  }
   bool agrees_with_a_peer() const {
     const std::vector<std::string> others = cluster_.membership().others();
     return std::any_of(others.begin(), others.end(), [this](const std::string& node) {
@@ -75,6 +88,8 @@ class Upkeep final : public ControlPart {
   cluster::Cluster& cluster_;
   DurableTables& tables_;
   Delayed& delayed_;
+  Jobs& jobs_;
+  bool sweeping_ = false;
   Alarms& alarms_;
   const Logger log_;
   TimePoint settled_;

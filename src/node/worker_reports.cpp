@@ -18,6 +18,8 @@ void WorkerReports::handle(const Query& query, Now now) {
   reply.worker = worker_.self;
   broker::Clients& clients = worker_.broker.clients();
   broker::Observation& observation = worker_.broker.observation();
+  const broker::Selection all;
+  const broker::Selection& selection = query.selection ? *query.selection : all;
   switch (query.kind) {
     case QueryKind::slow_subscribers:
       reply.slow = observation.slow.list();
@@ -34,13 +36,13 @@ void WorkerReports::handle(const Query& query, Now now) {
       explain(query, reply, now);
       break;
     case QueryKind::clients:
-      reply.clients = clients.list(query.client_id);
+      reply.clients = clients.list(query.client_id, selection, &reply.omitted);
       for (broker::ClientInfo& client : reply.clients) {
         if (client.durable) client.copies_at = fmt::format("{}", fmt::join(replica_nodes_, ", "));
       }
       break;
     case QueryKind::subscriptions:
-      reply.subscriptions = clients.subscriptions();
+      reply.subscriptions = clients.subscriptions(query.client_id, selection, &reply.omitted);
       break;
     case QueryKind::kick:
       reply.done = clients.kick(query.client_id, now);

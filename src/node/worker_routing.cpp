@@ -82,7 +82,17 @@ bool WorkerRouting::awaits_journal(broker::PublishToken token) {
 }
 
 void WorkerRouting::subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) {
-  worker_.ports.to_control(SubscribeRequest{worker_.self, token.value, std::move(filters)});
+  subscribe_for(0, token, std::move(filters));
+}
+
+void WorkerRouting::subscribe_for(std::uint64_t connection, broker::SubscribeToken token,
+                                  std::vector<broker::SubscribeFilter> filters) {
+  worker_.ports.to_control(SubscribeRequest{
+      .worker = worker_.self, .token = token.value, .filters = std::move(filters), .connection = connection});
+}
+
+void WorkerRouting::subscriber_gone(std::uint64_t connection) {
+  worker_.ports.to_control(SubscriberGone{worker_.self, connection});
 }
 
 void WorkerRouting::unroute(std::string_view filter) {

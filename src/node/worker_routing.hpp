@@ -37,6 +37,9 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   bool lacks_room_for_hints(std::string_view topic) override;
   bool awaits_journal(broker::PublishToken token) override;
   void subscribe(broker::SubscribeToken token, std::vector<broker::SubscribeFilter> filters) override;
+  void subscribe_for(std::uint64_t connection, broker::SubscribeToken token,
+                     std::vector<broker::SubscribeFilter> filters) override;
+  void subscriber_gone(std::uint64_t connection) override;
   void unroute(std::string_view filter) override;
   void share(std::string_view group, broker::GroupWeight weight) override;
   bool pass_on(const mqtt::MessagePtr& message, const broker::SharedPick& pick, bool has_members) override;

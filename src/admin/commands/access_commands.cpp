@@ -6,6 +6,7 @@
 
 #include "admin/commands/auth_commands.hpp"
 #include "admin/commands/command.hpp"
+#include "admin/commands/listing.hpp"
 #include "admin/context/acl_json.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
@@ -90,10 +91,9 @@ bool clean_cache(Context& context, const Call& call) {
 
 // ---------------------------------------------------------------- acl: rules of the tables
 
-using Rules = std::vector<std::pair<AclKey, AclRow>>;
-
 /// Names as an Erlang node prints its binaries.
-std::string format_rule(const AclKey& key, const AclRow& row) {
+std::string format_rule(const node::AclEntry& rule) {
+  const auto& [key, row] = rule;
   const auto& [kind, name] = key.subject;
   const std::string who =
       kind == SubjectKind::everybody ? "$all" : format_row("{} = <<\"{}\">>", to_string(kind), name);
@@ -111,27 +111,20 @@ Json rule_json(const std::pair<AclKey, AclRow>& rule) {
        {"access", row.allow ? "allow" : "deny"}});
 }
 
-void answer_rules(const Call& call, const Rules& rules) {
-  std::string text;
-  for (const auto& [key, row] : rules) text += format_rule(key, row);
-  call.answer(text, Json::array(rules, rule_json));
-}
-
 bool list_rules(Context& context, const Call& call) {
-  Rules found;
+  std::vector<Cursor<node::AclEntry>> found;
   for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
     if (call.words.size() > 1 && kind_of(call.words[1]) != kind) continue;
-    const Rules rules = context.control.access().tables().rules(kind);
-    found.insert(found.end(), rules.begin(), rules.end());
+    found.push_back(context.control.access().tables().scan_rules(kind));
   }
-  answer_rules(call, found);
+  answer_listing(context, call, chained(std::move(found)), format_rule, rule_json);
   return true;
 }
 
 bool show_rules(Context& context, const Call& call, SubjectKind kind) {
-  Rules rules = context.control.access().tables().rules(kind);
-  std::erase_if(rules, [&](const auto& rule) { return rule.first.subject.name != call.words[2]; });
-  answer_rules(call, rules);
+  answer_listing(context, call,
+                 cursor_over(context.control.access().tables().rules_of({kind, call.words[2]})), format_rule,
+                 rule_json);
   return true;
 }
 
@@ -174,20 +167,25 @@ bool change_rule(Context& context, const Call& call, SubjectKind kind) {
   return delete_rule(context, call, subject, rest[named]);
 }
 
+std::string format_acl_list(const node::AclListEntry& list) {
+  const auto& [kind, name] = list.first;
+  std::string text = format_row("{}{}{}:\n", to_string(kind), name.empty() ? "" : " ", name);
+  for (const broker::AclRule& rule : list.second) text += format_row("  {}\n", to_string(rule));
+  return text;
+}
+
+Json acl_list_json(const node::AclListEntry& list) {
+  const auto& [kind, name] = list.first;
+  const bool all = kind == SubjectKind::everybody;
+  return Json::object({{all ? "all" : std::string(to_string(kind)), all ? Json(true) : Json(name)},
+                       {"rules", acl_rules_json(list.second)}});
+}
+
 void show_acl_lists(Context& context, const Call& call) {
-  std::string text;
-  std::vector<Json> lists;
-  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody}) {
-    for (const auto& [name, rules] : context.control.access().tables().acl_lists(kind)) {
-      text += format_row("{}{}{}:\n", to_string(kind), name.empty() ? "" : " ", name);
-      for (const broker::AclRule& rule : rules) text += format_row("  {}\n", to_string(rule));
-      const bool all = kind == SubjectKind::everybody;
-      lists.push_back(
-          Json::object({{all ? "all" : std::string(to_string(kind)), all ? Json(true) : Json(name)},
-                        {"rules", acl_rules_json(rules)}}));
-    }
-  }
-  call.answer(text, Json::array(lists));
+  std::vector<Cursor<node::AclListEntry>> lists;
+  for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username, SubjectKind::everybody})
+    lists.push_back(context.control.access().tables().scan_acl_lists(kind));
+  answer_listing(context, call, chained(std::move(lists)), format_acl_list, acl_list_json);
 }
 
 void set_acl_list(Context& context, const Call& call, const Subject& subject) {
@@ -233,21 +231,21 @@ std::string until(const BanRow& row) {
 }
 
 void list_bans(Context& context, const Call& call) {
-  const auto bans = context.control.access().tables().bans(call.now);
-  std::string text;
-  for (const auto& [subject, row] : bans) {
-    text += format_row("Banned({}={}, by={}, reason={}, at={}, until={})\n", to_string(subject.kind),
-                       subject.name, row.by, row.reason, format_datetime(row.at_s * 1000), until(row));
-  }
-  call.answer(text, Json::array(bans, [](const auto& ban) {
-                const auto& [subject, row] = ban;
-                return Json::object({{"as", std::string(to_string(subject.kind))},
-                                     {"who", subject.name},
-                                     {"by", row.by},
-                                     {"reason", row.reason},
-                                     {"at", row.at_s},
-                                     {"until", row.until_s}});
-              }));
+  const auto line = [](const node::BanEntry& ban) {
+    const auto& [subject, row] = ban;
+    return format_row("Banned({}={}, by={}, reason={}, at={}, until={})\n", to_string(subject.kind),
+                      subject.name, row.by, row.reason, format_datetime(row.at_s * 1000), until(row));
+  };
+  const auto json = [](const node::BanEntry& ban) {
+    const auto& [subject, row] = ban;
+    return Json::object({{"as", std::string(to_string(subject.kind))},
+                         {"who", subject.name},
+                         {"by", row.by},
+                         {"reason", row.reason},
+                         {"at", row.at_s},
+                         {"until", row.until_s}});
+  };
+  answer_listing(context, call, context.control.access().tables().scan_bans(call.now), line, json);
 }
 
 Result<Subject> banned_subject(const Call& call) {

@@ -149,7 +149,7 @@ bool run_subscriptions(Context& context, const Call& call) {
   }
   const bool show = call.is("show", 1);
   if (!show && !call.is("list", 0)) return false;
-  context.query(node::QueryKind::subscriptions, {}, call.now,
+  context.query(node::QueryKind::subscriptions, show ? call.words[1] : std::string(), call.now,
                 [call, show](std::vector<node::QueryReply> replies) {
                   Subscriptions found = subscriptions_of(replies);
                   if (show) std::erase_if(found, [&](const auto& s) { return s.client_id != call.words[1]; });

@@ -25,11 +25,12 @@ constexpr UsageLine data_usage[] = {
 };
 
 void export_to_file(Context& context, const Call& call) {
-  const auto file = write_backup(context, call.now);
-  if (!file) return call.refuse("The data export failed: " + file.error().message);
-  const std::string path = context.backups->path_of(file->name);
-  call.answer(fmt::format("The data has been successfully exported to {}.\n", path),
-              Json::object({{"filename", file->name}, {"path", path}, {"size", file->bytes}}));
+  write_backup(context, call.now, [&context, call](const Result<BackupFiles::File>& file) {
+    if (!file) return call.refuse("The data export failed: " + file.error().message);
+    const std::string path = context.backups->path_of(file->name);
+    call.answer(fmt::format("The data has been successfully exported to {}.\n", path),
+                Json::object({{"filename", file->name}, {"path", path}, {"size", file->bytes}}));
+  });
 }
 
 void report(const Call& call, const ImportReport& report) {
@@ -43,20 +44,33 @@ void report(const Call& call, const ImportReport& report) {
   call.done({whole ? Outcome::done : Outcome::refused, call.json ? report_json(report).text() + "\n" : text});
 }
 
+/// Version 0.1 ignored the directory, so scripts pass one that exists only on another machine.
+Result<FileSource> open_import(const BackupFiles& files, const std::string& path, std::string& remark) {
+  if (is_backup_name(path)) return files.open(path);
+  auto file = files.open_path(path);
+  const bool lacks_directory = !file && file.error().code == Errc::not_found;
+  if (!lacks_directory) return file;
+  auto stored = files.open(path.substr(path.rfind('/') + 1));
+  if (!stored) return file;
+  remark = fmt::format("{} does not exist on the node; {} was imported instead", path, stored->name);
+  return stored;
+}
+
 void import_from_file(Context& context, const Call& call) {
   // The name may hold a password: it is not repeated.
   if (call.words[1].find("://") != std::string::npos)
     return call.refuse("The data import failed: importing from a running broker requires a newer meshmq_ctl");
   if (context.backups == nullptr)
     return call.refuse("The data import failed: this node has no backup directory");
-  const std::string& name = call.words[1];
-  const auto document = is_backup_name(name) ? context.backups->read(name) : context.backups->read_path(name);
+  std::string remark;
+  const auto document = open_import(*context.backups, call.words[1], remark);
   if (!document) return call.refuse("The data import failed: " + document.error().message);
-  const auto done = [call](const Result<ImportReport>& imported) {
+  const auto done = [call, remark](Result<ImportReport> imported) {
     if (!imported) return call.refuse("The data import failed: " + imported.error().message);
+    if (!remark.empty()) imported->remarks.push_back(remark);
     report(call, *imported);
   };
-  import_data(context, *document, call.now, done, call.words.size() == 4 ? call.words[3] : "{}");
+  import_data(context, *document, done, call.words.size() == 4 ? call.words[3] : "{}");
 }
 
 /// What meshmq_ctl has fetched from another broker; answered with the number kept and a line for each other

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/listing.hpp"
 #include "admin/context/row.hpp"
 
 namespace meshmq::admin {
@@ -13,13 +14,13 @@ constexpr UsageLine delayed_usage[] = {
     {"delayed delete <Id>", "Delete a delayed message"},
 };
 
-std::string line_of(const node::DelayedMessage& waiting) {
+std::string delayed_line(const node::DelayedMessage& waiting) {
   return format_row("Delayed({}, publish_at={}, topic={}, qos={}, from={}, node={})\n", waiting.id,
                     format_datetime(waiting.due), waiting.message->topic(),
                     static_cast<int>(waiting.message->qos()), waiting.message->publisher(), waiting.node);
 }
 
-Json json_of(const node::DelayedMessage& waiting) {
+Json delayed_json(const node::DelayedMessage& waiting) {
   return Json::object({{"from", waiting.message->publisher()},
                        {"id", waiting.id},
                        {"node", waiting.node},
@@ -33,10 +34,7 @@ bool run_delayed(Context& context, const Call& call) {
     const std::size_t count = context.control.stats().delayed;
     call.answer(fmt::format("delayed/total: {}\n", count), Json::object({{"delayed", count}}));
   } else if (call.is("list", 0)) {
-    std::string text;
-    const auto all = context.control.messages().delayed().list();
-    for (const node::DelayedMessage& waiting : all) text += line_of(waiting);
-    call.answer(text, Json::array(all, json_of));
+    answer_listing(context, call, context.control.messages().delayed().scan(), delayed_line, delayed_json);
   } else if (call.is("delete", 1)) {
     if (!context.control.messages().delayed().erase(call.words[1], call.now)) {
       call.refuse("There is no delayed message " + call.words[1] + ".");

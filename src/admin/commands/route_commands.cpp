@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/listing.hpp"
+#include "admin/context/bulk.hpp"
 #include "admin/context/row.hpp"
 #include "mqtt/message.hpp"
 #include "topic/filter.hpp"
@@ -67,8 +69,17 @@ bool run_trie(Context& context, const Call& call) {
 void clean_retained(Context& context, const Call& call, const std::string& filter) {
   // Deletes in the whole cluster: a slip such as `a/#/b` must not be taken for `a/#`.
   if (!topic::is_valid_filter(filter)) return call.refuse("Invalid topic filter: " + filter);
-  const std::size_t count = context.control.messages().clean_retained(filter, call.now);
-  call.answer(fmt::format("Cleaned {} retained messages\n", count), Json::object({{"cleaned", count}}));
+  node::RetainedAndDelayed& messages = context.control.messages();
+  const auto count = std::make_shared<std::size_t>();
+  const auto erase = [&messages, count](const mqtt::MessagePtr& message, Now now) {
+    *count += messages.clean_retained(message->topic(), now);
+    return message->topic().size();
+  };
+  run_writes(context, "retainer clean", writing_each(messages.retained_store().scan(filter), erase),
+             [call, count] {
+               call.answer(fmt::format("Cleaned {} retained messages\n", *count),
+                           Json::object({{"cleaned", *count}}));
+             });
 }
 
 bool run_retainer(Context& context, const Call& call) {
@@ -76,10 +87,8 @@ bool run_retainer(Context& context, const Call& call) {
     const std::size_t count = context.control.stats().retained;
     call.answer(fmt::format("retained/total: {}\n", count), Json::object({{"retained", count}}));
   } else if (call.is("topics", 0)) {
-    std::vector<std::string> topics;
-    for (const mqtt::MessagePtr& message : context.control.messages().retained("#"))
-      topics.emplace_back(message->topic());
-    answer_lines(call, topics);
+    answer_names(context, call, context.control.messages().retained_store().scan("#"),
+                 [](const mqtt::MessagePtr& message) { return message->topic(); });
   } else if (call.is("clean", 0) || call.is("clean", 1)) {
     clean_retained(context, call, call.words.size() == 2 ? call.words[1] : "#");
   } else {

@@ -8,6 +8,8 @@
 #include <span>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/listing.hpp"
+#include "admin/context/bulk.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
 #include "admin/data/backup.hpp"
@@ -57,20 +59,30 @@ constexpr std::size_t user_name_bytes_max = 65535;
 // ---------------------------------------------------------------- user, clientid
 
 void list_users(Context& context, const Call& call, SubjectKind kind, bool only_superusers) {
-  std::string text;
-  std::vector<std::string> names;
-  for (auto& [name, row] : context.control.access().tables().users(kind)) {
-    if (only_superusers && !row.superuser) continue;
-    text.append(printable(name)).append("\n");
-    names.push_back(std::move(name));
-  }
-  call.answer(text, Json::array(names, [](const std::string& name) { return Json(name); }));
+  const auto wanted = [only_superusers](const node::UserEntry& user) {
+    return !only_superusers || user.second.superuser;
+  };
+  answer_names(context, call, only(context.control.access().tables().scan_users(kind), wanted),
+               [](const node::UserEntry& user) { return user.first.name; });
 }
 
 void change_user(Context& context, const Call& call, SubjectKind kind, const UserChange& change) {
   put_user(context, {kind, call.words[1]}, change, call.now, [call](const Result<node::UserRow>& user) {
     user ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + user.error().message);
   });
+}
+
+void import_users_at(Context& context, const std::string& path, const UserImport& how, Now now,
+                     const UsersImported& done) {
+  if (context.backups == nullptr) return done(fail(Errc::unsupported, "this node cannot read files"));
+  const auto file = context.backups->open_path(path);
+  if (!file) return done(tl::unexpected(file.error()));
+  in_background(
+      context, [file, limit = context.backups->bytes_max()] { return file->read_whole(limit); },
+      [&context, how, now, done](Result<std::string> bytes) {
+        if (!bytes) return done(tl::unexpected(bytes.error()));
+        import_users(context, *std::move(bytes), how, now, done);
+      });
 }
 
 /// `import <File> [hash] [overwrite]`
@@ -91,9 +103,7 @@ bool import_user_file(Context& context, const Call& call, SubjectKind kind) {
                       {"skipped", report->skipped},
                       {"remark", report->remark}}));
   };
-  const auto bytes = context.backups != nullptr ? context.backups->read_path(call.words[1])
-                                                : fail(Errc::unsupported, "this node cannot read files");
-  bytes ? import_users(context, *bytes, how, call.now, done) : done(tl::unexpected(bytes.error()));
+  import_users_at(context, call.words[1], how, call.now, done);
   return true;
 }
 
@@ -186,13 +196,8 @@ void look_up_scram(Context& context, const Call& call, const std::string& userna
 }
 
 void list_scram(Context& context, const Call& call) {
-  std::string text;
-  std::vector<std::string> names;
-  for (auto& [name, row] : context.control.access().tables().scram_users(digests[0])) {
-    text.append(printable(name)).append("\n");
-    names.push_back(std::move(name));
-  }
-  call.answer(text, Json::array(names, [](const std::string& name) { return Json(name); }));
+  answer_names(context, call, context.control.access().tables().scan_scram_users(digests[0]),
+               [](const node::ScramEntry& user) { return user.first; });
 }
 
 bool run_sasl(Context& context, const Call& call) {

@@ -67,7 +67,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
         next();
       }
       (void)control_->end_of_turn(now_);
-    } while (!queue_.empty());
+    } while (!queue_.empty() || !control_->jobs().idle());
   }
   void pass(Duration time) {
     now_.mono += time;

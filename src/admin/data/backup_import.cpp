@@ -1,8 +1,8 @@
+#include "admin/data/backup_import.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
-#include <boost/json/parser.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -10,16 +10,10 @@
 #include "admin/context/accounts.hpp"
 #include "admin/context/acl_json.hpp"
 #include "admin/context/client_access.hpp"
-#include "admin/context/configuration.hpp"
 #include "admin/context/formats.hpp"
-#include "admin/data/backup.hpp"
-#include "admin/data/emqx5_import.hpp"
 #include "admin/data/import_row.hpp"
-#include "admin/data/mosquitto_import.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
-#include "admin/data/tar_archive.hpp"
-#include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"
@@ -43,43 +37,40 @@ bool is_name(const std::string& name) {
 constexpr std::string_view login_kind = "auth.mnesia.as";
 constexpr std::string_view everybodys_login = "$all";
 
-class Import {
+class Import final : public RowImport {
  public:
-  Import(Context& context, Now now) : context_(context), now_(now) {}
+  Import(Context& context, const JsonOutline& outline)
+      : context_(context), outline_(outline), ours_(is_own_export(outline)) {
+    const ImportRow head(outline.members);
+    logins_ = head.text(login_kind) == "clientid" ? SubjectKind::client_id : SubjectKind::username;
+    damaged_ = head.text("version") == "4.2";
+  }
 
-  ImportReport run(const json::value& whole) {
-    const json::object& document = whole.get_object();
-    const std::string as = ImportRow(whole).text(login_kind);
-    logins_ = as == "clientid" ? SubjectKind::client_id : SubjectKind::username;
-    damaged_ = ImportRow(whole).text("version") == "4.2";
-    ours_ = ImportRow(whole).text("product") == "meshmq";
-    section(document, "blacklist", [this](const ImportRow& row) { return ban(row); });
-    accounts(document, "", node::Role::administrator);
-    accounts(document, "viewer_", node::Role::viewer);
-    section(document, "auth_mnesia", [this](const ImportRow& row) {
-      return row.has("type") ? user(row, kind_of(row.text("type"))) : user(row, by_login());
-    });
-    // EMQ X 4.1's tables have the password of each as 4.3's do.
-    section(document, "auth_clientid",
-            [this](const ImportRow& row) { return user(row, SubjectKind::client_id); });
-    section(document, "auth_username",
-            [this](const ImportRow& row) { return user(row, SubjectKind::username); });
-    section(document, "auth_scram", [this](const ImportRow& row) { return scram(row); });
-    section(document, "acl_mnesia", [this](const ImportRow& row) {
-      return row.has("allow") && !row.has("access") ? rule_of_login(row) : rule(row);
-    });
-    section(document, "acl_lists", [this](const ImportRow& row) { return acl_list(row); });
-    take_superusers();
-    section(document, "retained", [this](const ImportRow& row) { return retained(row); });
-    import_definitions(context_, document, now_, report_);
-    for (const char* name : {"schemas", "modules", "configs", "confs"}) {
-      const json::value* rows = document.if_contains(name);
-      const auto* list = rows == nullptr ? nullptr : rows->if_array();
-      if (list != nullptr && !list->empty())
-        report_.notes.push_back(
-            fmt::format("{}: {} rows skipped, not supported by MeshMQ", name, list->size()));
+  void write(const std::string& section, const ParsedRow& row, Now now) override {
+    now_ = now;
+    if (const auto it = definitions_.find(section); it != definitions_.end())
+      return it->value().get_array().push_back(row.value);
+    passed_over_ = false;
+    const std::string why =
+        section == "retained" ? retained(row.message) : take(section, ImportRow(row.value));
+    Tally& tally = tallies_[section];
+    ++tally.rows;
+    if (why.empty()) {
+      ++report_.imported[section];
+    } else if (passed_over_ && ++tally.passed_over <= listed_max) {
+      report_.remarks.push_back(fmt::format("{}, row {}: {}", section, tally.rows, why));
+    } else if (!passed_over_ && ++tally.skipped <= listed_max) {
+      report_.notes.push_back(fmt::format("{}, row {}: skipped, {}", section, tally.rows, why));
     }
-    if (by_login_ && as.empty())
+  }
+
+  ImportReport finish(Now now) override {
+    now_ = now;
+    take_superusers();
+    import_definitions(context_, definitions_, now_, report_);
+    for (const char* name : import_sections) note_unlisted(name);
+    for (const char* name : {"schemas", "modules", "configs", "confs"}) note_unsupported(name);
+    if (by_login_ && ImportRow(outline_.members).text(login_kind).empty())
       report_.remarks.push_back(
           fmt::format("Logins were imported as usernames, which is EMQ X's default. If {0} was clientid, "
                       "use: data import <File> --env '{{\"{0}\":\"clientid\"}}'",
@@ -88,28 +79,43 @@ class Import {
   }
 
  private:
-  /// `take` returns why a row is left out, or nothing.
-  template <class Take>
-  void section(const json::object& document, const std::string& name, Take&& take) {
-    const json::value* value = document.if_contains(name);
-    const auto* rows = value == nullptr ? nullptr : value->if_array();
-    if (rows == nullptr) {
-      const bool is_empty =
-          value == nullptr || value->is_null() || *value == "" || *value == json::value(json::object());
-      if (!is_empty) report_.notes.push_back(name + ": skipped, it must be a list");
-      return;
-    }
-    for (std::size_t i = 0; i < rows->size(); ++i) {
-      passed_over_ = false;
-      const std::string why = take(ImportRow((*rows)[i]));
-      if (passed_over_) {
-        report_.remarks.push_back(fmt::format("{}, row {}: {}", name, i + 1, why));
-      } else if (why.empty()) {
-        ++report_.imported[name];
-      } else {
-        report_.notes.push_back(fmt::format("{}, row {}: skipped, {}", name, i + 1, why));
-      }
-    }
+  /// One cause may affect a million rows.
+  static constexpr std::size_t listed_max = 1000;
+  struct Tally {
+    std::size_t rows = 0;
+    std::size_t skipped = 0;
+    std::size_t passed_over = 0;
+  };
+
+  /// Returns why the row is left out, or nothing.
+  std::string take(const std::string& section, const ImportRow& row) {
+    if (section == "blacklist") return ban(row);
+    if (section == "auth_mnesia") return user(row, row.has("type") ? kind_of(row.text("type")) : by_login());
+    // EMQ X 4.1's tables have the password of each as 4.3's do.
+    if (section == "auth_clientid") return user(row, SubjectKind::client_id);
+    if (section == "auth_username") return user(row, SubjectKind::username);
+    if (section == "auth_scram") return scram(row);
+    if (section == "acl_mnesia")
+      return row.has("allow") && !row.has("access") ? rule_of_login(row) : rule(row);
+    if (section == "acl_lists") return acl_list(row);
+    return account(section, row);
+  }
+
+  void note_unlisted(const std::string& name) {
+    if (const std::size_t skipped = tallies_[name].skipped; skipped > listed_max)
+      report_.notes.push_back(fmt::format("{}: {} more skipped", name, skipped - listed_max));
+    const json::value* value = outline_.members.if_contains(name);
+    const bool is_empty =
+        value == nullptr || value->is_null() || *value == "" || *value == json::value(json::object());
+    if (!is_empty && !value->is_array()) report_.notes.push_back(name + ": skipped, it must be a list");
+  }
+
+  void note_unsupported(const std::string& name) {
+    const json::value* value = outline_.members.if_contains(name);
+    std::size_t rows = value != nullptr && value->is_array() ? value->get_array().size() : 0;
+    if (outline_.long_lists.contains(name)) rows = outline_.long_lists.at(name).rows;
+    if (rows != 0)
+      report_.notes.push_back(fmt::format("{}: {} rows skipped, not supported by MeshMQ", name, rows));
   }
 
   /// Skips a row without reporting a failure.
@@ -147,13 +153,12 @@ class Import {
     return stored ? std::string() : stored.error().message;
   }
 
-  void accounts(const json::object& document, const std::string& prefix, node::Role of_section) {
+  std::string account(const std::string& section, const ImportRow& row) {
     // A row that names a role itself, as the API shows it, never gets more than that.
-    const auto role = [&](const ImportRow& row) {
-      return row.has("role") && row.text("role") != to_string(of_section) ? node::Role::viewer : of_section;
-    };
-    section(document, prefix + "apps", [&](const ImportRow& row) { return application(row, role(row)); });
-    section(document, prefix + "users", [&](const ImportRow& row) { return administrator(row, role(row)); });
+    const bool views = section.starts_with("viewer_") ||
+                       (row.has("role") && row.text("role") != to_string(node::Role::administrator));
+    const node::Role role = views ? node::Role::viewer : node::Role::administrator;
+    return section.ends_with("apps") ? application(row, role) : administrator(row, role);
   }
 
   std::string application(const ImportRow& row, node::Role role) {
@@ -257,6 +262,8 @@ class Import {
     return stored ? std::string() : stored.error().message;
   }
 
+  WallMillis next_rule_time() { return rule_time_ = std::max(rule_time_, now_.wall) + 1; }
+
   /// The last one of a login is asked first: it was written first, and the export turns them round.
   std::string rule_of_login(const ImportRow& row) {
     const std::string login = row.text("login");
@@ -268,15 +275,14 @@ class Import {
         login == everybodys_login ? Subject{SubjectKind::everybody, ""} : Subject{by_login(), login};
     context_.control.access().tables().put_acl_rule(
         subject, row.text("topic"),
-        {.created_at = now_.wall + ++rules_of_logins_, .action = *action, .allow = row.boolean("allow")},
-        now_);
+        {.created_at = next_rule_time(), .action = *action, .allow = row.boolean("allow")}, now_);
     return {};
   }
 
   /// Up to 4.2 no rule holds for them.
   void take_superusers() {
     for (const Subject& subject : superusers_) {
-      const std::int64_t newest = now_.wall + rules_of_logins_ + 1;
+      const std::int64_t newest = next_rule_time();
       node::AccessTables& tables = context_.control.access().tables();
       tables.put_acl_rule(subject, "#",
                           {.created_at = newest, .action = broker::AclAction::pubsub, .allow = true}, now_);
@@ -289,16 +295,17 @@ class Import {
           "auth_mnesia: {} superusers were each given an ACL rule that allows #", superusers_.size()));
   }
 
-  std::string retained(const ImportRow& row) {
-    const auto bytes = sasl::from_base64(row.text("message"));
-    if (!bytes) return "malformed row";
-    const auto message = mqtt::Message::decode(*bytes);
-    if (!message || (*message)->payload().empty()) return "malformed row";
-    return keep_retained(context_, *message, now_);
+  std::string retained(const mqtt::MessagePtr& message) {
+    return message ? keep_retained(context_, message, now_) : "malformed row";
   }
 
   Context& context_;
-  const Now now_;
+  const JsonOutline& outline_;
+  Now now_{};
+  std::map<std::string, Tally> tallies_;
+  /// Written together at the end, because they refer to each other.
+  json::object definitions_{
+      {"resources", json::array()}, {"shared_actions", json::array()}, {"rules", json::array()}};
   ImportReport report_;
   bool ours_ = false;
   bool damaged_ = false;  ///< by 4.2.0 to 4.2.10: passwords that are no text
@@ -306,79 +313,24 @@ class Import {
   SubjectKind logins_ = SubjectKind::username;
   bool by_login_ = false;
   std::vector<Subject> superusers_;
-  std::int64_t rules_of_logins_ = 0;
+  std::int64_t rule_time_ = 0;
 };
-
-/// First as it is, for names may hold any blank; then without what web pages and editors have added.
-Result<json::value> parse_object(std::string_view document) {
-  constexpr char no_comment = '\x01';
-  std::string problem;
-  for (const char comment : {'\0', no_comment}) {
-    const auto text = checked_text(document, "line", comment);
-    if (!text) return tl::unexpected<Error>(text.error());
-    boost::system::error_code error;
-    json::parser parser;
-    const std::string_view read = std::string_view(*text).substr(0, parser.write(*text, error));
-    if (!error) {
-      json::value value = parser.release();
-      if (value.is_object()) return value;
-      return fail(Errc::malformed, "the file is not a JSON object");
-    }
-    problem = fmt::format("line {}: invalid JSON: {}", std::ranges::count(read, '\n') + 1, error.message());
-  }
-  return fail(Errc::malformed, problem);
-}
-
-/// What a member of `overrides` names counts instead of what the document says.
-Result<json::value> parse_document(std::string_view document, std::string_view overrides) {
-  auto parsed = parse_object(document);
-  if (!parsed) return parsed;
-  json::value value = *std::move(parsed);
-  boost::system::error_code error;
-  const json::value other = json::parse(overrides, error);
-  if (error || !other.is_object()) return fail(Errc::malformed, "--env must be a JSON object");
-  for (const auto& [name, member] : other.get_object()) value.get_object()[name] = member;
-  return value;
-}
-
-ConfigValues settings_of(const json::object& document) {
-  ConfigValues values;
-  const json::value* settings = document.if_contains("settings");
-  const auto* object = settings == nullptr ? nullptr : settings->if_object();
-  if (object == nullptr) return values;
-  for (const auto& [key, value] : *object) {
-    if (value.is_string() && !value.get_string().empty())
-      values.emplace_back(std::string(key), std::string(value.get_string()));
-  }
-  return values;
-}
 
 }  // namespace
 
-void import_data(Context& context, std::string_view document, Now now,
-                 std::function<void(const Result<ImportReport>&)> done, std::string_view overrides) {
-  if (context.backups != nullptr && (is_gzip(document) || is_tar(document)))
-    return import_emqx5(context, document, now, std::move(done), overrides);
-  if (auto report = import_mosquitto(context, document, now)) return done(*std::move(report));
-  const auto value = parse_document(document, overrides);
-  if (!value) return done(tl::unexpected<Error>(value.error()));
-  const bool ours = ImportRow(*value).text("product") == "meshmq";
-  if (!ours && !ImportRow(*value).text("version").starts_with("4."))
-    return done(fail(Errc::invalid_argument, "Unsupported version."));
-  ImportReport report = Import(context, now).run(*value);
-  const ConfigValues settings = settings_of(value->get_object());
-  if (settings.empty() || context.configuration == nullptr) return done(report);
-  change_config(
-      context, settings, true, now,
-      [report = std::move(report), count = settings.size(),
-       done = std::move(done)](const std::vector<ConfigChange>& changes) mutable {
-        if (!any_refused(changes)) report.imported["settings"] = count;
-        for (const ConfigChange& change : changes) {
-          if (change.result != ConfigResult::refused) continue;
-          report.notes.push_back(fmt::format("settings, {}: skipped, {}", change.key, change.message));
-        }
-        done(report);
-      });
+std::unique_ptr<RowImport> RowImport::make(Context& context, const JsonOutline& outline) {
+  return std::make_unique<Import>(context, outline);
+}
+
+ParsedRow ParsedRow::of(const std::string& section, json::value value, std::size_t bytes) {
+  if (section != "retained") return {std::move(value), {}, bytes};
+  const auto message =
+      mqtt::Message::decode(sasl::from_base64(ImportRow(value).text("message")).value_or(""));
+  return {nullptr, message && !(*message)->payload().empty() ? *message : mqtt::MessagePtr(), bytes};
+}
+
+bool is_own_export(const JsonOutline& outline) {
+  return ImportRow(outline.members).text("product") == "meshmq";
 }
 
 Json report_json(const ImportReport& report) {

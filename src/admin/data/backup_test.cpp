@@ -14,6 +14,7 @@
 #include "admin/context/accounts.hpp"
 #include "admin/context/audit.hpp"
 #include "admin/context/context_harness.hpp"
+#include "admin/data/backup_harness.hpp"
 #include "admin/data/retained_import.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
@@ -25,35 +26,6 @@ namespace {
 
 using node::Subject;
 using node::SubjectKind;
-
-class FilesInMemory final : public BackupFiles {
- public:
-  std::size_t bytes_max() const override { return SIZE_MAX; }
-  Result<Emqx5Settings> translate_emqx5(std::string_view) const override { return Emqx5Settings(); }
-  std::vector<File> list() const override {
-    std::vector<File> all;
-    for (const auto& [name, content] : files_) all.push_back({name, content.size(), 0});
-    return all;
-  }
-  Result<std::string> read(const std::string& name) const override {
-    const auto file = files_.find(name);
-    if (file == files_.end()) return fail(Errc::not_found, "no such export file: " + name);
-    return file->second;
-  }
-  Result<void> write(const std::string& name, std::string_view content) override {
-    if (!is_backup_name(name)) return fail(Errc::invalid_argument, name);
-    files_[name] = content;
-    return {};
-  }
-  Result<void> remove(const std::string& name) override {
-    if (files_.erase(name) == 0) return fail(Errc::not_found, name);
-    return {};
-  }
-  std::string path_of(const std::string& name) const override { return "backup/" + name; }
-
- private:
-  std::map<std::string, std::string> files_;
-};
 
 class BackupTest : public testing::ContextTest {
  protected:
@@ -67,7 +39,9 @@ class BackupTest : public testing::ContextTest {
   }
   Result<ImportReport> import(const std::string& document) {
     Result<ImportReport> result = fail(Errc::timed_out, "import_data() did not call");
-    import_data(*context_, document, now_, [&](const Result<ImportReport>& report) { result = report; });
+    import_data(*context_, FileSource::of_text(document),
+                [&](const Result<ImportReport>& report) { result = report; });
+    settle();
     return result;
   }
   node::AccessTables& tables() { return control_->access().tables(); }
@@ -100,7 +74,8 @@ TEST_F(BackupTest, WhatWasEnteredComesBack) {
   const auto scram = tables().scram_user(sasl::Digest::sha256, "eve");
   ASSERT_TRUE(scram);
   const auto app = accounts().applications();
-  const std::string document = export_data(*context_, now_);
+  run({"data", "export"});
+  const std::string document = files_.last();
 
   tables().remove_user(ann, now_);
   tables().remove_user(robot, now_);
@@ -165,8 +140,8 @@ TEST_F(BackupTest, EmqxDocumentIsRead) {
   EXPECT_EQ(report->imported,
             (std::map<std::string, std::size_t>{{"acl_mnesia", 1}, {"auth_mnesia", 2}, {"blacklist", 1}}));
   ASSERT_EQ(report->notes.size(), 3U);
-  EXPECT_NE(report->notes[0].find("auth_mnesia, row 3"), std::string::npos) << report->notes[0];
-  EXPECT_NE(report->notes[1].find("acl_mnesia, row 2"), std::string::npos) << report->notes[1];
+  EXPECT_NE(report->notes[0].find("acl_mnesia, row 2"), std::string::npos) << report->notes[0];
+  EXPECT_NE(report->notes[1].find("auth_mnesia, row 3"), std::string::npos) << report->notes[1];
   EXPECT_NE(report->notes[2].find("rules, rule:1: skipped"), std::string::npos) << report->notes[2];
   EXPECT_TRUE(sasl::password_fits(tables().user({SubjectKind::username, "ann"})->hash, "one"));
   EXPECT_FALSE(sasl::password_fits(tables().user({SubjectKind::username, "ann"})->hash, "two"));

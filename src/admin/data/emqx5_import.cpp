@@ -6,9 +6,11 @@
 #include <boost/json/parse.hpp>
 #include <memory>
 #include <set>
+#include <type_traits>
 #include <utility>
 
 #include "admin/context/accounts.hpp"
+#include "admin/context/bulk.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/data/emqx5_export.hpp"
 #include "admin/data/retained_import.hpp"
@@ -32,23 +34,45 @@ class Emqx5RowWriter {
         report_(report) {}
 
   /// Restrictions come before users, because other nodes apply rows as they arrive.
-  void run(const Emqx5Export& data) {
+  node::Jobs::Step steps(Emqx5Export& data) {
     skipped_ = data.skipped;
-    for (const auto& ban : data.bans) write_ban(ban);
-    for (const auto& list : data.acl_lists)
+    drop_unusable_users(data.users);
+    add(data.bans, [this](const auto& ban) { write_ban(ban); });
+    add(data.acl_lists, [this](const auto& list) {
       count("acl_lists", list.name.empty() ? "all" : list.name, write_acl_list(list));
-    write_users(data.users);
-    for (const auto& user : data.scram_users) count("auth_scram", user.name, write_scram_user(user));
-    for (const auto& key : data.api_keys) write_key(key);
-    for (const auto& account : data.administrators) write_administrator(account);
-    for (const mqtt::MessagePtr& message : data.retained) write_retained(message);
+    });
+    add(data.users, [this](const auto& user) { count("auth_mnesia", user.name, write_user(user)); });
+    add(data.scram_users,
+        [this](const auto& user) { count("auth_scram", user.name, write_scram_user(user)); });
+    add(data.api_keys, [this](const auto& key) { write_key(key); });
+    add(data.administrators, [this](const auto& account) { write_administrator(account); });
+    add(data.retained, [this](const auto& message) { write_retained(message); });
+    steps_.emplace_back([this](Budget&, Now) {
+      finish();
+      return true;
+    });
+    return in_sequence(std::move(steps_));
+  }
+
+ private:
+  template <class Row, class Write>
+  void add(std::vector<Row>& rows, Write write) {
+    steps_.push_back(
+        writing_each(cursor_over(std::move(rows)), [this, write](const Row& row, Now now) -> std::size_t {
+          now_ = now;
+          write(row);
+          if constexpr (std::is_same_v<Row, mqtt::MessagePtr>) return row->footprint();
+          return sizeof row;
+        }));
+  }
+
+  void finish() {
     import_definitions(context_, settings_.definitions, now_, report_);
     skipped_.append_to(report_.notes);
     if (expired_ > 0)
       report_.remarks.push_back(fmt::format("Expired bans and retained messages: {}", expired_));
   }
 
- private:
   static node::SubjectKind kind_for(bool by_client_id) {
     return by_client_id ? node::SubjectKind::client_id : node::SubjectKind::username;
   }
@@ -85,13 +109,13 @@ class Emqx5RowWriter {
     return written;
   }
 
-  void write_users(const std::vector<Emqx5Export::User>& users) {
+  void drop_unusable_users(std::vector<Emqx5Export::User>& users) {
     if (!users.empty() && settings_.hash_scheme.empty()) {
-      return skipped_.add("auth_mnesia", fmt::format("{} users", users.size()),
-                          "no enabled built-in authenticator says how their passwords are hashed; start the "
-                          "node with EMQX's configuration, or set auth.mnesia.import_hash");
+      skipped_.add("auth_mnesia", fmt::format("{} users", users.size()),
+                   "no enabled built-in authenticator says how their passwords are hashed; start the "
+                   "node with EMQX's configuration, or set auth.mnesia.import_hash");
+      users.clear();
     }
-    for (const auto& user : users) count("auth_mnesia", user.name, write_user(user));
   }
 
   Result<void> write_user(const Emqx5Export::User& user) {
@@ -164,8 +188,9 @@ class Emqx5RowWriter {
   Context& context_;
   node::AccessAdmin& access_;
   const Emqx5Settings& settings_;
-  const Now now_;
+  Now now_;
   ImportReport& report_;
+  std::vector<node::Jobs::Step> steps_;
   SkippedRows skipped_;
   std::size_t expired_ = 0;
 };
@@ -178,9 +203,9 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
   Emqx5Import(Context& context, bool with_settings, Now now, Done done)
       : context_(context), with_settings_(with_settings), now_(now), done_(std::move(done)) {}
 
-  void start(std::string_view archive) {
+  void start(std::string archive) {
     context_.host.offload(
-        [data = data_, bytes = std::string(archive), limit = context_.backups->bytes_max()] {
+        [data = data_, bytes = std::move(archive), limit = context_.backups->bytes_max()] {
           *data = read_emqx5_export(bytes, limit);
         },
         [self = shared_from_this()] { self->change_settings(); });
@@ -230,8 +255,9 @@ class Emqx5Import : public std::enable_shared_from_this<Emqx5Import> {
   }
 
   void write_rows() {
-    Emqx5RowWriter(context_, settings_, now_, report_).run(**data_);
-    done_(report_);
+    const auto writer = std::make_shared<Emqx5RowWriter>(context_, settings_, now_, report_);
+    run_writes(context_, "data import", writer->steps(**data_),
+               [writer, self = shared_from_this()] { self->done_(self->report_); });
   }
 
   Context& context_;
@@ -255,11 +281,11 @@ Result<bool> wants_emqx5_settings(std::string_view overrides) {
 
 }  // namespace
 
-void import_emqx5(Context& context, std::string_view archive, Now now,
+void import_emqx5(Context& context, std::string archive, Now now,
                   std::function<void(const Result<ImportReport>&)> done, std::string_view overrides) {
   const auto with_settings = wants_emqx5_settings(overrides);
   if (!with_settings) return done(tl::unexpected(with_settings.error()));
-  std::make_shared<Emqx5Import>(context, *with_settings, now, std::move(done))->start(archive);
+  std::make_shared<Emqx5Import>(context, *with_settings, now, std::move(done))->start(std::move(archive));
 }
 
 }  // namespace meshmq::admin

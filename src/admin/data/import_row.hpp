@@ -12,6 +12,7 @@ namespace meshmq::admin {
 class ImportRow {
  public:
   explicit ImportRow(const boost::json::value& value) : object_(value.if_object()) {}
+  explicit ImportRow(const boost::json::object& object) : object_(&object) {}
 
   /// Also one that Erlang wrote as a list of its characters. Empty if it is missing or no text.
   std::string text(std::string_view name) const;

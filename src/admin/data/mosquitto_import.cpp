@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "admin/context/bulk.hpp"
 #include "admin/data/mosquitto_database.hpp"
 #include "admin/data/retained_import.hpp"
 #include "base/text.hpp"
@@ -52,43 +53,69 @@ bool is_password_file(std::string_view file) {
   return first.good();
 }
 
-ImportReport import_password_file(Context& context, std::string_view text, Now now) {
-  ImportReport report;
+struct MosquittoRows {
+  std::vector<std::pair<std::string, std::string>> users{};  ///< name and hash
+  std::vector<mqtt::MessagePtr> retained{};
+  ImportReport report{};
+};
+
+Result<MosquittoRows> rows_of_password_file(std::string_view file) {
+  constexpr std::size_t megabytes_max = 64;
+  if (file.size() > megabytes_max * 1024 * 1024)
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("the password file exceeds the limit of {} MB; import it in parts", megabytes_max));
+  const auto checked = checked_text(file, "line", '#');
+  if (!checked) return tl::unexpected<Error>(checked.error());
+  MosquittoRows rows;
+  std::string_view text = *checked;
   std::size_t number = 0;
   for (PasswordLine line = next_line(text, number); !line.name.empty() || !text.empty();
        line = next_line(text, number)) {
     if (line.good()) {
-      context.control.access().tables().put_user({node::SubjectKind::username, std::string(line.name)},
-                                                 {.created_at = now.wall, .hash = std::string(line.hash)},
-                                                 now);
-      ++report.imported["users"];
+      rows.users.emplace_back(line.name, line.hash);
     } else {
       // A wrong line may hold a password: the report does not repeat it.
-      report.notes.push_back(fmt::format(
+      rows.report.notes.push_back(fmt::format(
           "line {}: skipped, expected username:hash; `mosquitto_passwd -U` hashes plain-text passwords",
           number));
     }
   }
-  return report;
+  return rows;
 }
 
-Result<ImportReport> import_retained(Context& context, std::string_view file, Now now) {
-  const auto database = read_mosquitto_database(file, now.wall);
+Result<MosquittoRows> rows_of_database(std::string_view file, Now now) {
+  auto database = read_mosquitto_database(file, now.wall);
   if (!database) return tl::unexpected<Error>(database.error());
-  ImportReport report;
-  for (const mqtt::MessagePtr& message : database->retained) {
-    if (const std::string why = keep_retained(context, message, now); why.empty()) {
-      ++report.imported["retained"];
-    } else {
-      report.notes.push_back(fmt::format("{}: skipped, {}", message->topic(), why));
-    }
-  }
+  MosquittoRows rows{.retained = std::move(database->retained)};
   if (database->expired != 0)
-    report.remarks.push_back(fmt::format("{} retained messages have expired", database->expired));
+    rows.report.remarks.push_back(fmt::format("{} retained messages have expired", database->expired));
   if (database->sessions != 0)
-    report.remarks.push_back(fmt::format(
+    rows.report.remarks.push_back(fmt::format(
         "{} persistent sessions were not imported; their clients must subscribe again", database->sessions));
-  return report;
+  return rows;
+}
+
+void write_mosquitto_rows(Context& context, MosquittoRows rows, const Imported& done) {
+  const auto report = std::make_shared<ImportReport>(std::move(rows.report));
+  const auto write_user = [&context, report](const auto& user, Now now) {
+    context.control.access().tables().put_user({node::SubjectKind::username, user.first},
+                                               {.created_at = now.wall, .hash = user.second}, now);
+    ++report->imported["users"];
+    return user.first.size() + user.second.size();
+  };
+  const auto write_message = [&context, report](const mqtt::MessagePtr& message, Now now) {
+    if (const std::string why = keep_retained(context, message, now); why.empty()) {
+      ++report->imported["retained"];
+    } else {
+      report->notes.push_back(fmt::format("{}: skipped, {}", message->topic(), why));
+    }
+    return message->footprint();
+  };
+  run_writes(context, "data import",
+             rows.users.empty() ? writing_each(cursor_over(std::move(rows.retained)), write_message)
+                                : writing_each(cursor_over(std::move(rows.users)), write_user),
+             [report, done] { done(*report); });
 }
 
 }  // namespace
@@ -97,17 +124,16 @@ bool is_of_mosquitto(std::string_view file) {
   return is_mosquitto_database(file) || is_password_file(file);
 }
 
-std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::string_view file, Now now) {
-  if (is_mosquitto_database(file)) return import_retained(context, file, now);
-  if (!is_password_file(file)) return std::nullopt;
-  constexpr std::size_t megabytes_max = 64;
-  if (file.size() > megabytes_max * 1024 * 1024)
-    return fail(
-        Errc::invalid_argument,
-        fmt::format("the password file exceeds the limit of {} MB; import it in parts", megabytes_max));
-  const auto checked = checked_text(file, "line", '#');
-  if (!checked) return tl::unexpected<Error>(checked.error());
-  return import_password_file(context, *checked, now);
+void import_mosquitto(Context& context, std::string file, Now now, const Imported& done) {
+  in_background(
+      context,
+      [file = std::move(file), now] {
+        return is_mosquitto_database(file) ? rows_of_database(file, now) : rows_of_password_file(file);
+      },
+      [&context, done](Result<MosquittoRows> rows) {
+        if (!rows) return done(tl::unexpected(rows.error()));
+        write_mosquitto_rows(context, *std::move(rows), done);
+      });
 }
 
 }  // namespace meshmq::admin

@@ -1,7 +1,7 @@
 #pragma once
 // What mosquitto has in files of its own: users and retained messages.
 
-#include <optional>
+#include <string>
 #include <string_view>
 
 #include "admin/data/backup.hpp"
@@ -12,7 +12,7 @@ namespace meshmq::admin {
 
 /// Whether it is a mosquitto.db or a file that mosquitto_passwd has written.
 bool is_of_mosquitto(std::string_view file);
-/// Nothing if it is neither. Users keep their passwords.
-std::optional<Result<ImportReport>> import_mosquitto(Context& context, std::string_view file, Now now);
+/// As import_data(), for such a file. Users keep their passwords.
+void import_mosquitto(Context& context, std::string file, Now now, const Imported& done);
 
 }  // namespace meshmq::admin

@@ -13,7 +13,8 @@ std::string keep_retained(Context& context, const mqtt::MessagePtr& message, Now
   const auto kept = context.control.messages().retained(message->topic());
   if (!kept.empty() && kept.front() == message) return {};
   return fmt::format(
-      "its {} bytes exceed retainer.max_payload_size, or retainer.max_retained_messages is reached",
+      "its {} bytes exceed retainer.max_payload_size, or retainer.max_retained_messages or node.memory_mark "
+      "is reached",
       message->payload().size());
 }
 

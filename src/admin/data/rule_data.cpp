@@ -19,16 +19,8 @@ std::vector<Definition> read_definitions(const boost::json::object& document, co
                                          Result<Definition> (*decode)(std::string_view),
                                          ImportReport& report) {
   std::vector<Definition> definitions;
-  const boost::json::value* value = document.if_contains(section);
-  if (value == nullptr || value->is_null() || *value == "" ||
-      *value == boost::json::value(boost::json::object()))
-    return definitions;
-  if (!value->is_array()) {
-    report.notes.push_back(section + ": skipped, it must be a list");
-    return definitions;
-  }
   std::size_t row = 0;
-  for (const boost::json::value& item : value->get_array()) {
+  for (const boost::json::value& item : document.at(section).as_array()) {
     ++row;
     auto definition = decode(boost::json::serialize(item));
     if (definition)

@@ -9,7 +9,7 @@
 #include <optional>
 #include <utility>
 
-#include "admin/context/context.hpp"
+#include "admin/context/bulk.hpp"
 #include "base/csv.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
@@ -58,21 +58,25 @@ Result<ImportedUser> imported_user(const Field& field, const UserImport& how) {
   return user;
 }
 
+Result<void> check_user_columns(const CsvTable& table, const UserImport& how) {
+  if (table.columns.empty() || table.has("user_id")) return {};
+  return fail(Errc::malformed,
+              fmt::format("the first row must name the columns, such as user_id,{},is_superuser",
+                          how.hashed ? "password_hash,salt" : "password"));
+}
+
 Result<ImportedUsers> users_of_csv(std::string_view text, const UserImport& how) {
-  const auto table = read_csv(text);
-  if (!table) return tl::unexpected(table.error());
-  if (!table->columns.empty() && !table->has("user_id"))
-    return fail(Errc::malformed,
-                fmt::format("the first row must name the columns, such as user_id,{},is_superuser",
-                            how.hashed ? "password_hash,salt" : "password"));
   ImportedUsers users;
-  for (const CsvRow& row : table->rows) {
-    auto user =
-        imported_user([&](std::string_view name) { return std::string(table->cell(row, name)); }, how);
+  const auto take = [&](const CsvTable& table, const CsvRow& row) -> Result<void> {
+    if (auto checked = check_user_columns(table, how); !checked) return checked;
+    auto user = imported_user([&](std::string_view name) { return std::string(table.cell(row, name)); }, how);
     if (!user) return fail(Errc::malformed, fmt::format("line {}: {}", row.line, user.error().message));
     users.push_back(*std::move(user));
-  }
-  return users;
+    return {};
+  };
+  return read_csv(text, take)
+      .and_then([&](const CsvTable& table) { return check_user_columns(table, how); })
+      .map([&] { return std::move(users); });
 }
 
 /// An ID may be a number, and a flag a boolean.
@@ -110,21 +114,75 @@ void hash_passwords(ImportedUsers& users, const sasl::PasswordHashing& hashing, 
   }
 }
 
-void write_users(node::AccessTables& tables, ImportedUsers& users, const UserImport& how, Now now,
-                 UserImportReport& report) {
-  for (ImportedUser& user : users) {
-    const node::Subject subject{how.kind, std::move(user.name)};
-    const auto known = tables.user(subject);
-    ++(!known ? report.added : how.overwrite ? report.replaced : report.skipped);
-    if (known && !how.overwrite) continue;
-    tables.put_user(subject,
-                    {.created_at = known ? known->created_at : now.wall,
-                     .hash = std::move(user.secret),
-                     .superuser = user.superuser,
-                     .from_bootstrap = how.bootstrap},
-                    now);
+/// Drops the users that must stay as they are, hashes the passwords of the others, and writes them.
+class UserStoring : public std::enable_shared_from_this<UserStoring> {
+ public:
+  UserStoring(Context& context, UserImport how, Now now, UsersImported done)
+      : context_(context),
+        access_(context.control.access()),
+        how_(std::move(how)),
+        started_(now.wall),
+        done_(std::move(done)) {}
+
+  void start(ImportedUsers users) {
+    users_.reserve(users.size());
+    context_.control.jobs().start("user import", [self = shared_from_this(),
+                                                  rows = cursor_over(std::move(users))](Budget& budget, Now) {
+      if (!rows.advance(budget, [&](const ImportedUser& user) { self->select(user); })) return false;
+      self->hash();
+      return true;
+    });
   }
-}
+
+ private:
+  void select(const ImportedUser& user) {
+    if (how_.overwrite || !access_.tables().user({how_.kind, user.name})) return users_.push_back(user);
+    ++report_.skipped;
+  }
+
+  void hash() {
+    if (how_.hashed) return write_all();
+    sasl::PasswordHashing hashing = access_.config().password_hashing;
+    const std::size_t threshold = access_.config().access.bulk_threshold;
+    if (hashing.scheme == "argon2id" && users_.size() > threshold) {
+      hashing.scheme = "sha256";
+      report_.remark = fmt::format(
+          "{} passwords are more than auth.mnesia.bulk_threshold ({}), and were stored as salted SHA-256 "
+          "instead of Argon2id",
+          users_.size(), threshold);
+    }
+    context_.host.offload([this, hashing, seed = access_.salt()] { hash_passwords(users_, hashing, seed); },
+                          [self = shared_from_this()] { self->write_all(); });
+  }
+
+  void write_all() {
+    run_writes(context_, "user import",
+               writing_each(cursor_over(std::move(users_)), std::bind_front(&UserStoring::write, this)),
+               [self = shared_from_this()] { self->done_(self->report_); });
+  }
+
+  std::size_t write(const ImportedUser& user, Now now) {
+    const node::Subject subject{how_.kind, user.name};
+    const auto known = access_.tables().user(subject);
+    ++(!known ? report_.added : how_.overwrite ? report_.replaced : report_.skipped);
+    if (known && !how_.overwrite) return 0;
+    access_.tables().put_user(subject,
+                              {.created_at = known ? known->created_at : started_,
+                               .hash = user.secret,
+                               .superuser = user.superuser,
+                               .from_bootstrap = how_.bootstrap},
+                              now);
+    return user.name.size() + user.secret.size();
+  }
+
+  Context& context_;
+  node::AccessAdmin& access_;
+  const UserImport how_;
+  const WallMillis started_;
+  const UsersImported done_;
+  ImportedUsers users_;
+  UserImportReport report_;
+};
 
 }  // namespace
 
@@ -139,36 +197,14 @@ Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserI
 
 void store_users(Context& context, std::vector<ImportedUser> users, const UserImport& how, Now now,
                  UsersImported done) {
-  node::AccessAdmin& access = context.control.access();
-  UserImportReport report;
-  const auto exists = [&](const ImportedUser& user) {
-    return access.tables().user({how.kind, user.name}).has_value();
-  };
-  if (!how.overwrite) report.skipped = std::erase_if(users, exists);
-  sasl::PasswordHashing hashing = access.config().password_hashing;
-  const std::size_t threshold = access.config().access.bulk_threshold;
-  if (!how.hashed && hashing.scheme == "argon2id" && users.size() > threshold) {
-    hashing.scheme = "sha256";
-    report.remark = fmt::format(
-        "{} passwords are more than auth.mnesia.bulk_threshold ({}), and were stored as salted SHA-256 "
-        "instead of Argon2id",
-        users.size(), threshold);
-  }
-  const auto shared = std::make_shared<ImportedUsers>(std::move(users));
-  const auto work = [shared, hashed = how.hashed, hashing, seed = access.salt()] {
-    if (!hashed) hash_passwords(*shared, hashing, seed);
-  };
-  context.host.offload(work, [&access, shared, how, now, report, finish = std::move(done)]() mutable {
-    write_users(access.tables(), *shared, how, now, report);
-    finish(report);
-  });
+  std::make_shared<UserStoring>(context, how, now, std::move(done))->start(std::move(users));
 }
 
-void import_users(Context& context, std::string_view bytes, UserImport how, Now now, UsersImported done) {
+void import_users(Context& context, std::string bytes, UserImport how, Now now, UsersImported done) {
   if (how.scheme.empty()) how.scheme = context.control.access().config().access.import_hash;
   const auto users = std::make_shared<Result<ImportedUsers>>();
-  const auto work = [users, how, text = std::string(bytes)] { *users = read_users(text, how); };
-  context.host.offload(work, [&context, users, how, now, finish = std::move(done)] {
+  auto work = [users, how, text = std::move(bytes)] { *users = read_users(text, how); };
+  context.host.offload(std::move(work), [&context, users, how, now, finish = std::move(done)] {
     if (!*users) return finish(tl::unexpected(users->error()));
     store_users(context, std::move(**users), how, now, finish);
   });

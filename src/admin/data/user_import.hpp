@@ -44,6 +44,6 @@ Result<std::vector<ImportedUser>> read_users(std::string_view bytes, const UserI
 void store_users(Context& context, std::vector<ImportedUser> users, const UserImport& how, Now now,
                  UsersImported done);
 /// Both steps. A file with an error changes nothing. An empty `how.scheme` means auth.mnesia.import_hash.
-void import_users(Context& context, std::string_view bytes, UserImport how, Now now, UsersImported done);
+void import_users(Context& context, std::string bytes, UserImport how, Now now, UsersImported done);
 
 }  // namespace meshmq::admin

@@ -84,6 +84,11 @@ struct Channel {
 // Allocation sizes grow in steps of 16 bytes.
 static_assert(sizeof(Channel) <= 136);
 
+/// Identifies a connection also after its ConnId has been reused.
+inline std::uint64_t connection_key(ConnId conn, std::uint32_t generation) {
+  return std::uint64_t{generation} << 32 | conn.value;
+}
+
 inline CachedAuthorization* authorization_of(const Channel& channel) {
   return channel.auth ? channel.auth->cached_auth.get() : nullptr;
 }

@@ -123,6 +123,8 @@ void Closing::count_end(const Channel& channel, Now now) {
 }
 
 void Closing::withdraw(Channel& channel) {
+  if (channel.pending_subscribes > 0)
+    world_.node.router.subscriber_gone(connection_key(channel.conn, channel.generation));
   if (channel.claim.value != 0) world_.node.sessions.unclaim(std::exchange(channel.claim, {}));
   if (channel.auth && channel.auth->exchange.value != 0)
     world_.node.admissions.withdraw(std::exchange(channel.auth->exchange, {}));

@@ -147,7 +147,8 @@ void Subscribing::ask_router(Channel& channel, SubscribeToken token, Pending pen
   world_.dispatcher.fresh().watch(true);
   if (++channel.pending_subscribes >= pending_subscribes_max)
     world_.sender.pause(channel, PauseReason::subscribes);
-  world_.node.router.subscribe(token, std::move(filters));
+  world_.node.router.subscribe_for(connection_key(channel.conn, channel.generation), token,
+                                   std::move(filters));
 }
 
 bool Subscribing::awaits_group(const Channel& channel) const {

@@ -95,9 +95,10 @@ void Subscribing::settle_claims(Pending& pending, SubscribeToken token,
   if (pending.accepted.empty()) return;
   std::vector<SubscribeFilter> filters;
   for (const Accepted& accepted : pending.accepted) {
-    filters.push_back({accepted.filter, false, accepted.retained});
+    filters.push_back({accepted.filter, false, accepted.retained && session != nullptr});
   }
-  world_.node.router.subscribe(token, std::move(filters));
+  world_.node.router.subscribe_for(connection_key(pending.conn, pending.generation), token,
+                                   std::move(filters));
 }
 
 void Subscribing::settle_claim(Pending& pending, Accepted& accepted, Session* session, bool may_have) {

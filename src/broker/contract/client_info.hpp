@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -58,6 +59,14 @@ struct SubscriptionInfo {
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool no_local = false;
   bool retain_as_published = false;
+};
+
+/// The clients or subscriptions that a listing needs, so that workers copy no others. All workers call the
+/// predicates concurrently; an empty one accepts everything.
+struct Selection {
+  std::size_t rows_max = SIZE_MAX;  ///< the first ones, by client ID and filter
+  std::function<bool(const ClientInfo&)> wants_client{};
+  std::function<bool(const SubscriptionInfo&)> wants_subscription{};
 };
 
 /// Current sizes, for `broker stats`.

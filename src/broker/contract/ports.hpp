@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/strong_id.hpp"
@@ -122,6 +123,13 @@ class Router {
   /// when all running peers have these filters and all earlier unroute() and share() changes. `filters` may
   /// be empty.
   virtual void subscribe(SubscribeToken token, std::vector<SubscribeFilter> filters) = 0;
+  /// The same for a client. `connection` is never reused, and its requests are answered in order.
+  virtual void subscribe_for(std::uint64_t /*connection*/, SubscribeToken token,
+                             std::vector<SubscribeFilter> filters) {
+    subscribe(token, std::move(filters));
+  }
+  /// The connection has closed. Its requests are still answered, but need no retained messages.
+  virtual void subscriber_gone(std::uint64_t /*connection*/) {}
   /// The worker's last subscriber of this filter is gone.
   virtual void unroute(std::string_view filter) = 0;
   /// This worker's members of a shared group have changed; a total of 0 means that none is left.

@@ -157,7 +157,7 @@ constexpr Key management_table[] = {
      Type::bytes,
      restart,
      "256MB",
-     "Maximum size of a file that is imported or downloaded",
+     "Maximum size of an imported file; in a MeshMQ export, of each entry",
      set_management<&Management::import_bytes_max>,
      {1024, INT64_MAX}},
     {"prometheus.emqx_names", Type::flag, at_once, "off",

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <tuple>
 
 #include "node/tables/decoded_rows.hpp"
 
@@ -17,10 +16,17 @@ constexpr AclRow list_guard{.created_at = INT64_MAX};
 
 const AclListRow unreadable_list{{{.topics = {{"#"}}}}};
 
-bool newer(const std::pair<AclKey, AclRow>& a, const std::pair<AclKey, AclRow>& b) {
-  if (a.second.created_at != b.second.created_at) return a.second.created_at > b.second.created_at;
-  return std::tie(a.first.subject, a.first.topic, a.second.action) <
-         std::tie(b.first.subject, b.first.topic, b.second.action);
+/// For a table whose keys are subjects. `decode` returns an optional row.
+template <class Row, class Decode>
+Cursor<std::pair<Subject, Row>> by_subject(const Cursor<LwwRows::Entry>& rows, Decode decode) {
+  using Entry = std::pair<Subject, Row>;
+  const auto convert = [decode](const LwwRows::Entry& stored) -> std::optional<Entry> {
+    auto subject = Subject::from_key(stored.first);
+    std::optional<Row> row = decode(stored.second);
+    if (!subject || !row) return std::nullopt;
+    return Entry{*std::move(subject), *std::move(row)};
+  };
+  return transformed<Entry>(rows, convert, rows.size);
 }
 
 }  // namespace
@@ -83,13 +89,8 @@ bool AccessTables::remove_user(const Subject& subject, Now now) {
   return true;
 }
 
-std::vector<std::pair<std::string, UserRow>> AccessTables::users(SubjectKind kind) const {
-  std::vector<std::pair<std::string, UserRow>> result;
-  for_each_row<UserRow>(users_, [&](std::string_view key, UserRow row) {
-    auto subject = Subject::from_key(key);
-    if (subject && subject->kind == kind) result.emplace_back(std::move(subject->name), std::move(row));
-  });
-  return result;
+Cursor<UserEntry> AccessTables::scan_users(SubjectKind kind) const {
+  return by_subject<UserRow>(users_.scan(Subject{kind, {}}.key()), &UserRow::decode);
 }
 
 void AccessTables::user_replaced(std::string_view key, std::string_view before, std::string_view after) {
@@ -123,13 +124,11 @@ bool AccessTables::remove_scram_user(sasl::Digest digest, std::string_view usern
   return true;
 }
 
-std::vector<std::pair<std::string, ScramRow>> AccessTables::scram_users(sasl::Digest digest) const {
-  std::vector<std::pair<std::string, ScramRow>> result;
-  const std::string prefix = scram_key(digest, "");
-  for_each_row<ScramRow>(scram_users_, [&](std::string_view key, ScramRow row) {
-    if (key.starts_with(prefix)) result.emplace_back(key.substr(prefix.size()), std::move(row));
+Cursor<ScramEntry> AccessTables::scan_scram_users(sasl::Digest digest) const {
+  return transformed<ScramEntry>(scram_users_.scan(scram_key(digest, "")), [](const LwwRows::Entry& stored) {
+    auto row = ScramRow::decode(stored.second);
+    return row ? std::optional(ScramEntry(stored.first.substr(1), *std::move(row))) : std::nullopt;
   });
-  return result;
 }
 
 bool AccessTables::is_scram_user(std::string_view username) const {
@@ -190,11 +189,14 @@ void AccessTables::acl_changed(std::string_view key, std::string_view value) {
   auto rule = acl_from_key(key);
   if (!rule || rule->topic == list_guard_topic) return;
   changed_acl_.insert(rule->subject);
-  SubjectAcl& rules = subjects_[rule->subject];
+  auto& [subject, rules] = *subjects_.try_emplace(rule->subject).first;
+  auto& [topic, rows] = *rules.by_topic.try_emplace(rule->topic).first;
+  AclOrder& order = acl_order_[subject.kind];
   rules.asked.reset();
+  order.remove(subject, topic, rows);
   if (!value.empty()) {
-    rules.by_topic[std::move(rule->topic)] = AclRows::decode(value).value_or(AclRows(AclRow{}));
-    return;
+    rows = AclRows::decode(value).value_or(AclRows(AclRow{}));
+    return order.add(subject, topic, rows);
   }
   rules.by_topic.erase(rule->topic);
   if (rules.by_topic.empty()) subjects_.erase(rule->subject);
@@ -228,15 +230,10 @@ bool AccessTables::remove_acl_list(const Subject& subject, Now now) {
   return exists;
 }
 
-std::vector<std::pair<std::string, broker::AclRules>> AccessTables::acl_lists(SubjectKind kind) const {
-  std::vector<std::pair<std::string, broker::AclRules>> result;
-  lists_.for_each_live([&](std::string_view key, std::string_view value) {
-    auto subject = Subject::from_key(key);
-    if (subject && subject->kind == kind)
-      result.emplace_back(std::move(subject->name),
-                          AclListRow::decode(value).value_or(unreadable_list).rules);
+Cursor<AclListEntry> AccessTables::scan_acl_lists(SubjectKind kind) const {
+  return by_subject<broker::AclRules>(lists_.scan(Subject{kind, {}}.key()), [](std::string_view value) {
+    return AclListRow::decode(value).value_or(unreadable_list).rules;
   });
-  return result;
 }
 
 broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
@@ -245,13 +242,8 @@ broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
   if (it == subjects_.end()) return list.empty() ? nullptr : std::make_shared<const broker::AclRules>(list);
   SubjectAcl& rules = it->second;
   if (rules.asked) return rules.asked;
-  std::vector<std::pair<AclKey, AclRow>> sorted;
-  for (const auto& [topic, rows] : rules.by_topic) {
-    for (const AclRow& row : rows.all()) sorted.push_back({{subject, topic}, row});
-  }
-  std::sort(sorted.begin(), sorted.end(), newer);
   auto made = std::make_shared<broker::AclRules>();
-  for (auto& [key, row] : sorted) {
+  for (const auto& [key, row] : rules_of(subject)) {
     made->push_back(
         {.allow = row.allow, .action = row.action, .topics = {broker::AclTopic::from_text(key.topic)}});
   }
@@ -259,16 +251,31 @@ broker::AclRulesPtr AccessTables::acl_of(const Subject& subject) {
   return rules.asked = std::move(made);
 }
 
-std::vector<std::pair<AclKey, AclRow>> AccessTables::rules(SubjectKind kind) const {
-  std::vector<std::pair<AclKey, AclRow>> result;
-  for (const auto& [subject, rules] : subjects_) {
-    if (subject.kind != kind) continue;
-    for (const auto& [topic, rows] : rules.by_topic) {
-      for (const AclRow& row : rows.all()) result.push_back({{subject, topic}, row});
-    }
+std::vector<AclEntry> AccessTables::rules_of(const Subject& subject) const {
+  std::vector<AclEntry> result;
+  const auto it = subjects_.find(subject);
+  if (it == subjects_.end()) return result;
+  for (const auto& [topic, rows] : it->second.by_topic) {
+    for (const AclRow& row : rows.all()) result.push_back({{subject, topic}, row});
   }
-  std::sort(result.begin(), result.end(), newer);
+  std::sort(result.begin(), result.end(), AclOrder::newer);
   return result;
+}
+
+Cursor<AclEntry> AccessTables::scan_rules(SubjectKind kind) const {
+  const auto it = acl_order_.find(kind);
+  return it == acl_order_.end() ? cursor_over<AclEntry>({}) : it->second.scan();
+}
+
+Cursor<AclEntry> AccessTables::scan_rules_by_key() const {
+  return {[table = rules_.scan()](Budget& budget, const Cursor<AclEntry>::Visit& visit) {
+    return table.advance(budget, [&](const LwwRows::Entry& stored) {
+      const auto key = acl_from_key(stored.first);
+      if (!key || key->topic == list_guard_topic) return;
+      const AclRows rows = AclRows::decode(stored.second).value_or(AclRows(AclRow{}));
+      for (const AclRow& row : rows.all()) visit({*key, row});
+    });
+  }};
 }
 
 // ---------------------------------------------------------------- bans
@@ -310,13 +317,9 @@ bool AccessTables::remove_ban(const Subject& subject, Now now) {
   return true;
 }
 
-std::vector<std::pair<Subject, BanRow>> AccessTables::bans(Now now) const {
-  std::vector<std::pair<Subject, BanRow>> result;
-  for_each_row<BanRow>(bans_, [&](std::string_view key, BanRow row) {
-    auto subject = Subject::from_key(key);
-    if (subject && !row.over(now.wall)) result.emplace_back(*std::move(subject), std::move(row));
-  });
-  return result;
+Cursor<BanEntry> AccessTables::scan_bans(Now now) const {
+  return only(by_subject<BanRow>(bans_.scan(), &BanRow::decode),
+              [now](const BanEntry& ban) { return !ban.second.over(now.wall); });
 }
 
 }  // namespace meshmq::node

@@ -13,12 +13,18 @@
 #include "base/time.hpp"
 #include "broker/acl/acl_rule.hpp"
 #include "node/access/access_rows.hpp"
+#include "node/access/acl_order.hpp"
 #include "node/contract/messages.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
 #include "node/tables/shared_writer.hpp"
 
 namespace meshmq::node {
+
+using UserEntry = std::pair<Subject, UserRow>;
+using ScramEntry = std::pair<std::string, ScramRow>;
+using AclListEntry = std::pair<Subject, broker::AclRules>;
+using BanEntry = std::pair<Subject, BanRow>;
 
 /// Last-writer-wins tables on every node, and their lookups for each CONNECT. A row that a newer version
 /// wrote and this one cannot read fails closed: no password matches, the rule denies, and the ban is
@@ -34,7 +40,7 @@ class AccessTables {
   void put_user(const Subject& subject, const UserRow& row, Now now);
   bool remove_user(const Subject& subject, Now now);
   /// Sorted by name.
-  std::vector<std::pair<std::string, UserRow>> users(SubjectKind kind) const;
+  Cursor<UserEntry> scan_users(SubjectKind kind) const;
   /// A node that read its bootstrap file before it joined has rows that are newer than the changes of
   /// operators. This writes those changes again.
   void restore_displaced_users(Now now);
@@ -43,7 +49,7 @@ class AccessTables {
   std::optional<ScramRow> scram_user(sasl::Digest digest, std::string_view username) const;
   void put_scram_user(sasl::Digest digest, std::string_view username, const ScramRow& row, Now now);
   bool remove_scram_user(sasl::Digest digest, std::string_view username, Now now);
-  std::vector<std::pair<std::string, ScramRow>> scram_users(sasl::Digest digest) const;
+  Cursor<ScramEntry> scan_scram_users(sasl::Digest digest) const;
   /// Whether the user exists for any mechanism.
   bool is_scram_user(std::string_view username) const;
 
@@ -53,13 +59,17 @@ class AccessTables {
   /// Removes the verdicts for both actions.
   bool remove_acl_rule(const Subject& subject, std::string_view topic, Now now);
   /// The newest first.
-  std::vector<std::pair<AclKey, AclRow>> rules(SubjectKind kind) const;
+  Cursor<AclEntry> scan_rules(SubjectKind kind) const;
+  std::vector<AclEntry> rules(SubjectKind kind) const { return all_rows(scan_rules(kind)); }
+  std::vector<AclEntry> rules_of(const Subject& subject) const;
+  /// Unlike scan_rules(), this cannot miss a rule that is replaced during the scan.
+  Cursor<AclEntry> scan_rules_by_key() const;
   std::optional<broker::AclRules> acl_list(const Subject& subject) const;
   /// A rule with several topics becomes several rules.
   void put_acl_list(const Subject& subject, const broker::AclRules& list, Now now);
   bool remove_acl_list(const Subject& subject, Now now);
   /// Sorted by name.
-  std::vector<std::pair<std::string, broker::AclRules>> acl_lists(SubjectKind kind) const;
+  Cursor<AclListEntry> scan_acl_lists(SubjectKind kind) const;
   /// The single rules, newest first, and then the list; nullptr if there are none.
   broker::AclRulesPtr acl_of(const Subject& subject);
 
@@ -67,7 +77,8 @@ class AccessTables {
   std::optional<BanRow> ban(const Subject& subject, Now now) const;
   void put_ban(const Subject& subject, const BanRow& row, Now now);
   bool remove_ban(const Subject& subject, Now now);
-  std::vector<std::pair<Subject, BanRow>> bans(Now now) const;
+  Cursor<BanEntry> scan_bans(Now now) const;
+  std::vector<BanEntry> bans(Now now) const { return all_rows(scan_bans(now)); }
   /// A ban by regular expression or network that matches the client.
   std::optional<Subject> banned_pattern(const broker::AclClient& client, Now now) const;
 
@@ -100,6 +111,7 @@ class AccessTables {
     broker::AclRulesPtr asked;
   };
   std::map<Subject, SubjectAcl> subjects_;
+  std::map<SubjectKind, AclOrder> acl_order_;  ///< points into subjects_
   std::map<Subject, broker::AclWho> ban_patterns_;
   std::map<Subject, UserRow> displaced_users_;
   std::set<Subject> demoted_users_;

@@ -53,7 +53,13 @@ struct SubscribeRequest {
   std::vector<std::size_t> refused{};  ///< indices of the filters refused so far
   /// Filters that await a decision of ExclusiveClaims: the index of each, and its claim.
   std::vector<std::pair<std::size_t, cluster::RowStamp>> claims{};
-  TimePoint asked_at{};  ///< by the control core's clock
+  TimePoint asked_at{};          ///< by the control core's clock
+  std::uint64_t connection = 0;  ///< see broker::Router::subscribe_for(); 0: the worker's own request
+};
+/// A connection has closed while it waited for SubscribeDone.
+struct SubscriberGone {
+  WorkerIndex worker;
+  std::uint64_t connection = 0;
 };
 struct UnrouteRequest {
   WorkerIndex worker;
@@ -112,6 +118,7 @@ struct QueryReply {
   WorkerIndex worker;
   std::vector<broker::ClientInfo> clients{};
   std::vector<broker::SubscriptionInfo> subscriptions{};
+  std::size_t omitted = 0;  ///< clients or subscriptions beyond Selection::rows_max
   broker::Stats stats{};
   broker::Metrics metrics{};
   std::shared_ptr<const WorkerTimes> times{};  ///< with stats
@@ -240,7 +247,7 @@ using ToControl =
           SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, QuotaUsed, ToControlIntegration>;
+          BacklogStaged, MessagesEvicted, QuotaUsed, SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -357,7 +364,8 @@ struct Query {
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   std::string publisher{};  ///< for explain_publish and explain_delivery: a client id
   std::string node{};       ///< for explain_link: the destination
-  std::shared_ptr<const broker::RateLimits> limits{};  ///< for set_rates and set_quota
+  std::shared_ptr<const broker::RateLimits> limits{};    ///< for set_rates and set_quota
+  std::shared_ptr<const broker::Selection> selection{};  ///< for clients and subscriptions; nullptr: all
 };
 /// New settings; see Worker.
 struct ConfigChanged {

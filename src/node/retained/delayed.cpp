@@ -131,14 +131,9 @@ void Delayed::clock_stepped(WallMillis by, Now now) {
   }
 }
 
-std::vector<DelayedMessage> Delayed::list() const {
-  std::vector<DelayedMessage> result;
-  for (const std::string& key : waiting_) {
-    const std::string* value = rows_.find(key);
-    auto waiting = value == nullptr ? std::nullopt : decode(key, *value);
-    if (waiting) result.push_back(std::move(*waiting));
-  }
-  return result;
+Cursor<DelayedMessage> Delayed::scan() const {
+  return transformed<DelayedMessage>(
+      rows_.scan(), [](const LwwRows::Entry& row) { return decode(row.first, row.second); }, size());
 }
 
 bool Delayed::erase(std::string_view id, Now now) {

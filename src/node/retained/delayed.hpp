@@ -67,7 +67,8 @@ class Delayed {
   void clock_stepped(WallMillis by, Now now);
 
   /// Sorted by due time.
-  std::vector<DelayedMessage> list() const;
+  Cursor<DelayedMessage> scan() const;
+  std::vector<DelayedMessage> list() const { return all_rows(scan()); }
   /// False: there is none with this id.
   bool erase(std::string_view id, Now now);
   std::size_t size() const { return waiting_.size(); }

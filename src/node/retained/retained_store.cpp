@@ -3,9 +3,46 @@
 #include <algorithm>
 #include <utility>
 
-#include "topic/filter.hpp"
-
 namespace meshmq::node {
+
+namespace {
+
+enum class ScanMove { match, next, seek, stop };
+
+/// Compares a topic with a filter. For `seek`, no topic between this one and `target` can match.
+ScanMove scan_move(std::string_view filter, std::string_view topic, std::string& target) {
+  if (topic.starts_with('$') && (filter[0] == '#' || filter[0] == '+')) {  // [MQTT-4.7.2-1]
+    target.assign(1, '$' + 1);
+    return ScanMove::seek;
+  }
+  const auto level_at = [](std::string_view text, std::size_t at) {
+    return text.substr(at, text.find('/', at) - at);
+  };
+  std::optional<std::size_t> plus_end;
+  for (std::size_t f = 0, t = 0; f <= filter.size();) {
+    const std::string_view wanted = level_at(filter, f);
+    if (wanted == "#") return ScanMove::match;
+    if (t > topic.size()) return ScanMove::next;
+    const std::string_view level = level_at(topic, t);
+    if (wanted == "+") {
+      plus_end = t + level.size();
+    } else if (level < wanted) {
+      target.assign(topic, 0, t).append(wanted);
+      return ScanMove::seek;
+    } else if (level != wanted) {
+      break;
+    }
+    f += wanted.size() + 1;
+    t += level.size() + 1;
+    if (f > filter.size() && t > topic.size()) return ScanMove::match;
+  }
+  if (!plus_end) return ScanMove::stop;
+  // The byte that follows '/' in TopicOrder skips all topics below the last `+`.
+  target.assign(topic, 0, *plus_end).push_back('\x01');
+  return ScanMove::seek;
+}
+
+}  // namespace
 
 bool TopicOrder::operator()(std::string_view a, std::string_view b) const {
   const auto [x, y] = std::mismatch(a.begin(), a.end(), b.begin(), b.end());
@@ -46,6 +83,9 @@ bool RetainedStore::put(std::string_view topic, cluster::RowStamp stamp, mqtt::M
       ends_.erase({*end, it->first});
     }
   }
+  if (it->second.message && on_replace) on_replace(*it->second.message);
+  if (topic.starts_with('$') && it->second.message) --dollar_topics_;
+  if (topic.starts_with('$') && message) ++dollar_topics_;
   it->second = {stamp, std::move(message)};
   count(*it);
   if (!it->second.message) {
@@ -95,82 +135,35 @@ mqtt::MessagePtr RetainedStore::find(std::string_view topic) const {
   return it == messages_.end() ? mqtt::MessagePtr() : it->second.message;
 }
 
-void RetainedStore::collect_below(const std::string& prefix,
-                                  std::vector<Messages::const_iterator>& found) const {
-  // prefix is "" (everything) or ends in '/'.
-  for (auto it = messages_.lower_bound(prefix); it != messages_.end() && it->first.starts_with(prefix);
-       ++it) {
-    if (prefix.empty() && it->first.starts_with('$')) continue;  // [MQTT-4.7.2-1]
-    found.push_back(it);
-  }
+Cursor<mqtt::MessagePtr> RetainedStore::scan(std::string_view filter, WallMillis now) const {
+  std::string first(filter.substr(0, filter.find_first_of("+#")));
+  if (first.ends_with('/')) first.pop_back();  // `a/#` matches `a` too
+  return {[this, wanted = std::string(filter), now, next = std::move(first)](
+              Budget& budget, const Cursor<mqtt::MessagePtr>::Visit& visit) mutable {
+            return advance(wanted, now, next, budget, visit);
+          },
+          filter == "#" && now == 0 ? std::optional(size() - dollar_topics_) : std::nullopt};
 }
 
-void RetainedStore::collect(std::string& prefix, std::string_view filter,
-                            std::vector<Messages::const_iterator>& found) const {
-  const std::size_t slash = filter.find('/');
-  const std::string_view level = filter.substr(0, slash);
-  const bool last = slash == std::string_view::npos;
-  const std::size_t base = prefix.size();
-  if (level == "#") {
-    // `a/#` matches `a` itself too.
-    if (base > 0) {
-      const auto parent = messages_.find(std::string_view(prefix).substr(0, base - 1));
-      if (parent != messages_.end()) found.push_back(parent);
+bool RetainedStore::advance(std::string_view filter, WallMillis now, std::string& next, Budget& budget,
+                            const Cursor<mqtt::MessagePtr>::Visit& visit) const {
+  constexpr std::size_t seek_units = 2;
+  auto it = messages_.lower_bound(next);
+  while (it != messages_.end() && !budget.exhausted()) {
+    const auto& [topic, row] = *it++;
+    budget.spend(1, topic.size() + filter.size());
+    const ScanMove move = filter.empty() ? ScanMove::match : scan_move(filter, topic, next);
+    if (move == ScanMove::stop) return true;
+    if (move == ScanMove::match && row.message && now < end_of(*row.message).value_or(INT64_MAX)) {
+      visit(mqtt::MessagePtr(row.message));
+    } else if (move == ScanMove::seek && it != messages_.end() && TopicOrder()(it->first, next)) {
+      budget.spend(seek_units);
+      it = messages_.lower_bound(next);
     }
-    return collect_below(prefix, found);
   }
-  if (level != "+") {
-    prefix += level;
-    if (last) {
-      const auto it = messages_.find(prefix);
-      if (it != messages_.end()) found.push_back(it);
-    } else {
-      prefix += '/';
-      collect(prefix, filter.substr(slash + 1), found);
-    }
-    prefix.resize(base);
-    return;
-  }
-  auto it = messages_.lower_bound(prefix);
-  while (it != messages_.end() && it->first.starts_with(prefix)) {
-    const std::string& topic = it->first;
-    const std::size_t end = std::min(topic.find('/', base), topic.size());
-    const bool hidden = base == 0 && topic.starts_with('$');
-    prefix.append(topic, base, end - base);
-    if (!hidden && last) {
-      const auto exact = messages_.find(prefix);
-      if (exact != messages_.end()) found.push_back(exact);
-    } else if (!hidden) {
-      prefix += '/';
-      collect(prefix, filter.substr(slash + 1), found);
-      prefix.pop_back();
-    }
-    // The byte that follows '/' in this order skips all topics below this level.
-    prefix += '\x01';
-    it = messages_.lower_bound(prefix);
-    prefix.resize(base);
-  }
-}
-
-std::vector<RetainedStore::Messages::const_iterator> RetainedStore::lookup(std::string_view filter) const {
-  std::vector<Messages::const_iterator> found;
-  if (topic::has_wildcard(filter)) {
-    std::string prefix;
-    collect(prefix, filter, found);
-  } else if (const auto it = messages_.find(filter); it != messages_.end()) {
-    found.push_back(it);
-  }
-  return found;
-}
-
-std::vector<mqtt::MessagePtr> RetainedStore::match(std::string_view filter, WallMillis now) const {
-  std::vector<mqtt::MessagePtr> result;
-  for (const auto& it : lookup(filter)) {
-    const Row& row = it->second;
-    if (row.message && now < end_of(*row.message).value_or(WallMillis{INT64_MAX}))
-      result.push_back(row.message);
-  }
-  return result;
+  if (it == messages_.end()) return true;
+  next = it->first;
+  return false;
 }
 
 void RetainedStore::clock_stepped(WallMillis by, const Visit& changed) {
@@ -179,6 +172,7 @@ void RetainedStore::clock_stepped(WallMillis by, const Visit& changed) {
     const auto it = messages_.find(topic);
     mqtt::MessageParts parts = it->second.message->parts();
     parts.created_at += by;
+    if (on_replace) on_replace(*it->second.message);
     it->second.message = mqtt::Message::make(parts);
     ends_.emplace(end + by, it->first);
     value.clear();
@@ -191,11 +185,12 @@ void RetainedStore::expire(WallMillis now, cluster::Deletions& deletions, const 
   const auto drop = [&](std::string_view topic) {
     const auto it = messages_.find(topic);
     count(*it);
+    if (topic.starts_with('$') && it->second.message) --dollar_topics_;
     forgotten(it->first);
     messages_.erase(it);
   };
   tombstones_.sweep(deletions, drop);
-  while (!ends_.empty() && ends_.begin()->first <= now) {
+  for (std::size_t n = 0; n < Tombstones::sweep_max && !ends_.empty() && ends_.begin()->first <= now; ++n) {
     const std::string_view topic = ends_.begin()->second;
     ends_.erase(ends_.begin());
     drop(topic);

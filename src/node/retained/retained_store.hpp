@@ -2,6 +2,7 @@
 // Retained messages by topic, ordered level by level so that a filter lookup needs no full scan.
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cursor.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "mqtt/message.hpp"
@@ -33,13 +35,23 @@ class RetainedStore final : public cluster::SharedRows {
   /// `lifetime` applies to messages without an expiry interval; 0: they never expire.
   explicit RetainedStore(Duration lifetime = {}) : lifetime_(lifetime) {}
 
+  /// Called before a message is replaced or deleted.
+  std::function<void(const mqtt::Message&)> on_replace;
+
   /// Stores the message, or deletes the topic if the payload is empty [MQTT-3.3.1-6]. False: the stored row
   /// is newer and stays.
   bool store(const mqtt::MessagePtr& message, cluster::RowStamp stamp);
   /// The message of exactly this topic, or nullptr.
   mqtt::MessagePtr find(std::string_view topic) const;
-  /// Live messages whose topic matches, in order of topics.
-  std::vector<mqtt::MessagePtr> match(std::string_view filter, WallMillis now) const;
+  /// The messages that match and have not expired at `now`, in order of topics. With `now` 0, expired ones
+  /// are included until they are swept. The visitor may replace or delete messages.
+  Cursor<mqtt::MessagePtr> scan(std::string_view filter, WallMillis now = 0) const;
+  /// Unlike `#`, this includes topics that begin with `$`.
+  Cursor<mqtt::MessagePtr> scan_all(WallMillis now) const { return scan({}, now); }
+  /// All of scan() in one step.
+  std::vector<mqtt::MessagePtr> match(std::string_view filter, WallMillis now) const {
+    return all_rows(scan(filter, now));
+  }
   /// Messages, without tombstones.
   std::size_t size() const { return messages_.size() - tombstones_.size(); }
 
@@ -71,13 +83,13 @@ class RetainedStore final : public cluster::SharedRows {
   void count(const Messages::value_type& item);
   bool put(std::string_view topic, cluster::RowStamp stamp, mqtt::MessagePtr message);
 
-  void collect(std::string& prefix, std::string_view filter,
-               std::vector<Messages::const_iterator>& found) const;
-  void collect_below(const std::string& prefix, std::vector<Messages::const_iterator>& found) const;
-  std::vector<Messages::const_iterator> lookup(std::string_view filter) const;
+  /// One slice of scan(), from the topic `next` on.
+  bool advance(std::string_view filter, WallMillis now, std::string& next, Budget& budget,
+               const Cursor<mqtt::MessagePtr>::Visit& visit) const;
 
   Duration lifetime_;
   Messages messages_;
+  std::size_t dollar_topics_ = 0;  ///< messages that `#` does not match
   Tombstones tombstones_;
   /// Messages that expire; the topic is the key in messages_.
   std::set<std::pair<WallMillis, std::string_view>> ends_;

@@ -77,10 +77,13 @@ void DurableTables::clock_stepped(WallMillis by) {
   });
 }
 
-void DurableTables::expire(WallMillis now, cluster::Deletions& deletions) {
-  tables_.expire(now, deletions, [this](std::string_view key) {
+std::size_t DurableTables::expire(WallMillis now, cluster::Deletions& deletions) {
+  std::size_t dropped = 0;
+  tables_.expire(now, deletions, [&](std::string_view key) {
+    ++dropped;
     if (kept(key)) writer_.erase(StoreArea::rows, key);
   });
+  return dropped;
 }
 
 }  // namespace meshmq::node

@@ -32,7 +32,8 @@ class DurableTables {
   /// As SharedRows::clock_stepped(), in memory and on disk.
   void clock_stepped(WallMillis by);
   /// Drops expired rows and unneeded tombstones, in memory and on disk.
-  void expire(WallMillis now, cluster::Deletions& deletions);
+  /// Returns the number of rows dropped; see Tombstones::sweep_max.
+  std::size_t expire(WallMillis now, cluster::Deletions& deletions);
 
   /// Saves the version vector with every batch, because it is valid only for these rows.
   void save_version_vector(std::string_view image);

@@ -29,6 +29,8 @@ bool LwwRows::apply(std::string_view key, cluster::RowStamp stamp, std::string_v
     if (it->second.value.empty()) tombstones_.remove(it->second.stamp, it->first);
     if (on_replace && !it->second.value.empty() && !value.empty()) on_replace(key, it->second.value, value);
   }
+  if (!it->second.value.empty()) --live_[first_byte(key)];
+  if (!value.empty()) ++live_[first_byte(key)];
   it->second = {stamp, std::string(value)};
   count(*it);
   if (value.empty()) tombstones_.add(stamp, it->first);
@@ -52,6 +54,23 @@ void LwwRows::for_each_live(
   for (const auto& [key, row] : rows_) {
     if (!row.value.empty()) visit(key, row.value);
   }
+}
+
+Cursor<LwwRows::Entry> LwwRows::scan(std::string prefix) const {
+  Cursor<Entry> cursor;
+  if (prefix.size() <= 1) cursor.size = prefix.empty() ? size() : live_[first_byte(prefix)];
+  cursor.advance = [this, prefix, next = prefix](Budget& budget, const Cursor<Entry>::Visit& visit) mutable {
+    for (auto it = rows_.lower_bound(next); it != rows_.end() && it->first.starts_with(prefix); ++it) {
+      if (budget.exhausted()) {
+        next = it->first;
+        return false;
+      }
+      budget.spend(1, it->first.size() + it->second.value.size());
+      if (!it->second.value.empty()) visit({it->first, it->second.value});
+    }
+    return true;
+  };
+  return cursor;
 }
 
 cluster::RowLife LwwRows::life_of(std::string_view, std::string_view value) const {
@@ -79,6 +98,7 @@ void LwwRows::expire(WallMillis now, cluster::Deletions& deletions, const Forgot
   std::erase_if(rows_, [&](const auto& item) {
     if (item.second.value.empty() || !is_over(item.second.value, now)) return false;
     count(item);
+    --live_[first_byte(item.first)];
     if (on_change) on_change(item.first, {});
     forgotten(item.first);
     return true;

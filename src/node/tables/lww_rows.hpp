@@ -1,13 +1,16 @@
 #pragma once
 // A last-writer-wins table of small rows: bans, users, settings and the like.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "base/cursor.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "node/tables/tombstones.hpp"
@@ -49,6 +52,11 @@ class LwwRows final : public cluster::SharedRows {
   const std::string* find(std::string_view key) const;
   /// Visits the rows that are not deleted, in key order.
   void for_each_live(const std::function<void(std::string_view key, std::string_view value)>& visit) const;
+  /// Key and value; valid during the visit.
+  using Entry = std::pair<std::string_view, std::string_view>;
+  /// The rows that are not deleted and whose key begins with `prefix`, in key order. The size is known for a
+  /// prefix of up to one byte.
+  Cursor<Entry> scan(std::string prefix = {}) const;
   /// The number of rows that are not deleted.
   std::size_t size() const { return rows_.size() - tombstones_.size(); }
 
@@ -60,8 +68,12 @@ class LwwRows final : public cluster::SharedRows {
   using Rows = std::map<std::string, Row, std::less<>>;
   /// Toggles the row in the digests.
   void count(const Rows::value_type& item);
+  static std::size_t first_byte(std::string_view key) {
+    return key.empty() ? 0 : static_cast<unsigned char>(key[0]);
+  }
 
   Rows rows_;
+  std::array<std::uint32_t, 256> live_{};  ///< by the first byte of the key
   Tombstones tombstones_;
   cluster::BucketDigests digests_{};
   std::uint64_t sum_ = 0;

@@ -1,6 +1,7 @@
 #pragma once
 // Confirms an operator's change once all nodes and the disk have it.
 
+#include <algorithm>
 #include <cstdint>
 
 #include "base/time.hpp"
@@ -33,8 +34,13 @@ class OperatorWrites final : public ControlPart {
   std::uint64_t count() const { return writer_.written(); }
   /// Ends in ControlPorts::operation_done(). Waits first until all running nodes have everything written so
   /// far (at most cluster.suback_wait), and then until the disk has it (at most cluster.forward_ack_wait).
-  void await(OperationId operation, Now now) { peer_gate_.wait(operation, config_.suback_wait, now); }
+  void await(OperationId operation, Now now) {
+    // `now` may be the start of a long operation.
+    now.mono = std::max(now.mono, last_turn_);
+    peer_gate_.wait(operation, config_.suback_wait, now);
+  }
   bool answer_waiting(Now now) override {
+    last_turn_ = now.mono;
     peer_gate_.open(now, [&](OperationId operation) {
       disk_gate_.wait(operation, store_.last(), now.mono + config_.forward_ack_wait);
     });
@@ -53,6 +59,7 @@ class OperatorWrites final : public ControlPart {
   DiskWatch& disk_;
   PeerGate<OperationId> peer_gate_;
   DiskGate<OperationId> disk_gate_;
+  TimePoint last_turn_{};
 };
 
 }  // namespace meshmq::node

@@ -16,6 +16,8 @@ namespace meshmq::node {
 class Tombstones {
  public:
   static constexpr std::size_t tombstones_max = 100'000;
+  /// The most rows that one sweep drops.
+  static constexpr std::size_t sweep_max = 2000;
 
   /// `key` must live as long as the tombstone.
   void add(cluster::RowStamp stamp, std::string_view key) { index_.emplace(stamp, key); }
@@ -25,7 +27,8 @@ class Tombstones {
   /// Calls drop(key) for tombstones that are no longer needed. The table then erases their rows.
   template <class Drop>
   void sweep(cluster::Deletions& deletions, Drop&& drop) {
-    for (auto it = index_.begin(); it != index_.end();) {
+    const std::size_t before = size();
+    for (auto it = index_.begin(); it != index_.end() && before - size() < sweep_max;) {
       const auto [stamp, key] = *it;
       if (index_.size() > tombstones_max) {
         deletions.forget_until(stamp.time);

@@ -110,6 +110,11 @@ Found find_endpoint(std::string_view method, std::string_view path) {
   return found;
 }
 
+bool streams_body(const http::Request& request) {
+  const Found found = find_endpoint(request.method, request.target.substr(0, request.target.find('?')));
+  return found.endpoint != nullptr && found.endpoint->streams_body;
+}
+
 std::optional<Params> parse_query(std::string_view query) {
   Params params;
   while (!query.empty()) {

@@ -63,6 +63,7 @@ struct Endpoint {
   unsigned status = 200;                          ///< of /api/v5: the status of an answer with data
   std::span<const unsigned> other_statuses = {};  ///< that come with the same data
   bool v5 = false;                                ///< `path` is below /api/v5
+  bool streams_body = false;  ///< it reads Call::body_stream, whatever management.max_body_size is
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;
@@ -105,7 +106,8 @@ struct Call {
   Now now;
   http::Respond respond;
   bool v5 = false;
-  std::string_view body_text{};  ///< valid only until the handler returns
+  std::string_view body_text{};    ///< valid only until the handler returns
+  http::BodyStream body_stream{};  ///< replaces a large body; see Endpoint::streams_body
 
   /// Empty if it is not given.
   std::string_view get(std::string_view name) const {
@@ -169,6 +171,7 @@ struct Found {
 };
 /// `path` is percent-encoded, without query.
 Found find_endpoint(std::string_view method, std::string_view path);
+bool streams_body(const http::Request& request);
 /// Of `a=1&b=%20`; nothing if it is ill-formed.
 std::optional<Params> parse_query(std::string_view query);
 

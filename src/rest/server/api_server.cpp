@@ -253,6 +253,8 @@ void ApiServer::run(const http::Request& request, Call call) {
   if (call.v5) {
     if (const auto read = read_v5_request(request, call); !read)
       return call.fail(Code::bad_request, read.error().message);
+  } else if (request.stream) {
+    call.body_stream = request.stream;
   } else if (!call.endpoint->body.empty()) {
     auto body = parse_body(request.body);
     if (!body) return call.fail(Code::not_json, "Bad Request: " + body.error().message, 400);

@@ -138,6 +138,7 @@ void audit_call(admin::Audit& audit, const http::Request& request, Call& call) {
                           .from = call.peer,
                           .action = request.method + " " + std::string(target.substr(0, target.find('?'))),
                           .detail = detail_of(*call.endpoint, request.body)};
+  if (request.stream) entry.detail = "a streamed file";
   call.respond = [&audit, entry = std::move(entry), user = login_name(*call.endpoint, request.body),
                   respond = std::move(call.respond)](http::Response response) {
     admin::AuditEntry done = entry;

@@ -103,13 +103,15 @@ void answer_page_of_node(ApiServer& api, const Call& call, Question question, bo
           });
 }
 
-void answer_page(const Call& call, const Settings& settings, const std::vector<Json>& rows) {
-  const auto page = Page::of(call, settings);
-  if (!page) return call.fail(Code::bad_parameter, page.error().message);
-  Rows cut{.total = rows.size(), .page = {}};
-  for (std::size_t i = page->first(); i < std::min(page->end(), rows.size()); ++i)
-    cut.page.push_back(rows[i]);
-  answer(call, *page, cut, false, {});
+void ask_for_rows(ApiServer& api, node::QueryKind kind, const Question& question, broker::Selection selection,
+                  Now now, admin::Context::QueryDone done) {
+  node::Query query;
+  query.kind = kind;
+  if (const auto one = question.params.find("clientid"); one != question.params.end())
+    query.client_id = one->second;
+  selection.rows_max = rows_for(question, SIZE_MAX);
+  query.selection = std::make_shared<const broker::Selection>(std::move(selection));
+  api.context().ask_workers(std::move(query), now, std::move(done));
 }
 
 void answer_cut_page(const Call& call, const Page& page, std::vector<Json> rows, std::size_t total) {

@@ -3,8 +3,10 @@
 
 #include <cstddef>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "base/cursor.hpp"
 #include "base/result.hpp"
 #include "rest/server/api_server.hpp"
 
@@ -36,9 +38,34 @@ std::size_t rows_for(const Question& question, std::size_t total);
 /// told, as EMQ X does it.
 void answer_page_of_all(ApiServer& api, const Call& call, Question question, bool filtered);
 void answer_page_of_node(ApiServer& api, const Call& call, Question question, bool filtered);
-/// A page of what this node has itself.
-void answer_page(const Call& call, const Settings& settings, const std::vector<Json>& rows);
 /// A page of a list that is too long to be made whole: `rows` are those of the page.
 void answer_cut_page(const Call& call, const Page& page, std::vector<Json> rows, std::size_t total);
+
+/// Answers with a page of a table, in slices. Only the page's rows are converted. Later rows are visited only
+/// if they must be counted.
+template <class Row, class Convert>
+void answer_page(ApiServer& api, const Call& call, Cursor<Row> table, Convert convert) {
+  const auto page = Page::of(call, api.settings());
+  if (!page) return call.fail(Code::bad_parameter, page.error().message);
+  auto step = [call, page = *page, table = std::move(table), convert, rows = std::vector<Json>(),
+               seen = std::size_t{0}](Budget& budget, Now) mutable {
+    const auto has_enough = [&] { return table.size && (seen >= page.end() || page.first() >= *table.size); };
+    const bool at_end = table.advance(budget, [&](const Row& row) {
+      if (++seen > page.first() && seen <= page.end()) {
+        rows.push_back(convert(row));
+        budget.spend(Budget::heavy_row);
+      }
+      if (has_enough()) budget.exhaust();
+    });
+    if (!at_end && !has_enough()) return false;
+    answer_cut_page(call, page, std::move(rows), at_end ? seen : *table.size);
+    return true;
+  };
+  api.context().control.jobs().start("listing", std::move(step));
+}
+
+/// Asks the workers for those of their clients or subscriptions that the answer to `question` may need.
+void ask_for_rows(ApiServer& api, node::QueryKind kind, const Question& question, broker::Selection selection,
+                  Now now, admin::Context::QueryDone done);
 
 }  // namespace meshmq::rest

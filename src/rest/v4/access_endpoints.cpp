@@ -33,10 +33,8 @@ Json ban_row(const Subject& subject, const BanRow& row) {
 }
 
 void list_bans(ApiServer& api, const Call& call) {
-  std::vector<Json> rows;
-  for (const auto& [subject, row] : api.context().control.access().tables().bans(call.now))
-    rows.push_back(ban_row(subject, row));
-  answer_page(call, api.settings(), rows);
+  answer_page(api, call, api.context().control.access().tables().scan_bans(call.now),
+              [](const node::BanEntry& ban) { return ban_row(ban.first, ban.second); });
 }
 
 void add_ban(ApiServer& api, const Call& call) {
@@ -74,10 +72,8 @@ Json name_row(SubjectKind kind, const std::string& name) {
 
 template <SubjectKind kind>
 void list_users(ApiServer& api, const Call& call) {
-  std::vector<Json> rows;
-  for (const auto& [name, row] : api.context().control.access().tables().users(kind))
-    rows.push_back(name_row(kind, name));
-  answer_page(call, api.settings(), rows);
+  answer_page(api, call, api.context().control.access().tables().scan_users(kind),
+              [](const node::UserEntry& user) { return name_row(kind, user.first.name); });
 }
 
 template <SubjectKind kind>

@@ -48,23 +48,13 @@ Subject read_acl_subject(Body& body) {
   return {SubjectKind::everybody, {}};
 }
 
-/// A predicate for the names that the call's parameters exclude.
-auto acl_name_excluded(const Call& call, SubjectKind kind) {
-  return [whole = call.get(to_string(kind)),
-          part = call.get(fmt::format("_like_{}", to_string(kind)))](std::string_view name) {
-    return (!whole.empty() && name != whole) || name.find(part) == std::string_view::npos;
-  };
-}
-
-/// Converts only the rows of the requested page.
-template <class Row, class Convert>
-void answer_acl_page(ApiServer& api, const Call& call, const std::vector<Row>& all, Convert convert) {
-  const auto page = Page::of(call, api.settings());
-  if (!page) return call.fail(Code::bad_parameter, page.error().message);
-  std::vector<Json> rows;
-  for (std::size_t i = page->first(); i < std::min(page->end(), all.size()); ++i)
-    rows.push_back(convert(all[i]));
-  answer_cut_page(call, *page, std::move(rows), all.size());
+/// Applies the call's `_like_` parameter, if it has one.
+template <class Row, class Name>
+Cursor<Row> with_names_like(const Call& call, SubjectKind kind, Cursor<Row> rows, Name name) {
+  const std::string part(call.get(fmt::format("_like_{}", to_string(kind))));
+  if (part.empty()) return rows;
+  return only(std::move(rows),
+              [part, name](const Row& row) { return name(row).find(part) != std::string::npos; });
 }
 
 // ---------------------------------------------------------------- single rules
@@ -89,11 +79,13 @@ Json added_acl_json(const StoredAcl& entry) {
 
 template <SubjectKind kind>
 void list_stored_acl(ApiServer& api, const Call& call) {
-  std::vector<StoredAcl> found = stored_acl(api).rules(kind);
-  const auto excluded = acl_name_excluded(call, kind);
-  std::erase_if(found, [&](const StoredAcl& entry) { return excluded(entry.first.subject.name); });
-  if (call.endpoint->meta != Meta::page) return call.ok(Json::array(found, stored_acl_json));
-  answer_acl_page(api, call, found, stored_acl_json);
+  const Subject one{kind, std::string(call.get(to_string(kind)))};
+  auto found = with_names_like(
+      call, kind,
+      one.name.empty() ? stored_acl(api).scan_rules(kind) : cursor_over(stored_acl(api).rules_of(one)),
+      [](const StoredAcl& entry) { return entry.first.subject.name; });
+  if (call.endpoint->meta != Meta::page) return call.ok(Json::array(all_rows(found), stored_acl_json));
+  answer_page(api, call, std::move(found), stored_acl_json);
 }
 
 StoredAcl read_stored_acl(Body& body) {
@@ -149,12 +141,14 @@ void delete_stored_acl(ApiServer& api, const Call& call) {
 
 template <SubjectKind kind>
 void list_ordered_acl(ApiServer& api, const Call& call) {
-  auto found = stored_acl(api).acl_lists(kind);
-  const auto excluded = acl_name_excluded(call, kind);
-  std::erase_if(found, [&](const auto& list) { return excluded(list.first); });
-  answer_acl_page(api, call, found, [](const auto& list) {
-    return Json::object(
-        {acl_subject_member({kind, list.first}), {"rules", admin::acl_rules_json(list.second)}});
+  const Subject one{kind, std::string(call.get(to_string(kind)))};
+  std::vector<node::AclListEntry> named;
+  if (const auto rules = stored_acl(api).acl_list(one)) named.emplace_back(one, *rules);
+  auto found = with_names_like(
+      call, kind, one.name.empty() ? stored_acl(api).scan_acl_lists(kind) : cursor_over(std::move(named)),
+      [](const node::AclListEntry& list) { return list.first.name; });
+  answer_page(api, call, std::move(found), [](const node::AclListEntry& list) {
+    return Json::object({acl_subject_member(list.first), {"rules", admin::acl_rules_json(list.second)}});
   });
 }
 

@@ -71,6 +71,7 @@ Report rows_of(const ApiServer& api, const std::string& node, const Question& qu
   std::sort(found.begin(), found.end(),
             [](const auto* a, const auto* b) { return a->client_id < b->client_id; });
   Report report{.total = found.size()};
+  for (const node::QueryReply& reply : replies) report.total += reply.omitted;
   found.resize(rows_for(question, found.size()));
   for (const auto* client : found) {
     Call::Members row = row_of(api, node, *client);
@@ -241,13 +242,14 @@ void report_clients_as(ClientForm form, ApiServer& api, const Question& question
                        const ReportDone& done) {
   auto filter = ClientFilter::of(question.params, api.settings().zones);
   if (!filter) return done(Report::failure(Code::bad_parameter, filter.error().message));
-  const auto only = question.params.find("clientid");
-  api.context().query(node::QueryKind::clients, only == question.params.end() ? std::string() : only->second,
-                      now,
-                      [&api, question, filter = std::move(*filter), form,
-                       done](const std::vector<node::QueryReply>& replies) {
-                        done(rows_of(api, api.context().name, question, filter, form, replies));
-                      });
+  broker::Selection selection;
+  if (ClientFilter::any(question.params) || question.params.contains("_lasting"))
+    selection.wants_client = std::bind_front(&ClientFilter::fits, *filter);
+  ask_for_rows(api, node::QueryKind::clients, question, std::move(selection), now,
+               [&api, question, filter = std::move(*filter), form,
+                done](const std::vector<node::QueryReply>& replies) {
+                 done(rows_of(api, api.context().name, question, filter, form, replies));
+               });
 }
 
 std::span<const Endpoint> client_endpoints() {

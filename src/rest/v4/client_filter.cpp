@@ -83,7 +83,7 @@ bool ClientFilter::any(const Params& params) {
 
 Result<ClientFilter> ClientFilter::of(const Params& params, std::span<const std::string> zones) {
   ClientFilter filter;
-  filter.zones_ = zones;
+  filter.zones_.assign(zones.begin(), zones.end());
   filter.client_id_ = text(params, "clientid");
   filter.username_ = text(params, "username");
   filter.zone_ = text(params, "zone");

@@ -36,7 +36,7 @@ class ClientFilter {
   WallMillis created_min_ = 0, created_max_ = INT64_MAX;
   WallMillis connected_min_ = 0, connected_max_ = INT64_MAX;
   bool lasting_ = false;
-  std::span<const std::string> zones_;
+  std::vector<std::string> zones_;
 };
 
 std::string_view protocol_name(mqtt::Version version);

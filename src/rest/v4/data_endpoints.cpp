@@ -6,6 +6,7 @@
 #include "admin/data/backup.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
+#include "rest/v4/file_transfer.hpp"
 
 namespace meshmq::rest {
 
@@ -25,9 +26,10 @@ admin::BackupFiles* files(ApiServer& api, const Call& call) {
 }
 
 void export_file(ApiServer& api, const Call& call) {
-  const auto file = admin::write_backup(api.context(), call.now);
-  if (!file) return call.fail(Code::unknown, file.error().message);
-  call.ok(file_row(api, *file));
+  admin::write_backup(api.context(), call.now, [&api, call](const Result<admin::BackupFiles::File>& file) {
+    if (!file) return call.fail(Code::unknown, file.error().message);
+    call.ok(file_row(api, *file));
+  });
 }
 
 void list_files(ApiServer& api, const Call& call) {
@@ -43,37 +45,25 @@ void import_file(ApiServer& api, const Call& call) {
   if (!body.good()) return call.fail(body.code(), body.problem());
   const auto* kept = files(api, call);
   if (kept == nullptr) return;
-  const auto document = kept->read(name);
+  const auto document = kept->open(name);
   if (!document) return call.fail(Code::unknown, document.error().message);
   const auto done = [call](const Result<admin::ImportReport>& report) {
     if (!report) return call.fail(Code::unknown, report.error().message);
     call.ok(admin::report_json(*report));
   };
-  admin::import_data(api.context(), *document, call.now, done,
-                     env == nullptr ? "{}" : boost::json::serialize(*env));
+  admin::import_data(api.context(), *document, done, env == nullptr ? "{}" : boost::json::serialize(*env));
 }
 
 void download_file(ApiServer& api, const Call& call) {
   const auto* kept = files(api, call);
   if (kept == nullptr) return;
-  auto document = kept->read(std::string(call.get("filename")));
+  auto document = kept->open(std::string(call.get("filename")));
   if (!document) return call.fail(Code::unknown, document.error().message, 404);
-  const std::string name(call.get("filename"));
-  call.ok(Json::object({{"filename", name}, {"file", Json::raw(*std::move(document))}}));
+  send_export(api.context(), call, call.get("filename"), *std::move(document));
 }
 
 void upload_file(ApiServer& api, const Call& call) {
-  Body body(call.body.get());
-  const std::string name = body.needed("filename");
-  const auto* content = body.find("file");
-  if (content == nullptr || !content->is_object())
-    body.fail(Code::bad_parameter, "file must be a JSON object");
-  if (!body.good()) return call.fail(body.code(), body.problem());
-  auto* kept = files(api, call);
-  if (kept == nullptr) return;
-  const auto written = kept->write(name, boost::json::serialize(*content) + "\n");
-  if (!written) return call.fail(Code::bad_parameter, written.error().message);
-  call.ok();
+  if (files(api, call) != nullptr) receive_export(api.context(), call);
 }
 
 void delete_file(ApiServer& api, const Call& call) {
@@ -118,7 +108,8 @@ constexpr Endpoint data_rows[] = {
      .name = "upload_data",
      .help = "Upload an export file to this node for import",
      .run = upload_file,
-     .body = "ExportedData"},
+     .body = "ExportedData",
+     .streams_body = true},
     {.method = "DELETE",
      .path = "/data/file/:filename",
      .name = "delete_data",

@@ -27,10 +27,8 @@ Json retained_row(const mqtt::Message& message, bool with_payload) {
 void list_retained(ApiServer& api, const Call& call) {
   const std::string filter(call.get("topic").empty() ? "#" : call.get("topic"));
   if (!topic::is_valid_filter(filter)) return call.fail(Code::bad_topic, "bad_topic");
-  std::vector<Json> rows;
-  for (const mqtt::MessagePtr& message : api.context().control.messages().retained(filter))
-    rows.push_back(retained_row(*message, false));
-  answer_page(call, api.settings(), rows);
+  answer_page(api, call, api.context().control.messages().retained_store().scan(filter),
+              [](const mqtt::MessagePtr& message) { return retained_row(*message, false); });
 }
 
 void show_retained(ApiServer& api, const Call& call) {
@@ -49,16 +47,16 @@ void delete_retained(ApiServer& api, const Call& call) {
   count == 0 ? call.fail(Code::unknown, "not_found") : call.ok();
 }
 
+Json delayed_row(const node::DelayedMessage& waiting) {
+  Call::Members row = members_of(*waiting.message);
+  row.emplace_back("id", waiting.id);
+  row.emplace_back("node", waiting.node);
+  row.emplace_back("expected_at", admin::format_datetime(waiting.due));
+  return Json::object(row);
+}
+
 void list_delayed(ApiServer& api, const Call& call) {
-  std::vector<Json> rows;
-  for (const node::DelayedMessage& waiting : api.context().control.messages().delayed().list()) {
-    Call::Members row = members_of(*waiting.message);
-    row.emplace_back("id", waiting.id);
-    row.emplace_back("node", waiting.node);
-    row.emplace_back("expected_at", admin::format_datetime(waiting.due));
-    rows.push_back(Json::object(row));
-  }
-  answer_page(call, api.settings(), rows);
+  answer_page(api, call, api.context().control.messages().delayed().scan(), delayed_row);
 }
 
 void delete_delayed(ApiServer& api, const Call& call) {

@@ -141,22 +141,26 @@ void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Questi
   const auto match = question.params.find("_match_topic");
   if (match != question.params.end() && !topic::is_valid_filter(match->second))
     return done(Report::failure(Code::bad_parameter, "_match_topic must be a topic name or a topic filter"));
-  api.context().query(node::QueryKind::subscriptions, {}, now,
-                      [&api, question, form, done](const std::vector<node::QueryReply>& replies) {
-                        Subscriptions found;
-                        for (const node::QueryReply& reply : replies) {
-                          std::copy_if(reply.subscriptions.begin(), reply.subscriptions.end(),
-                                       std::back_inserter(found),
-                                       [&](const auto& s) { return fits(question.params, s); });
-                        }
-                        std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
-                          return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
-                        });
-                        Report report{.total = found.size()};
-                        found.resize(rows_for(question, found.size()));
-                        for (const auto& s : found) report.rows.push_back(form(api.context().name, s).text());
-                        done(std::move(report));
-                      });
+  broker::Selection selection;
+  if (filtered(question.params))
+    selection.wants_subscription = [params = question.params](const auto& s) { return fits(params, s); };
+  ask_for_rows(api, node::QueryKind::subscriptions, question, std::move(selection), now,
+               [&api, question, form, done](const std::vector<node::QueryReply>& replies) {
+                 Subscriptions found;
+                 for (const node::QueryReply& reply : replies) {
+                   std::copy_if(reply.subscriptions.begin(), reply.subscriptions.end(),
+                                std::back_inserter(found),
+                                [&](const auto& s) { return fits(question.params, s); });
+                 }
+                 std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
+                   return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
+                 });
+                 Report report{.total = found.size()};
+                 for (const node::QueryReply& reply : replies) report.total += reply.omitted;
+                 found.resize(rows_for(question, found.size()));
+                 for (const auto& s : found) report.rows.push_back(form(api.context().name, s).text());
+                 done(std::move(report));
+               });
 }
 
 std::span<const Endpoint> subscription_endpoints() {

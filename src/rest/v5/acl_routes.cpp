@@ -43,11 +43,11 @@ Result<broker::AclRules> read_acl_list(ApiServer& api, const node::Subject& owne
 void get_acl_lists(ApiServer& api, const Call& call) {
   const node::SubjectKind kind = acl_owner(call).kind;
   const std::string filter = fmt::format("like_{}", to_string(kind));
-  auto lists = api.context().control.access().tables().acl_lists(kind);
-  std::erase_if(lists, [&](const auto& list) { return !is_like(call, filter, list.first); });
-  answer_items(api, call, lists, [&](const auto& list) {
-    return acl_list_object({kind, list.first}, list.second);
-  });
+  const auto wanted = [filter](const Call& asked, const node::AclListEntry& list) {
+    return is_like(asked, filter, list.first.name);
+  };
+  answer_items(api, call, api.context().control.access().tables().scan_acl_lists(kind), wanted,
+               [](const node::AclListEntry& list) { return acl_list_object(list.first, list.second); });
 }
 
 void post_acl_lists(ApiServer& api, const Call& call) {

@@ -2,6 +2,7 @@
 // What the handlers of /api/v5 share.
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <string_view>
 #include <vector>
 #include "rest/server/paging.hpp"
@@ -18,15 +19,15 @@ inline bool is_like(const Call& call, std::string_view parameter, std::string_vi
   return text.find(call.get(parameter)) != std::string_view::npos;
 }
 
-/// Converts only the items that are on the requested page.
-template <class Item, class Convert>
-void answer_items(ApiServer& api, const Call& call, const std::vector<Item>& items, Convert convert) {
-  const auto page = Page::of(call, api.settings());
-  if (!page) return bad_request(call, page.error().message);
-  std::vector<Json> rows;
-  for (std::size_t i = page->first(); i < page->end() && i < items.size(); ++i)
-    rows.push_back(convert(items[i]));
-  answer_cut_page(call, *page, std::move(rows), items.size());
+/// A page of the items that `wanted(call, item)` accepts. It is asked only if the call has filters.
+template <class Item, class Wanted, class Convert>
+void answer_items(ApiServer& api, const Call& call, Cursor<Item> items, Wanted wanted, Convert convert) {
+  const auto is_filter = [&](const Parameter& one) {
+    return one.name != "page" && one.name != "limit" && call.params.contains(one.name);
+  };
+  if (std::ranges::any_of(call.endpoint->query, is_filter))
+    items = only(std::move(items), [call, wanted](const Item& item) { return wanted(call, item); });
+  answer_page(api, call, std::move(items), convert);
 }
 
 /// For answers that would be wrong without some node. False: the call has been refused.

@@ -47,9 +47,8 @@ bool is_wanted_ban(const Call& call, const node::Subject& subject) {
 }
 
 void get_bans(ApiServer& api, const Call& call) {
-  auto bans = api.context().control.access().tables().bans(call.now);
-  std::erase_if(bans, [&](const Ban& ban) { return !is_wanted_ban(call, ban.first); });
-  answer_items(api, call, bans, ban_object);
+  const auto wanted = [](const Call& asked, const Ban& ban) { return is_wanted_ban(asked, ban.first); };
+  answer_items(api, call, api.context().control.access().tables().scan_bans(call.now), wanted, ban_object);
 }
 
 std::int64_t read_ban_time(Body& body, const std::string& name, std::int64_t otherwise) {

@@ -39,12 +39,12 @@ void refuse_unknown_user(const Call& call) {
 }
 
 void get_users(ApiServer& api, const Call& call) {
-  auto users = api.context().control.access().tables().users(admin::user_kind(api.context()));
-  std::erase_if(users, [&](const auto& user) {
-    return !is_like(call, "like_user_id", user.first) ||
-           call.get("is_superuser") == (user.second.superuser ? "false" : "true");
-  });
-  answer_items(api, call, users, [](const auto& user) { return user_object(user.first, user.second); });
+  const auto wanted = [](const Call& asked, const node::UserEntry& user) {
+    return is_like(asked, "like_user_id", user.first.name) &&
+           asked.get("is_superuser") != (user.second.superuser ? "false" : "true");
+  };
+  answer_items(api, call, api.context().control.access().tables().scan_users(admin::user_kind(api.context())),
+               wanted, [](const node::UserEntry& user) { return user_object(user.first.name, user.second); });
 }
 
 void get_user(ApiServer& api, const Call& call) {
@@ -86,7 +86,7 @@ void post_user_file(ApiServer& api, const Call& call) {
   if (call.body_text.empty()) return bad_request(call, "the file is empty");
   const admin::UserImport how{
       .kind = admin::user_kind(api.context()), .hashed = type != "plain", .overwrite = true};
-  admin::import_users(api.context(), call.body_text, how, call.now, [call](const auto& report) {
+  admin::import_users(api.context(), std::string(call.body_text), how, call.now, [call](const auto& report) {
     if (!report) return bad_request(call, "no users were imported: " + report.error().message);
     Call::Members members = {{"total", report->added + report->replaced},
                              {"success", report->added},

@@ -1,17 +1,20 @@
 #include "server/disk/backup_directory.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <strings.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
-#include <fstream>
-#include <iterator>
 #include <system_error>
 
 #include "admin/data/mosquitto_import.hpp"
 #include "admin/data/tar_archive.hpp"
+#include "net/io/unique_fd.hpp"
 #include "server/disk/data_dir.hpp"
 
 namespace meshmq::server {
@@ -22,7 +25,85 @@ tl::unexpected<Error> no_such_file(const std::string& name) {
   return fail(Errc::not_found, "no such export file: " + name);
 }
 
+constexpr std::string_view draft_prefix = ".draft-";
+
+using SharedFd = std::shared_ptr<const net::UniqueFd>;
+
+tl::unexpected<Error> backup_io_error(std::string_view verb, const std::string& path) {
+  return fail(Errc::io, fmt::format("cannot {} {}: {}", verb, path, std::generic_category().message(errno)));
+}
+
+admin::FileSource file_source(const SharedFd& fd, const std::string& path, std::uint64_t size) {
+  const auto read = [fd, path, size](std::uint64_t offset, std::size_t count) -> Result<std::string> {
+    std::string bytes(std::min<std::uint64_t>(count, size - std::min(offset, size)), '\0');
+    for (std::size_t done = 0; done < bytes.size();) {
+      const ssize_t got =
+          ::pread(fd->get(), &bytes[done], bytes.size() - done, static_cast<off_t>(offset + done));
+      if (got == 0) return fail(Errc::io, path + " was truncated while it was being read");
+      if (got < 0 && errno != EINTR) return backup_io_error("read", path);
+      if (got > 0) done += static_cast<std::size_t>(got);
+    }
+    return bytes;
+  };
+  return {path, size, read};
+}
+
+/// file_size() also refuses pipes and devices, which would block.
+Result<admin::FileSource> open_regular_file(const std::string& path) {
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) return fail(Errc::io, fmt::format("cannot read {}: {}", path, error.message()));
+  const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return backup_io_error("read", path);
+  return file_source(std::make_shared<const net::UniqueFd>(fd), path, size);
+}
+
+class DraftOnDisk final : public admin::DraftFile {
+ public:
+  DraftOnDisk(int fd, std::filesystem::path path)
+      : fd_(std::make_shared<const net::UniqueFd>(fd)), path_(std::move(path)) {}
+  ~DraftOnDisk() override { ::unlink(path_.c_str()); }
+
+  Result<void> append(std::string_view bytes) override {
+    // One large sync at the end would delay the commits of sessions on the same disk.
+    constexpr std::uint64_t unsynced_max = 16 << 20;
+    for (size_ += bytes.size(); !bytes.empty();) {
+      const ssize_t count = ::write(fd_->get(), bytes.data(), bytes.size());
+      if (count < 0 && errno != EINTR) return backup_io_error("write to", path_.parent_path());
+      if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
+    }
+    return size_ - synced_ < unsynced_max ? Result<void>() : sync();
+  }
+  admin::FileSource contents() const override { return file_source(fd_, "the file", size_); }
+  Result<void> commit(const std::string& name) override {
+    if (!admin::is_backup_name(name))
+      return fail(Errc::invalid_argument,
+                  name + ": the file name must consist of letters, digits, - and _ and end in .json");
+    return sync().and_then([&] { return rename_durably(path_, path_.parent_path() / name); });
+  }
+
+ private:
+  Result<void> sync() {
+    if (::fsync(fd_->get()) != 0) return backup_io_error("write to", path_.parent_path());
+    synced_ = size_;
+    return {};
+  }
+
+  const SharedFd fd_;
+  const std::filesystem::path path_;
+  std::uint64_t size_ = 0;
+  std::uint64_t synced_ = 0;
+};
+
 }  // namespace
+
+BackupDirectory::BackupDirectory(const std::string& data_dir, std::size_t limit, Translate translate)
+    : path_(std::filesystem::path(data_dir) / "backup"), bytes_max_(limit), translate_(std::move(translate)) {
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(path_, error)) {
+    if (entry.path().filename().string().starts_with(draft_prefix)) std::filesystem::remove(entry, error);
+  }
+}
 
 std::vector<admin::BackupFiles::File> BackupDirectory::list() const {
   std::vector<File> files;
@@ -40,55 +121,41 @@ std::vector<admin::BackupFiles::File> BackupDirectory::list() const {
   return files;
 }
 
-Result<std::string> BackupDirectory::read(const std::string& name) const {
+Result<admin::FileSource> BackupDirectory::open(const std::string& name) const {
   const std::filesystem::path whole = path_ / name;
   std::error_code error;
   const bool is_here = std::filesystem::equivalent(whole.parent_path(), path_, error);
   if (!is_here || !admin::is_backup_name(whole.filename().string()) || !std::filesystem::exists(whole, error))
     return no_such_file(name + " in " + path_.string());
-  return read_limited(whole);
+  return open_regular_file(whole);
 }
 
-Result<std::string> BackupDirectory::read_path(const std::string& path) const {
+Result<admin::FileSource> BackupDirectory::open_path(const std::string& path) const {
   const std::filesystem::path whole = path_ / path;
-  auto content = read_limited(whole);
-  if (content && whole.extension() != ".json" && whole.extension() != ".csv" && !admin::is_gzip(*content) &&
-      !admin::is_tar(*content) && !admin::is_of_mosquitto(*content)) {
-    return fail(Errc::malformed, whole.string() +
-                                     " is not an export file (.json, .tar.gz), a file of users (.csv), "
-                                     "a mosquitto.db or a mosquitto password file");
-  }
-  return content;
+  auto file = open_regular_file(whole);
+  if (std::error_code error; !file && !std::filesystem::exists(whole.parent_path(), error) && !error)
+    file.error().code = Errc::not_found;
+  const auto ends_in = [&](const char* extension) {
+    return ::strcasecmp(whole.extension().c_str(), extension) == 0;
+  };
+  if (!file || ends_in(".json") || ends_in(".csv")) return file;
+  const auto start = file->read(0, 1 << 20);
+  if (!start) return tl::unexpected(start.error());
+  if (admin::is_gzip(*start) || admin::is_tar(*start) || admin::is_of_mosquitto(*start)) return file;
+  return fail(Errc::malformed, whole.string() +
+                                   " is not an export file (.json, .tar.gz), a file of users (.csv), "
+                                   "a mosquitto.db or a mosquitto password file");
 }
 
-/// file_size() also refuses pipes and devices, which would block the control thread.
-Result<std::string> BackupDirectory::read_limited(const std::filesystem::path& path) const {
-  std::error_code error;
-  const std::uintmax_t size = std::filesystem::file_size(path, error);
-  if (error) return fail(Errc::io, fmt::format("cannot read {}: {}", path.string(), error.message()));
-  if (size > bytes_max_) {
-    return fail(Errc::limit_exceeded,
-                fmt::format("{} has {} bytes, more than management.max_import_size ({})", path.string(), size,
-                            bytes_max_));
-  }
-  errno = 0;
-  std::ifstream file(path, std::ios::binary);
-  std::string content(size, '\0');
-  content.resize(static_cast<std::size_t>(file.read(content.data(), std::ssize(content)).gcount()));
-  if (!file.is_open() || file.bad())
-    return fail(Errc::io, fmt::format("cannot read {}: {}", path.string(), std::strerror(errno)));
-  return content;
-}
-
-Result<void> BackupDirectory::write(const std::string& name, std::string_view content) {
-  if (!admin::is_backup_name(name))
-    return fail(Errc::invalid_argument,
-                name + ": the file name must consist of letters, digits, - and _ and end in .json");
+Result<std::shared_ptr<admin::DraftFile>> BackupDirectory::create() {
   std::error_code error;
   std::filesystem::create_directories(path_, error);
   if (error) return fail(Errc::io, "cannot create " + path_.string() + ": " + error.message());
-  // Hashes of passwords, and secrets.
-  return replace_file((path_ / name).string(), content, 0600);
+  // Only the owner may read such a file, which suits password hashes and secrets.
+  std::string path = (path_ / draft_prefix).string() + "XXXXXX";
+  const int fd = ::mkostemp(path.data(), O_CLOEXEC);
+  if (fd < 0) return backup_io_error("write to", path_);
+  return std::make_shared<DraftOnDisk>(fd, path);
 }
 
 Result<void> BackupDirectory::remove(const std::string& name) {

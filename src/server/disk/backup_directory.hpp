@@ -17,16 +17,13 @@ class BackupDirectory final : public admin::BackupFiles {
  public:
   using Translate = std::function<Result<admin::Emqx5Settings>(std::string_view cluster_hocon)>;
 
-  /// Files above `bytes_max` are not read.
-  BackupDirectory(const std::string& data_dir, std::size_t limit, Translate translate)
-      : path_(std::filesystem::path(data_dir) / "backup"),
-        bytes_max_(limit),
-        translate_(std::move(translate)) {}
+  /// Removes the drafts that a crash has left.
+  BackupDirectory(const std::string& data_dir, std::size_t limit, Translate translate);
 
   std::vector<File> list() const override;
-  Result<std::string> read(const std::string& name) const override;
-  Result<std::string> read_path(const std::string& path) const override;
-  Result<void> write(const std::string& name, std::string_view content) override;
+  Result<admin::FileSource> open(const std::string& name) const override;
+  Result<admin::FileSource> open_path(const std::string& path) const override;
+  Result<std::shared_ptr<admin::DraftFile>> create() override;
   Result<void> remove(const std::string& name) override;
   std::string path_of(const std::string& name) const override { return (path_ / name).string(); }
   std::size_t bytes_max() const override { return bytes_max_; }
@@ -35,8 +32,6 @@ class BackupDirectory final : public admin::BackupFiles {
   }
 
  private:
-  Result<std::string> read_limited(const std::filesystem::path& path) const;
-
   const std::filesystem::path path_;
   const std::size_t bytes_max_;
   const Translate translate_;

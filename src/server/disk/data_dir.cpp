@@ -158,6 +158,10 @@ Result<void> replace_file(const std::string& path, std::string_view content, uns
       return system_failure("cannot write " + temporary);
     }
   }
+  return rename_durably(temporary, path);
+}
+
+Result<void> rename_durably(const std::string& temporary, const std::string& path) {
   if (::rename(temporary.c_str(), path.c_str()) != 0) return system_failure("cannot replace " + path);
   const auto directory = std::filesystem::path(path).parent_path();
   return sync_directory(directory.empty() ? "." : directory);

@@ -42,5 +42,7 @@ class DataDir {
 
 /// As DataDir::replace(), for a file anywhere.
 Result<void> replace_file(const std::string& path, std::string_view content, unsigned mode);
+/// Renames a file, and syncs the directory.
+Result<void> rename_durably(const std::string& temporary, const std::string& path);
 
 }  // namespace meshmq::server

@@ -18,10 +18,17 @@ ControlShell::ControlShell(asio::io_context& io, std::span<net::WorkerThread* co
                            Save save)
     : io_(io), workers_(workers.begin(), workers.end()), pool_(pool), save_(std::move(save)) {}
 
+void ControlShell::run_loop(net::StepMeter& steps) {
+  net::StepMeter::restart();
+  while (io_.run_one() != 0) steps.end_step(net::monotonic_us());
+}
+
 void ControlShell::end_turn_soon() {
   if (std::exchange(turn_due_, true)) return;
   asio::post(io_, [this] {
     turn_due_ = false;
+    const node::Jobs& jobs = control_->jobs();
+    net::StepMeter::name_step(jobs.idle() ? "replication and commits" : jobs.next_kind());
     wake_workers();
     ending_turn_ = true;
     if (control_->end_of_turn(net::read_clock())) end_turn_soon();
@@ -105,6 +112,7 @@ void ControlShell::check_password(node::PasswordCheckId id, std::string password
 
 void ControlShell::query_done(node::OperationId operation, std::vector<node::QueryReply> replies) {
   asio::post(io_, [this, operation, replies = std::move(replies)]() mutable {
+    net::StepMeter::name_step("a report of the workers");
     if (on_query_done) on_query_done(operation, std::move(replies));
   });
 }
@@ -117,6 +125,7 @@ void ControlShell::verified(node::OperationId operation, const cluster::VerifyRe
 
 void ControlShell::peer_asks(const node::PeerCall& call, std::string question) {
   asio::post(io_, [this, call, question = std::move(question)] {
+    net::StepMeter::name_step("a request of another node");
     if (on_peer_asks) on_peer_asks(call, question);
   });
 }

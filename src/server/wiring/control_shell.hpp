@@ -12,6 +12,7 @@
 #include "base/log.hpp"
 #include "discovery/provider.hpp"
 #include "mesh/mesh.hpp"
+#include "net/io/step_meter.hpp"
 #include "net/loop/worker_thread.hpp"
 #include "node/control.hpp"
 #include "server/wiring/work_pool.hpp"
@@ -36,7 +37,10 @@ class ControlShell final : public node::ControlPorts {
 
   /// Second half of construction: `mesh` and `control` must outlive the last event.
   void attach(mesh::Mesh& mesh) { mesh_ = &mesh; }
-  void attach(node::Control& control) { control_ = &control; }
+  void attach(node::Control& control) {
+    control_ = &control;
+    control.jobs().on_start = [this] { end_turn_soon(); };
+  }
   void attach(NodeStore& store) { store_ = &store; }
   /// nullptr: there is no discovery.
   void attach(discovery::Provider* provider) { provider_ = provider; }
@@ -63,6 +67,8 @@ class ControlShell final : public node::ControlPorts {
     end_turn_soon();
   }
   void end_turn_soon();
+  /// Runs the event loop until it is stopped.
+  void run_loop(net::StepMeter& steps);
 
   // --- node::ControlPorts
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override;

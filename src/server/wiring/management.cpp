@@ -13,6 +13,7 @@
 
 #include "config/anonymous.hpp"
 #include "net/io/clock.hpp"
+#include "net/io/step_meter.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "server/disk/data_dir.hpp"
@@ -163,6 +164,7 @@ Result<void> Management::open(HttpListener& entry_point) {
                               .body_bytes_max = config_.management.body_bytes_max,
                               .scarce_from = descriptor_marks().scarce};
   options.upgrade = [this](const http::Request& request) { return upgrade(request); };
+  options.streams_body = rest::streams_body;
   if (entry_point.tls) {
     options.make_tls = [tls = entry_point.tls] {
       auto [ssl, tls_context] = tls->make_ssl();
@@ -196,6 +198,7 @@ void Management::handle(const HttpListener& entry_point, const http::Request& re
   if (entry_point.pages) {
     if (auto page = pages_.answer(request)) return respond(std::move(*page));
   }
+  net::StepMeter::name_step("an API request");
   event_([&] { api_->handle(request, net::read_clock(), std::move(respond)); });
 }
 

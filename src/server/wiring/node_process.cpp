@@ -108,7 +108,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
 
   Result<void> start();
   std::string run() {
-    io_.run();
+    shell_.run_loop(host_.control_steps());
     return control_->alarms().message("changes_lost");
   }
 
@@ -119,6 +119,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
     shell_.event([&](node::Control& c) { c.link_up(node, net::read_clock()); });
   }
   void link_frame(const std::string& node, std::string_view frame) override {
+    net::StepMeter::name_step("a frame of another node");
     if (!cluster::wire::is_routine(frame)) ticker_.note_activity();
     shell_.routine([&](node::Control& c) { c.link_frame(node, frame, net::read_clock()); });
   }

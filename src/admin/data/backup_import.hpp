@@ -1,0 +1,41 @@
+#pragma once
+// The meaning of the sections and rows in a JSON export of MeshMQ or EMQ X 4.
+
+#include <boost/json/value.hpp>
+#include <cstddef>
+#include <memory>
+#include <string>
+
+#include "admin/data/backup.hpp"
+#include "admin/data/json_file.hpp"
+
+namespace meshmq::admin {
+
+/// In the order of their import. Restrictions come before users, because clients connect meanwhile.
+inline constexpr const char* import_sections[] = {
+    "blacklist",  "apps",      "users",       "viewer_apps",    "viewer_users",
+    "acl_mnesia", "acl_lists", "auth_mnesia", "auth_clientid",  "auth_username",
+    "auth_scram", "retained",  "resources",   "shared_actions", "rules"};
+
+struct ParsedRow {
+  boost::json::value value;
+  mqtt::MessagePtr message{};  ///< replaces `value` in the section `retained`; nullptr: malformed
+  std::size_t bytes = 0;
+
+  /// The expensive part of the work; for a background thread.
+  static ParsedRow of(const std::string& section, boost::json::value value, std::size_t bytes);
+};
+
+/// Writes the rows of one document. Thread rule: the control thread.
+class RowImport {
+ public:
+  /// `outline` must outlive it.
+  static std::unique_ptr<RowImport> make(Context& context, const JsonOutline& outline);
+  virtual ~RowImport() = default;
+  virtual void write(const std::string& section, const ParsedRow& row, Now now) = 0;
+  virtual ImportReport finish(Now now) = 0;
+};
+
+bool is_own_export(const JsonOutline& outline);
+
+}  // namespace meshmq::admin

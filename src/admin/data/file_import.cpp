@@ -1,0 +1,230 @@
+// The stages of `data import`: recognize and check the whole file, then apply it piece by piece.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "admin/context/bulk.hpp"
+#include "admin/data/backup_import.hpp"
+#include "admin/data/emqx5_import.hpp"
+#include "admin/data/import_row.hpp"
+#include "admin/data/mosquitto_import.hpp"
+#include "admin/data/tar_archive.hpp"
+#include "base/text.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view import_job = "data import";
+
+ConfigValues settings_of(const json::object& document) {
+  ConfigValues values;
+  const json::value* settings = document.if_contains("settings");
+  const auto* object = settings == nullptr ? nullptr : settings->if_object();
+  if (object == nullptr) return values;
+  for (const auto& [key, value] : *object) {
+    if (value.is_string() && !value.get_string().empty())
+      values.emplace_back(std::string(key), std::string(value.get_string()));
+  }
+  return values;
+}
+
+/// Applies a document whose syntax has been checked.
+class DocumentImport : public std::enable_shared_from_this<DocumentImport> {
+ public:
+  DocumentImport(Context& context, FileSource file, JsonOutline outline, Imported done)
+      : context_(context), file_(std::move(file)), outline_(std::move(outline)), done_(std::move(done)) {}
+
+  /// Settings come first, because they may raise limits that the rows need.
+  void start(Now now) {
+    apply_settings(now, [self = shared_from_this()] { self->next_piece(); });
+  }
+
+ private:
+  using Rows = std::vector<ParsedRow>;
+
+  void apply_settings(Now now, const std::function<void()>& then) {
+    if (settings_.empty() || context_.configuration == nullptr) return then();
+    const Audit::Acting acting(context_.audit, author_);
+    change_config(context_, settings_, /*cluster=*/true, now,
+                  [self = shared_from_this(), now, then](const std::vector<ConfigChange>& changes) {
+                    self->changes_ = changes;
+                    self->context_.when_known(now, then);
+                  });
+  }
+
+  void next_piece() {
+    while (rows_left_ == 0 && sections_opened_ < std::size(import_sections)) open_section();
+    if (rows_left_ == 0) return finish();
+    in_background(
+        context_, [this] { return read_piece(); },
+        [self = shared_from_this()](Rows rows) { self->write_piece(std::move(rows)); });
+  }
+
+  void open_section() {
+    section_ = import_sections[sections_opened_++];
+    if (const auto it = outline_.long_lists.find(section_); it != outline_.long_lists.end()) {
+      reader_.emplace(file_, it->second.offset, context_.backups->bytes_max());
+      rows_left_ = it->second.rows;
+    } else if (const json::value* list = outline_.members.if_contains(section_);
+               list != nullptr && list->is_array()) {
+      reader_.emplace(FileSource::of_text(json::serialize(*list)), 1, SIZE_MAX);
+      rows_left_ = list->get_array().size();
+    }
+  }
+
+  Rows read_piece() {
+    Rows rows;
+    const std::uint64_t until = reader_->offset() + 2 * file_piece_bytes;
+    while (rows_left_ > 0 && reader_->status() && reader_->offset() < until) {
+      const std::uint64_t begin = reader_->offset();
+      json::value value = reader_->value();
+      rows.push_back(ParsedRow::of(section_, std::move(value), reader_->offset() - begin));
+      reader_->expect(--rows_left_ == 0 ? ']' : ',');
+    }
+    return rows;
+  }
+
+  void write_piece(Rows rows) {
+    if (!reader_->status())
+      return done_(
+          fail(Errc::io, "only a part was imported, because the file has changed or cannot be read: " +
+                             reader_->status().error().message));
+    const auto write = [this](const ParsedRow& row, Now now) {
+      rows_->write(section_, row, now);
+      return row.bytes;
+    };
+    run_writes(context_, import_job, writing_each(cursor_over(std::move(rows)), write),
+               [self = shared_from_this()] { self->next_piece(); });
+  }
+
+  void finish() {
+    context_.control.jobs().start(import_job, [self = shared_from_this()](Budget&, Now now) {
+      const auto answer = [self, report = self->rows_->finish(now)] { self->answer(report); };
+      // A setting may refer to a resource that exists only now.
+      any_refused(self->changes_) ? self->apply_settings(now, answer) : answer();
+      return true;
+    });
+  }
+
+  void answer(ImportReport report) const {
+    if (!changes_.empty() && !any_refused(changes_)) report.imported["settings"] = settings_.size();
+    for (const ConfigChange& change : changes_) {
+      if (change.result == ConfigResult::refused)
+        report.notes.push_back(fmt::format("settings, {}: skipped, {}", change.key, change.message));
+    }
+    done_(report);
+  }
+
+  Context& context_;
+  const FileSource file_;
+  const JsonOutline outline_;
+  const Imported done_;
+  const Author author_ = context_.audit.author();
+  const ConfigValues settings_ = settings_of(outline_.members);
+  const std::unique_ptr<RowImport> rows_ = RowImport::make(context_, outline_);
+  std::vector<ConfigChange> changes_;
+  std::size_t sections_opened_ = 0;
+  std::string section_;
+  std::optional<JsonFileReader> reader_;
+  std::size_t rows_left_ = 0;
+};
+
+/// Finds out what a file is. JSON in UTF-8 is checked piece by piece; anything else is loaded whole.
+class FileImport : public std::enable_shared_from_this<FileImport> {
+ public:
+  FileImport(Context& context, FileSource file, std::string overrides, Imported done)
+      : context_(context), file_(std::move(file)), overrides_(std::move(overrides)), done_(std::move(done)) {}
+
+  void next_piece() {
+    in_background(
+        context_, [this] { return check_piece(); },
+        [self = shared_from_this()](const Result<bool>& complete) { self->checked(complete); });
+  }
+
+ private:
+  Result<bool> check_piece() {
+    // A larger export is damaged rather than edited, and loading it would only cost memory.
+    constexpr std::size_t edited_bytes_max = 16 << 20;
+    auto complete = outliner_->advance();
+    if (complete && !*complete) return complete;
+    if (is_own_export(outliner_->outline()) &&
+        (complete || file_.size > std::min(bytes_max_, edited_bytes_max)))
+      return complete;
+    if (complete) return file_.check_size(bytes_max_).map([] { return true; });
+    auto bytes = file_.read_whole(bytes_max_);
+    if (!bytes) return tl::unexpected(bytes.error());
+    if (!is_gzip(*bytes) && !is_tar(*bytes) && !is_of_mosquitto(*bytes)) return check_edited(*bytes);
+    foreign_ = *std::move(bytes);
+    return true;
+  }
+
+  /// First only decodes the text, because names may contain any blank. Then also removes what web pages and
+  /// editors have added.
+  Result<bool> check_edited(std::string_view bytes) {
+    constexpr char no_comment = '\x01';
+    Result<bool> complete;
+    for (const char comment : {'\0', no_comment}) {
+      auto text = checked_text(bytes, "line", comment);
+      if (!text) return tl::unexpected(text.error());
+      file_ = FileSource::of_text(*std::move(text));
+      outliner_.emplace(file_, bytes_max_);
+      for (complete = false; complete && !*complete;) complete = outliner_->advance();
+      if (complete) break;
+    }
+    return complete;
+  }
+
+  void checked(const Result<bool>& complete) {
+    if (!complete) return done_(tl::unexpected(complete.error()));
+    if (!*complete) return next_piece();
+    context_.control.jobs().start(import_job, [self = shared_from_this()](Budget&, Now now) {
+      self->apply(now);
+      return true;
+    });
+  }
+
+  void apply(Now now) {
+    const Audit::Acting acting(context_.audit, author_);
+    if (is_gzip(foreign_) || is_tar(foreign_))
+      return import_emqx5(context_, std::move(foreign_), now, done_, overrides_);
+    if (!foreign_.empty()) return import_mosquitto(context_, std::move(foreign_), now, done_);
+    boost::system::error_code error;
+    const json::value overrides = json::parse(overrides_, error);
+    if (!overrides.is_object()) return done_(fail(Errc::malformed, "--env must be a JSON object"));
+    JsonOutline& outline = outliner_->outline();
+    for (const auto& [name, member] : overrides.get_object()) {
+      outline.members[name] = member;
+      outline.long_lists.erase(std::string(name));
+    }
+    if (!is_own_export(outline) && !ImportRow(outline.members).text("version").starts_with("4."))
+      return done_(fail(Errc::invalid_argument, "Unsupported version."));
+    std::make_shared<DocumentImport>(context_, file_, std::move(outline), done_)->start(now);
+  }
+
+  Context& context_;
+  FileSource file_;
+  const std::string overrides_;
+  const Imported done_;
+  const Author author_ = context_.audit.author();
+  const std::size_t bytes_max_ = context_.backups->bytes_max();
+  std::optional<JsonOutliner> outliner_{std::in_place, file_, bytes_max_};
+  std::string foreign_;  ///< a file of EMQX 5 or mosquitto
+};
+
+}  // namespace
+
+void import_data(Context& context, FileSource file, Imported done, std::string overrides) {
+  std::make_shared<FileImport>(context, std::move(file), std::move(overrides), std::move(done))->next_piece();
+}
+
+}  // namespace meshmq::admin

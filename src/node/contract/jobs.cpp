@@ -1,0 +1,27 @@
+#include "node/contract/jobs.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace meshmq::node {
+
+void Jobs::start(std::string_view kind, Step step) {
+  auto it = std::ranges::find(kinds_, kind, &Kind::name);
+  if (it == kinds_.end()) it = kinds_.insert(it, Kind{kind});
+  it->jobs.push_back(std::move(step));
+  if (on_start) on_start();
+}
+
+void Jobs::run_slice(Now now) {
+  if (idle()) return;
+  std::deque<Step>& jobs = kinds_.front().jobs;
+  for (Budget budget(slice_units); !jobs.empty() && !budget.exhausted(); budget.spend(Budget::heavy_row)) {
+    Step step = std::move(jobs.front());
+    jobs.pop_front();
+    if (!step(budget, now)) jobs.push_back(std::move(step));
+  }
+  if (jobs.empty()) return kinds_.pop_front();
+  kinds_.splice(kinds_.end(), kinds_, kinds_.begin());
+}
+
+}  // namespace meshmq::node
