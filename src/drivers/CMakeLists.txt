@@ -30,7 +30,7 @@ function(meshmq_driver name package)
 endfunction()
 
 meshmq_driver(pgsql "libpq>=14")
-meshmq_driver(mysql libmariadb)
+meshmq_driver(mysql "libmariadb;openssl")
 meshmq_driver(ldap "ldap;lber")
 meshmq_driver(mongo libmongoc-1.0)
 if(TARGET driver_mongo AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")

@@ -11,7 +11,9 @@
 #include <cstring>
 #include <map>
 
+#include <optional>
 #include "db/driver.hpp"
+#include "drivers/mysql_tls.hpp"
 
 /// The library exports this for plugins that watch its traffic, and installs no header for it.
 extern "C" int ma_pvio_register_callback(my_bool add, void (*)(int, MYSQL*, const unsigned char*, size_t));
@@ -241,11 +243,11 @@ class MysqlConnection final : public Connection {
 
   bool log_in(const Server& server, const std::string& address) {
     std::shared_ptr<void> watch;
+    std::optional<MysqlVerification> verification;
     const std::function<void()> greeted = [&] {
       // The library has one name for dialling, which was the address, and for the certificate.
       std::free(std::exchange(handle_->host, ::strdup(options().tls.name_of(server).c_str())));
-      const auto checks_name = static_cast<my_bool>(options().tls.on && options().tls.checks_name());
-      set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
+      verification.emplace(handle_.get(), options().tls);
       watch = watch_tls();
     };
     on_greeting = &greeted;

@@ -141,7 +141,8 @@ class MariaDb(Server):
         return ["/usr/sbin/mariadbd", *self.options(), "--socket=socket", *tls, *self.more]
 
     def sql(self, text):
-        self.run("mariadb", "--no-defaults", "-h127.0.0.1", "-uroot", "--default-character-set=utf8mb4", "-e", text)
+        client = ["mariadb", "--no-defaults", "--skip-ssl", "-h127.0.0.1", "-uroot"]
+        self.run(*client, "--default-character-set=utf8mb4", "-e", text)
 
     def probe(self):
         self.sql("select 1")
