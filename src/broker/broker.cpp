@@ -138,6 +138,12 @@ const Metrics& Broker::metrics() const {
   return parts_->world.metrics;
 }
 
+Surplus Broker::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now) {
+  return parts_->world.delivery.trim_surplus(bytes_max, shortage, now);
+}
+std::uint64_t Broker::take_surplus_growth() {
+  return parts_->world.delivery.take_surplus_growth();
+}
 Evictions Broker::take_evictions() {
   return parts_->world.delivery.take_evictions();
 }

@@ -90,6 +90,9 @@ class Broker {
   const Metrics& metrics() const;
   /// The evictions since the last call.
   Evictions take_evictions();
+  /// See Delivery.
+  Surplus trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now);
+  std::uint64_t take_surplus_growth();
 
   // --- responses that several parts wait for
   /// Response to Router::subscribe(): every running peer has the routes, or the wait has timed out.

@@ -177,7 +177,9 @@ void Explaining::say_way_out(const Session& session, std::string_view topic, mqt
   }
   const std::size_t waiting = session.queue ? session.queue->size(zone.queue_priorities.of(topic)) : 0;
   const std::size_t limit = zone.queue_messages_max;
-  const bool full = limit != 0 && waiting >= limit;
+  const bool beyond_length = qos != mqtt::QoS::at_most_once && Delivery::keeps_surplus(session);
+  const bool full =
+      limit != 0 && waiting >= limit && (!beyond_length || session.queue->bytes() >= zone.queue_bytes_max);
   const bool at_once = world_.delivery.has_place(session, topic, qos, true);
   if (qos == mqtt::QoS::at_most_once && !(at_once && session.online) &&
       !world_.delivery.queues_qos0(session, 0)) {

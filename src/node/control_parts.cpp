@@ -46,6 +46,12 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
              flush_barriers, alarms),
+      surplus_limit(
+          config,
+          [this] {
+            return SurplusLimit::Usage{journal.message_bytes(), journal.disk().free_bytes(), memory.mark()};
+          },
+          [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),

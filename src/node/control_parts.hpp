@@ -61,10 +61,10 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit,
-                    integration, opening, access, admissions, settings, watches, sessions, subscribes,
-                    flush_barriers, calls, queries, wills, evacuation, discovery, disk, quarantine,
-                    submissions, messages, operator_writes, quotas, evictions, upkeep);
+    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
+                    store_limit, integration, opening, access, admissions, settings, watches, sessions,
+                    subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
+                    quarantine, submissions, messages, operator_writes, quotas, evictions, upkeep);
   }
 
   ManagedParts managed() {
@@ -113,7 +113,8 @@ struct ControlParts {
   EvictionAlarm evictions{alarms, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
-  StoreLimit store_limit{config, ports, cluster, journal};
+  SurplusLimit surplus_limit;
+  StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   FirstMeetings meetings{config, ports, cluster};
   Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 

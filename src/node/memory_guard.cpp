@@ -11,6 +11,7 @@ using broker::MemoryUse;
 
 bool MemoryGuard::look(MemoryReading reading, Now now) {
   const std::uint64_t mark = mark_of(reading);
+  mark_ = mark;
   const MemoryUse next = mark == 0 ? MemoryUse::normal : judge(reading.used, mark);
   if (next == std::exchange(use_, next)) return false;
   std::string text;

@@ -20,6 +20,8 @@ class MemoryGuard {
   /// True: use() has changed, and the workers must be told.
   bool look(MemoryReading reading, Now now);
   broker::MemoryUse use() const { return use_; }
+  /// The effective node.memory_mark; 0: unknown.
+  std::uint64_t mark() const { return mark_; }
   /// How much one message may add to the retained messages, in bytes.
   std::size_t retained_growth_max() const;
 
@@ -29,6 +31,7 @@ class MemoryGuard {
 
   const Config& config_;
   Alarms& alarms_;
+  std::uint64_t mark_ = 0;
   broker::MemoryUse use_ = broker::MemoryUse::normal;
 };
 

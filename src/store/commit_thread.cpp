@@ -88,8 +88,9 @@ void CommitThread::commit(std::span<Submission> submissions) {
   for (Submission& submission : submissions) batches_.push_back(std::move(submission.batch));
   const Result<void> result = write();
   const std::string short_of = result ? shortage() : std::string();
+  const std::uint64_t available = reserve_.available();
   for (std::size_t i = 0; i < submissions.size(); ++i) {
-    node::StoreOutcome outcome{result, {}, short_of};
+    node::StoreOutcome outcome{result, {}, short_of, available};
     if (!result) outcome.unwritten = std::move(batches_[i]);
     if (submissions[i].done) submissions[i].done(std::move(outcome));
   }

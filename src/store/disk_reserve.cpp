@@ -16,10 +16,10 @@ namespace {
 /// A disk with less to spare counts as full.
 constexpr std::uint64_t bytes_min = 1024 * 1024;
 
-std::uint64_t free_bytes(const std::string& path) {
+std::uint64_t free_bytes(const std::string& path, std::uint64_t if_unknown = 0) {
   struct statvfs disk {};
   const std::string directory = path.substr(0, path.rfind('/'));
-  return ::statvfs(directory.c_str(), &disk) == 0 ? std::uint64_t{disk.f_bavail} * disk.f_frsize : 0;
+  return ::statvfs(directory.c_str(), &disk) == 0 ? std::uint64_t{disk.f_bavail} * disk.f_frsize : if_unknown;
 }
 
 std::uint64_t allocated_bytes(const std::string& path) {
@@ -44,6 +44,10 @@ bool DiskReserve::take() {
   held_ = error == 0 || error == EOPNOTSUPP;
   if (error != 0) ::unlink(path_.c_str());
   return held_;
+}
+
+std::uint64_t DiskReserve::available() const {
+  return free_bytes(path_, UINT64_MAX);
 }
 
 bool DiskReserve::release() {

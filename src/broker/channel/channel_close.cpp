@@ -65,7 +65,10 @@ void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now 
   const bool by_others = replaced || close == CloseReason::kicked || close == CloseReason::evacuated ||
                          close == CloseReason::contested || close == CloseReason::shutting_down;
   if (connected && !by_others) count_end(channel, now);
-  if (connected) life_.detach(channel, WillAction::publish, if_over, now);
+  if (!connected) return;
+  channel.session->interrupted = close == CloseReason::taken_over || close == CloseReason::evacuated ||
+                                 close == CloseReason::shutting_down;
+  life_.detach(channel, WillAction::publish, if_over, now);
 }
 
 void Closing::fail(Channel& channel, const Fatal& fatal, Now now) {

@@ -46,6 +46,7 @@ void for_each_subscription(const Session& session, Visit&& visit) {
 void SessionLife::attach(Session& session, Channel& channel, Now now) {
   world_.sessions.unschedule(session);
   session.online = true;
+  session.interrupted = false;
   session.congested = false;
   session.conn = channel.conn;
   session.zone = channel.zone;

@@ -24,6 +24,8 @@ namespace meshmq::broker {
 /// A listener names the zone of its clients, whose limits then apply. This object holds the settings of zone
 /// 0; members marked "node" are read from zone 0 only.
 struct Config {
+  static constexpr std::size_t queue_messages_default = 1000;
+
   std::uint16_t worker_count = 1;  ///< node: node.workers; home worker = hash(client id) % worker_count
 
   std::uint32_t packet_bytes_max = 1024 * 1024;             ///< mqtt.max_packet_size
@@ -56,7 +58,8 @@ struct Config {
   std::uint32_t session_expiry_max_s = 0xFFFFFFFF;           ///< zone.*.max_session_expiry_interval
   bool upgrade_qos = false;                                  ///< zone.*.upgrade_qos
   bool use_username_as_clientid = false;                     ///< zone.*.use_username_as_clientid
-  std::size_t queue_messages_max = 1000;                     ///< zone.*.max_mqueue_len; 0 = no limit
+  std::size_t queue_messages_max = queue_messages_default;   ///< zone.*.max_mqueue_len; 0 = no limit
+  bool queue_messages_max_set = false;                       ///< that key is set explicitly
   std::size_t queue_bytes_max = 32 * 1024 * 1024;            ///< zone.*.max_mqueue_bytes
   Duration slow_client_wait = std::chrono::seconds(15);      ///< zone.*.slow_client_wait
   bool queue_store_qos0 = true;                              ///< zone.*.mqueue_store_qos0
@@ -100,6 +103,10 @@ struct Config {
   /// `${zone}`. A listener with its own limits or mountpoint has a copy of its zone, named `ZONE of KEY`.
   std::string_view configured_zone() const {
     return std::string_view(zone_name).substr(0, zone_name.find(' '));
+  }
+  /// Whether durable queues keep QoS 1 and 2 messages beyond queue_messages_max, as their *surplus*.
+  bool keeps_surplus() const {
+    return !queue_messages_max_set && queue_messages_max == queue_messages_default;
   }
   /// Zone 0 if there is no such zone.
   const Config& zone(std::size_t index) const {

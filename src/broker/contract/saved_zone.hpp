@@ -16,15 +16,18 @@ struct SavedZone {
   std::size_t queue_bytes_max = 0;
   bool queue_store_qos0 = false;
   bool durable_sessions = false;
+  bool queue_messages_max_set = false;
 
   static SavedZone of(const Config& zone) {
     // The limit applies to each priority, and the priorities are not saved.
     const std::size_t priorities = zone.queue_priorities.empty() ? 1 : QueuePriorities::highest + 1;
-    return {zone.zone_name, zone.queue_messages_max * priorities, zone.queue_bytes_max, zone.queue_store_qos0,
-            zone.durable_sessions};
+    return {zone.zone_name,        zone.queue_messages_max * priorities,
+            zone.queue_bytes_max,  zone.queue_store_qos0,
+            zone.durable_sessions, zone.queue_messages_max_set};
   }
   auto key() const {
-    return std::tie(name, queue_messages_max, queue_bytes_max, queue_store_qos0, durable_sessions);
+    return std::tie(name, queue_messages_max, queue_bytes_max, queue_store_qos0, durable_sessions,
+                    queue_messages_max_set);
   }
   friend bool operator==(const SavedZone& a, const SavedZone& b) { return a.key() == b.key(); }
   friend bool operator<(const SavedZone& a, const SavedZone& b) { return a.key() < b.key(); }

@@ -33,6 +33,7 @@ struct SharedPick {
   std::uint8_t attempts = 0;  ///< destinations that had no member for it
   bool sticky = false;
   bool last_resort = false;  ///< accept it even if all members are offline or full
+  bool requeued = false;     ///< it has waited elsewhere, so it evicts nothing from an offline queue
 };
 
 using topic::GroupWeight;

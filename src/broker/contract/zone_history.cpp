@@ -48,6 +48,7 @@ const Config& ZoneHistory::substitute(const SavedZone& saved) {
   if (!is_new) return made;
   made.zone_name = saved.name;
   made.queue_messages_max = saved.queue_messages_max;
+  made.queue_messages_max_set = saved.queue_messages_max_set;
   made.queue_bytes_max = saved.queue_bytes_max;
   made.queue_store_qos0 = saved.queue_store_qos0;
   made.durable_sessions = saved.durable_sessions;

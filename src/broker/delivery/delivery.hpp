@@ -32,13 +32,16 @@ namespace meshmq::broker {
 ///              otherwise                                          -> queue
 ///
 /// A full offline queue evicts its oldest QoS 0 message or, if it has none, its oldest message. QoS 1 and 2
-/// are never dropped for a connected client: Overload slows its publishers, and finally disconnects it.
+/// are never dropped for a connected client: Overload slows its publishers, and finally disconnects it. Nor
+/// are they for `reconnect_grace` after the broker has interrupted a connection.
 ///
 /// Messages leave in this order: those in flight before a reconnect, the queue, then retained messages for
 /// new subscriptions, none of them after a newer message of its topic. Every dropped message is counted with
 /// its reason. Queue limits are in delivery_queue.cpp. Thread rule: one owner.
 class Delivery {
  public:
+  static constexpr Duration reconnect_grace = std::chrono::seconds(60);
+
   Delivery(const Config& config, Output& output, Metrics& metrics, Observation& observation,
            SessionJournal& journal, SessionRegistry& sessions)
       : config_(config),
@@ -82,6 +85,15 @@ class Delivery {
   /// Acknowledged messages of this session were evicted by the limit with this key, a literal.
   void count_evicted(const Session& session, std::uint64_t count, std::string_view key);
   Evictions take_evictions() { return std::exchange(evictions_, {}); }
+  static bool keeps_surplus(const Session& session) {
+    return session.journal && session.zone->keeps_surplus();
+  }
+  /// Evicts a portion of the surplus above `bytes_max` of each queue. Returns the surplus that remains.
+  Surplus trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now);
+  /// The number of messages that have become surplus since the last call.
+  std::uint64_t take_surplus_growth() { return std::exchange(surplus_growth_, 0); }
+  /// While set, messages only change queues: see SharedPick::requeued.
+  void set_requeuing(bool on) { requeuing_ = on; }
   /// Whether the retained messages of one more subscription fit. If `retained_backlog_factor` times
   /// zone.*.max_mqueue_len are waiting already, they do not, and are counted as dropped.
   bool takes_retained(Session& session, std::size_t count);
@@ -143,6 +155,7 @@ class Delivery {
   /// The caller keeps a reference to the message.
   void enqueue(Session& session, Outgoing outgoing, Now now);
   void enqueue_offline(Session& session, Outgoing&& outgoing, Now now);
+  void enforce_length(Session& session, std::uint16_t priority, bool spared, Now now);
   void evict_bytes(Session& session, std::size_t new_bytes, mqtt::QoS new_qos, Now now);
   void slow_producers(Session& session, const mqtt::Message& newest, Now now);
   static std::size_t zone_bytes_max(const Session& session) {
@@ -187,11 +200,15 @@ class Delivery {
     queue_full,
     queue_bytes,
     memory,
+    store,
+    disk,
     expired,
     not_authorized
   };
   /// EMQ X's word for it.
   static std::string_view name_of(Drop why);
+  /// The limit behind an eviction, for operators.
+  static std::string_view limit_of(Drop why);
   /// `message` is nullptr if it is paged out.
   void count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Drop why);
   void drop(Session& session, const mqtt::Message& message, Drop why) {
@@ -222,6 +239,8 @@ class Delivery {
   SessionRegistry& sessions_;
   bool upgrades_qos_;  ///< in some zone
   bool store_full_ = false;
+  bool requeuing_ = false;
+  std::uint64_t surplus_growth_ = 0;
   Diversion* diversion_ = nullptr;
   Overload overload_;
   Evictions evictions_;

@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "broker/delivery/delivery.hpp"
 
@@ -17,6 +18,15 @@ TimePoint next_sweep(const MessageQueue& queue, Now now) {
   constexpr Duration longest = std::chrono::hours(1);
   const Duration pause = sweep_interval_min + Duration(queue.resident_size() / messages_per_ms);
   return now.mono + std::max(pause, std::min(longest, Duration(queue.earliest_expiry() - now.wall)));
+}
+
+/// A queue that is being copied to another node has none.
+Surplus surplus_of(const Session& session) {
+  if (!session.queue || session.online || !Delivery::keeps_surplus(session)) return {};
+  const std::size_t messages = session.queue->size_beyond(session.zone->queue_messages_max);
+  if (messages == 0 || session.journal->pinned || session.journal->stream) return {};
+  const std::uint64_t bytes = session.queue->bytes() / session.queue->size() * messages;
+  return {1, messages, bytes, bytes};
 }
 
 }  // namespace
@@ -72,9 +82,12 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
   const WallMillis earliest_expiry = queue.earliest_expiry();
   journal_.enqueue(session, std::move(outgoing), priority);
   sessions_.note_fed(session);
+  const bool spared = requeuing_ || (session.interrupted && now.mono < session.detached_at + reconnect_grace);
   if (zone.queue_messages_max != 0 && queue.size(priority) > zone.queue_messages_max)
-    drop_evicted(session, queue.evict(priority), Drop::queue_full, now);
-  if (queue.bytes() > queue_bytes_max(session)) evict_bytes(session, bytes, qos, now);
+    enforce_length(session, priority, spared, now);
+  // A queue that cannot page to disk must stay bounded.
+  if (queue.bytes() > queue_bytes_max(session))
+    evict_bytes(session, bytes, spared && session.journal ? mqtt::QoS::at_most_once : qos, now);
   if (queue.earliest_expiry() == earliest_expiry) return;
   const TimePoint due = next_sweep(queue, now);
   queue.set_sweep_at(earliest_expiry == never_expires ? due : std::min(due, queue.sweep_at()));
@@ -82,6 +95,36 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
 }
 
 // ---------------------------------------------------------------- limits
+
+void Delivery::enforce_length(Session& session, std::uint16_t priority, bool spared, Now now) {
+  if (session.queue->has_qos0(priority) || !(spared || keeps_surplus(session)))
+    return drop_evicted(session, session.queue->evict(priority), Drop::queue_full, now);
+  if (keeps_surplus(session)) ++surplus_growth_;
+}
+
+Surplus Delivery::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now now) {
+  constexpr std::size_t pages_per_call = 4;
+  Surplus remaining;
+  std::vector<std::pair<std::uint64_t, std::string_view>> longest;
+  sessions_.for_each([&](const Session& session) {
+    const Surplus surplus = surplus_of(session);
+    if (surplus.bytes <= bytes_max) return remaining.add(surplus);
+    longest.emplace_back(surplus.bytes, session.client_id.view());
+  });
+  std::ranges::sort(longest, std::greater());
+  const Drop why = shortage == Shortage::store  ? Drop::store
+                   : shortage == Shortage::disk ? Drop::disk
+                                                : Drop::memory;
+  std::size_t left = pages_per_call * config_.paging.bulk.messages;
+  for (const auto& [bytes, client_id] : longest) {
+    Session& session = *sessions_.find(client_id);
+    if (left != 0) journal_.change_window(session, Urgency::urgent);
+    for (; left != 0 && surplus_of(session).bytes > bytes_max; --left)
+      drop_evicted(session, session.queue->evict_beyond(session.zone->queue_messages_max), why, now);
+    remaining.add(surplus_of(session));
+  }
+  return remaining;
+}
 
 /// Evicts at most twice the new message's size, so that a queue which grew while its client was connected
 /// shrinks gradually. A QoS 0 message never evicts an acknowledged one.
@@ -131,12 +174,14 @@ void Delivery::drop_evicted(Session& session, const Removed& removed, Drop why, 
   const bool acknowledged = !expired && removed.entry.qos != mqtt::QoS::at_most_once;
   journal_.discard(session, removed, !acknowledged);
   count_drop(session, removed.entry.topic, removed.message.get(), expired ? Drop::expired : why);
-  if (!acknowledged) return;
-  const bool by_bytes = why == Drop::queue_bytes;
-  count_evicted(session, 1,
-                why == Drop::memory ? "node.memory_mark"
-                : by_bytes          ? "zone.*.max_mqueue_bytes"
-                                    : "zone.*.max_mqueue_len");
+  if (acknowledged) count_evicted(session, 1, limit_of(why));
+}
+
+std::string_view Delivery::limit_of(Drop why) {
+  if (why == Drop::memory) return "node.memory_mark";
+  if (why == Drop::store) return "node.session_store_max";
+  if (why == Drop::disk) return "free space in node.data_dir";
+  return why == Drop::queue_bytes ? "zone.*.max_mqueue_bytes" : "zone.*.max_mqueue_len";
 }
 
 void Delivery::count_evicted(const Session& session, std::uint64_t count, std::string_view key) {
@@ -172,6 +217,11 @@ void Delivery::count_drop(Session& session, std::string_view topic, const mqtt::
     case Drop::memory:
       ++metrics_.delivery_dropped_queue_full;
       text = "oldest message of a full queue: memory limit reached (node.memory_mark)";
+      break;
+    case Drop::store:
+    case Drop::disk:
+      ++metrics_.delivery_dropped_queue_full;
+      text = "oldest message of a long queue: the disk or node.session_store_max is nearly full";
       break;
     case Drop::not_authorized:
       text = "the ACL does not let the client receive it";

@@ -41,8 +41,11 @@ bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPi
   if (online != 0) return give(*group, group->members[start], message, now);
   stranded_.note(pick.group);
   const std::uint32_t start_away = pick.number % away;
-  return try_members(*group, away, start_away, message, now) ||
-         give(*group, group->members[start_away], message, now);
+  delivery_.set_requeuing(pick.requeued);
+  const bool taken = try_members(*group, away, start_away, message, now) ||
+                     give(*group, group->members[start_away], message, now);
+  delivery_.set_requeuing(false);
+  return taken;
 }
 
 std::uint32_t SharedDispatch::start_at(SharedGroup& group, const SharedPick& pick, std::uint32_t count) {

@@ -24,6 +24,11 @@ bool MessageQueue::has_paged(std::uint16_t priority) const {
   return it != levels_.end() && it->has_paged();
 }
 
+bool MessageQueue::has_qos0(std::uint16_t priority) const {
+  const auto it = std::ranges::find(levels_, priority, &Level::priority);
+  return it != levels_.end() && it->has_qos0();
+}
+
 MessageQueue::Level& MessageQueue::find_or_add(std::uint16_t priority) {
   const auto at =
       std::ranges::find_if(levels_, [&](const Level& level) { return level.priority <= priority; });
@@ -78,6 +83,19 @@ Removed MessageQueue::evict() {
   return evict(*std::find_if(levels_.rbegin(), levels_.rend(), [&](const Level& level) {
     return qos0 ? level.has_qos0() : level.size() != 0;
   }));
+}
+
+std::size_t MessageQueue::size_beyond(std::size_t limit) const {
+  std::size_t count = 0;
+  for (const Level& level : levels_) count += level.size() - std::min(level.size(), limit);
+  return count;
+}
+
+Removed MessageQueue::evict_beyond(std::size_t limit) {
+  const auto level =
+      std::find_if(levels_.rbegin(), levels_.rend(), [&](const Level& one) { return one.size() > limit; });
+  MESHMQ_ASSERT(level != levels_.rend(), "nothing to evict");
+  return evict(*level);
 }
 
 std::vector<Removed> MessageQueue::take_expired(WallMillis now, std::size_t paged_max) {

@@ -41,6 +41,7 @@ class MessageQueue {
   /// Counts each message as if it were resident and not shared with other queues.
   std::size_t bytes() const { return resident_bytes_ + paged_bytes_; }
   static std::size_t bytes_of(const mqtt::Message& message) { return message.footprint() + sizeof(Outgoing); }
+  bool has_qos0(std::uint16_t priority) const;
   bool has_qos0() const {
     return std::ranges::any_of(levels_, [](const Level& level) { return level.has_qos0(); });
   }
@@ -71,6 +72,10 @@ class MessageQueue {
   Removed evict(std::uint16_t priority);
   /// The same for the whole queue, from the lowest level that has such a message.
   Removed evict();
+  /// The number of messages by which the levels exceed `limit`.
+  std::size_t size_beyond(std::size_t limit) const;
+  /// As evict(), from the lowest level that exceeds `limit`. There must be one.
+  Removed evict_beyond(std::size_t limit);
   /// No message expires earlier.
   WallMillis earliest_expiry() const { return earliest_expiry_; }
   /// Removes all expired resident messages, and up to `paged_max` paged-out ones of each level.

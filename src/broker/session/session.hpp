@@ -87,7 +87,9 @@ struct Session {
   ShortText client_id;
 
   bool clean_start = true;
-  bool bridge = false;  ///< another broker: gets retain flags as published, and not its own messages
+  bool bridge : 1 = false;  ///< another broker: gets retain flags as published, and not its own messages
+  /// A crash, a shutdown or a move ended the last connection, so the client is expected back.
+  bool interrupted : 1 = false;
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
   std::uint64_t serial = 0;    ///< age order; ties of time are broken by it

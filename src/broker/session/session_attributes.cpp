@@ -12,6 +12,8 @@ namespace {
 constexpr unsigned attribute_store_qos0 = 1;
 constexpr unsigned attribute_durable = 2;
 constexpr unsigned attribute_ids_uncertain = 4;
+constexpr unsigned attribute_interrupted = 64;
+constexpr unsigned attribute_length_set = 128;
 
 }  // namespace
 
@@ -24,6 +26,8 @@ std::string encode_attributes(const Session& session) {
   w.varint(zone.queue_messages_max);
   w.varint(zone.queue_bytes_max);
   w.u8(static_cast<std::uint8_t>((zone.queue_store_qos0 ? attribute_store_qos0 : 0U) |
+                                 (zone.queue_messages_max_set ? attribute_length_set : 0U) |
+                                 (session.online || session.interrupted ? attribute_interrupted : 0U) |
                                  (zone.durable_sessions ? attribute_durable : 0U) |
                                  (ids_uncertain ? attribute_ids_uncertain : 0U)));
   if (session.arrival && !session.arrival->new_subscriptions.empty())
@@ -38,6 +42,8 @@ SessionAttributes decode_attributes(std::string_view bytes) {
   attributes.zone.queue_messages_max = r.varint();
   attributes.zone.queue_bytes_max = r.varint();
   const unsigned flags = r.u8();
+  attributes.interrupted = (flags & attribute_interrupted) != 0;
+  attributes.zone.queue_messages_max_set = (flags & attribute_length_set) != 0;
   attributes.zone.queue_store_qos0 = (flags & attribute_store_qos0) != 0;
   attributes.zone.durable_sessions = (flags & attribute_durable) != 0;
   attributes.packet_ids_uncertain = (flags & attribute_ids_uncertain) != 0;

@@ -15,6 +15,7 @@ struct Session;
 struct SessionAttributes {
   SavedZone zone{};
   bool packet_ids_uncertain = false;  ///< see Qos2Ids
+  bool interrupted = false;           ///< see Session
   NewSubscriptions new_subscriptions{};
 };
 

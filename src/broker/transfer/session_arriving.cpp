@@ -21,6 +21,7 @@ bool is_due(const Session& session, Now now) {
 Session& SessionTransfer::install(Incoming& incoming, Origin origin, Now now) {
   Session& session = world_.sessions.adopt(std::move(incoming.session));
   session.zone = &world_.zones.resolve(incoming.attributes.zone, incoming.zone_index);
+  session.interrupted = incoming.attributes.interrupted;
   if (session.has_waiting()) session.queue->arrange(session.zone->queue_priorities);
   if (session.disconnected_at == 0) {
     session.detached_at = now.mono;

@@ -30,6 +30,10 @@ void session_expiry_max(Target& t, const Value& v) {
   t.zone->session_expiry_max_s =
       static_cast<std::uint32_t>(std::min<std::int64_t>(v.number / 1000, UINT32_MAX));
 }
+void queue_length(Target& t, const Value& v) {
+  assign(t.zone->queue_messages_max, v);
+  t.zone->queue_messages_max_set = t.is_set;
+}
 void queue_priorities(Target& t, const Value& v) {
   const auto priorities = parse_priorities(v.text);
   for (const auto& [topic, priority] : *priorities) {
@@ -223,8 +227,8 @@ constexpr Key zone_table[] = {
      "Use the username, if there is one, as the client ID", zone<&B::use_username_as_clientid>},
     {"zone.*.max_mqueue_len", Type::integer, new_clients, "1000",
      "Maximum number of messages queued for an offline client; 0: unlimited, which also disables "
-     "max_mqueue_bytes",
-     zone<&B::queue_messages_max>, zone_counter},
+     "max_mqueue_bytes. Unless it is set, durable sessions keep QoS 1 and 2 messages beyond it",
+     queue_length, zone_counter},
     {"zone.*.max_mqueue_bytes",
      Type::bytes,
      new_clients,

@@ -17,6 +17,7 @@ namespace {
 constexpr std::uint8_t list_ordinary = 0x01;
 constexpr std::uint8_t pick_sticky = 0x01;
 constexpr std::uint8_t pick_last_resort = 0x02;
+constexpr std::uint8_t pick_requeued = 0x04;
 
 /// Returns nullptr if the input is truncated.
 PickListPtr read_picks(ByteReader& r) {
@@ -31,6 +32,7 @@ PickListPtr read_picks(ByteReader& r) {
     const std::uint8_t flags = r.u8();
     pick.sticky = (flags & pick_sticky) != 0;
     pick.last_resort = (flags & pick_last_resort) != 0;
+    pick.requeued = (flags & pick_requeued) != 0;
     picks.push_back(pick);
   }
   return r.ok() ? std::make_shared<const PickList>(ordinary, picks) : nullptr;
@@ -48,7 +50,7 @@ std::string encode_picks(const Envelope& envelope) {
       w.bytes16(pick.group);
       w.u32(pick.number);
       w.u8(pick.attempts);
-      w.u8(static_cast<std::uint8_t>((pick.sticky ? pick_sticky : 0) |
+      w.u8(static_cast<std::uint8_t>((pick.sticky ? pick_sticky : 0) | (pick.requeued ? pick_requeued : 0) |
                                      (pick.last_resort ? pick_last_resort : 0)));
     }
   }

@@ -55,6 +55,13 @@ struct BacklogStaged {
 struct MessagesEvicted {
   broker::Evictions evictions;
 };
+struct SurplusGrew {
+  std::uint64_t messages = 0;
+};
+/// Answer to TrimSurplus, once its evictions are committed.
+struct SurplusTrimmed {
+  broker::Surplus remaining;
+};
 /// Answer to ListLongQueues.
 struct LongQueuesListed {
   broker::LongQueues queues;
@@ -165,6 +172,11 @@ struct SessionPlacement {
 };
 struct PlacementChanged {
   std::shared_ptr<const SessionPlacement> now;
+};
+/// See Delivery::trim_surplus(). By default it only measures.
+struct TrimSurplus {
+  std::uint64_t bytes_max = UINT64_MAX;
+  broker::Shortage shortage{};
 };
 struct ListLongQueues {
   std::size_t bytes_min = 0;

@@ -247,7 +247,8 @@ using ToControl =
           SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, QuotaUsed, SubscriberGone, ToControlIntegration>;
+          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, QuotaUsed, SubscriberGone,
+          ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -451,6 +452,6 @@ using ToWorker =
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, QuotaUsed, ToWorkerIntegration>;
+          CancelBacklogStream, FullQueues, TrimSurplus, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

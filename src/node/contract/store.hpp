@@ -36,6 +36,7 @@ struct StoreOutcome {
   Result<void> result{};
   StoreBatch unwritten{};
   std::string shortage{};  ///< for operators: the write succeeded, but why later ones will soon fail
+  std::uint64_t free_bytes = UINT64_MAX;  ///< of the file system, if known
 };
 
 /// The interface to the disk. Never calls back from within a call.

@@ -5,9 +5,8 @@
 namespace meshmq::node {
 
 StoreLimit::Level StoreLimit::level() const {
-  const std::uint64_t limit = config_.session_store_max;
-  if (limit == 0 || journal_.message_bytes() < limit / 10 * 9) return Level::room;
-  return journal_.message_bytes() < limit ? Level::nearly_full : Level::full;
+  if (!surplus_.is_exhausted()) return Level::room;
+  return journal_.message_bytes() < config_.session_store_max ? Level::nearly_full : Level::full;
 }
 
 void StoreLimit::write_rows(Now now) {

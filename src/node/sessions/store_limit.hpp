@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "node/sessions/journal_store.hpp"
+#include "node/sessions/surplus_limit.hpp"
 
 namespace meshmq::node {
 
@@ -13,8 +14,9 @@ namespace meshmq::node {
 /// them. At the limit it broadcasts those of all queues. Thread rule: one owner.
 class StoreLimit final : public ControlPart {
  public:
-  StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal)
-      : config_(config), ports_(ports), cluster_(cluster), journal_(journal) {}
+  StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal,
+             const SurplusLimit& surplus)
+      : config_(config), ports_(ports), cluster_(cluster), journal_(journal), surplus_(surplus) {}
 
   /// The lanes on this node that have reached the bound of their sink. They are broadcast as filters too.
   void set_full_lanes(std::vector<std::string> lanes);
@@ -37,6 +39,7 @@ class StoreLimit final : public ControlPart {
   ControlPorts& ports_;
   cluster::Cluster& cluster_;
   JournalStore& journal_;
+  const SurplusLimit& surplus_;
   Level level_ = Level::room;
   TimePoint next_look_{};
   std::size_t unanswered_ = 0;

@@ -248,6 +248,8 @@ void WorkerSessions::handle(const PageTurn& m, Now now) {
 void WorkerSessions::tick(Now now) {
   if (broker::Evictions evictions = worker_.broker.take_evictions(); evictions.count != 0)
     worker_.ports.to_control(MessagesEvicted{std::move(evictions)});
+  if (const std::uint64_t growth = worker_.broker.take_surplus_growth(); growth != 0)
+    worker_.ports.to_control(SurplusGrew{growth});
   for (const std::string& client_id : std::exchange(cancelling_, {})) resume(client_id, now);
 }
 
@@ -266,6 +268,13 @@ void WorkerSessions::handle(const JournalBarrier& m, Now) {
 
 void WorkerSessions::handle(const ListLongQueues& m, Now) {
   worker_.ports.to_control(LongQueuesListed{worker_.broker.publishing().long_queues(m.bytes_min)});
+}
+
+void WorkerSessions::handle(const TrimSurplus& m, Now now) {
+  if (frozen_) return;
+  const SurplusTrimmed answer{worker_.broker.trim_surplus(m.bytes_max, m.shortage, now)};
+  if (m.bytes_max == UINT64_MAX) return worker_.ports.to_control(answer);
+  worker_.broker.journal().wait([this, answer](Now) { worker_.ports.to_control(answer); });
 }
 
 void WorkerSessions::handle(const FullQueues& m, Now) {

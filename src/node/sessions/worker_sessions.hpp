@@ -56,6 +56,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const PageTurn& m, Now now);
   void handle(const JournalBarrier& m, Now now);
   void handle(const ListLongQueues& m, Now now);
+  void handle(const TrimSurplus& m, Now now);
   void handle(const FullQueues& m, Now now);
   // --- from SessionReplication
   void handle(SessionPromoted& m, Now now);

@@ -77,7 +77,7 @@ void SharedRouting::send(const SharedChoice& choice, GroupHints::Hint hint) {
 
 std::optional<SharedChoice> SharedRouting::any_member(const cluster::RouteMatch& match) {
   if (!match.has_groups()) return std::nullopt;
-  return chooser_.any(match.group(0), {}, [this](Slot slot) { return port_.usable(slot); });
+  return chooser_.any(match.group(0), {.requeued = true}, [this](Slot slot) { return port_.usable(slot); });
 }
 
 bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& pick, bool has_members,

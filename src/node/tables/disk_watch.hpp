@@ -29,6 +29,7 @@ class DiskWatch final : public ControlPart {
   void stored(const StoreOutcome& outcome, Now now) {
     trouble_ = outcome.result ? std::string() : outcome.result.error().message;
     shortage_ = outcome.shortage;
+    free_bytes_ = outcome.free_bytes;
     progress_ = now.mono;
   }
   void tick(Now now) override {
@@ -49,6 +50,8 @@ class DiskWatch final : public ControlPart {
   const std::string& trouble() const { return trouble_; }
   /// The failure or the warning, for operators; empty if there is neither.
   const std::string& complaint() const { return trouble_.empty() ? shortage_ : trouble_; }
+  /// As of the last write.
+  std::uint64_t free_bytes() const { return free_bytes_; }
 
  private:
   StoreWriter& store_;
@@ -57,6 +60,7 @@ class DiskWatch final : public ControlPart {
   std::string trouble_;
   std::string shortage_;
   std::string warning_;
+  std::uint64_t free_bytes_ = UINT64_MAX;
   bool begun_ = false;  ///< a write may be in progress at the first tick
   TimePoint progress_{};
 };
