@@ -72,6 +72,7 @@ class Cluster {
   /// Announces that this node will stop soon, so that peers hand no more sessions to it.
   void announce_end() { world_.broadcast(wire::Goodbye{.soon = true}); }
   void shut_down();
+  bool is_shutting_down() const { return world_.shutting_down; }
   /// Applies the settings that can change at run time: intervals, timeouts, autoclean and autoheal.
   void reconfigure(const Settings& settings) {
     world_.settings.redial_min = settings.redial_min;

@@ -25,6 +25,7 @@
 #include "node/memory_guard.hpp"
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
+#include "node/peer_alarms.hpp"
 #include "node/peer_events.hpp"
 #include "node/profiles.hpp"
 #include "node/quotas/quota_relay.hpp"
@@ -64,7 +65,8 @@ struct ControlParts {
     return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
-                    quarantine, submissions, messages, operator_writes, quotas, evictions, upkeep);
+                    quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
+                    upkeep);
   }
 
   ManagedParts managed() {
@@ -111,6 +113,7 @@ struct ControlParts {
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
   EvictionAlarm evictions{alarms, log};
+  PeerAlarms peer_alarms{cluster, alarms, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
   SurplusLimit surplus_limit;

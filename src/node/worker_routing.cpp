@@ -35,6 +35,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   if (token.value != 0) worker_acks_.begin({SenderKind::publisher, token.value});
   const bool lasts = message->qos() != mqtt::QoS::at_most_once;
   const Token waits = worker_.config.forward_ack && lasts ? token.value : 0;
+  links_.clear_bottleneck();
   clear_match();
   routes_.match(message->topic(), match_);
   const bool shared = match_.has_groups();
@@ -61,7 +62,8 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   // Last, because the result is valid only until the next call of picks_for().
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
   result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
-  if (mailbox_congested_ || links_.congested()) congested_ = result.congested = true;
+  if (mailbox_congested_ || links_.bottleneck() != Slot()) [[unlikely]]
+    apply_backpressure(result);
   return result;
 }
 
@@ -286,6 +288,7 @@ void WorkerRouting::tick() {
   tick_hints();
   offer_stranded();
   waits_.tick(now_);
+  watch_slow_links();
   resume_if_uncongested();
 }
 
@@ -330,6 +333,25 @@ void WorkerRouting::settle_confirmed() {
     is_hint_token(token) ? shared_.hints().committed(token) : waits_.confirm(token);
 }
 
+// ---------------------------------------------------------------- backpressure
+
+void WorkerRouting::apply_backpressure(broker::RouteResult& result) {
+  const Slot slot = links_.bottleneck();
+  result.congested = true;
+  result.bottleneck = slot.value;
+  if (std::ranges::count(bottlenecks_, slot) == 0) bottlenecks_.push_back(slot);
+}
+
+void WorkerRouting::watch_slow_links() {
+  std::vector<std::string> nodes = links_.slow_nodes();
+  if (nodes == slow_nodes_) return;
+  slow_nodes_ = nodes;
+  worker_.ports.to_control(SlowLinks{worker_.self, std::move(nodes)});
+  // QoS 0 does not wait for a slow link. Other publishers are paused again by their next message.
+  for (const Slot slot : std::exchange(bottlenecks_, {}))
+    worker_.broker.publishing().resume_publishers(slot.value);
+}
+
 void WorkerRouting::uncongested() {
   mailbox_congested_ = false;
   resume_if_uncongested();
@@ -341,9 +363,12 @@ void WorkerRouting::link_drained(LinkId link) {
 }
 
 void WorkerRouting::resume_if_uncongested() {
-  if (!congested_ || mailbox_congested_ || links_.congested()) return;
-  congested_ = false;
-  worker_.broker.publishing().resume_publishers();
+  if (bottlenecks_.empty()) return;
+  std::erase_if(bottlenecks_, [this](Slot slot) {
+    if (slot == Slot() ? mailbox_congested_ : links_.congested(slot)) return false;
+    worker_.broker.publishing().resume_publishers(slot.value);
+    return true;
+  });
 }
 
 // ---------------------------------------------------------------- from Control

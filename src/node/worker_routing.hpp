@@ -115,6 +115,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void committed(WorkerAcks::Sender sender);
   void settle_confirmed();
   void resume_if_uncongested();
+  void apply_backpressure(broker::RouteResult& result);
+  void watch_slow_links();
 
   // --- worker_routing_hints.cpp
   /// Stores a message for the unreachable nodes. True: HintedHandoff has written it.
@@ -147,10 +149,11 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   /// Restored from the disk, and held until the node knows that its replica has not been promoted.
   std::vector<broker::JournalHint> restored_group_hints_;
   TimePoint promotion_requested_at_{};
+  std::vector<Slot> bottlenecks_;        ///< that publishers wait for; Slot(): the mailboxes
+  std::vector<std::string> slow_nodes_;  ///< as last reported
   FlushBarrierCount flush_barriers_;
   std::uint64_t unclaimed_ = 0;     ///< forwarded here without a subscriber
   bool complete_ = true;            ///< all other nodes are reachable
-  bool congested_ = false;          ///< publishers were told to pause
   bool mailbox_congested_ = false;  ///< a worker of this node has a full mailbox
 };
 

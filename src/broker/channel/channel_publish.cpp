@@ -117,7 +117,7 @@ Verdict Publishing::handle_over_quota(Channel& channel, const mqtt::Publish& pac
 void Publishing::pause_if_congested(Channel& channel, const RouteResult& result) {
   if (!result.congested || (channel.paused & static_cast<std::uint16_t>(PauseReason::route)) != 0) return;
   world_.sender.pause(channel, PauseReason::route);
-  paused_.push_back({channel.conn, channel.generation});
+  paused_[result.bottleneck].push_back({channel.conn, channel.generation});
 }
 
 RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) {
@@ -256,12 +256,11 @@ void Publishing::overdue(PublishToken token) {
   (void)refused(token, PublishRefusal::session_store);
 }
 
-void Publishing::resume_publishers() {
-  for (const PausedPublisher& paused : paused_) {
+void Publishing::resume_publishers(std::uint32_t bottleneck) {
+  for (const PausedPublisher& paused : std::exchange(paused_[bottleneck], {})) {
     Channel* channel = world_.channels.find(paused.conn, paused.generation);
     if (channel != nullptr) world_.sender.resume(*channel, PauseReason::route);
   }
-  paused_.clear();
 }
 
 std::uint16_t Publishing::receive_maximum(const Config& config) {

@@ -27,6 +27,7 @@ mqtt::Event publish_event(const World& world, const mqtt::Message& message, cons
 void add_result(RouteResult& sum, const RouteResult& one) {
   sum.settled = sum.settled && one.settled;
   sum.congested = sum.congested || one.congested;
+  if (sum.bottleneck == 0) sum.bottleneck = one.bottleneck;
 }
 
 }  // namespace

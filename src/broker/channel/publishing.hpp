@@ -74,8 +74,8 @@ class Publishing {
   void set_hints_near_limit(bool near) { hints_near_limit_ = near; }
   /// Resumes reading, unless too many of the client's acknowledgements are pending.
   void resume_reading(Channel& channel);
-  /// The congestion that route() reported has cleared.
-  void resume_publishers();
+  /// The congestion that route() reported for this RouteResult::bottleneck has cleared.
+  void resume_publishers(std::uint32_t bottleneck = 0);
   /// [MQTT-3.3.4-7] How many publishes a client may have outstanding without PUBACK or PUBCOMP.
   static std::uint16_t receive_maximum(const Config& config);
 
@@ -181,7 +181,7 @@ class Publishing {
   RuleOutputs outputs_;                                               ///< scratch
   std::map<std::string, std::vector<HeldRecord>, std::less<>> held_;  ///< by lane
   std::size_t held_bytes_ = 0;
-  std::vector<PausedPublisher> paused_;
+  std::map<std::uint32_t, std::vector<PausedPublisher>> paused_;  ///< by bottleneck
   std::unordered_map<RowNumber, UnroutedQos2> unrouted_;
   std::unordered_map<std::uint64_t, RowNumber> inherited_;  ///< inbound QoS 2 records by id, until resumed
   std::unordered_map<PublishToken, InboundQos2Record> unsettled_;

@@ -94,7 +94,8 @@ struct RouteResult {
   std::uint32_t nodes_and_groups = 0;  ///< other nodes and shared groups that get a copy, for quotas
   /// Shared groups whose member this worker must choose; valid until the next call of route().
   std::span<const SharedPick> groups{};
-  bool congested = false;  ///< stop reading this publisher until Publishing::resume_publishers()
+  bool congested = false;        ///< stop reading this publisher until Publishing::resume_publishers()
+  std::uint32_t bottleneck = 0;  ///< the router's id of what is congested
 };
 
 /// Routes messages from one worker to the other workers and nodes. Within a call it may use the broker's

@@ -101,6 +101,11 @@ struct PublishDone {
 };
 /// A worker's hints approach cluster.forward_keep_bytes: the replicas of missing nodes should take over.
 struct PromotionWanted {};
+/// The nodes to which a worker's links are slow: see LinkPressure.
+struct SlowLinks {
+  WorkerIndex worker;
+  std::vector<std::string> nodes;
+};
 /// Latency histograms of one worker.
 struct WorkerTimes {
   Histogram delivery{};  ///< from PUBLISH to delivery
@@ -247,7 +252,7 @@ using ToControl =
           SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, QuotaUsed, SubscriberGone,
+          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, QuotaUsed, SubscriberGone,
           ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);

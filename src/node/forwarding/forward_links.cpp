@@ -52,6 +52,7 @@ void ForwardLinks::peer_up(const PeerUp& peer, Now now) {
   }
   out->peer_up = true;
   out->keeps_no_more = false;
+  out->pressure = {};
   out->pause = Duration(0);
   if (!out->connected && !out->dialing) dial(*out, now);
 }
@@ -114,27 +115,32 @@ Forwarded ForwardLinks::forward(Slot slot, const Envelope& envelope, Token token
 Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std::string_view picks,
                                 Token token, Now now) {
   Outbound* out = outbound(slot);
-  if (out == nullptr) {
+  if (out == nullptr || (out->backlog() > config_.link_bytes_max / 2 && !admit(*out, message->qos(), now))) {
     ++counters_.dropped;
     return Forwarded::dropped;
   }
   out->dirty = true;
-  const std::size_t waiting = out->sender.queued_bytes() + out->transport_bytes;
-  if (waiting > config_.link_bytes_max) congested_ = true;
   if (message->qos() != mqtt::QoS::at_most_once) {
     out->has_tokens = true;
     out->sender.push_numbered(token, now, message, std::string(picks));
     count_sent(*out);
     return token == 0 ? Forwarded::sent : Forwarded::tracked;
   }
-  // Publishers are paused at the limit; the second half is room for what they had already buffered.
-  if (waiting > 2 * config_.link_bytes_max) {
-    ++counters_.dropped;
-    return Forwarded::dropped;
-  }
   out->sender.push_unnumbered(message, picks);
   count_sent(*out);
   return Forwarded::sent;
+}
+
+bool ForwardLinks::admit(Outbound& out, mqtt::QoS qos, Now now) {
+  const std::size_t backlog = out.backlog();
+  out.pressure.observe(backlog, config_.link_bytes_max, now.mono);
+  if (qos == mqtt::QoS::at_most_once && out.pressure.is_slow()) return false;
+  if (congested(out.slot) && (bottleneck_ == Slot() || backlog > bottleneck_bytes_)) {
+    bottleneck_ = out.slot;
+    bottleneck_bytes_ = backlog;
+  }
+  // Publishers are paused at the limit; the second half is room for what they had already buffered.
+  return qos != mqtt::QoS::at_most_once || backlog <= 2 * config_.link_bytes_max;
 }
 
 void ForwardLinks::take_tokens_of_down_nodes(
@@ -186,14 +192,16 @@ std::vector<NodeTraffic> ForwardLinks::traffic() const {
   return all;
 }
 
-bool ForwardLinks::congested() {
-  if (!congested_) return false;
-  // An unreachable node causes no backpressure.
-  congested_ = std::any_of(outbound_.begin(), outbound_.end(), [&](const auto& item) {
-    return item.second->peer_up &&
-           item.second->sender.queued_bytes() + item.second->transport_bytes > config_.link_bytes_max;
-  });
-  return congested_;
+bool ForwardLinks::congested(Slot slot) const {
+  return usable(slot) && outbound_.at(slot)->backlog() > config_.link_bytes_max;
+}
+
+std::vector<std::string> ForwardLinks::slow_nodes() const {
+  std::vector<std::string> nodes;
+  for (const auto& [slot, out] : outbound_) {
+    if (out->peer_up && out->pressure.is_slow()) nodes.push_back(out->node);
+  }
+  return nodes;
 }
 
 bool ForwardLinks::settled() const {
@@ -231,7 +239,10 @@ void ForwardLinks::dial_failed(Slot slot, Now now) {
 
 void ForwardLinks::link_drained(LinkId link) {
   const auto it = outbound_by_link_.find(link);
-  if (it != outbound_by_link_.end()) it->second->transport_bytes = 0;
+  if (it == outbound_by_link_.end()) return;
+  Outbound& out = *it->second;
+  out.transport_bytes = 0;
+  if (out.backlog() <= config_.link_bytes_max / 2) out.pressure.drained();
 }
 
 void ForwardLinks::handle_outbound(Outbound& out, const cluster::ForwardFrame& frame,
@@ -244,6 +255,7 @@ void ForwardLinks::handle_outbound(Outbound& out, const cluster::ForwardFrame& f
   } else if (frame.kind == cluster::ForwardFrame::Kind::acknowledge) {
     if (const auto since = out.sender.oldest_unacknowledged()) times_.add_ms((now.mono - *since).count());
     tokens = out.sender.acknowledge(frame.seq);
+    out.pressure.observe(out.backlog(), config_.link_bytes_max, now.mono);
   }
   confirmed.insert(confirmed.end(), tokens.begin(), tokens.end());
 }
@@ -253,7 +265,7 @@ std::optional<broker::ExplainStep> ForwardLinks::explain(std::string_view node) 
                                [&](const auto& item) { return item.second->node == node; });
   if (it == outbound_.end()) return std::nullopt;
   const Outbound& out = *it->second;
-  const std::size_t waiting = out.sender.queued_bytes() + out.transport_bytes;
+  const std::size_t waiting = out.backlog();
   if (!out.peer_up) {
     return broker::ExplainStep{
         "link", false,
@@ -390,6 +402,7 @@ void ForwardLinks::acknowledge(LinkId link, Inbound& in) {
 void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
                         HintRetention retention) {
   for (auto& [slot, out] : outbound_) {
+    out->pressure.observe(out->backlog(), config_.link_bytes_max, now.mono);
     const bool failed_over = !out->peer_up && std::ranges::count(retention.promoted, out->node) != 0;
     const auto is_late = [&](const auto& queued, bool) {
       return failed_over || queued.since + config_.forward_keep <= now.mono;

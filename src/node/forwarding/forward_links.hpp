@@ -22,6 +22,7 @@
 #include "node/contract/envelope.hpp"
 #include "node/contract/ports.hpp"
 #include "node/forwarding/forward_origin.hpp"
+#include "node/forwarding/link_pressure.hpp"
 
 namespace meshmq::node {
 
@@ -83,8 +84,14 @@ class ForwardLinks {
   void tell(Slot slot, const Envelope& word);
   /// Valid only for a node that has been up and is still a member.
   const cluster::ForwardSender& sender(Slot slot) const { return outbound_.at(slot)->sender; }
-  /// True if a link has more waiting than `cluster.link_high_watermark` allows.
-  bool congested();
+  /// The fullest link above cluster.link_high_watermark that forward() has used since clear_bottleneck();
+  /// Slot(): none.
+  Slot bottleneck() const { return bottleneck_; }
+  void clear_bottleneck() { bottleneck_ = Slot(); }
+  /// Whether the publishers of this link must still wait. An unreachable node causes no backpressure.
+  bool congested(Slot slot) const;
+  /// The nodes whose links are slow, and drop QoS 0: see LinkPressure.
+  std::vector<std::string> slow_nodes() const;
   void link_up(LinkId link, Slot slot, Now now);
   void dial_failed(Slot slot, Now now);
   void link_drained(LinkId link);
@@ -134,6 +141,9 @@ class ForwardLinks {
     std::uint64_t sent = 0;           ///< messages
     TimePoint next_dial{};
     Duration pause{0};
+    LinkPressure pressure{};
+
+    std::size_t backlog() const { return sender.queued_bytes() + transport_bytes; }
   };
   struct Inbound {
     std::pair<std::string, std::uint16_t> from;
@@ -149,6 +159,8 @@ class ForwardLinks {
   template <class Which>
   void hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back);
   void send_frame(LinkId link, std::string_view frame) { ports_.link_send(link, {&frame, 1}); }
+  /// For a link that is more than half full. False: the message is dropped.
+  bool admit(Outbound& out, mqtt::QoS qos, Now now);
   void count_sent(Outbound& out);
   void dial(Outbound& out, Now now);
   void pause_dialing(Outbound& out, Now now);
@@ -178,7 +190,8 @@ class ForwardLinks {
   } last_frame_;
   ForwardCounters counters_;
   Histogram times_;
-  bool congested_ = false;  ///< a link has exceeded the limit; congested() checks again
+  Slot bottleneck_{};
+  std::size_t bottleneck_bytes_ = 0;
 };
 
 }  // namespace meshmq::node
