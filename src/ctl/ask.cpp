@@ -68,6 +68,7 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
   for (const std::string& word : said) words.push_back(Term::binary(word));
   std::vector<Term> options;
   if (request.json) options.push_back(Term::atom("json"));
+  options.push_back(Term::atom("notices"));
   options.push_back(Term::binary("by=" + user()));
   mesh::RpcTarget target = request.target;
   if (!request.tls_file.empty()) {
@@ -85,9 +86,11 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
     return give_up(fmt::format("Node {} not responding: {}{}{}", node, to_string(error),
                                detail.empty() ? "" : " (" + detail + ")", advice(request, error)));
   }
-  const bool expected = answer->is_tuple(2) && answer->items[0].kind == Term::Kind::integer &&
+  const bool expected = (answer->is_tuple(2) || answer->is_tuple(3)) &&
+                        answer->items[0].kind == Term::Kind::integer &&
                         answer->items[1].kind == Term::Kind::binary;
   if (!expected) return give_up(fmt::format("RPC to {} failed: {}", node, erldist::print(*answer)));
+  if (answer->is_tuple(3)) std::fputs(answer->items[2].text.c_str(), stderr);
   return NodeAnswer{static_cast<int>(answer->items[0].integer), answer->items[1].text};
 }
 

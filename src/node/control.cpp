@@ -94,8 +94,11 @@ void Control::join(OperationId operation, const std::string& node, Now now) {
   pass_on(now);
 }
 void Control::leave(OperationId operation, Now now) {
-  parts_->cluster.leave(operation, now);
+  parts_->leave.begin(operation, now);
   pass_on(now);
+}
+std::string Control::leave_notice() const {
+  return parts_->leave.notice();
 }
 void Control::force_leave(OperationId operation, const std::string& node, Now now) {
   parts_->cluster.force_leave(operation, node, now);

@@ -66,6 +66,8 @@ class Control {
   void join(OperationId operation, const std::string& node, Now now);
   void leave(OperationId operation, Now now);
   void force_leave(OperationId operation, const std::string& node, Now now);
+  /// See ClusterLeave::notice().
+  std::string leave_notice() const;
   /// Heals the partitions that cluster.autoheal = off has left open; returns the names of those nodes.
   std::vector<std::string> heal(Now now);
   /// Checks that all running nodes hold the same data. Ends in ControlPorts::verified().

@@ -13,6 +13,7 @@
 #include "node/access/admissions.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/calls/worker_queries.hpp"
+#include "node/cluster_leave.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
@@ -66,7 +67,7 @@ struct ControlParts {
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep);
+                    upkeep, succession, leave);
   }
 
   ManagedParts managed() {
@@ -127,6 +128,9 @@ struct ControlParts {
   CleanStop clean_stop;
   Upkeep upkeep;
   IntegrationPart integration;
+  Succession succession{config, ports, cluster};
+  ClusterLeave leave{
+      {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};
 
   PartList list;
 };

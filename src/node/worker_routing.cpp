@@ -13,6 +13,7 @@
 #include "broker/delivery/dispatcher.hpp"
 #include "broker/delivery/shared_dispatch.hpp"
 #include "node/contract/slow_down.hpp"
+#include "node/forwarding/handover_wire.hpp"
 
 namespace meshmq::node {
 
@@ -231,6 +232,7 @@ inline void WorkerRouting::match_received(const Envelope& envelope) {
 void WorkerRouting::distribute(const Envelope& envelope) {
   if (is_control_message(envelope)) {
     if (is_slow_down(envelope)) return pass_on_slow_down(envelope);
+    if (is_handover(*envelope.message)) return inherit_hints(*envelope.message);
     if (is_flush_barrier(envelope) || is_stranded_signal(envelope) || HintReplay::are_in(*envelope.message))
       return to_workers(envelope);
   }
@@ -275,6 +277,8 @@ void WorkerRouting::end_of_turn() {
   while (!own_envelopes_.empty()) deliver(std::exchange(own_envelopes_, {}));
   worker_acks_.flush(
       [this](std::uint16_t worker, Envelope envelope) { send(Slot(worker), std::move(envelope), 0); });
+  if (handover_.is_active()) [[unlikely]]
+    handover_.advance(now_);
   links_.end_of_turn(now_);
 }
 

@@ -16,6 +16,7 @@
 #include "node/forwarding/hinted_handoff.hpp"
 #include "node/forwarding/publish_waits.hpp"
 #include "node/forwarding/worker_acks.hpp"
+#include "node/hint_handover.hpp"
 #include "node/shared/shared_routing.hpp"
 
 namespace meshmq::node {
@@ -66,6 +67,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const PlacementChanged& m, Now now);
   void handle(const ExpectStragglers&, Now now) { hint_replay_.expect_stragglers(now); }
   void handle(HintsInherited& m, Now now);
+  void handle(const HandOverHints& m, Now now) { handover_.begin(m, now); }
   void handle(const DiscardRestored& m, Now now);
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
@@ -125,6 +127,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void watch_hint_limit();
   void deliver_picks(const Envelope& envelope);
   void take_back();
+  void inherit_hints(const mqtt::Message& handover);
   void stop_waiting_for_down_nodes();
   void tick_hints();
 
@@ -136,6 +139,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
+  HintHandover handover_{worker_, links_, handoff_, hint_replay_, shared_.hints()};
   Now now_;
   cluster::RouteMatch match_;      ///< scratch
   std::string_view matched_;       ///< within a frame: the topic of match_

@@ -125,6 +125,14 @@ void WorkerRouting::handle(HintsInherited& m, Now now) {
   shared_.placement_changed(hint_replay_.sessions_are_missing());
 }
 
+void WorkerRouting::inherit_hints(const mqtt::Message& handover) {
+  HintsInherited inherited{decode_handover(handover)};
+  // In a rolling restart, hints come back to nodes that still have them.
+  std::erase_if(inherited.envelopes, [this](const auto& hint) { return hint_replay_.contains(hint); });
+  handle(inherited, now_);
+  worker_.broker.journal().wait_for_original_commit();
+}
+
 /// The promoted replica has these hints too, so their groups would get them twice.
 void WorkerRouting::handle(const DiscardRestored&, Now) {
   std::erase_if(restored_group_hints_, [this](const broker::JournalHint& hint) {

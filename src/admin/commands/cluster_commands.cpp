@@ -85,8 +85,13 @@ void join(Context& context, const Call& call, const std::string& node) {
 }
 
 void leave(Context& context, const Call& call) {
-  const auto id = context.await(
-      then_status(context, call, "Leave the cluster successfully.\n", "Failed to leave the cluster: "));
+  Call with_notice = call;
+  with_notice.done = [&context, done = call.done](Answer answer) {
+    if (answer.outcome == Outcome::done) answer.notice = context.control.leave_notice();
+    done(std::move(answer));
+  };
+  const auto id = context.await(then_status(context, with_notice, "Leave the cluster successfully.\n",
+                                            "Failed to leave the cluster: "));
   context.control.leave(id, call.now);
 }
 

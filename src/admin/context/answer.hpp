@@ -19,6 +19,7 @@ enum class Outcome : int {
 struct Answer {
   Outcome outcome = Outcome::done;
   std::string text;
+  std::string notice{};  ///< for the standard error of meshmq_ctl; not sent between nodes
 };
 
 struct RunOptions {

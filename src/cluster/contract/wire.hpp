@@ -41,9 +41,11 @@ inline constexpr std::uint64_t feature_profile = 64;
 inline constexpr std::uint64_t feature_rules = 128;
 /// ACL lists, and bans by regular expression or network.
 inline constexpr std::uint64_t feature_acl_lists = 256;
-inline constexpr std::uint64_t features = feature_acl_lists | feature_rules | feature_profile |
-                                          feature_backlog | feature_attributes | feature_heard |
-                                          feature_kept | feature_copies;
+/// Takes over the hints of a node that stops or leaves.
+inline constexpr std::uint64_t feature_handover = 4096;
+inline constexpr std::uint64_t features = feature_handover | feature_acl_lists | feature_rules |
+                                          feature_profile | feature_backlog | feature_attributes |
+                                          feature_heard | feature_kept | feature_copies;
 
 /// The first frame from each side.
 struct Hello {

@@ -52,6 +52,10 @@ struct BacklogPageRead {
 struct BacklogStaged {
   std::uint64_t backlog = 0;
 };
+/// Answer to HandOverHints: the successor has committed them.
+struct HintsHandedOver {
+  std::uint64_t round = 0;
+};
 struct MessagesEvicted {
   broker::Evictions evictions;
 };
@@ -137,6 +141,11 @@ struct SessionPromoted {
 /// Hints that the primary of a promoted replica had stored for other nodes.
 struct HintsInherited {
   std::vector<broker::JournalHint> envelopes;
+};
+/// See HintHandover. It cancels an earlier round.
+struct HandOverHints {
+  cluster::Slot successor;
+  std::uint64_t round = 0;
 };
 /// The sessions that were restored from this node's disk have failed over to another node.
 struct DiscardRestored {};

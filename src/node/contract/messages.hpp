@@ -252,8 +252,8 @@ using ToControl =
           SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, QuotaUsed, SubscriberGone,
-          ToControlIntegration>;
+          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, QuotaUsed,
+          SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -457,6 +457,6 @@ using ToWorker =
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, QuotaUsed, ToWorkerIntegration>;
+          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

@@ -39,6 +39,16 @@ std::size_t HintReplay::bytes(const std::string& node) const {
   return it == boxes_.end() ? 0 : it->second.bytes;
 }
 
+bool HintReplay::contains(const broker::JournalHint& hint) const {
+  const auto it = boxes_.find(hint.node);
+  return it != boxes_.end() && it->second.ids.contains(hint.message->id());
+}
+
+void HintReplay::copy_to(std::vector<broker::JournalHint>& hints) const {
+  for (const auto& [node, parked] : parked_) hints.insert(hints.end(), parked.begin(), parked.end());
+  for (const auto& [node, box] : boxes_) hints.insert(hints.end(), box.hints.begin(), box.hints.end());
+}
+
 bool HintReplay::keep(const std::string& node, const mqtt::MessagePtr& message) {
   const SessionPlacement& known = *placement_;
   if (!known.any_durable || (known.complete && is_among(node, known.promoted))) return false;

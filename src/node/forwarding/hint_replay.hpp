@@ -12,6 +12,7 @@
 
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
+#include "node/forwarding/handover_wire.hpp"
 
 namespace meshmq::node {
 
@@ -38,6 +39,8 @@ class HintReplay {
   bool is_guaranteed(const std::string& node) const;
   HintRetention retention() const { return {placement_->any_durable, placement_->promoted}; }
   std::size_t bytes(const std::string& node) const;
+  bool contains(const broker::JournalHint& hint) const;
+  void copy_to(std::vector<broker::JournalHint>& hints) const;
   bool complete() const { return placement_->complete; }
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
@@ -50,7 +53,7 @@ class HintReplay {
   /// For a message from another node, whose sessions here may have left or may yet be discarded.
   bool keep_forwarded(const mqtt::MessagePtr& message) {
     return (message->created_at() < stragglers_before_ || placement_->awaits_promotion) &&
-           !are_in(*message) && keep(worker_.config.name, message);
+           !are_in(*message) && !is_handover(*message) && keep(worker_.config.name, message);
   }
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);

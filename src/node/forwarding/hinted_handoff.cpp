@@ -5,8 +5,18 @@
 #include "broker/journal/session_journal.hpp"
 #include "broker/lanes.hpp"
 #include "node/contract/envelope_wire.hpp"
+#include "node/forwarding/handover_wire.hpp"
 
 namespace meshmq::node {
+
+namespace {
+
+/// Their sender keeps these hints, so the message needs none.
+bool carries_hints(const mqtt::Message& message) {
+  return HintReplay::are_in(message) || is_handover(message);
+}
+
+}  // namespace
 
 bool HintedHandoff::enabled() const {
   const auto is_durable = [](const broker::Config& zone) { return zone.durable_sessions; };
@@ -108,7 +118,7 @@ bool HintedHandoff::save(const std::string& node, Box& box) {
   const cluster::ForwardSender& sender = links_.sender(*box.slot);
   sender.for_each_unacknowledged(box.saved_until, [&](std::uint64_t number, const auto& kept) {
     const Envelope envelope{kept.message, decode_picks(kept.picks)};
-    if (!envelope.message || is_hint_token(kept.token) || HintReplay::are_in(*envelope.message)) return;
+    if (!envelope.message || is_hint_token(kept.token) || carries_hints(*envelope.message)) return;
     if (envelope.picks) save_picks(box, number, envelope);
     if (!envelope.ordinary()) return;
     hint_replay_.keep(node, envelope.message);
@@ -179,6 +189,24 @@ bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::M
   box.unsent.emplace_back(write(node, *message), message);
   box.unsent_bytes += message->footprint();
   return true;
+}
+
+void HintedHandoff::copy_to(std::vector<broker::JournalHint>& hints) const {
+  for (const auto& item : boxes_) {
+    const std::string& node = item.first;
+    const Box& box = item.second;
+    if (!hint_replay_.is_guaranteed(node)) continue;
+    for (const auto& [row, message] : box.unsent) hints.push_back({0, node, message, true});
+    if (!box.slot) continue;
+    links_.sender(*box.slot).for_each_unacknowledged(0, [&](std::uint64_t number, const auto& kept) {
+      if (number > box.saved_until || !kept.message || carries_hints(*kept.message)) return;
+      const Envelope envelope{kept.message, decode_picks(kept.picks)};
+      if (envelope.ordinary()) hints.push_back({0, node, kept.message, true});
+      if (!envelope.picks || is_hint_token(kept.token)) return;
+      for (const broker::SharedPick& pick : envelope.picks->picks())
+        hints.push_back({0, std::string(pick.group), kept.message});
+    });
+  }
 }
 
 void HintedHandoff::tick(Now now) {

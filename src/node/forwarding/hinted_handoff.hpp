@@ -52,6 +52,8 @@ class HintedHandoff {
   /// empty.
   void save_for_stale_routes(const std::vector<std::string>& stale_before);
   bool keep_for_unmet(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now);
+  /// Appends what is stored for sessions that have not failed over, as hints for replay.
+  void copy_to(std::vector<broker::JournalHint>& hints) const;
   /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.
   void tick(Now now);
   std::uint64_t dropped() const { return dropped_; }

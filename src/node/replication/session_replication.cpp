@@ -349,8 +349,8 @@ void SessionReplication::tick(Now now) {
   const bool avoided = context_.journal.reads().found_damage() &&
                        context_.cluster.lasting().size() >
                            std::max(context_.config.session_copies, context_.config.session_copies_min);
-  const bool has_room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
-  if (std::exchange(has_room_, has_room) != has_room) context_.changed = true;
+  const bool room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
+  if (std::exchange(has_room_, room) != room) context_.changed = true;
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     receive({}, replica_wire::Duplicates{}, now);
   watch_replicas(now);

@@ -49,6 +49,12 @@ class SessionReplication final : public ControlPart {
   /// Continues `cluster verify` after the tables. Ends in ControlPorts::verified().
   void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
 
+  bool any_durable() const { return replica_reports_.any_durable(); }
+  /// Whether that node has reported a working disk.
+  bool has_room(const std::string& node) const {
+    const replica_wire::Report* report = replica_reports_.report_of(node);
+    return report != nullptr && report->has_room;
+  }
   const ReplicationStreams& streams() const { return streams_; }
   std::uint64_t promoted_sessions() const { return promotion_.promoted_sessions(); }
 

@@ -80,7 +80,10 @@ void CleanStop::advance(Now now) {
     enter(Stage::handover, now);
     handover_.begin(config_.handover_wait, now);
   }
-  if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::copies;
+  if (stage_ == Stage::handover && handover_.advance(now)) stage_ = Stage::hints;
+  if (stage_ == Stage::hints &&
+      (hand_over_hints() || since_ + config_.handover_wait + hints_wait <= now.mono))
+    stage_ = Stage::copies;
   if (stage_ == Stage::copies && (!is_needed() || since_ + config_.handover_wait <= now.mono)) {
     enter(Stage::links, now);
     cluster_.shut_down();

@@ -21,13 +21,15 @@
 
 namespace meshmq::node {
 
-/// Disconnects the clients, hands their sessions over to running members, closes the links, and writes the
+/// Disconnects the clients, hands sessions and hints over to running members, closes the links, and writes the
 /// remaining sessions to disk. Every stage has a time-out. Thread rule: one owner.
 ///
-///     clients -> handover -> copies -> links -> sessions -> disk -> over
+///     clients -> handover -> hints -> copies -> links -> sessions -> disk -> over
 class CleanStop final : public ControlPart {
  public:
   static constexpr Duration worker_wait = std::chrono::seconds(5);
+  /// For hints, if the sessions have used up cluster.handover_wait.
+  static constexpr Duration hints_wait = std::chrono::seconds(2);
   static constexpr Duration link_wait = std::chrono::seconds(2);
   /// For a disk that fails writes; a slow one gets longer.
   static constexpr Duration disk_wait = std::chrono::seconds(5);
@@ -48,6 +50,8 @@ class CleanStop final : public ControlPart {
         log_(log),
         handover_(config, cluster, moves_, log) {}
 
+  /// See Succession::hand_over().
+  std::function<bool()> hand_over_hints = [] { return true; };
   /// Whether other nodes still depend on the replicas held here.
   std::function<bool()> is_needed = [] { return false; };
 
@@ -60,7 +64,7 @@ class CleanStop final : public ControlPart {
   void write_rows(Now now) override;
 
  private:
-  enum class Stage : std::uint8_t { none, clients, handover, copies, links, sessions, disk, over };
+  enum class Stage : std::uint8_t { none, clients, handover, hints, copies, links, sessions, disk, over };
 
   void advance(Now now);
   void enter(Stage stage, Now now);

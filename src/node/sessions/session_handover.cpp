@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/contract/lane_name.hpp"
+
 namespace meshmq::node {
 
-void SessionHandover::begin(Duration wait, Now now) {
+void SessionHandover::begin(Duration wait, Now now, Scope scope) {
+  scope_ = scope;
   begun_ = now.mono;
   deadline_ = now.mono + wait;
   next_report_ = now.mono + report_interval;
@@ -20,6 +23,7 @@ std::size_t SessionHandover::refusals(const std::string& client_id) const {
 void SessionHandover::list() {
   const std::size_t tries_max = cluster_.lasting().size() * tries_per_node;
   for (std::string& client_id : moves_.client_ids()) {
+    if (scope_ == Scope::lanes && !broker::is_lane(client_id)) continue;
     if (refusals(client_id) < tries_max) waiting_.push_back(std::move(client_id));
   }
   std::reverse(waiting_.begin(), waiting_.end());
@@ -75,7 +79,8 @@ bool SessionHandover::advance(Now now) {
     if (!deserted && waiting_.empty() && offered_.empty()) list();
     if (!deserted) offer_more(now);
     report(now);
-    if (!waiting_.empty() || !offered_.empty() || moves_.leaving_count() > 0 || moves_.asking()) return false;
+    if (!waiting_.empty() || !offered_.empty()) return false;
+    if (scope_ == Scope::all && (moves_.leaving_count() > 0 || moves_.asking())) return false;
   }
   const std::size_t left = moves_.client_ids().size();
   if (moved_ > 0) log_.info("Handed over {} sessions, {} stay on this node", moved_, left);

@@ -30,8 +30,9 @@ class SessionHandover {
   SessionHandover(const Config& config, const cluster::Cluster& cluster, SessionMoves& moves, Logger log)
       : config_(config), cluster_(cluster), moves_(moves), log_(log) {}
 
+  enum class Scope : std::uint8_t { all, lanes };
   /// For no longer than `wait`.
-  void begin(Duration wait, Now now);
+  void begin(Duration wait, Now now, Scope scope = Scope::all);
   /// True: finished or timed out. The remaining sessions stay here.
   [[nodiscard]] bool advance(Now now);
   std::size_t moved() const { return moved_; }
@@ -54,6 +55,7 @@ class SessionHandover {
   };
   std::map<std::string, Offer> offered_;        ///< by client id
   std::map<std::string, std::size_t> refused_;  ///< offers that were not accepted, by client id
+  Scope scope_ = Scope::all;
   bool deserted_ = false;
   std::size_t moved_ = 0;
   std::size_t allowed_ = 0;  ///< offers, so far

@@ -22,6 +22,12 @@ void for_each_group_name(const cluster::RouteMatch& match, Visit&& visit) {
   for (const std::string& name : match.away_groups) visit(name);
 }
 
+std::string unmatched_name(const std::vector<std::uint64_t>& served) {
+  std::string name(unmatched_prefix);
+  for (std::size_t i = 0; i < std::min(served.size(), served_max); ++i) ByteWriter(name).u64(served[i]);
+  return name;
+}
+
 }  // namespace
 
 GroupHints::Hint GroupHints::create(std::string_view name, const mqtt::MessagePtr& message, Now now) {
@@ -71,11 +77,8 @@ void GroupHints::failed(broker::Token token) {
 
 void GroupHints::add_unmatched(const mqtt::MessagePtr& message, const cluster::RouteMatch& match, Now now) {
   std::vector<std::uint64_t> served;
-  std::string name(unmatched_prefix);
-  for_each_group_name(match, [&](std::string_view group) {
-    served.push_back(hash_bytes(group));
-    if (served.size() <= served_max) ByteWriter(name).u64(served.back());
-  });
+  for_each_group_name(match, [&](std::string_view group) { served.push_back(hash_bytes(group)); });
+  const std::string name = unmatched_name(served);
   unmatched_.push_back({create(name, message, now), std::move(served)});
 }
 
@@ -85,6 +88,22 @@ void GroupHints::match(Unmatched& unmatched, const cluster::RouteMatch& match, N
     unmatched.served.push_back(hash_bytes(group));
     wait(group, create(group, unmatched.hint.message, now));
   });
+}
+
+std::vector<broker::JournalHint> GroupHints::extract() {
+  std::vector<broker::JournalHint> rows;
+  for (const auto& [group, hints] : std::exchange(waiting_, {})) {
+    for (const Hint& hint : hints) rows.push_back({hint.row, group, hint.message});
+  }
+  for (const auto& [hint, served] : std::exchange(unmatched_, {}))
+    rows.push_back({hint.row, unmatched_name(served), hint.message});
+  for (const broker::JournalHint& row : rows) bytes_ -= row.message->footprint();
+  return rows;
+}
+
+void GroupHints::copy_sending_to(std::vector<broker::JournalHint>& hints) const {
+  const std::map<broker::Token, std::pair<std::string, Hint>> in_order(sending_.begin(), sending_.end());
+  for (const auto& [token, sent] : in_order) hints.push_back({0, sent.first, sent.second.message});
 }
 
 }  // namespace meshmq::node

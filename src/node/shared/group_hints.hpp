@@ -67,6 +67,12 @@ class GroupHints {
   void match(Unmatched& unmatched, const cluster::RouteMatch& match, Now now);
   std::deque<Unmatched>& unmatched() { return unmatched_; }
 
+  // --- for HintHandover
+  /// Removes the waiting and unmatched hints. Their rows remain, for the caller to erase or restore().
+  std::vector<broker::JournalHint> extract();
+  bool is_sending() const { return !sending_.empty(); }
+  void copy_sending_to(std::vector<broker::JournalHint>& hints) const;
+
   std::size_t bytes() const { return bytes_; }
 
  private:

@@ -87,6 +87,7 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
         {.refused = true, .output = {}, .value = {}, .reason = "the arguments must be a list of strings"});
   }
   const bool json = std::find(options->begin(), options->end(), "json") != options->end();
+  const bool notices = std::ranges::count(*options, "notices") != 0;
   const bool emqx = call.module == "emqx_ctl";
   const bool prints = call.arguments.size() == 1;
   const std::string who = who_calls(call, *options);
@@ -96,12 +97,14 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
   };
   net::StepMeter::name_step("a command");
   commands_.run(*words, {.json = json}, now,
-                [done = std::move(done), note, emqx, prints](admin::Answer answer) {
+                [done = std::move(done), note, emqx, prints, notices](admin::Answer answer) {
                   note(answer);
                   RemoteAnswer result;
                   const auto status = static_cast<std::int64_t>(answer.outcome);
                   if (!prints) {
                     result.value = Term::tuple({Term::of(status), Term::binary(answer.text)});
+                    if (notices && !answer.notice.empty())
+                      result.value.items.push_back(Term::binary(answer.notice));
                   } else if (!emqx) {
                     result.value = Term::of(status);
                   } else if (answer.outcome == admin::Outcome::usage) {

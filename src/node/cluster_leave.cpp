@@ -1,0 +1,82 @@
+#include "node/cluster_leave.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/contract/lane_name.hpp"
+
+namespace meshmq::node {
+
+void ClusterLeave::begin(OperationId operation, Now now) {
+  if (operation_)
+    return node_.ports.operation_done(operation, fail(Errc::already_exists, "this node is already leaving"));
+  operation_ = operation;
+  if (node_.config.handover_wait == Duration(0) || node_.cluster.lasting().empty()) return leave(now);
+  node_.succession.announce_leaving(true);
+  node_.moves.decline_offers(true);
+  lanes_.emplace(node_.config, node_.cluster, node_.moves, node_.log);
+  lanes_->begin(node_.config.handover_wait, now, SessionHandover::Scope::lanes);
+  tick(now);
+}
+
+void ClusterLeave::tick(Now now) {
+  if (!operation_) return;
+  if (lanes_) {
+    if (!lanes_->advance(now)) return;
+    if (sink_backlog(now) != 0) return refuse("the backlogs of sinks");
+    lanes_.reset();
+    deadline_ = now.mono + node_.config.handover_wait;
+  }
+  if (node_.succession.hand_over()) return leave(now);
+  if (deadline_ <= now.mono) refuse("buffered messages");
+}
+
+OperationId ClusterLeave::end() {
+  lanes_.reset();
+  node_.succession.reset();
+  node_.moves.decline_offers(node_.evacuation.status().what == Shedding::evacuation);
+  return *std::exchange(operation_, std::nullopt);
+}
+
+void ClusterLeave::leave(Now now) {
+  notice_ = describe_remains(now);
+  node_.cluster.leave(end(), now);
+}
+
+void ClusterLeave::refuse(std::string_view what) {
+  node_.succession.announce_leaving(false);
+  const std::string why = fmt::format(
+      "{} could not be handed over within cluster.handover_wait. Try again, or set that key to 0 to leave "
+      "without a handover",
+      what);
+  node_.ports.operation_done(end(), fail(Errc::unreachable, why));
+}
+
+std::uint64_t ClusterLeave::sink_backlog(Now now) const {
+  std::uint64_t records = 0;
+  for (const SinkStatus& sink : node_.integration.sinks(now)) records += sink.backlog;
+  return records;
+}
+
+std::string ClusterLeave::describe_remains(Now now) const {
+  std::string text;
+  const auto sessions = std::ranges::count_if(node_.moves.client_ids(),
+                                              [](const std::string& id) { return !broker::is_lane(id); });
+  if (sessions != 0) {
+    text = fmt::format(
+        "{} session{} left the cluster with this node. `cluster evacuate start` moves sessions to other "
+        "nodes before a leave.\n",
+        sessions, sessions == 1 ? "" : "s");
+  }
+  if (const std::uint64_t records = sink_backlog(now); records != 0)
+    text += fmt::format("{} records for sinks remain on this node.\n", records);
+  const bool handed_over =
+      node_.config.handover_wait != Duration(0) && !node_.succession.candidates().empty();
+  if (!handed_over && !node_.cluster.everybody_runs())
+    text += "Any messages buffered for unreachable members were not handed over.\n";
+  return text;
+}
+
+}  // namespace meshmq::node

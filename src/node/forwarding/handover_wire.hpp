@@ -1,0 +1,24 @@
+#pragma once
+// The control message that carries a departing node's hints. Form: docs/wire/forward-v1.md.
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "broker/journal/journal_rows.hpp"
+#include "mqtt/message.hpp"
+
+namespace meshmq::node {
+
+/// No client can publish to it [MQTT-1.5.4-2].
+inline constexpr std::string_view handover_topic{"$\0handover", 10};
+
+inline bool is_handover(const mqtt::Message& message) {
+  return message.topic() == handover_topic && message.publisher().empty();
+}
+
+/// Encodes a portion from the front of `hints`, and advances the span.
+mqtt::MessagePtr encode_handover(std::span<const broker::JournalHint>& hints, WallMillis now);
+std::vector<broker::JournalHint> decode_handover(const mqtt::Message& message);
+
+}  // namespace meshmq::node
