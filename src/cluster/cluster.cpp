@@ -53,7 +53,7 @@ void Cluster::link_frame(const std::string& node, std::string_view bytes, Now no
   bytes_received_ += bytes.size();
   world_.clocks.set(now.wall);
   Peer& p = world_.peer(node);
-  if (!p.is_linked()) return;
+  if (!p.is_linked() || world_.fenced) return;
   auto frame = wire::decode(bytes);
   if (!frame) {
     // Unknown frames of a later version are skipped; only a malformed frame closes the link.
@@ -98,6 +98,16 @@ void Cluster::shut_down() {
   }
   world_.broadcast(wire::Goodbye{});
   links_.hang_up_all();
+}
+
+void Cluster::set_fenced(bool fenced) {
+  world_.fenced = fenced;
+  for (auto& [node, p] : world_.peers) {
+    p.said_goodbye = p.said_goodbye || fenced;
+    p.away_since.reset();
+    p.next_dial = {};
+  }
+  if (fenced) links_.hang_up_all();
 }
 
 // ---------------------------------------------------------------- handshake
@@ -200,7 +210,7 @@ std::vector<std::string> Cluster::heal(Now now) {
 // ---------------------------------------------------------------- discovery
 
 void Cluster::probe(const std::string& node, Now now) {
-  if (world_.shutting_down || world_.stopped_dialing || node == world_.settings.self) return;
+  if (world_.shutting_down || world_.fenced || world_.stopped_dialing || node == world_.settings.self) return;
   Peer& p = world_.peer(node);
   if (p.link == LinkState::none && p.next_dial <= now.mono) links_.dial(node, p, now);
 }

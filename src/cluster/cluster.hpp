@@ -73,6 +73,9 @@ class Cluster {
   void announce_end() { world_.broadcast(wire::Goodbye{.soon = true}); }
   void shut_down();
   bool is_shutting_down() const { return world_.shutting_down; }
+  /// A fenced node closes its links and accepts none. It knows that the fault is its own, so it treats the
+  /// other members as stopped instead of failed, and does not autoclean them.
+  void set_fenced(bool fenced);
   /// Applies the settings that can change at run time: intervals, timeouts, autoclean and autoheal.
   void reconfigure(const Settings& settings) {
     world_.settings.redial_min = settings.redial_min;

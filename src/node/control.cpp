@@ -135,6 +135,7 @@ bool Control::ready() const {
   return parts_->opening.ready();
 }
 std::string Control::hindrance() const {
+  if (parts_->disk_fence.refuses_clients()) return "a disk write is stalled";
   return parts_->opening.hindrance();
 }
 void Control::set_copy_of(std::string original) {

@@ -30,6 +30,7 @@
 #include "node/peer_events.hpp"
 #include "node/profiles.hpp"
 #include "node/quotas/quota_relay.hpp"
+#include "node/replication/disk_fence.hpp"
 #include "node/replication/session_replication.hpp"
 #include "node/restoring.hpp"
 #include "node/retained_and_delayed.hpp"
@@ -67,7 +68,7 @@ struct ControlParts {
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave);
+                    upkeep, succession, leave, disk_fence);
   }
 
   ManagedParts managed() {
@@ -117,6 +118,7 @@ struct ControlParts {
   PeerAlarms peer_alarms{cluster, alarms, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
+  DiskFence disk_fence{config, ports, cluster, journal, copies, log};
   SurplusLimit surplus_limit;
   StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   FirstMeetings meetings{config, ports, cluster};

@@ -27,7 +27,7 @@ void Links::up(const std::string& node, Now now) {
   if (p.is_up()) lose(node, p, LinkError::closed, now);
   p.link = LinkState::linked;
   p.hanging_up = false;
-  p.said_goodbye = false;
+  p.said_goodbye = world_.fenced;
   p.ends_soon = false;
   p.called = false;
   p.calls_here = false;
@@ -35,7 +35,7 @@ void Links::up(const std::string& node, Now now) {
   p.early_sync.reset();
   p.early_messages.clear();
   p.non_member_until = now.mono + non_member_wait;
-  if (world_.shutting_down) return hang_up(node, p);
+  if (world_.shutting_down || world_.fenced) return hang_up(node, p);
   say_hello(node);
 }
 
@@ -54,7 +54,7 @@ bool Links::down(const std::string& node, LinkError error, std::string_view deta
   if (was_up) {
     lose(node, p, error, now);
     if (p.said_goodbye) {
-      world_.log.info("Node {} has stopped", node);
+      if (!world_.fenced) world_.log.info("Node {} has stopped", node);
     } else {
       world_.log.warning("Node {} down: {} ({})", node, to_string(error), detail);
     }
@@ -88,7 +88,7 @@ void Links::dial(const std::string& node, Peer& p, Now now) {
 }
 
 void Links::dial_members(Now now) {
-  if (world_.shutting_down || world_.stopped_dialing) return;
+  if (world_.shutting_down || world_.fenced || world_.stopped_dialing) return;
   for (const std::string& node : world_.membership.others()) {
     Peer& p = world_.peer(node);
     if (!p.is_up() && !p.away_since) p.away_since = now.mono;

@@ -137,7 +137,7 @@ bool Members::seen_by_any_peer(const std::string& node) const {
 
 void Members::clean(Now now) {
   World& w = world_;
-  if (w.settings.autoclean <= Duration(0) || w.shutting_down) return;
+  if (w.settings.autoclean <= Duration(0) || w.shutting_down || w.fenced) return;
   bool any = false;
   for (const std::string& node : w.membership.others()) {
     const Peer& p = w.peer(node);

@@ -148,6 +148,7 @@ struct World {
   bool reached_member = false;   ///< since the start
   bool stopped_dialing = false;  ///< see Contact::impostor_timeout
   bool shutting_down = false;
+  bool fenced = false;   ///< see Cluster::set_fenced()
   bool serving = false;  ///< startup is over, and clients are served
 };
 

@@ -112,6 +112,8 @@ struct Config {
   std::size_t session_copies = 1;       ///< cluster.session_copies
   std::size_t session_copies_min = 0;   ///< cluster.session_copies_min
   std::uint64_t session_store_max = 0;  ///< node.session_store_max, in bytes; 0 = no limit
+  /// cluster.disk_stall_timeout; 0: a node never gives its sessions up
+  Duration disk_stall_timeout = std::chrono::seconds(30);
 
   RuleSettings rules;
   WatchLimits watches;  ///< trace.*, module.topic_metrics.*

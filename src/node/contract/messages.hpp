@@ -378,6 +378,10 @@ struct ConfigChanged {
   std::shared_ptr<const Config> config;
 };
 struct ShutDown {};
+/// Disconnects all clients and refuses new ones, or ends that: see DiskFence.
+struct FenceClients {
+  bool on = false;
+};
 /// Disconnects this many clients.
 struct SendAway {
   std::size_t count = 0;
@@ -457,6 +461,7 @@ using ToWorker =
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, QuotaUsed, ToWorkerIntegration>;
+          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, QuotaUsed,
+          ToWorkerIntegration>;
 
 }  // namespace meshmq::node

@@ -49,6 +49,8 @@ class SessionReplication final : public ControlPart {
   /// Continues `cluster verify` after the tables. Ends in ControlPorts::verified().
   void verify(OperationId operation, const cluster::VerifyReport& tables, Now now);
 
+  /// Asks for this node's own replica to be promoted as soon as its links have closed.
+  void request_own_failover() { context_.broadcast(replica_wire::Promote{context_.config.name}); }
   bool any_durable() const { return replica_reports_.any_durable(); }
   /// Whether that node has reported a working disk.
   bool has_room(const std::string& node) const {

@@ -171,10 +171,16 @@ void WorkerSessions::handle(const SessionTakeBack& m, Now now) {
 
 void WorkerSessions::handle(const SendAway& m, Now now) {
   broker::Clients& clients = worker_.broker.clients();
-  clients.turn_away(m.turn_away);
+  clients.turn_away(m.turn_away || fenced_);
   const std::size_t sent = clients.send_away(m.count, now);
   const broker::Stats stats = clients.stats();
   worker_.ports.to_control(SentAway{worker_.self, sent, stats.connections, stats.sessions});
+}
+
+void WorkerSessions::handle(const FenceClients& m, Now now) {
+  fenced_ = m.on;
+  worker_.broker.clients().turn_away(m.on);
+  if (m.on) (void)worker_.broker.clients().send_away(SIZE_MAX, now);
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {

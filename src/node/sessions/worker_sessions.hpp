@@ -41,6 +41,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const CancelBacklogStream& m, Now now);
   // --- from Evacuation, CleanStop and ShutdownSnapshots
   void handle(const SendAway& m, Now now);
+  void handle(const FenceClients& m, Now now);
   void handle(const ShutDown& m, Now now);
   void handle(const SnapshotSessions& m, Now now);
   void handle(const SessionRestore& m, Now now);
@@ -99,6 +100,7 @@ class WorkerSessions final : public broker::SessionPort {
   bool alone_ = true;              ///< there are no other nodes: nobody else can have a session
   bool failover_pending_ = false;  ///< then a node that is alone must ask too
   bool owes_goodbye_ = false;
+  bool fenced_ = false;
   bool frozen_ = false;
   bool restoring_ = false;
 };
