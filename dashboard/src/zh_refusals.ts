@@ -188,6 +188,9 @@ export const zhRefusals: Record<string, string> = {
 
   // --- alarms
   "{usage}% cpu usage": "CPU 使用率 {usage}%",
+  "{node} is unreachable from {self} and did not shut down gracefully": "{self} 无法连接未正常关闭的 {node}",
+  "the link from {self} to {node} is congested (cluster.link_high_watermark): its QoS 0 messages are dropped, and its other publishers are slowed":
+    "从 {self} 到 {node} 的链路拥塞（cluster.link_high_watermark）：其 QoS 0 消息被丢弃，其他发布者被减速",
   "a disk write is stalled": "磁盘迟迟没有完成写入",
   "the store {path} is damaged: {why}": "数据库 {path} 已损坏：{why}",
   "the store {path} is missing, although {node} has used this data directory":

@@ -106,6 +106,8 @@ export const zhSettings: Record<string, string> = {
     "为离线节点保留 QoS 1 和 QoS 2 消息的时间；持久会话可能需要的消息不受此限",
   "Maximum bytes that each worker buffers for one unreachable node; further messages are refused if a durable session may need them, and dropped otherwise":
     "每个工作线程为每个离线节点最多保留的字节数；超出的消息若持久会话可能需要则被拒绝，否则被丢弃",
+  "Time that a disk write may hang before the node disconnects its clients and lets its durable sessions fail over; 0: never":
+    "磁盘写入挂起超过此时间后，节点断开客户端并让持久会话故障转移；0：从不",
   "Maximum time that a stopping node spends handing its sessions over to other nodes; the remaining sessions stay on its disk":
     "节点停止时向运行中的节点移交会话的最长时间；其余会话保存在磁盘上",
   "Maximum number of sessions handed over per second": "每秒最多移交的会话数",
@@ -369,8 +371,8 @@ export const zhSettings: Record<string, string> = {
   "Deliver messages at the subscription's QoS even if they were published with a lower one (deviates from the MQTT specification)":
     "订阅的 QoS 高于消息的 QoS 时是否提升消息的 QoS；true 不符合规范",
   "Use the username, if there is one, as the client ID": "客户端有用户名时是否以用户名作为客户端 ID",
-  "Maximum number of messages queued for an offline client; 0: unlimited, which also disables max_mqueue_bytes":
-    "客户端离线时一个会话的消息队列的最大长度；0：不限，字节数也不限",
+  "Maximum number of messages queued for an offline client; 0: unlimited, which also disables max_mqueue_bytes. Unless it is set, durable sessions keep QoS 1 and 2 messages beyond it":
+    "客户端离线时一个会话的消息队列的最大长度；0：不限，字节数也不限。未设置时，持久会话会保留超出此长度的 QoS 1 和 2 消息",
   "Maximum bytes queued in one session; above it, backpressure is applied to publishers while the client is connected":
     "一个会话的消息队列的最大字节数；在线客户端超过时，发布者会等待它",
   "Maximum time that a slow subscriber may hold up publishers; it is then disconnected and its session is kept":

@@ -63,7 +63,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   // Last, because the result is valid only until the next call of picks_for().
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
   result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
-  if (mailbox_congested_ || links_.bottleneck() != Slot()) [[unlikely]]
+  if (mailbox_congested_ || links_.congested()) [[unlikely]]
     apply_backpressure(result);
   return result;
 }

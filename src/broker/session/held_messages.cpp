@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 namespace meshmq::broker {
@@ -43,12 +44,14 @@ std::vector<Outgoing> HeldMessages::take_if(const std::function<bool(const Outgo
 std::vector<Outgoing> HeldMessages::merged() && {
   sort_consecutive_ids(messages_);
   // The estimate of a node's clock offset makes times too late, less so with every frame. A message therefore
-  // gets the earliest time of itself and its successors.
-  std::map<std::pair<std::uint16_t, std::string_view>, WallMillis> earliest;
+  // gets the earliest time of itself and its successors from the same worker; a node also replays inherited hints.
+  std::map<std::tuple<std::uint16_t, std::uint64_t, std::string_view>, WallMillis> earliest;
   std::vector<std::pair<WallMillis, std::size_t>> order(messages_.size());
   for (std::size_t i = messages_.size(); i-- > 0;) {
     const mqtt::Message& message = *messages_[i].message;
-    WallMillis& time = earliest.try_emplace({message.origin(), message.publisher()}, INT64_MAX).first->second;
+    WallMillis& time =
+        earliest.try_emplace({message.origin(), message.id() >> 32, message.publisher()}, INT64_MAX)
+            .first->second;
     time = std::min(time, message.created_at());
     order[i] = {time, i};
   }

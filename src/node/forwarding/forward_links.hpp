@@ -88,6 +88,8 @@ class ForwardLinks {
   /// Slot(): none.
   Slot bottleneck() const { return bottleneck_; }
   void clear_bottleneck() { bottleneck_ = Slot(); }
+  /// Whether there is such a link, and it is still full.
+  bool congested() const { return bottleneck_ != Slot() && congested(bottleneck_); }
   /// Whether the publishers of this link must still wait. An unreachable node causes no backpressure.
   bool congested(Slot slot) const;
   /// The nodes whose links are slow, and drop QoS 0: see LinkPressure.
