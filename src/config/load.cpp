@@ -418,6 +418,10 @@ class Loader {
   }
 
   void check_together() {
+    // A number without a unit means milliseconds, which would take healthy nodes out of service.
+    const Duration stall = result_.config.node.disk_stall_timeout;
+    if (stall != Duration(0) && stall < std::chrono::seconds(1))
+      error_at("cluster.disk_stall_timeout", "must be 0, or at least 1s");
     const Config& config = result_.config;
     for (const MissingKey& missing : missing_discovery_keys(config)) error_at(missing.key, missing.why);
     if (config.mesh.proto_dist.ends_with("_tls") && config.mesh.ssl_dist_optfile.empty()) {

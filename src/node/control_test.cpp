@@ -233,7 +233,7 @@ TEST_F(ControlTest, ASplitIsAnAlarmUntilItIsOver) {
   control->link_down("b@h", LinkError::timed_out, "", now);
   control->tick(now);
   ASSERT_TRUE(control->alarms().is_active("partition"));
-  EXPECT_EQ(control->alarms().active().front().message, "no heartbeat from b@h");
+  EXPECT_EQ(control->alarms().message("partition"), "no heartbeat from b@h");
   control->force_leave(OperationId(1), "b@h", now);
   control->tick(now);
   EXPECT_FALSE(control->alarms().is_active("partition"));

@@ -37,6 +37,11 @@ class BufferedMessages(SceneTest):
         self.restart_first_node()
         self.expect_all()
 
+    def test_a_leave_without_a_handover_says_so(self):
+        departs = self.buffer_on_third_node()
+        departs.ctl("conf", "set", "cluster.handover_wait=0")
+        self.assertIn("were not handed over", departs.ctl("cluster", "leave").err)
+
     def test_after_a_stop_they_follow_a_failover_and_are_not_repeated(self):
         departs = self.buffer_on_third_node()
         departs.stop()

@@ -90,8 +90,10 @@ class HungDisk(SceneTest):
         self.assertNotIn("Removed node", hung.log())
 
     def test_without_a_replica_the_node_keeps_its_clients(self):
-        hung, healthy = self.cluster({"cluster.disk_stall_timeout": "1s", "cluster.session_copies": 0})
+        hung, healthy = self.cluster({"cluster.session_copies": 0})
         device = hung.client("device")
+        self.assertIn("at least 1s", hung.ctl("conf", "set", "cluster.disk_stall_timeout=30", code=1).out)
+        hung.ctl("conf", "set", "cluster.disk_stall_timeout=1s")
         self.hang.touch()
         healthy.client("plant").publish("t", "acknowledged after cluster.forward_ack_wait", qos=1)
         device.ping()

@@ -1,5 +1,8 @@
 """Durable queues beyond 1,000 messages, and what failovers and reconnects do to an explicit limit."""
 
+import os
+import subprocess
+
 from harness import SceneTest, eventually, main
 from health import alarms, wait_alarm
 
@@ -37,6 +40,21 @@ class Surplus(SceneTest):
         self.assertIn("'device' (node.session_store_max)", wait_alarm(node, "messages_evicted"))
         self.assertNotIn("session_store_full", alarms(node))
         self.expect_all(node, 1200)
+
+    def test_a_dead_device_does_not_fill_a_small_disk(self):
+        node = self.scene.node(settings={"zone.external.max_mqueue_bytes": "1GB"})
+        data = node.directory / "data"
+        data.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=250m", "tmpfs", data], check=False).returncode != 0:
+            self.skipTest("no right to mount")
+        try:
+            subscribed(node.start(), "dead", "device").disconnect()
+            plant = node.client("plant")
+            for _ in range(30):
+                plant.publish_all("dead", [os.urandom(10_000) for _ in range(1000)], window=90)
+            self.assertIn("free space", wait_alarm(node, "messages_evicted"))
+        finally:
+            subprocess.run(["umount", "-l", data], check=False)
 
     def test_a_failover_evicts_nothing(self):
         primary, _, other = self.scene.cluster(3, settings={**LIMITED, "node.net_ticktime": "3s"})

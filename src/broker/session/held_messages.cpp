@@ -44,7 +44,7 @@ std::vector<Outgoing> HeldMessages::take_if(const std::function<bool(const Outgo
 std::vector<Outgoing> HeldMessages::merged() && {
   sort_consecutive_ids(messages_);
   // The estimate of a node's clock offset makes times too late, less so with every frame. A message therefore
-  // gets the earliest time of itself and its successors from the same worker; a node also replays inherited hints.
+  // gets the earliest time of itself and its successors from the same worker: nodes inherit hints.
   std::map<std::tuple<std::uint16_t, std::uint64_t, std::string_view>, WallMillis> earliest;
   std::vector<std::pair<WallMillis, std::size_t>> order(messages_.size());
   for (std::size_t i = messages_.size(); i-- > 0;) {

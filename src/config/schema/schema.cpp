@@ -238,7 +238,7 @@ constexpr Key node_table[] = {
      node<&N::forward_keep_bytes>,
      {0, any}},
     {"cluster.disk_stall_timeout",
-     Type::duration_ms,
+     Type::duration_or_integer,
      at_once,
      "30s",
      "Time that a disk write may hang before the node disconnects its clients and lets its durable sessions "
@@ -246,7 +246,7 @@ constexpr Key node_table[] = {
      node<&N::disk_stall_timeout>,
      {0, any}},
     {"cluster.handover_wait",
-     Type::duration_ms,
+     Type::duration_or_integer,
      at_once,
      "20s",
      "Maximum time that a stopping node spends handing its sessions over to other nodes; the remaining "

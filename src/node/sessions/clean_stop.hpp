@@ -21,8 +21,8 @@
 
 namespace meshmq::node {
 
-/// Disconnects the clients, hands sessions and hints over to running members, closes the links, and writes the
-/// remaining sessions to disk. Every stage has a time-out. Thread rule: one owner.
+/// Disconnects the clients, hands sessions and hints over to running members, closes the links, and writes
+/// the remaining sessions to disk. Every stage has a time-out. Thread rule: one owner.
 ///
 ///     clients -> handover -> hints -> copies -> links -> sessions -> disk -> over
 class CleanStop final : public ControlPart {

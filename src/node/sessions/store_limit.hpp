@@ -11,7 +11,7 @@
 namespace meshmq::node {
 
 /// A nearly full node broadcasts the filters of its longest queues, and all nodes refuse messages that match
-/// them. At the limit it broadcasts those of all queues. Thread rule: one owner.
+/// them. At the limit it broadcasts those of all queues. SurplusLimit acts first. Thread rule: one owner.
 class StoreLimit final : public ControlPart {
  public:
   StoreLimit(const Config& config, ControlPorts& ports, cluster::Cluster& cluster, JournalStore& journal,
