@@ -16,6 +16,9 @@ tl::unexpected<Error> malformed(std::string_view what) {
   return fail(Errc::malformed, fmt::format("SCRAM: {}", what));
 }
 
+/// The challenge repeats the nonce, and must fit into an MQTT property.
+constexpr std::size_t client_nonce_bytes_max = 16384;
+
 /// Printable ASCII without the comma.
 bool is_nonce(std::string_view text) {
   return !text.empty() &&
@@ -77,6 +80,7 @@ Result<ClientFirst> parse_client_first(std::string_view message) {
   result.username = *std::move(username);
   const auto nonce = take_attribute(rest, 'r');
   if (!nonce || !is_nonce(*nonce)) return malformed("no nonce");
+  if (nonce->size() > client_nonce_bytes_max) return malformed("the nonce is longer than 16384 bytes");
   result.nonce = *nonce;
   return result;
 }
