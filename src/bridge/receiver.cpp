@@ -4,6 +4,7 @@
 
 #include "mqtt/encoder.hpp"
 #include "topic/filter.hpp"
+#include "topic/reserved.hpp"
 
 namespace meshmq::bridge {
 
@@ -12,6 +13,19 @@ namespace {
 constexpr std::size_t received_entries_max = std::size_t{8} * Receiver::window;
 constexpr std::size_t received_bytes_max = std::size_t{16} << 20;
 constexpr Duration refusal_pause = std::chrono::milliseconds(250);
+
+/// Whether `strip` has uncovered a reserved prefix that no matching subscription names.
+bool enters_reserved(std::span<const rule::BridgeTopic> subscriptions, std::string_view remote,
+                     std::string_view local) {
+  topic::ReservedPrefixes named;
+  if (named.cover(local)) return false;
+  for (const rule::BridgeTopic& one : subscriptions) {
+    if (!one.source.empty() || !topic::matches(one.filter, remote)) continue;
+    named |= topic::ReservedPrefixes::named_in(one.filter);
+    named |= topic::ReservedPrefixes::named_in(one.add);
+  }
+  return !named.cover(local);
+}
 
 }  // namespace
 
@@ -27,7 +41,8 @@ void Receiver::disconnected() {
 bool Receiver::received(const mqtt::Publish& publish, Now now) {
   bool wanted = publish.qos == mqtt::QoS::exactly_once && !unreleased_.insert(publish.packet_id).second;
   if (!wanted) {
-    if (const auto route = rule::find_route(settings_.subscriptions, publish.topic, settings_.node))
+    const auto route = rule::find_route(settings_.subscriptions, publish.topic, settings_.node);
+    if (route && !enters_reserved(settings_.subscriptions, publish.topic, route->topic))
       wanted = add(publish, route->topic, {}, now);
     std::vector<std::string_view> sources;
     for (const rule::BridgeTopic& one : settings_.subscriptions) {

@@ -182,16 +182,21 @@ void BodyDecoder::fail(ReasonCode reason, std::string_view text) {
 
 std::string_view BodyDecoder::name(std::string_view fault_text) {
   const std::string_view text = in_.bytes16();
-  check_name_text(text, check_name(text), fault_text);
+  // Other clients never receive these names, so a noncharacter harms nobody.
+  if (const NameText found = check_name(text); found != NameText::has_noncharacter)
+    check_name_text(text, found, fault_text);
   return text;
 }
 
 void BodyDecoder::check_name_text(std::string_view text, NameText found, std::string_view fault_text) {
+  if (found == NameText::valid) return;
   const bool passes = is_lenient_server() && text.find('\0') == std::string_view::npos;
   if (found == NameText::bad_utf8 && !passes) fail(ReasonCode::malformed_packet, fault_text);
-  if (found == NameText::has_control && options_.strict && options_.role == Role::server) {
+  if (!options_.strict || options_.role != Role::server) return;
+  if (found == NameText::has_control)
     fail(ReasonCode::malformed_packet, "control character in a client id, username, topic or filter");
-  }
+  if (found == NameText::has_noncharacter)
+    fail(ReasonCode::malformed_packet, "Unicode noncharacter in a topic (mqtt.strict_mode)");
 }
 
 void BodyDecoder::check_topic(std::string_view topic, std::string_view utf8_fault,

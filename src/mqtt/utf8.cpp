@@ -116,10 +116,28 @@ bool has_c1_control(std::string_view text) {
   return false;
 }
 
+/// U+FDD0 to U+FDEF, and the last two code points of each plane, in a text that is well-formed.
+bool has_noncharacter(std::string_view text) {
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const auto first = static_cast<std::uint8_t>(text[at]);
+    if (first < 0xEF) continue;
+    std::uint32_t code = first & 0x0FU;
+    for (const char next : text.substr(at + 1, first == 0xEF ? 2 : 3))
+      code = code << 6 | (static_cast<std::uint8_t>(next) & 0x3FU);
+    if ((code >= 0xFDD0 && code <= 0xFDEF) || (code & 0xFFFE) == 0xFFFE) return true;
+  }
+  return false;
+}
+
+[[gnu::noinline]] NameText judge_unicode(std::string_view name, bool has_ascii_control) {
+  if (!is_well_formed(name)) return NameText::bad_utf8;
+  if (has_ascii_control || has_c1_control(name)) return NameText::has_control;
+  return has_noncharacter(name) ? NameText::has_noncharacter : NameText::valid;
+}
+
 NameText judge(std::string_view name, const Findings& findings) {
-  const bool is_ascii = is_plain_ascii(findings);
-  if (!is_ascii && !is_well_formed(name)) return NameText::bad_utf8;
-  const bool has_control = (findings.control & high_bits) != 0 || (!is_ascii && has_c1_control(name));
+  const bool has_control = (findings.control & high_bits) != 0;
+  if (!is_plain_ascii(findings)) return judge_unicode(name, has_control);
   return has_control ? NameText::has_control : NameText::valid;
 }
 

@@ -10,4 +10,7 @@ inline bool is_system(std::string_view topic) {
   return topic.starts_with("$SYS") && (topic.size() == 4 || topic[4] == '/');
 }
 
+/// The default topics of dead letters are below it.
+inline constexpr std::string_view sinks_prefix = "$SYS/sinks/";
+
 }  // namespace meshmq::topic

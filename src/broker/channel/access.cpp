@@ -80,6 +80,11 @@ ClientAclPtr Access::read_acl(Channel& channel) {
   return channel.acl;
 }
 
+ClientAclPtr Access::nameless_acl(const Channel& channel) {
+  const AclIdentity who(channel, channel.session->client_id, {});
+  return make(*channel.zone, who.client());
+}
+
 void Access::renew(Channel& channel) {
   const AclIdentity who(channel);
   const AclClient& client = who.client();

@@ -73,6 +73,8 @@ class Access {
   bool may_inherit(Channel& channel, std::string_view filter, mqtt::QoS qos);
   /// The rules that decide what the client may receive; null if its token has expired.
   ClientAclPtr read_acl(Channel& channel);
+  /// The rules that would apply to the client if it had no user name.
+  ClientAclPtr nameless_acl(const Channel& channel);
   struct Explanation {
     bool allowed = false;
     std::string why;  ///< the deciding backend, query and row; empty: no backend is involved

@@ -8,10 +8,12 @@
 #include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "broker/channel/connecting.hpp"
+#include "broker/channel/dead_letter_guard.hpp"
 #include "broker/channel/session_acl.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "mqtt/encoder.hpp"
 #include "mqtt/payload_format.hpp"
+#include "mqtt/property_text.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/filter.hpp"
 #include "topic/placeholders.hpp"
@@ -46,6 +48,25 @@ std::uint16_t keep_alive(const Config& config, const mqtt::Connect& packet) {
 bool has_own_mountpoint(const Config& config, const topic::ClientNames& names) {
   return expand_mountpoint(config.mountpoint, names.client_id, names.username) &&
          (config.mountpoint_allow_slash || !topic::names_add_levels(config.mountpoint, names));
+}
+
+/// A will keeps its `$delayed/<when>/` until it is published, so the mountpoint goes after that.
+std::optional<std::string_view> mounted_will(const Config& config, std::string_view mountpoint,
+                                             std::string_view name, Now now, std::string& storage) {
+  const auto delayed = config.delayed ? topic::parse_delayed(name, now.wall) : std::nullopt;
+  if (!delayed) return mounted_name(mountpoint, name, storage);
+  const std::string delay(name.substr(0, name.size() - delayed->topic.size()));
+  return mounted_name(delay + std::string(mountpoint), delayed->topic, storage);
+}
+
+bool will_topic_fits(const Config& config, const Channel& channel, std::string_view name,
+                     const topic::ClientNames& names, Now now) {
+  const std::string mountpoint = mountpoint_of(channel, names.client_id, names.username);
+  if (mountpoint.empty()) return true;
+  std::string rewritten;
+  std::string storage;
+  name = topic::rewritten(config.rewrite_publish, name, names, rewritten);
+  return mounted_will(config, mountpoint, name, now, storage).has_value();
 }
 
 constexpr Fatal no_room{ReasonCode::packet_too_large, "its Maximum Packet Size is too small for CONNACK",
@@ -124,6 +145,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
   if (channel.left_behind) remember_messages(session);
   life_.attach(session, channel, now);
   start_delivery_filter(world_, channel);
+  guard_dead_letters(world_, channel);
   if (present) reauthorize(world_, channel, resumption, now);
   if (channel.left_behind && session.journal && !present) session.inflight.diverge(world_.random.next());
   announce_session(channel, packet.clean_start, erases);
@@ -229,6 +251,9 @@ Connecting::Refusal Connecting::check_will(const Config& config, const mqtt::Wil
     return {ReasonCode::topic_name_invalid, "will topic with more levels than mqtt.max_topic_levels",
             CloseReason::limit};
   }
+  if (config.check_property_text && !mqtt::has_printable_text(will.properties))
+    return {ReasonCode::malformed_packet,
+            "unprintable character in a will property (mqtt.check_property_text)"};
   if (config.check_payload_format && !mqtt::keeps_payload_format(will.properties, will.payload)) {
     return {ReasonCode::payload_format_invalid, "will payload is declared as UTF-8 but is not"};
   }
@@ -310,6 +335,14 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
     return false;
   }
   if (!packet.will) return true;
+  // Not earlier, because a backend may assign the mountpoint.
+  if (!will_topic_fits(world_.config, channel, packet.will->topic, {client_id, username}, now)) {
+    refuse(channel,
+           {ReasonCode::topic_name_invalid, "will topic is longer than 65535 bytes with zone.*.mountpoint",
+            CloseReason::limit},
+           packet.version, now);
+    return false;
+  }
   const std::string_view topic = end_of(packet.will->topic);
   // keep_will() omits it: mosquitto's bridges could not connect otherwise.
   if (topic::is_system(topic) || !channel.zone->acl_deny_will_disconnect) return true;
@@ -474,7 +507,10 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
                      session.client_id, channel.peer->name, topic);
     return;
   }
-  auto message = mqtt::Message::make({.topic = mounted(session.view.get(), topic, storage),
+  const std::string_view mountpoint = session.view ? session.view->mountpoint : std::string_view();
+  const auto name = mounted_will(world_.config, mountpoint, topic, now, storage);
+  if (!name) return;  // admit() refuses such a client
+  auto message = mqtt::Message::make({.topic = *name,
                                       .payload = will.payload,
                                       .properties = will.properties,
                                       .publisher = session.client_id,

@@ -6,6 +6,7 @@
 #include "base/hash.hpp"
 #include "broker/channel/publishing.hpp"
 #include "mqtt/payload_format.hpp"
+#include "mqtt/property_text.hpp"
 
 namespace meshmq::broker {
 
@@ -50,6 +51,9 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     if (packet.qos == QoS::exactly_once && answer_known(channel, packet)) return std::nullopt;
     if (Verdict fatal = check_quota(channel)) return fatal;
   }
+  if (channel.zone->check_property_text && !mqtt::has_printable_text(packet.properties))
+    return Fatal{ReasonCode::malformed_packet,
+                 "unprintable character in a property (mqtt.check_property_text)"};
   if (channel.zone->check_payload_format && !mqtt::keeps_payload_format(packet.properties, packet.payload)) {
     if (!acknowledged)
       return Fatal{ReasonCode::payload_format_invalid, "payload is declared as UTF-8 but is not"};

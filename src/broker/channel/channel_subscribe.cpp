@@ -292,7 +292,8 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
   const ReasonCode refusal = check(session, shared->filter, wanted.qos, /*shared=*/true, pending);
   if (refusal != ReasonCode::success) return refusal;
   std::string name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
-  if (name.size() > filter_bytes_max) return ReasonCode::topic_filter_invalid;
+  // A mountpoint without a final `/` makes a leading wildcard invalid.
+  if (name.size() > filter_bytes_max || !topic::parse_shared(name)) return ReasonCode::topic_filter_invalid;
   if (at_limit(session) && !world_.groups.contains(session, name)) return refuse_more(session, pending);
   if (exclusive) {
     return join_exclusively(session, std::move(name), wanted, subscription_id, pending, filters);

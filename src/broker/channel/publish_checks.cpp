@@ -13,8 +13,6 @@ using mqtt::ReasonCode;
 
 namespace {
 
-constexpr std::size_t topic_bytes_max = 0xFFFF;
-
 // [MQTT-3.2.2-11]
 constexpr Fatal qos_too_high{ReasonCode::qos_not_supported, "QoS above mqtt.max_qos_allowed"};
 // [MQTT-3.2.2-14]
@@ -138,9 +136,11 @@ inline bool PublishChecks::is_rewritten_well(Way& way) {
 
 inline bool PublishChecks::is_mounted_well(Way& way) {
   if (way.publisher.channel == nullptr || !way.publisher.channel->session->view) return true;
-  way.target.topic = mounted(way.publisher.channel->session->view.get(), way.target.topic, mounted_);
-  if (way.target.topic.size() <= topic_bytes_max) return true;
-  return end_connection(way.target, way.listener, too_long);
+  const auto name =
+      mounted_name(way.publisher.channel->session->view->mountpoint, way.target.topic, mounted_);
+  if (!name) return end_connection(way.target, way.listener, too_long);
+  way.target.topic = *name;
+  return true;
 }
 
 }  // namespace meshmq::broker

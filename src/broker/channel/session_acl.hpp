@@ -47,7 +47,7 @@ bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint);
 /// Applies acl_filter_delivery to a client that has just connected.
 void start_delivery_filter(World& world, Channel& channel);
 inline bool filters_deliveries(const Session& session) {
-  return session.view && session.view->filter;
+  return session.view && session.view->filter && session.view->filter->applies_acl();
 }
 
 }  // namespace meshmq::broker

@@ -38,6 +38,7 @@ struct Config {
   bool strict = true;                                       ///< mqtt.strict_mode
   bool ignore_loop_deliver = false;                         ///< mqtt.ignore_loop_deliver (3.x clients)
   bool check_payload_format = false;                        ///< mqtt.check_payload_format
+  bool check_property_text = false;                         ///< mqtt.check_property_text
   std::string response_information = {};                    ///< mqtt.response_information
   bool retain_available = true;                             ///< mqtt.retain_available
   bool wildcard_subscription = true;                        ///< mqtt.wildcard_subscription

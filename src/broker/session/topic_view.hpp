@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "broker/session/outgoing_aliases.hpp"
+#include "mqtt/utf8.hpp"
 #include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
@@ -20,6 +21,8 @@ class DeliveryFilter {
   virtual ~DeliveryFilter() = default;
   /// `topic` is without the mountpoint.
   virtual bool allows(const Session& session, std::string_view topic) = 0;
+  /// Whether it applies the whole ACL, so that SUBSCRIBE needs no check.
+  virtual bool applies_acl() const { return true; }
 };
 
 /// zone.*.mountpoint is prefixed to the client's topics and filters, and hidden from it. Belongs to a
@@ -41,7 +44,14 @@ std::optional<std::string> expand_mountpoint(std::string_view pattern, std::stri
                                              std::string_view username,
                                              topic::AttributesView attributes = {});
 
-/// The topic or filter below the mountpoint; as it is if there is none, else in `storage`.
+/// The topic to publish to, as mounted() returns it; nothing if it is too long for a message.
+inline std::optional<std::string_view> mounted_name(std::string_view mountpoint, std::string_view name,
+                                                    std::string& storage) {
+  if (mountpoint.size() + name.size() > mqtt::string_bytes_max) return std::nullopt;
+  return mountpoint.empty() ? name : std::string_view(storage.assign(mountpoint).append(name));
+}
+
+/// The filter below the mountpoint; as it is if there is none, else in `storage`.
 std::string_view mounted(const TopicView* view, std::string_view topic, std::string& storage);
 
 }  // namespace meshmq::broker

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "broker/channel/publishing.hpp"
+#include "broker/contract/topic_check.hpp"
 #include "broker/lanes.hpp"
 #include "broker/observe/observation.hpp"
 #include "node/contract/hand_out.hpp"
@@ -32,6 +33,13 @@ struct WorkerIntegration::Parts {
 };
 
 void WorkerIntegration::Parts::handle(const Received& m, Now now) {
+  const std::string_view fault = broker::topic_fault(worker.config.broker, m.message->topic());
+  if (m.source.empty() && !fault.empty()) {
+    worker.log.warning("bridge {}: message on '{:.200}' dropped: {}", m.resource, m.message->topic(), fault);
+    // A refusal would be retried forever, and hold up the messages after it.
+    received.committed.emplace_back(m.token, true);
+    return;
+  }
   broker::Publishing& publishing = worker.broker.publishing();
   const std::string publisher = "$bridge/" + m.resource;
   mqtt::MessageParts parts = m.message->parts();

@@ -9,6 +9,7 @@
 #include "broker/contract/lane_name.hpp"
 #include "broker/lanes.hpp"
 #include "rule/actions/field_template.hpp"
+#include "topic/system_topic.hpp"
 
 namespace meshmq::node {
 
@@ -99,7 +100,7 @@ void WorkerLanes::add_dead_letter(const mqtt::Message& message, const rule::Batc
   const SinkPlan* plan = plan_of(std::string(message.topic()));
   const std::string topic = plan != nullptr && !plan->options.dead_letter_topic.empty()
                                 ? plan->options.dead_letter_topic
-                                : "$SYS/sinks/" + resource + "/dead_letter";
+                                : std::string(topic::sinks_prefix) + resource + "/dead_letter";
   const Json letter = Json::object({{"id", rule::record_id_text(message.id())},
                                     {"resource", resource},
                                     {"rule_id", record.rule_id},

@@ -91,8 +91,8 @@ class WorkerRules final : public broker::RulePort {
                        const rule::ActionInput& input, const Step& step);
   Result<void> enqueue(const Active& active, const rule::CompiledAction& action,
                        const rule::ActionInput& input, const Step& step);
-  Result<void> republish(const rule::CompiledAction& action, const rule::ActionInput& input,
-                         const Step& step);
+  Result<void> republish(const Active& active, const rule::CompiledAction& action,
+                         const rule::ActionInput& input, const Step& step);
   Result<void> add_output(mqtt::MessagePtr message);
   RuleCounters& counts(Active& active);
   ActionCounters& counts(Active& active, const rule::CompiledAction& action);

@@ -6,6 +6,7 @@
 
 #include "base/hash.hpp"
 #include "broker/contract/lane_name.hpp"
+#include "broker/contract/topic_check.hpp"
 #include "node/integration/worker_rules.hpp"
 #include "rule/sql/json.hpp"
 #include "topic/delayed_topic.hpp"
@@ -30,6 +31,16 @@ const rule::CompiledAction* find_action(const std::vector<rule::CompiledAction>&
     if (const rule::CompiledAction* fallback = find_action(action.fallbacks, id)) return fallback;
   }
   return nullptr;
+}
+
+topic::ReservedPrefixes allowed_prefixes(const rule::CompiledRule& compiled, const rule::Republish& action,
+                                         const mqtt::Event* event) {
+  topic::ReservedPrefixes allowed = compiled.reserved;
+  allowed |= action.reserved();
+  // Only a filter that names the prefix selects such a message.
+  if (event != nullptr && event->kind == mqtt::EventKind::message_publish)
+    allowed |= topic::ReservedPrefixes::used_by(event->message->topic());
+  return allowed;
 }
 
 }  // namespace
@@ -154,7 +165,7 @@ bool WorkerRules::run_action(Active& active, const rule::CompiledAction& action,
 Result<void> WorkerRules::perform(const Active& active, const rule::CompiledAction& action,
                                   const rule::ActionInput& input, const Step& step) {
   if (action.kind == ActionKind::sink) return enqueue(active, action, input, step);
-  if (action.kind == ActionKind::republish) return republish(action, input, step);
+  if (action.kind == ActionKind::republish) return republish(active, action, input, step);
   // The default log level shows it.
   if (action.kind == ActionKind::console && !predicting_)
     log_.warning("rule '{}': {}", active.rule->id, rule::to_json(input.columns));
@@ -179,8 +190,8 @@ Result<void> WorkerRules::enqueue(const Active& active, const rule::CompiledActi
                                          .id = input.id}));
 }
 
-Result<void> WorkerRules::republish(const rule::CompiledAction& action, const rule::ActionInput& input,
-                                    const Step& step) {
+Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAction& action,
+                                    const rule::ActionInput& input, const Step& step) {
   const mqtt::Event* const event = step.event;
   const bool of_event = event != nullptr && event->kind != mqtt::EventKind::message_publish &&
                         event->kind != mqtt::EventKind::source_message;
@@ -192,6 +203,13 @@ Result<void> WorkerRules::republish(const rule::CompiledAction& action, const ru
     return fail(Errc::limit_exceeded,
                 fmt::format("a message is republished at most {} times in a row", hops_max));
   if (Result<void> rendered = action.republish->render(input, republished_); !rendered) return rendered;
+  if (const std::string_view fault = broker::topic_fault(config_.broker, republished_.topic); !fault.empty())
+    return fail(Errc::invalid_argument, std::string(fault));
+  if (!allowed_prefixes(*active.rule, *action.republish, event).cover(republished_.topic)) {
+    return fail(Errc::refused,
+                fmt::format("the topic '{:.100}' has a reserved prefix that the rule does not name",
+                            republished_.topic));
+  }
   const bool was_delayed = step.hops == 0 && event != nullptr && event->message != nullptr &&
                            republishers_.contains(event->message->publisher());
   if (was_delayed && topic::is_delayed(republished_.topic))

@@ -5,7 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "broker/contract/topic_check.hpp"
 #include "mqtt/message.hpp"
+#include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
 #include "sasl/base64.hpp"
@@ -101,6 +103,10 @@ void publish_one(ApiServer& api, const boost::json::value* value, Now now, const
   bool valid = !topics.empty();
   for (const std::string& topic : topics) valid = valid && topic::is_valid_name(topic);
   if (!valid) body.fail(Code::bad_topic, "bad_topic");
+  for (const std::string& topic : topics) {
+    const std::string_view fault = broker::topic_fault(api.context().control.access().config().broker, topic);
+    if (valid && !fault.empty()) body.fail(Code::bad_topic, std::string(fault));
+  }
   if (client_id.size() > 0xFFFF) body.fail(Code::bad_parameter, "clientid must be at most 65535 bytes long");
   if (!body.good()) return finished(outcome_of(body, joined(topics), {}));
   const auto answer = answer_when_committed(topics, finished);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include "broker/contract/topic_check.hpp"
 #include "mqtt/message.hpp"
 #include "mqtt/properties.hpp"
 #include "node/access/access_admin.hpp"
@@ -67,15 +68,15 @@ std::string decoded_payload(Body& body) {
   return bytes.value_or(std::string());
 }
 
-Result<mqtt::MessagePtr> read_message(const boost::json::value& value, Now now) {
+Result<mqtt::MessagePtr> read_message(ApiServer& api, const boost::json::value& value, Now now) {
   Body body(&value);
   const boost::json::value none(boost::json::object_kind);
   if (body.has("properties") && !body.find("properties")->is_object())
     reject(body, "properties", "an object");
   Body properties(body.has("properties") ? body.find("properties") : &none);
   const std::string name = body.needed("topic");
-  if (!topic::is_valid_name(name) || !is_mqtt_string(name))
-    reject(body, "topic", "a topic without wildcards");
+  const std::string_view fault = broker::topic_fault(api.context().control.access().config().broker, name);
+  if (!fault.empty()) body.fail(Code::bad_parameter, std::string(fault));
   if (topic::is_delayed(name) && !topic::parse_delayed(name, now.wall))
     reject(body, "a delayed topic", "$delayed/<seconds>/<topic>");
   const std::string publisher = body.text("clientid");
@@ -120,7 +121,7 @@ void submit_message(ApiServer& api, const mqtt::MessagePtr& message, Now now,
 }
 
 void post_publish(ApiServer& api, const Call& call) {
-  const auto message = read_message(*call.body, call.now);
+  const auto message = read_message(api, *call.body, call.now);
   if (!message) return bad_request(call, message.error().message);
   submit_message(api, *message, call.now,
                  [call](unsigned code, const Json& result) { call.raw(result.text(), code); });
@@ -131,7 +132,7 @@ void post_publish_bulk(ApiServer& api, const Call& call) {
     return bad_request(call, "the body must be a list of at least one message");
   std::vector<mqtt::MessagePtr> messages;
   for (const boost::json::value& item : call.body->get_array()) {
-    const auto message = read_message(item, call.now);
+    const auto message = read_message(api, item, call.now);
     if (!message)
       return bad_request(call, fmt::format("message {}: {}", messages.size() + 1, message.error().message));
     messages.push_back(*message);

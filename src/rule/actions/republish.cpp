@@ -85,7 +85,7 @@ bool is_mqtt_string(std::string_view text) {
 }
 
 Result<void> check_target_topic(std::string_view name) {
-  if (topic::is_valid_name(name) && mqtt::check_name(name) == mqtt::NameText::valid) return {};
+  if (topic::is_valid_name(name) && mqtt::check_name(name) != mqtt::NameText::has_control) return {};
   return bad_republish("the topic", name, "a valid topic name without wildcards");
 }
 
@@ -195,6 +195,7 @@ Result<void> Republish::configure(const Value& params) {
   std::string sample;
   for (const auto& segment : topic_.segments())
     sample += segment.placeholder ? std::string_view("x") : segment.text;
+  reserved_ = topic::ReservedPrefixes::named_in(sample);
   if (!check_target_topic(sample))
     return bad_republish("the topic", text(topic_param), "a valid topic name without wildcards");
   if (!qos_.is_placeholder() && !qos_from(text(qos_param)) && text(qos_param) != "-1") {

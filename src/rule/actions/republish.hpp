@@ -12,6 +12,7 @@
 #include "mqtt/properties.hpp"
 #include "rule/contract/types.hpp"
 #include "rule/sql/template.hpp"
+#include "topic/reserved.hpp"
 
 namespace meshmq::rule {
 
@@ -37,6 +38,8 @@ class Republish {
 
   /// Overwrites `out` and reuses its memory. An invalid topic, or one with a wildcard, is an error.
   Result<void> render(const ActionInput& input, Republished& out) const;
+  /// Those that the topic's template names.
+  topic::ReservedPrefixes reserved() const { return reserved_; }
 
  private:
   Result<void> configure(const Value& params);
@@ -45,6 +48,7 @@ class Republish {
 
   Dialect dialect_ = Dialect::v4;
   Template topic_;
+  topic::ReservedPrefixes reserved_;
   Template payload_;
   Template qos_;
   Template retain_;

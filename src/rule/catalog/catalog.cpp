@@ -258,7 +258,8 @@ Result<CompiledRulePtr> Catalog::compile(const Rule& rule) const {
                         .filters = from.filters,
                         .events = from.events,
                         .sources = from.sources,
-                        .stop_on_failure = rule.stop_on_failure};
+                        .stop_on_failure = rule.stop_on_failure,
+                        .reserved = topic::ReservedPrefixes::named_in(rule.sql, "'")};
   Rule named = rule;
   assign_action_ids(named);
   ActionCompiler compiler{.catalog = *this, .dialect = rule.dialect};

@@ -9,6 +9,7 @@
 #include "mqtt/event.hpp"
 #include "rule/contract/definitions.hpp"
 #include "rule/contract/types.hpp"
+#include "topic/reserved.hpp"
 
 namespace meshmq::rule {
 
@@ -36,6 +37,7 @@ struct CompiledRule {
   std::vector<std::string> sources{};  ///< `FROM "$bridges/mqtt:name"` as `mqtt:name`
   std::vector<CompiledAction> actions{};
   bool stop_on_failure = false;
+  topic::ReservedPrefixes reserved{};  ///< those that begin a string of the statement
 };
 using CompiledRulePtr = std::shared_ptr<const CompiledRule>;
 

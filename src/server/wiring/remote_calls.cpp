@@ -6,10 +6,11 @@
 #include <optional>
 #include <utility>
 
+#include "broker/contract/topic_check.hpp"
 #include "mqtt/message.hpp"
 #include "net/io/step_meter.hpp"
+#include "node/access/access_admin.hpp"
 #include "server/wiring/call_audit.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::server {
 
@@ -126,7 +127,8 @@ void RemoteCalls::publish(const std::vector<Term>& arguments, Now now, const Don
   const auto topic = erldist::text_of(arguments[0]);
   const auto payload = erldist::text_of(arguments[1]);
   const Term& qos = arguments[2];
-  if (!topic || !topic::is_valid_name(*topic)) return answer(error_term("invalid topic name"));
+  if (!topic || !broker::topic_fault(control_.access().config().broker, *topic).empty())
+    return answer(error_term("invalid topic name"));
   if (!payload) return answer(error_term("the payload must be a binary or a string"));
   if (qos.kind != Kind::integer || qos.integer < 0 || qos.integer > 2)
     return answer(error_term("QoS must be 0, 1 or 2"));

@@ -1,0 +1,24 @@
+#include "broker/contract/topic_check.hpp"
+
+#include "mqtt/utf8.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::broker {
+
+std::string_view topic_fault(const Config& zones, std::string_view name) {
+  const mqtt::TopicText text = mqtt::check_topic_text(name);
+  if (name.empty() || name.size() > mqtt::string_bytes_max || text.name == mqtt::NameText::bad_utf8 ||
+      text.has_wildcard)
+    return "the topic must be 1 to 65535 bytes of UTF-8 without wildcards";
+  if (text.name != mqtt::NameText::valid &&
+      !zones.in_any_zone([](const Config& zone) { return !zone.strict; }))
+    return "the topic has a control character or a Unicode noncharacter (mqtt.strict_mode)";
+  const auto fits = [name](const Config& zone) {
+    // A client's limit applies before its mountpoint is added.
+    return zone.topic_levels_max == 0 ||
+           !topic::has_more_levels(name, zone.topic_levels_max + topic::level_count(zone.mountpoint) - 1);
+  };
+  return zones.in_any_zone(fits) ? "" : "the topic has more levels than mqtt.max_topic_levels";
+}
+
+}  // namespace meshmq::broker
