@@ -8,6 +8,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
 #include "admin/context/acl_json.hpp"
+#include "admin/context/bans.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
 #include "node/access/access_admin.hpp"
@@ -248,50 +249,42 @@ void list_bans(Context& context, const Call& call) {
   answer_listing(context, call, context.control.access().tables().scan_bans(call.now), line, json);
 }
 
-Result<Subject> banned_subject(const Call& call) {
-  auto subject = Subject::of_ban(call.words[1], call.words[2]);
-  if (subject) return subject;
+void refuse_ban(const Call& call, const Error& error) {
+  if (error.code == Errc::not_found) return call.refuse("Not Found.");
+  if (error.code != Errc::invalid_argument) return call.refuse("Error: " + error.message);
   // The usage has other names for the two fields than the API.
-  std::string& why = subject.error().message;
+  std::string why = error.message;
   if (why.starts_with("as ")) why.replace(0, 2, "<As>");
   if (const std::size_t at = why.find("who "); at != std::string::npos) why.replace(at, 3, "<Who>");
-  return subject;
+  refuse_input(call, why);
 }
 
-void add_ban(Context& context, const Call& call) {
-  // As EMQ X's API does by default.
-  std::int64_t seconds = 300;
-  const auto subject = banned_subject(call);
-  const bool has_time = call.words.size() > 3;
-  const std::string text = has_time ? call.words[3] : std::string("300");
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  constexpr std::int64_t seconds_max = 100LL * 365 * 86400;
-  if (!subject) return refuse_input(call, subject.error().message);
-  const bool legal =
-      error == std::errc() && end == text.data() + text.size() && seconds >= 0 && seconds <= seconds_max;
-  if (!legal) return refuse_input(call, "<Seconds> must be a whole number, from 0 (permanent) to 100 years");
-  const std::int64_t at = call.now.wall / 1000;
-  const auto stored = put_ban(context, *subject,
-                              {.by = "user",
-                               .reason = call.words.size() > 4 ? call.words[4] : std::string(),
-                               .at_s = at,
-                               .until_s = seconds == 0 ? 0 : at + seconds},
-                              call.now);
-  stored ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + stored.error().message);
+void create_ban(Context& context, const Call& call) {
+  BanRequest request{.as = call.words[1], .who = call.words[2]};
+  if (call.words.size() > 3) {
+    constexpr std::int64_t seconds_max = 100LL * 365 * 86400;
+    const std::string& text = call.words[3];
+    std::int64_t seconds = 0;
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
+    if (error != std::errc() || end != text.data() + text.size() || seconds < 0 || seconds > seconds_max)
+      return refuse_input(call, "<Seconds> must be a whole number, from 0 (permanent) to 100 years");
+    request.until_s = seconds == 0 ? BanRequest::permanent : call.now.wall / 1000 + seconds;
+  }
+  if (call.words.size() > 4) request.reason = call.words[4];
+  const auto added = add_ban(context, request, call.now);
+  added ? call.answer("ok\n", Json("ok")) : refuse_ban(call, added.error());
 }
 
 void delete_ban(Context& context, const Call& call) {
-  const auto subject = banned_subject(call);
-  if (!subject) return refuse_input(call, subject.error().message);
-  if (!context.control.access().tables().remove_ban(*subject, call.now)) return call.refuse("Not Found.");
-  call.answer("ok\n", Json("ok"));
+  const auto removed = remove_ban(context, call.words[1], call.words[2], call.now);
+  removed ? call.answer("ok\n", Json("ok")) : refuse_ban(call, removed.error());
 }
 
 bool run_banned(Context& context, const Call& call) {
   if (call.is("list", 0)) {
     list_bans(context, call);
   } else if (call.is("add", 2) || call.is("add", 3) || call.is("add", 4)) {
-    add_ban(context, call);
+    create_ban(context, call);
   } else if (call.is("del", 2)) {
     delete_ban(context, call);
   } else {

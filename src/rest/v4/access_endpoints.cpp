@@ -1,5 +1,6 @@
 // Bans, and clients that are known: tables that every node has.
 
+#include "admin/context/bans.hpp"
 #include "admin/context/client_access.hpp"
 #include "admin/data/user_import.hpp"
 #include "node/access/access_admin.hpp"
@@ -20,9 +21,6 @@ using node::SubjectKind;
 
 // ---------------------------------------------------------------- bans
 
-/// EMQ X's default duration of a ban.
-constexpr std::int64_t ban_seconds = 300;
-
 Json ban_row(const Subject& subject, const BanRow& row) {
   return Json::object({{"as", to_string(subject.kind)},
                        {"who", subject.name},
@@ -39,29 +37,24 @@ void list_bans(ApiServer& api, const Call& call) {
 
 void add_ban(ApiServer& api, const Call& call) {
   Body body(call.body.get());
-  const std::string who = body.needed("who");
-  const std::string as = body.needed("as");
-  const std::int64_t now_s = call.now.wall / 1000;
-  BanRow row;
-  row.by = body.text("by");
-  row.reason = body.text("reason");
-  row.at_s = body.integer("at", now_s, 0, INT64_MAX / 1000);
-  row.until_s = body.integer("until", now_s + ban_seconds, 0, INT64_MAX / 1000);
-  if (row.by.empty()) row.by = "user";
-  const auto subject = Subject::of_ban(as, who);
-  if (!subject) body.fail(Code::bad_parameter, subject.error().message);
+  admin::BanRequest request;
+  request.who = body.needed("who");
+  request.as = body.needed("as");
+  if (const std::string by = body.text("by"); !by.empty()) request.by = by;
+  request.reason = body.text("reason");
+  if (const std::int64_t at = body.integer("at", -1, 0, INT64_MAX / 1000); at >= 0) request.at_s = at;
+  if (const std::int64_t until = body.integer("until", -1, 0, INT64_MAX / 1000); until >= 0)
+    request.until_s = until;
   if (!body.good()) return call.fail(body.code(), body.problem());
-  if (const auto stored = admin::put_ban(api.context(), *subject, row, call.now); !stored)
-    return call.fail(Code::bad_parameter, stored.error().message);
-  call.ok(ban_row(*subject, row));
+  const auto ban = admin::add_ban(api.context(), request, call.now);
+  ban ? call.ok(ban_row(ban->first, ban->second)) : call.fail(Code::bad_parameter, ban.error().message);
 }
 
 /// As EMQ X: what is not there is deleted already.
 void delete_ban(ApiServer& api, const Call& call) {
-  const auto subject = Subject::of_ban(call.get("as"), call.get("who"));
-  if (!subject) return call.fail(Code::bad_parameter, subject.error().message);
-  api.context().control.access().tables().remove_ban(*subject, call.now);
-  call.ok();
+  const auto removed = admin::remove_ban(api.context(), call.get("as"), call.get("who"), call.now);
+  if (removed || removed.error().code == Errc::not_found) return call.ok();
+  call.fail(Code::bad_parameter, removed.error().message);
 }
 
 // ---------------------------------------------------------------- users

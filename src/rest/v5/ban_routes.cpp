@@ -1,7 +1,7 @@
 // /api/v5/banned.
 
 #include <algorithm>
-#include "admin/context/client_access.hpp"
+#include "admin/context/bans.hpp"
 #include "admin/context/rfc3339.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
@@ -12,7 +12,7 @@ namespace meshmq::rest::v5 {
 
 namespace {
 
-using Ban = std::pair<node::Subject, node::BanRow>;
+using admin::Ban;
 
 constexpr Parameter ban_filters[] = {
     page_number,
@@ -61,28 +61,29 @@ std::int64_t read_ban_time(Body& body, const std::string& name, std::int64_t oth
   return seconds;
 }
 
+void refuse_ban(const Call& call, const Error& error) {
+  if (error.code == Errc::already_exists) return call.refuse(400, "ALREADY_EXISTS", error.message);
+  if (error.code == Errc::not_found) return call.refuse(404, "NOT_FOUND", error.message);
+  bad_request(call, error.message);
+}
+
 void post_ban(ApiServer& api, const Call& call) {
   Body body(call.body.get());
-  const std::string as = body.needed("as");
-  const auto subject = node::Subject::of_ban(as, body.needed("who"));
-  const node::BanRow row{.by = body.has("by") ? body.text("by") : call.who,
-                         .reason = body.text("reason"),
-                         .at_s = read_ban_time(body, "at", call.now.wall / 1000),
-                         .until_s = read_ban_time(body, "until", 0)};
+  const admin::BanRequest request{.as = body.needed("as"),
+                                  .who = body.needed("who"),
+                                  .by = body.has("by") ? body.text("by") : call.who,
+                                  .reason = body.text("reason"),
+                                  .at_s = read_ban_time(body, "at", call.now.wall / 1000),
+                                  .until_s = read_ban_time(body, "until", admin::BanRequest::permanent),
+                                  .replace = false};
   if (!body.good()) return bad_request(call, body.problem());
-  if (!subject) return bad_request(call, subject.error().message);
-  if (row.over(call.now.wall)) return bad_request(call, "until is in the past");
-  if (api.context().control.access().tables().ban(*subject, call.now))
-    return call.refuse(400, "ALREADY_EXISTS", subject->name + " is already banned");
-  const auto stored = admin::put_ban(api.context(), *subject, row, call.now);
-  stored ? call.ok(ban_object({*subject, row})) : bad_request(call, stored.error().message);
+  const auto ban = admin::add_ban(api.context(), request, call.now);
+  ban ? call.ok(ban_object(*ban)) : refuse_ban(call, ban.error());
 }
 
 void erase_ban(ApiServer& api, const Call& call) {
-  const auto subject = node::Subject::of_ban(call.get("as"), call.get("who"));
-  if (!subject) return bad_request(call, subject.error().message);
-  const bool existed = api.context().control.access().tables().remove_ban(*subject, call.now);
-  existed ? call.ok() : call.refuse(404, "NOT_FOUND", subject->name + " is not banned");
+  const auto removed = admin::remove_ban(api.context(), call.get("as"), call.get("who"), call.now);
+  removed ? call.ok() : refuse_ban(call, removed.error());
 }
 
 constexpr Endpoint ban_route_rows[] = {
