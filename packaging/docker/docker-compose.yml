@@ -16,6 +16,8 @@ x-environment: &environment
   MESHMQ_CLUSTER__DISCOVERY: static
   MESHMQ_CLUSTER__STATIC__SEEDS: meshmq@node1.mesh,meshmq@node2.mesh,meshmq@node3.mesh
   MESHMQ_MANAGEMENT__DEFAULT_APPLICATION__SECRET: ${MESHMQ_API_SECRET:?choose a secret for the management API}
+  # The first password of the dashboard user admin. With `public`, other containers could take the account.
+  MESHMQ_DASHBOARD__DEFAULT_USER__PASSWORD: ${MESHMQ_DASHBOARD_PASSWORD:-${MESHMQ_API_SECRET}}
 
 services:
   node1:

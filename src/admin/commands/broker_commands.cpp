@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include "admin/commands/command.hpp"
+#include "admin/context/accounts.hpp"
 #include "admin/monitor/metrics.hpp"
 #include "erldist/term.hpp"
 
@@ -55,6 +56,10 @@ bool run_status(Context& context, const Call& call) {
   if (const std::string& open = context.defaults.anonymous_access; !open.empty()) {
     text += "Warning: " + open + "\n";
     members.emplace_back("warning", open);
+  }
+  if (const std::string warning = default_password_warning(context); !warning.empty()) {
+    text += "Warning: " + warning + "\n";
+    members.emplace_back("password_warning", warning);
   }
   call.answer(text, Json::object(members));
   return true;

@@ -30,6 +30,7 @@ struct Defaults {
   Pair user{};         ///< dashboard.default_user.*
   /// The result of config::anonymous_access(); empty: no remote anonymous access.
   std::string anonymous_access{};
+  bool remote_management = false;                      ///< a management listener is not on a loopback address
   std::vector<std::string> zone_names = {"external"};  ///< by number
 };
 

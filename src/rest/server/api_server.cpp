@@ -140,15 +140,16 @@ void ApiServer::admit(const http::Request& request, Call call) {
   }
   const auto credential = basic_credential(request.header("authorization"));
   if (!credential) return refuse_credentials(call);
-  if (slow_down(call)) return;
+  const LoginAccount account{LoginAccount::Kind::api_key, credential->id};
+  if (slow_down(call, account)) return;
   const auto role = role_of(*credential, call.now);
   if (!role) {
-    failed(call, credential->id);
+    failed(call, account);
     return refuse_credentials(call);
   }
   if (credential->secret == admin::well_known_password && !admit_well_known(request, call, *credential))
     return;
-  succeeded(call);
+  succeeded(call, account);
   call.who = credential->id;
   call.all_rights = role == node::Role::administrator;
   run(request, std::move(call));
@@ -199,14 +200,15 @@ double ApiServer::cpu_use(const admin::SystemLoad& load) {
   return 100 * busy / static_cast<double>(load.cpu_ticks - before->cpu_ticks);
 }
 
-bool ApiServer::slow_down(const Call& call) {
-  const Duration wait = guard_.wait(call.peer, call.now);
+bool ApiServer::slow_down(const Call& call, LoginAccount account) {
+  const Duration wait = guard_.wait(call.peer, account, call.now);
   if (wait.count() > 0) call.respond(too_many(wait));
   return wait.count() > 0;
 }
 
-void ApiServer::failed(const Call& call, std::string_view who) {
-  guard_.failed(call.peer, call.now);
+void ApiServer::failed(const Call& call, LoginAccount account) {
+  const std::string_view who = account.name;
+  guard_.failed(call.peer, account, call.now);
   log_.about({who, call.peer, {}}, LogLevel::warning,
              "Management API: authentication failed for '{}' from {}", who, call.peer);
 }

@@ -90,11 +90,11 @@ class ApiServer {
   /// The hash of a user who may log in; empty: the password is in the configuration.
   std::optional<std::string> password_hash(const std::string& username) const;
 
-  // --- guessing of passwords, by the address that a call comes from
+  // --- guessing of passwords
   /// True: it has to wait, and has been told so.
-  bool slow_down(const Call& call);
-  void failed(const Call& call, std::string_view who);
-  void succeeded(const Call& call) { guard_.succeeded(call.peer); }
+  bool slow_down(const Call& call, LoginAccount account);
+  void failed(const Call& call, LoginAccount account);
+  void succeeded(const Call& call, LoginAccount account) { guard_.succeeded(call.peer, account); }
 
  private:
   void admit(const http::Request& request, Call call);
@@ -110,7 +110,7 @@ class ApiServer {
   admin::Context& context_;
   Settings settings_;
   const Logger log_;
-  LoginGuard guard_;
+  LoginThrottle guard_;
   Tokens tokens_;
   RoundTrips round_trips_;
   RateHistory history_;

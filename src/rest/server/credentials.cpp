@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hash.hpp"
 #include "front/peer_address.hpp"
 #include "sasl/base64.hpp"
 
@@ -25,6 +26,13 @@ bool is_loopback(std::string_view address) {
   constexpr auto ipv6 = "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1"sv;
   const std::string raw = front::parse_address(address).value_or(std::string());
   return raw.size() == 4 ? raw.front() == '\x7f' : raw.starts_with(mapped) || raw == ipv6;
+}
+
+/// Names are hashed into buckets, so that one address cannot fill the table with invented ones.
+std::string throttle_key(const std::string& address, LoginAccount account) {
+  constexpr std::size_t buckets = LoginGuard::addresses_max / 8;
+  return address + (account.kind == LoginAccount::Kind::user ? " user " : " key ") +
+         std::to_string(hash_bytes(account.name) % buckets);
 }
 
 }  // namespace
@@ -93,6 +101,20 @@ void LoginGuard::failed(const std::string& address, Now now) {
 
 void LoginGuard::succeeded(std::string_view address) {
   if (const auto found = failures_.find(address); found != failures_.end()) failures_.erase(found);
+}
+
+Duration LoginThrottle::wait(const std::string& address, LoginAccount account, Now now) const {
+  return std::max(by_address_.wait(address, now), by_account_.wait(throttle_key(address, account), now));
+}
+
+void LoginThrottle::failed(const std::string& address, LoginAccount account, Now now) {
+  by_address_.failed(address, now);
+  by_account_.failed(throttle_key(address, account), now);
+}
+
+void LoginThrottle::succeeded(const std::string& address, LoginAccount account) {
+  by_address_.succeeded(address);
+  by_account_.succeeded(throttle_key(address, account));
 }
 
 }  // namespace meshmq::rest

@@ -2,6 +2,7 @@
 // Credentials and origin of API requests, and rate limiting of failed logins.
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <span>
@@ -52,6 +53,26 @@ class LoginGuard {
     TimePoint until{};
   };
   std::map<std::string, Failures, std::less<>> failures_;
+};
+
+/// Whose password or secret a request presents. A user and an API key may have the same name.
+struct LoginAccount {
+  enum class Kind : std::uint8_t { user, api_key };
+  Kind kind;
+  std::string_view name;
+};
+
+/// Counts failures by address, and by address and account. Any success clears the first count, so that one
+/// misconfigured program cannot lock out everybody behind a proxy; only the account's own clears the second.
+class LoginThrottle {
+ public:
+  Duration wait(const std::string& address, LoginAccount account, Now now) const;
+  void failed(const std::string& address, LoginAccount account, Now now);
+  void succeeded(const std::string& address, LoginAccount account);
+
+ private:
+  LoginGuard by_address_;
+  LoginGuard by_account_;
 };
 
 }  // namespace meshmq::rest

@@ -39,13 +39,13 @@ void log_in(ApiServer& api, const Call& call) {
   if (!body.good()) return call.fail(body.code(), body.problem());
   if (username.empty() || password.empty())
     return call.fail(Code::empty_password, "Username or password undefined");
-  if (api.slow_down(call)) return;
+  if (api.slow_down(call, {LoginAccount::Kind::user, username})) return;
   admin::check_administrator(api.context(), username, password, [&api, call, username](admin::Login login) {
     if (login == admin::Login::wrong) {
-      api.failed(call, username);
+      api.failed(call, {LoginAccount::Kind::user, username});
       return call.fail(Code::wrong_password, "Password Error");
     }
-    api.succeeded(call);
+    api.succeeded(call, {LoginAccount::Kind::user, username});
     const std::string token = new_token(api.context());
     const bool change_first = login == admin::Login::change_first;
     api.tokens().add(token,
@@ -93,11 +93,11 @@ void change_password(ApiServer& api, const Call& call) {
   if (new_password == admin::well_known_password || new_password == old_password)
     body.fail(Code::bad_parameter, "the new password must differ from the current and the default password");
   if (!body.good()) return call.fail(body.code(), body.problem());
-  if (api.slow_down(call)) return;
+  if (api.slow_down(call, {LoginAccount::Kind::user, username})) return;
   admin::check_administrator(api.context(), username, old_password,
                              [&api, call, username, new_password](admin::Login login) {
                                if (login == admin::Login::wrong) {
-                                 api.failed(call, username);
+                                 api.failed(call, {LoginAccount::Kind::user, username});
                                  // Not 401, on which programs log in again.
                                  if (call.v5)
                                    return call.refuse(400, "ERROR_PWD_NOT_MATCH", "old_pwd is wrong");

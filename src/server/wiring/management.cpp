@@ -11,6 +11,7 @@
 #include <sstream>
 #include <utility>
 
+#include "admin/context/accounts.hpp"
 #include "config/anonymous.hpp"
 #include "net/io/clock.hpp"
 #include "net/io/step_meter.hpp"
@@ -110,9 +111,11 @@ void Management::reconfigure(const config::Config& config) {
 admin::Defaults Management::defaults_of(const config::Config& config) const {
   const config::Management& from = config.management;
   const bool has_own = made_secret_.empty() || from.application_secret != config::default_application_secret;
+  const auto is_remote = [](const HttpListener& one) { return !config::is_loopback(one.config.host); };
   return {.application = {from.application_id, has_own ? from.application_secret : made_secret_},
           .user = {from.default_user, from.default_password},
           .anonymous_access = config::anonymous_access(config),
+          .remote_management = std::ranges::any_of(http_listeners_, is_remote),
           .zone_names = config.zone_names};
 }
 
@@ -224,6 +227,13 @@ void Management::arm_feed() {
   });
 }
 
+/// Polled, because the password may be changed on another node. An alarm that an operator ends stays off.
+void Management::watch_default_password() {
+  const std::string warning = admin::default_password_warning(api_->context());
+  if (std::exchange(password_warning_, warning) == warning) return;
+  event_([&] { api_->context().control.alarms().set("default_password", warning, net::read_clock()); });
+}
+
 /// Also on a node without an HTTP listener, because other nodes request its history.
 void Management::arm_history() {
   constexpr Duration interval = rest::RateHistory::interval;
@@ -232,6 +242,7 @@ void Management::arm_history() {
   history_timer_.async_wait([this](boost::system::error_code error) {
     if (error || !history_file_) return;
     history_file_->tick(net::read_clock().wall);
+    watch_default_password();
     // No event: this only asks the workers, and an idle node stays idle.
     rest::record_rates(*api_, net::read_clock());
     arm_history();

@@ -76,6 +76,7 @@ class Management {
   http::WebSocketOpened upgrade(const http::Request& request);
   void arm_feed();
   void arm_history();
+  void watch_default_password();
   HttpListener* find(std::string_view id);
 
   boost::asio::io_context& io_;
@@ -89,6 +90,7 @@ class Management {
   std::unique_ptr<HistoryFile> history_file_;
   bool feeding_ = false;
   boost::asio::steady_timer history_timer_;
+  std::string password_warning_;
   std::string made_secret_;                  ///< of management.default_application.secret_file
   std::deque<HttpListener> http_listeners_;  ///< stable addresses: requests refer to them
 };
