@@ -46,7 +46,7 @@ endif()
 
 meshmq_fuzzer(codec DEPS meshmq_mqtt SOURCES ${src}/mqtt/testing/packet_text.cpp)
 meshmq_fuzzer(topics DEPS meshmq_topic)
-meshmq_fuzzer(session DEPS meshmq_broker GTest::gtest
+meshmq_fuzzer(session DEPS meshmq_broker meshmq_rule GTest::gtest
               SOURCES ${src}/broker/testing/broker_harness.cpp ${src}/mqtt/testing/packet_text.cpp)
 meshmq_fuzzer(proxy_header DEPS meshmq_front)
 meshmq_fuzzer(scram DEPS meshmq_sasl)

@@ -57,6 +57,7 @@ void add_sessions(Seeds& seeds) {
       bytes += static_cast<char>(random.below(8));
     }
     seeds.add("session", bytes);
+    seeds.add("session", '\xF0' + bytes);  // with drawn settings and long names
   }
 }
 

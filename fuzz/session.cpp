@@ -5,11 +5,17 @@
 
 #include <array>
 #include <memory>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "broker/observe/observation.hpp"
 #include "broker/testing/broker_harness.hpp"
 #include "fuzz.hpp"
+#include "mqtt/utf8.hpp"
+#include "republishing_rule.hpp"
 
 namespace meshmq::fuzz {
 namespace {
@@ -27,9 +33,21 @@ constexpr std::array<std::string_view, 12> filters = {"t",  "t/#",          "t/+
                                                       "/+", "$share/g/t/#", "$queue/t", "bad#", "",    "t/1"};
 constexpr std::size_t connections_max = 5;
 
+constexpr std::array<std::string_view, 6> mountpoints = {"", "t/", "%c/", "%u", "%c/%u/%c/", "$x/%u/"};
+constexpr std::array<std::string_view, 5> rewrite_rules = {
+    "# ^(.+)$ $1/$1", "# ^(.+)$ %c/$1", "# ^(.+)$ $delayed/1/$1", "t/# ^t/(.*)$ $1", "# ^(.+)$ %u"};
+constexpr std::array<std::string_view, 4> automatic_filters = {"%c", "%c/%u/#", "$share/%u/%c",
+                                                               "$queue/%c%c"};
+constexpr std::array<std::string_view, 4> rule_targets = {"${clientid}", "${topic}/1", "${clientid}/${topic}",
+                                                          "$delayed/${topic}"};
+
 class Play {
  public:
-  explicit Play(Input input) : input_(input), harness_(settings()) {}
+  explicit Play(Input input) : input_(input), harness_(settings()) {
+    if (!at_limits_ || !input_.flag()) return;
+    rule_.emplace(harness_.config, pick(rule_targets));
+    harness_.broker.observation().set_rules(&*rule_, RepublishingRule::events);
+  }
 
   void run() {
     for (int step = 0; step < 400 && !input_.at_end(); ++step) {
@@ -49,7 +67,10 @@ class Play {
   }
 
   broker::Config settings() {
-    const std::uint8_t head = input_.byte();
+    // Other inputs, such as the stored findings, have short names and fixed topic settings.
+    std::uint8_t head = input_.byte();
+    at_limits_ = head >= 0xF0;
+    if (at_limits_) head = input_.byte();
     broker::Config config;
     config.tick_interval = std::chrono::seconds(2);
     config.inflight_max = (head & 1) != 0 ? 2 : 32;
@@ -75,7 +96,39 @@ class Play {
       config.rewrite_publish = config.rewrite_subscribe = rewrites();
       config.auto_subscriptions = {{.filter = "t/%c"}, {.filter = "$share/g/%u", .no_local = true}};
     }
+    if (at_limits_) draw_topic_settings(config);
     return config;
+  }
+
+  void draw_topic_settings(broker::Config& config) {
+    constexpr std::size_t mountpoint_bytes_max = 1024;
+    for (broker::Config* zone : {&config, &config.more_zones.front()}) {
+      zone->mountpoint = pick(mountpoints);
+      if (input_.below(4) == 3) zone->mountpoint.resize(mountpoint_bytes_max, 'm');
+      zone->mountpoint_allow_slash = input_.flag();
+      if (input_.flag()) zone->topic_levels_max = 0;
+      zone->response_information = stretched("r");
+    }
+    config.delayed = input_.flag();
+    config.presence = input_.flag();
+    for (topic::RewritesPtr* drawn : {&config.rewrite_publish, &config.rewrite_subscribe}) {
+      if (!input_.flag()) continue;
+      std::vector<topic::RewriteRule> rules;
+      rules.push_back(topic::RewriteRule::parse(pick(rewrite_rules)).value());
+      *drawn = std::make_shared<const topic::Rewrites>(std::move(rules));
+    }
+    if (input_.flag()) config.auto_subscriptions.push_back({.filter = std::string(pick(automatic_filters))});
+  }
+
+  /// Now and then padded to just below a limit: that of a string, half of it, or that of a mounted name.
+  std::string_view stretched(std::string_view text) {
+    const std::uint8_t how = at_limits_ ? input_.byte() : std::uint8_t{0};
+    if (how < 0xC0) return text;
+    constexpr std::size_t most = mqtt::string_bytes_max;
+    constexpr std::array limits = {most, most - 8, most / 2 + 2, most - 1022};
+    std::string padded(text);
+    padded.resize(limits[how & 3] - (how >> 2 & 7U), (how & 32) != 0 ? '/' : 'x');
+    return *long_texts_.insert(std::move(padded)).first;
   }
 
   void act() {
@@ -177,10 +230,14 @@ class Play {
     mqtt::Connect packet{.version = versions[how & 3],
                          .clean_start = (how & 4) != 0,
                          .keep_alive_s = static_cast<std::uint16_t>((how & 8) != 0 ? 10 : 0),
-                         .client_id = pick(client_ids)};
+                         .client_id = stretched(pick(client_ids))};
+    packet.request_response_information = at_limits_ && packet.version == Version::v5;
     if ((how & 16) != 0) {
-      packet.will = mqtt::Will{
-          .topic = "t/will", .payload = "w", .delay_s = input_.byte(), .qos = qos(), .retain = input_.flag()};
+      packet.will = mqtt::Will{.topic = at_limits_ ? stretched(pick(topics)) : "t/will",
+                               .payload = "w",
+                               .delay_s = input_.byte(),
+                               .qos = qos(),
+                               .retain = input_.flag()};
     }
     if (packet.version == Version::v5) {
       packet.session_expiry_s = (how & 32) != 0 ? 30 : (how & 64) != 0 ? 0xFFFFFFFF : 0;
@@ -191,7 +248,7 @@ class Play {
     const std::size_t at = who % connections_max;
     if (clients_[at] != nullptr && !clients_[at]->closed()) clients_[at]->vanishes();
     if (packet.version == Version::v5 && input_.flag()) {
-      packet.username = pick(user_names);
+      packet.username = stretched(pick(user_names));
       clients_[at] = &harness_.open(broker::Peer{.name = "10.0.0.1:1", .zone = 1});
     } else {
       clients_[at] = &harness_.open(packet.version);
@@ -212,7 +269,7 @@ class Play {
         for (std::size_t n = 1 + input_.below(3); n > 0; --n) {
           const std::uint8_t options = input_.byte();
           subscriptions_.push_back(
-              {.filter = pick(filters),
+              {.filter = stretched(pick(filters)),
                .qos = static_cast<mqtt::QoS>(options % 3),
                .no_local = (options & 4) != 0,
                .retain_as_published = (options & 8) != 0,
@@ -222,7 +279,7 @@ class Play {
             .packet_id = id(), .subscription_id = input_.byte(), .subscriptions = subscriptions_};
       }
       case 24: {
-        unsubscribed_ = {pick(filters), pick(filters)};
+        unsubscribed_ = {stretched(pick(filters)), stretched(pick(filters))};
         return mqtt::Unsubscribe{.packet_id = id(), .filters = unsubscribed_};
       }
       case 25:
@@ -246,7 +303,7 @@ class Play {
 
   mqtt::Publish publish() {
     const std::uint8_t how = input_.byte();
-    mqtt::Publish packet{.topic = pick(topics), .payload = "payload"};
+    mqtt::Publish packet{.topic = stretched(pick(topics)), .payload = "payload"};
     packet.qos = static_cast<mqtt::QoS>((how & 3) % 3);
     packet.packet_id = packet.qos == mqtt::QoS::at_most_once ? mqtt::PacketId{0} : id();
     packet.dup = (how & 4) != 0;
@@ -334,6 +391,9 @@ class Play {
   }
 
   Input input_;
+  bool at_limits_ = false;
+  std::set<std::string> long_texts_;
+  std::optional<RepublishingRule> rule_;
   Harness harness_;
   bool only_v5_ = true;
   std::array<TestClient*, connections_max> clients_{};
