@@ -145,7 +145,8 @@ export const zhSettings: Record<string, string> = {
   "Prefer members of a shared subscription that can receive a QoS 1 or 2 message immediately to members that would queue it":
     "QoS 1 和 QoS 2 消息优先发给能立即接收的成员，而不是放入队列",
   "Maximum number of retained messages; 0: unlimited": "保留消息的最大数量；0：不限",
-  "Maximum payload size of a retained message": "可以保留的消息的最大载荷",
+  "Maximum payload size of a retained message; if unset, it rises with the largest max_packet_size":
+    "可以保留的消息的最大载荷；未设置时随最大的 max_packet_size 增大",
   "Lifetime of retained messages published without a Message Expiry Interval; 0: they never expire":
     "发布者未指定时保留消息的有效期；0：直到被替换或删除",
   "Do not deliver the empty message that deletes a retained message to subscribers (deviates from the MQTT specification)":
@@ -347,6 +348,8 @@ export const zhSettings: Record<string, string> = {
     "任何违反规范的行为是否都会断开连接。false：放过无害的行为；参见 docs/reference/mqtt.md",
   "Do not deliver an MQTT 3 client's own messages back to it, like No Local in MQTT 5":
     "MQTT 3 客户端是否不接收自己发布的消息，相当于 MQTT 5 的 No Local",
+  "Disconnect a client whose message has a control character or a Unicode noncharacter in a property":
+    "消息属性中含有控制字符或 Unicode 非字符时断开客户端",
   "Reject payloads that are declared as UTF-8 (Payload Format Indicator) but are not valid UTF-8":
     "是否检查发送者声明为 UTF-8 的载荷",
   "Response Information returned in CONNACK to MQTT 5 clients that request it":
@@ -696,6 +699,7 @@ export const zhSettings: Record<string, string> = {
   "an amount above 0 and a duration, such as 100,10s or 100KB,10s":
     "大于 0 的数量和一段时长，例如 100,10s 或 100KB,10s",
   "a count and two durations, such as 30, 1m, 5m": "一个次数和两个时长，例如 30, 1m, 5m",
+  "text of at most 65535 bytes": "不超过 65535 字节的文本",
   "a topic prefix without wildcards, such as devices/%c/": "主题的开头部分，不含通配符，例如 devices/%c/",
 
   // --- when a change counts

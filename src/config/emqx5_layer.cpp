@@ -25,6 +25,9 @@ namespace meshmq::config {
 namespace {
 
 Result<std::string> read_bytes(const std::string& path) {
+  // Opening a pipe waits for a writer, and these files are read more than once.
+  if (std::error_code error; std::filesystem::is_fifo(path, error))
+    return fail(Errc::io, fmt::format("cannot read {}: it is a pipe, not a file", path));
   errno = 0;
   std::ifstream file(path, std::ios::binary);
   auto bytes = read_at_most(file, hocon::megabytes_max, path);

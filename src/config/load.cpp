@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "base/printable.hpp"
 #include "config/anonymous.hpp"
 #include "config/rules/collector.hpp"
 #include "config/schema/backend_placeholders.hpp"
@@ -14,6 +15,7 @@
 #include "config/schema/schema.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/source.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::config {
 
@@ -51,6 +53,16 @@ std::string_view why(ForeignKey::Reason reason) {
   return reason == ForeignKey::Reason::not_yet ? "no effect yet" : "no effect, does not apply to MeshMQ";
 }
 
+bool ends_name_with_slash(std::string_view mountpoint) {
+  bool ended = true;
+  while (!mountpoint.empty()) {
+    const topic::Token token = topic::take_token(mountpoint, topic::mountpoint_letters, topic::name_letters);
+    ended =
+        token.letter == topic::Token::literal && (ended || token.text.find('/') != std::string_view::npos);
+  }
+  return ended;
+}
+
 class Loader {
  public:
   using Environment = std::span<const std::pair<std::string, std::string>>;
@@ -71,12 +83,14 @@ class Loader {
     apply_keys();
     make_listener_zones();
     name_zones();
+    raise_retained_limit();
     make_modules();
     make_rules();
     read_api_server(environment);
     take_users();
     check_others();
     warn_of_quotes();
+    warn_of_mountpoints();
     check_together();
     read_epmd_port(environment);
     return std::move(result_);
@@ -168,6 +182,18 @@ class Loader {
   void name_zones() {
     const std::vector<std::string>& names = result_.config.zone_names;
     for (std::size_t i = 0; i < names.size(); ++i) zone(i).zone_name = names[i];
+  }
+
+  /// Otherwise a large retained message is acknowledged, and new subscribers get the one before it.
+  void raise_retained_limit() {
+    const std::string key = "retainer.max_payload_size";
+    if (settings_.contains(key)) return;
+    std::size_t& limit = result_.config.node.retained_payload_bytes_max;
+    for (std::size_t i = 0; i < result_.config.zone_names.size(); ++i) {
+      if (zone(i).packet_bytes_max <= limit) continue;
+      limit = zone(i).packet_bytes_max;
+      std::ranges::find(result_.holdings, key, &Holding::key)->value = std::to_string(limit);
+    }
   }
 
   broker::Config& zone(std::size_t index) {
@@ -317,9 +343,10 @@ class Loader {
   std::optional<Value> parse(const Key& key, std::string_view text, const Setting* setting) {
     auto value = parse_value(key.type, text, key.range, key.words);
     if (value) return *std::move(value);
-    std::string error = fmt::format(
-        "{}: {} = {}: expected {}", setting == nullptr ? "default" : setting->origin,
-        setting == nullptr ? key.key : std::string_view(setting->key), text, value.error().message);
+    std::string error =
+        fmt::format("{}: {} = {}: expected {}", setting == nullptr ? "default" : setting->origin,
+                    setting == nullptr ? key.key : std::string_view(setting->key), shortened(text, 200),
+                    value.error().message);
     // A key of all zones is read for each of them.
     if (result_.errors.empty() || result_.errors.back() != error) result_.errors.push_back(std::move(error));
     return std::nullopt;
@@ -356,6 +383,18 @@ class Loader {
           (value.starts_with("\xE2\x80\x9C") && value.ends_with("\xE2\x80\x9D")))
         result_.warnings.push_back(
             fmt::format("{}: {}: the quotes are treated as part of the value", setting.origin, key));
+    }
+  }
+
+  /// With `%u`, the user `acme` reads the topics of `acme2` through `2/#`.
+  void warn_of_mountpoints() {
+    for (const auto& [key, setting] : settings_) {
+      const Key* row = key.ends_with("mountpoint") ? find_key(key) : nullptr;
+      if (row == nullptr || row->type != Type::mountpoint || ends_name_with_slash(setting.value)) continue;
+      result_.warnings.push_back(
+          fmt::format("{}: {} = {}: no / follows the placeholder, so a client can reach the topics of "
+                      "another whose name begins with its own",
+                      setting.origin, key, setting.value));
     }
   }
 

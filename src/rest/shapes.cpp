@@ -22,7 +22,7 @@ constexpr Field administrator[] = {
     {"username", "string", ""}, {"tags", "string", "Free-form description"}, role};
 constexpr Field application[] = {
     {"app_id", "string", ""},
-    {"secret", "string", ""},
+    holding(Holds::secret, {"secret", "string", ""}),
     {"name", "string", ""},
     {"desc", "string", ""},
     {"status", "boolean", "Whether the application is enabled"},
@@ -38,7 +38,7 @@ constexpr Field application_change[] = {
 };
 constexpr Field new_application[] = {
     {"app_id", "string", ""},
-    {"secret", "string", "Generated if omitted", true},
+    holding(Holds::secret, {"secret", "string", "Generated if omitted", true}),
     {"name", "string", "", true},
     {"desc", "string", "", true},
     {"status", "boolean", "Whether the application is enabled", true},
@@ -46,12 +46,13 @@ constexpr Field new_application[] = {
     first_role,
 };
 constexpr Field new_administrator[] = {{"username", "string", ""},
-                                       {"password", "string", ""},
+                                       holding(Holds::secret, {"password", "string", ""}),
                                        {"tags", "string", "Free-form description", true},
                                        first_role};
-constexpr Field administrator_change[] = {{"tags", "string", "Free-form description", true},
-                                          {"password", "string", "New password", true},
-                                          next_role};
+constexpr Field administrator_change[] = {
+    {"tags", "string", "Free-form description", true},
+    holding(Holds::secret, {"password", "string", "New password", true}),
+    next_role};
 constexpr Field client_quota[] = {{"conn_messages_routing", "string", "Such as `100,1s`"}};
 constexpr Field client_rates[] = {{"conn_messages_in", "string", "Such as `100,10s`", true},
                                   {"conn_bytes_in", "string", "Such as `100KB,10s`", true}};
@@ -72,7 +73,8 @@ constexpr Field new_ban[] = {
     {"until", "integer", "Expiry as Unix time in seconds; 0: permanent; default: in five minutes", true},
 };
 constexpr Field client_id[] = {{"clientid", "string", ""}};
-constexpr Field new_client_id[] = {{"clientid", "string", ""}, {"password", "string", ""}};
+constexpr Field new_client_id[] = {{"clientid", "string", ""},
+                                   holding(Holds::secret, {"password", "string", ""})};
 constexpr Field audit_entry[] = {
     {"at", "integer", "Unix time in milliseconds"},
     {"node", "string", "Node that executed the action"},
@@ -138,13 +140,15 @@ constexpr Field trace_log[] = {
     {"items", "string", "Log lines"},
 };
 constexpr Field username[] = {{"username", "string", ""}};
-constexpr Field new_username[] = {{"username", "string", ""}, {"password", "string", ""}};
-constexpr Field new_password[] = {{"password", "string", ""}};
-constexpr Field password[] = {{"username", "string", ""}, {"password", "string", ""}};
-constexpr Field password_change[] = {{"old_pwd", "string", ""}, {"new_pwd", "string", ""}};
-constexpr Field secret[] = {{"secret", "string", "Secret of the new application"}};
+constexpr Field new_username[] = {{"username", "string", ""},
+                                  holding(Holds::secret, {"password", "string", ""})};
+constexpr Field new_password[] = {holding(Holds::secret, {"password", "string", ""})};
+constexpr Field password[] = {{"username", "string", ""}, holding(Holds::secret, {"password", "string", ""})};
+constexpr Field password_change[] = {holding(Holds::secret, {"old_pwd", "string", ""}),
+                                     holding(Holds::secret, {"new_pwd", "string", ""})};
+constexpr Field secret[] = {holding(Holds::secret, {"secret", "string", "Secret of the new application"})};
 constexpr Field token[] = {
-    {"token", "string", "For `Authorization: Bearer`"},
+    holding(Holds::secret, {"token", "string", "For `Authorization: Bearer`"}),
     {"expires_in", "integer", "Seconds"},
     {"change_password", "boolean", "true if the password must be changed before any other request"},
     role,
@@ -176,7 +180,8 @@ constexpr Field config_change[] = {
     {"message", "string", "Human-readable text"},
 };
 constexpr Field config_changes[] = {
-    {"changes", "any", "An object of keys and values; an empty or null value removes the override"},
+    holding(Holds::settings,
+            {"changes", "any", "An object of keys and values; an empty or null value removes the override"}),
     {"cluster", "boolean", "Apply the changes on all nodes", true},
 };
 constexpr Field alarm[] = {
@@ -417,7 +422,8 @@ constexpr Field exported_file[] = {
     {"created_at", "string", ""},
     {"node", "string", "Node that stores the file"},
 };
-constexpr Field exported_data[] = {{"filename", "string", ""}, {"file", "object", "Contents of the file"}};
+constexpr Field exported_data[] = {{"filename", "string", ""},
+                                   holding(Holds::file, {"file", "object", "Contents of the file"})};
 constexpr Field file_name[] = {
     {"filename", "string", "Name of an export file on this node"},
     {"env", "any", "Overrides fields of the file, such as `auth.mnesia.as` for EMQ X before 4.3", true},

@@ -134,12 +134,16 @@ class Chart(unittest.TestCase):
           auth.pgsql.password: hidden-5
           auth: {jwt: {secret: hidden-6}}
           auth.http.auth_req.headers.x-api-key: hidden-7
+          resource.db.token: hidden-9
+          bridge.mqtt.b.psk: hidden-10
+          resource.chat.headers: '{"x-key": "hidden-11"}'
+          resource.chat.url: http://chat/hidden-12
         secretConfig: {auth.http.auth_req.url: "http://user:hidden-8@auth/"}
         """
         objects = self.render(values)
         secrets = str([one for (kind, _), one in objects.items() if kind == "Secret"])
         self.assertNotIn("hidden-", str([one for (kind, _), one in objects.items() if kind != "Secret"]))
-        self.assertEqual([number for number in range(1, 9) if f"hidden-{number}" not in secrets], [])
+        self.assertEqual([number for number in range(1, 13) if f"hidden-{number}" not in secrets], [])
 
     def test_pods_restart_when_and_only_when_what_they_read_changes(self):
         tls = COOKIE + "distTls: {enabled: true, secret: nodes}"

@@ -31,7 +31,7 @@ cookie:
 # Settings of meshmq.conf, as `mqtt.max_packet_size: 1MB` or as nested maps. A change restarts the pods one by one.
 # Passwords, secrets and HTTP headers go into a Secret, the others into a ConfigMap.
 config: {}
-# Like config, but all of them go into the Secret: for a URL that holds credentials, say.
+# Like config, but all of them go into the Secret.
 secretConfig: {}
 
 # An EMQX 5 configuration, which the nodes translate at every start. It is stored in Secrets and overrides `config`,

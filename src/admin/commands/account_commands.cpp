@@ -187,7 +187,10 @@ bool run_admins(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command account_rows[] = {{"mgmt", mgmt_usage, run_mgmt}, {"admins", admins_usage, run_admins}};
+constexpr SecretArguments admins_secrets[] = {{SecretArguments::Kind::hidden, "add", 3},
+                                              {SecretArguments::Kind::hidden, "passwd", 3}};
+constexpr Command account_rows[] = {{"mgmt", mgmt_usage, run_mgmt},
+                                    {"admins", admins_usage, run_admins, admins_secrets}};
 
 }  // namespace
 

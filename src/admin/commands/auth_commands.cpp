@@ -125,7 +125,8 @@ bool run_auth(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth}};
+constexpr SecretArguments auth_secrets[] = {{SecretArguments::Kind::password_pair, "try"}};
+constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth, auth_secrets}};
 
 }  // namespace
 

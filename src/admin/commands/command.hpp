@@ -44,6 +44,7 @@ struct Command {
   std::span<const UsageLine> usage;
   /// False: the words are no form of this command.
   bool (*run)(Context&, const Call&);
+  std::span<const SecretArguments> secrets = {};
 };
 
 /// `routes match <Topic>`

@@ -48,6 +48,11 @@ Answer help(const std::vector<std::string>& words) {
   return command == nullptr ? unknown_command(words[1]) : Answer{Outcome::done, format_usage(command->usage)};
 }
 
+std::span<const SecretArguments> secret_arguments_of(std::string_view command) {
+  const Command* row = find(command);
+  return row == nullptr ? std::span<const SecretArguments>() : row->secrets;
+}
+
 std::vector<CommandUsage> all_commands() {
   std::vector<CommandUsage> result;
   for (const auto group : groups) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/commands/secret_arguments.hpp"
 #include "admin/context/answer.hpp"
 #include "admin/context/context.hpp"
 #include "admin/context/formats.hpp"

@@ -117,7 +117,8 @@ bool run_conf(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf}};
+constexpr SecretArguments conf_secrets[] = {{SecretArguments::Kind::settings}};
+constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf, conf_secrets}};
 
 }  // namespace
 

@@ -108,7 +108,8 @@ bool run_data(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command data_rows[] = {{"data", data_usage, run_data}};
+constexpr SecretArguments data_secrets[] = {{SecretArguments::Kind::omitted, "retain", 3}};
+constexpr Command data_rows[] = {{"data", data_usage, run_data, data_secrets}};
 
 }  // namespace
 

@@ -155,7 +155,8 @@ bool run_sinks(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command resource_command_rows[] = {{"resources", resources_usage, run_resources},
+constexpr SecretArguments resources_secrets[] = {{SecretArguments::Kind::definitions}};
+constexpr Command resource_command_rows[] = {{"resources", resources_usage, run_resources, resources_secrets},
                                              {"resource-types", resource_types_usage, run_resource_types},
                                              {"sinks", sinks_usage, run_sinks}};
 

@@ -114,7 +114,8 @@ bool run_rule_actions(Context&, const Call& call) {
   return true;
 }
 
-constexpr Command rule_command_rows[] = {{"rules", rules_usage, run_rules},
+constexpr SecretArguments rules_secrets[] = {{SecretArguments::Kind::definitions}};
+constexpr Command rule_command_rows[] = {{"rules", rules_usage, run_rules, rules_secrets},
                                          {"rule-actions", rule_actions_usage, run_rule_actions}};
 
 }  // namespace

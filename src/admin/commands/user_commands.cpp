@@ -223,10 +223,13 @@ bool run_sasl(Context& context, const Call& call) {
   return true;
 }
 
+constexpr SecretArguments user_secrets[] = {{SecretArguments::Kind::hidden, "add", 3},
+                                            {SecretArguments::Kind::hidden, "update", 3}};
+constexpr SecretArguments sasl_secrets[] = {{SecretArguments::Kind::hidden, "scram", 4}};
 constexpr Command user_rows[] = {
-    {"user", user_usage, run_user},
-    {"clientid", clientid_usage, run_clientid},
-    {"sasl", sasl_usage, run_sasl},
+    {"user", user_usage, run_user, user_secrets},
+    {"clientid", clientid_usage, run_clientid, user_secrets},
+    {"sasl", sasl_usage, run_sasl, sasl_secrets},
 };
 
 }  // namespace

@@ -161,7 +161,7 @@ TEST(Audit, SecretsAreLeftOut) {
   EXPECT_EQ(without_secrets({"admins", "add", "joe", "pw", "tag"}), "admins add joe *** ***");
   EXPECT_EQ(without_secrets({"sasl", "scram", "add", "joe", "pw"}), "sasl scram add joe ***");
   EXPECT_EQ(without_secrets({"conf", "set", "node.cookie=x", "log.level=debug"}),
-            "conf set node.cookie=*** log.level=debug");
+            "conf set node.cookie=*** log.level=***");
   EXPECT_EQ(without_secrets({"clients", "kick", "joe"}), "clients kick joe");
 }
 

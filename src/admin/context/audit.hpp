@@ -14,6 +14,9 @@
 
 namespace meshmq::admin {
 
+/// Recorded in the place of a secret.
+inline constexpr std::string_view audit_mask = "***";
+
 struct AuditEntry {
   WallMillis at = 0;
   std::string who{};     ///< application, administrator, or the Erlang node that asked
@@ -75,7 +78,5 @@ class Audit {
 
 /// Whether a command only looks at something: such ones are not recorded.
 bool only_reads(const std::vector<std::string>& words);
-/// The words as they may be kept: passwords and secrets are `***`.
-std::string without_secrets(const std::vector<std::string>& words);
 
 }  // namespace meshmq::admin

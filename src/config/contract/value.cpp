@@ -10,6 +10,7 @@
 
 #include "base/quantity.hpp"
 #include "front/access_rules.hpp"
+#include "mqtt/utf8.hpp"
 #include "topic/filter.hpp"
 #include "topic/placeholders.hpp"
 #include "topic/rewrite.hpp"
@@ -136,6 +137,8 @@ std::optional<std::int64_t> parse_number(Type type, std::string_view text) {
 std::optional<Value> parse_any(Type type, std::string_view text, Range range, std::string_view words) {
   Value value{.text = std::string(text)};
   if (type == Type::text) return value;
+  if (type == Type::mqtt_string)
+    return text.size() <= mqtt::string_bytes_max ? std::optional(value) : std::nullopt;
   if (type == Type::address) return parse_address(text);
   if (type == Type::access_rule) return front::AccessRule::parse(text) ? std::optional(value) : std::nullopt;
   if (type == Type::priorities) return parse_priorities(text) ? std::optional(value) : std::nullopt;
@@ -238,6 +241,8 @@ std::string describe_type(Type type, Range range, std::string_view words) {
   switch (type) {
     case Type::text:
       return "text";
+    case Type::mqtt_string:
+      return "text of at most 65535 bytes";
     case Type::flag:
       return "on or off";
     case Type::boolean:

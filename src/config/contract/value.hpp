@@ -16,8 +16,9 @@ namespace meshmq::config {
 
 enum class Type : std::uint8_t {
   text,
-  flag,     ///< `on`, `off`
-  boolean,  ///< `true`, `false`
+  mqtt_string,  ///< text that is sent to clients
+  flag,         ///< `on`, `off`
+  boolean,      ///< `true`, `false`
   integer,
   real,                 ///< `0.75`
   duration_ms,          ///< `1m30s`, `.5s`, `200ms`; rounded up to milliseconds
@@ -37,6 +38,10 @@ enum class Type : std::uint8_t {
   flapping,    ///< `30, 1m, 5m`: count, within, consequence
   mountpoint,  ///< the beginning of a topic: `devices/%c/`
 };
+
+constexpr bool is_free_text(Type type) {
+  return type == Type::text || type == Type::mqtt_string;
+}
 
 /// `number` holds 0 or 1, an integer, milliseconds, bytes, percent or a port; `text` the text as written, or
 /// the host of an address.

@@ -9,6 +9,7 @@
 #include "base/edit_distance.hpp"
 #include "base/text.hpp"
 #include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
 #include "config/source/emqx_settings.hpp"
 #include "config/source/spelling.hpp"
 
@@ -17,8 +18,9 @@ namespace meshmq::config::emqx5 {
 namespace {
 
 /// An unknown key below these may restrict access.
-constexpr std::string_view guarded_roots[] = {"listeners", "authentication", "authorization",   "zones",
-                                              "api_key",   "banned",         "flapping_detect", "exhook"};
+constexpr std::string_view guarded_roots[] = {"listeners",       "authentication", "authorization",
+                                              "zones",           "api_key",        "banned",
+                                              "flapping_detect", "exhook",         "multi_tenancy"};
 
 bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -40,7 +42,7 @@ std::string duration_for(const Key& key, const std::string& written) {
 /// EMQX's spelling of a value as that of `name`. What it cannot convert is left for the loader to reject.
 std::string spelled_for(const std::string& name, std::string value) {
   const Key* key = find_key(name);
-  if (key == nullptr || key->type == Type::text || value.empty()) return value;
+  if (key == nullptr || is_free_text(key->type) || value.empty()) return value;
   if (value == "disabled") return {};
   if (value == "infinity") return unlimited(*key);
   if (type_name(key->type) == "duration") return duration_for(*key, value);
@@ -54,6 +56,10 @@ bool is_variable(const Place& place) {
 }
 
 bool may_restrict_access(const Place& place) {
+  // The defaults, which EMQX writes into cluster.hocon.
+  if (place.path.starts_with("multi_tenancy.") && place.value != nullptr &&
+      (place.value->text == "false" || place.value->text == "infinity"))
+    return false;
   const std::string top = place.path.substr(0, place.path.find('.'));
   const auto is_like = [&](std::string_view guarded) { return edit_distance(top, guarded) <= 2; };
   if (!is_root(top)) {

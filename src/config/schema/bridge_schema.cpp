@@ -37,8 +37,9 @@ constexpr Key bridge_table[] = {
     {"bridge.mqtt.*.subscription.*.source", Type::text, at_once, "",
      "Do not publish the messages, but give them to the rules that select from $bridges/mqtt:<this name>",
      rule_setting},
-    {"bridge.mqtt.*.**", Type::text, at_once, "", "Another setting of the bridge: see the page MQTT bridges",
-     rule_setting},
+    secret_key({"bridge.mqtt.*.**", Type::text, at_once, "",
+                "Another setting of the bridge: see the page MQTT bridges", rule_setting},
+               Secrecy::of_param),
 };
 
 }  // namespace

@@ -135,7 +135,7 @@ constexpr Key discovery_table[] = {
      etcd<&E::node_ttl>,
      {1000, INT64_MAX}},
     {"cluster.etcd.user", Type::text, restart, "", "Username for etcd", etcd<&E::user>},
-    {"cluster.etcd.password", Type::text, restart, "", "Password for etcd", etcd<&E::password>},
+    secret_key({"cluster.etcd.password", Type::text, restart, "", "Password for etcd", etcd<&E::password>}),
     {"cluster.etcd.ssl.cacertfile", Type::text, restart, "",
      "CA certificates (PEM) for verifying https etcd servers; if unset, the system trust store is used",
      etcd<&E::cacertfile>},

@@ -21,8 +21,6 @@ std::string_view to_string(Effect effect);
 
 /// `key` is a key of the schema or an instance of one.
 Effect effect_of(std::string_view key);
-/// Whether its value is not to be shown.
-bool is_secret(std::string_view key);
 /// node, zone or listener.
 std::string_view scope_of(std::string_view key);
 /// Its first level: cluster, zone, module; `access` for those without a dot.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
 
 namespace meshmq::config {
 namespace {

@@ -86,13 +86,14 @@ constexpr Key node_table[] = {
     // ---- node
     {"node.name", Type::node_name, file_only, "meshmq@127.0.0.1",
      "Node name, as name@host; other nodes connect to the host part", node<&N::name>},
-    {"node.cookie", Type::text, file_only, default_cookie,
-     "Shared secret that authenticates the nodes of a cluster; it is never sent over the network",
-     mesh<&Mesh::cookie>},
-    {"node.previous_cookie", Type::text, file_only, "",
-     "A second cookie that is accepted, and tried when a peer rejects node.cookie; for changing the cookie "
-     "by a rolling restart",
-     mesh<&Mesh::previous_cookie>},
+    secret_key({"node.cookie", Type::text, file_only, default_cookie,
+                "Shared secret that authenticates the nodes of a cluster; it is never sent over the network",
+                mesh<&Mesh::cookie>}),
+    secret_key({"node.previous_cookie", Type::text, file_only, "",
+                "A second cookie that is accepted, and tried when a peer rejects node.cookie; for changing "
+                "the cookie "
+                "by a rolling restart",
+                mesh<&Mesh::previous_cookie>}),
     {"node.rack", Type::text, restart, "",
      "Rack or availability zone of this node; session replicas go to another one where there is one",
      node<&N::rack>},
@@ -276,7 +277,7 @@ constexpr Key node_table[] = {
      "moves clients",
      node<&N::rebalance_tolerance>,
      {1, 100}},
-    {"cluster.server_reference", Type::text, at_once, "",
+    {"cluster.server_reference", Type::mqtt_string, at_once, "",
      "Server Reference sent to MQTT 5 clients that are redirected to other nodes, such as "
      "`a.example.com:1883 b.example.com:1883`",
      node<&N::server_reference>},
@@ -402,7 +403,8 @@ constexpr Key node_table[] = {
     // ---- retainer
     {"retainer.max_retained_messages", Type::integer, at_once, "0",
      "Maximum number of retained messages; 0: unlimited", node<&N::retained_max>, counter},
-    {"retainer.max_payload_size", Type::bytes, at_once, "1MB", "Maximum payload size of a retained message",
+    {"retainer.max_payload_size", Type::bytes, at_once, "1MB",
+     "Maximum payload size of a retained message; if unset, it rises with the largest max_packet_size",
      node<&N::retained_payload_bytes_max>},
     {"retainer.expiry_interval", Type::duration_or_integer, restart, "0",
      "Lifetime of retained messages published without a Message Expiry Interval; 0: they never expire",

@@ -34,6 +34,14 @@ inline constexpr std::string_view listener_kinds[] = {"tcp", "ssl", "ws", "wss",
 /// A row of a table has these words alone.
 using enum Effect;
 
+/// Who may see the value of a key: see secrecy.hpp.
+enum class Secrecy : std::uint8_t {
+  none,
+  sensitive,  ///< it may contain a credential: administrators see it, viewers and logs do not
+  secret,     ///< it is never shown
+  of_param,   ///< the key ends in `**`, and the rule::Param named there decides
+};
+
 /// A key that this version acts on. `*` in `key` stands for one level, a name that the user chooses; in the
 /// tables, `{tcp,ssl}` for each of those words.
 struct Key {
@@ -45,7 +53,14 @@ struct Key {
   void (*apply)(Target&, const Value&);
   Range range = {};
   std::string_view words = {};  ///< for Type::word
+  Secrecy secrecy = Secrecy::none;
 };
+
+/// Marks a row of a table.
+constexpr Key secret_key(Key key, Secrecy secrecy = Secrecy::secret) {
+  key.secrecy = secrecy;
+  return key;
+}
 
 /// A key of EMQ X 4.3 without effect here. A value that matches MeshMQ's behaviour is accepted silently. One
 /// that would weaken security if ignored is an error. All others cause a warning, so that a 4.3 file works

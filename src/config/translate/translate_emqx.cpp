@@ -13,6 +13,7 @@
 
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
 #include "config/source/emqx_backends.hpp"
 #include "config/source/emqx_settings.hpp"
 #include "config/source/source.hpp"
@@ -60,7 +61,7 @@ std::string with_literal_value(std::string_view line) {
   const Key* key = find_key(name);
   const bool is_text =
       key == nullptr ? name.starts_with("auth.http.header.") || name.starts_with("auth.jwt.verify_claims.")
-                     : key->type == Type::text || key->type == Type::topic_filter || is_secret(name);
+                     : is_free_text(key->type) || key->type == Type::topic_filter || is_secret(name);
   return is_text ? fmt::format("{} :{}", name, line.substr(equals)) : std::string(line);
 }
 

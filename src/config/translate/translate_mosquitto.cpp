@@ -308,6 +308,7 @@ class MosquittoTranslator {
     }
     set("mqtt.max_packet_size", fmt::to_string(std::min(largest, packet_bytes_max)));
     set("retainer.max_payload_size", fmt::to_string(std::min(largest, packet_bytes_max)));
+    set("mqtt.check_property_text", "true");
     if (const auto* line = all.find("retain_available")) set("mqtt.retain_available", line->value);
     if (const auto* line = all.find("sys_interval")) {
       const std::string interval = line->value == "0" ? std::string(no_end) : line->value + "s";

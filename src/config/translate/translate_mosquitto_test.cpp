@@ -28,7 +28,8 @@ class MosquittoTest : public testing::Test {
     EXPECT_EQ(load(merge(layers), {}).errors, Lines()) << got.text;
     std::map<std::string, std::string> result;
     for (const Setting& setting : layers.file.settings) result[setting.key] = setting.value;
-    for (const char* key : {"mqtt.max_packet_size", "retainer.max_payload_size"}) result.erase(key);
+    for (const char* key : {"mqtt.max_packet_size", "retainer.max_payload_size", "mqtt.check_property_text"})
+      result.erase(key);
     for (const char* zone : {"external", "external2", "external3"}) {
       for (const char* key : {"mqueue_store_qos0", "session_expiry_interval", "retry_interval"})
         result.erase("zone." + std::string(zone) + "." + key);

@@ -17,6 +17,7 @@
 #include "base/json.hpp"
 #include "base/time.hpp"
 #include "http/message.hpp"
+#include "rest/contract/schema.hpp"
 
 namespace meshmq::rest {
 
@@ -63,7 +64,8 @@ struct Endpoint {
   unsigned status = 200;                          ///< of /api/v5: the status of an answer with data
   std::span<const unsigned> other_statuses = {};  ///< that come with the same data
   bool v5 = false;                                ///< `path` is below /api/v5
-  bool streams_body = false;  ///< it reads Call::body_stream, whatever management.max_body_size is
+  bool streams_body = false;       ///< it reads Call::body_stream, whatever management.max_body_size is
+  Holds body_holds = Holds::file;  ///< for a body that has no Shape
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;

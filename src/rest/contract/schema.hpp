@@ -1,11 +1,21 @@
 #pragma once
 // What JSON values look like, as data: the answers' document is made from it.
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
 
 namespace meshmq::rest {
+
+/// What a part of a request holds, which decides how much of it the audit log records.
+enum class Holds : std::uint8_t {
+  plain,
+  secret,
+  settings,     ///< configuration keys and their values
+  definitions,  ///< the config of a resource, or the params of actions
+  file,         ///< only the size of the request is recorded
+};
 
 /// Types are words: `string`, `integer`, `number`, `boolean`, `object`, `any`, `counters` (an object of
 /// integers), the name of a Shape, `[X]` a list of X, `X|Y` one of both.
@@ -14,7 +24,13 @@ struct Field {
   std::string_view type;
   std::string_view help;
   bool optional = false;
+  Holds holds = Holds::plain;
 };
+
+constexpr Field holding(Holds holds, Field field) {
+  field.holds = holds;
+  return field;
+}
 
 /// An object with these members and no others.
 struct Shape {

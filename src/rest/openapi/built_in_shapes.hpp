@@ -26,7 +26,7 @@ inline constexpr Field acl_list_rule[] = {
     {"retain", "boolean", "Default: either", true},
 };
 inline constexpr Field user_file[] = {
-    {"file", "string", "The bytes of a CSV or JSON file, in base64"},
+    holding(Holds::file, {"file", "string", "The bytes of a CSV or JSON file, in base64"}),
     {"type", "string", "`plain` (default) for passwords, or `hash`", true},
     {"hash_format", "string", "With `hash`. Default: `auth.mnesia.import_hash`", true},
     {"overwrite", "boolean", "Replace existing users. Default: false", true},

@@ -31,7 +31,7 @@ inline constexpr Field access_chain[] = {{"node", "string", ""},
                                          {"backends", "[AccessBackend]", ""}};
 inline constexpr Field access_client[] = {
     {"username", "string", "", true},
-    {"password", "string", "", true},
+    holding(Holds::secret, {"password", "string", "", true}),
     {"clientid", "string", "Default: `meshmq-try`", true},
     {"peerhost", "string", "Default: 127.0.0.1", true},
     {"zone", "string", "Default: `external`", true},

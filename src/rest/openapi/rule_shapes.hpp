@@ -35,7 +35,7 @@ inline constexpr Field rule_request[] = {
     {"on_action_failed", "string", "`continue` (default) or `stop`", true},
     {"enabled", "boolean", "", true},
     {"description", "string", "", true},
-    {"ctx", "any", "With `test=true`: the columns of the input", true},
+    holding(Holds::definitions, {"ctx", "any", "With `test=true`: the columns of the input", true}),
 };
 inline constexpr Field rule_metrics[] = {
     {"node", "string", ""},
@@ -52,13 +52,13 @@ inline constexpr Field rule_metrics[] = {
 inline constexpr Field action[] = {
     {"id", "string", ""},
     {"name", "string", ""},
-    {"params", "any", "`$resource` names the resource"},
+    holding(Holds::definitions, {"params", "any", "`$resource` names the resource"}),
     {"fallbacks", "[RuleAction]", "They run if this action fails"},
     {"metrics", "[ActionMetrics]", ""},
 };
 inline constexpr Field action_request[] = {
     {"name", "string", ""},
-    {"params", "any", "`$resource` names the resource", true},
+    holding(Holds::definitions, {"params", "any", "`$resource` names the resource", true}),
     {"fallbacks", "[RuleActionRequest]", "", true},
     {"id", "string", "Generated if omitted", true},
 };
@@ -87,7 +87,7 @@ inline constexpr Field resource_type[] = {
 inline constexpr Field resource[] = {
     {"id", "string", ""},
     {"type", "string", ""},
-    {"config", "any", ""},
+    holding(Holds::definitions, {"config", "any", ""}),
     {"description", "string", ""},
     {"enabled", "boolean", "false: records are queued, but not sent"},
     {"created_at", "integer", "Unix time in milliseconds"},
@@ -97,8 +97,9 @@ inline constexpr Field resource[] = {
 };
 inline constexpr Field resource_request[] = {
     {"type", "string", "Required for a new resource", true},
-    {"config", "any", "Replaces the whole config; a value that was shown as hidden keeps the stored one",
-     true},
+    holding(Holds::definitions,
+            {"config", "any",
+             "Replaces the whole config; a value that was shown as hidden keeps the stored one", true}),
     {"id", "string", "Generated if omitted", true},
     {"description", "string", "", true},
     {"enabled", "boolean", "", true},

@@ -109,7 +109,7 @@ constexpr Field v5_subscription_fields[] = {
     {"rh", "null", "Retain Handling is not stored"},
 };
 constexpr Field v5_token_fields[] = {
-    {"token", "string", "For `Authorization: Bearer`"},
+    holding(Holds::secret, {"token", "string", "For `Authorization: Bearer`"}),
     {"expires_in", "integer", "Seconds"},
     {"change_password", "boolean", "true if the password must be changed before any other request"},
     {"role", "string", "`administrator` or `viewer`"},
@@ -122,7 +122,7 @@ constexpr Field v5_user_fields[] = {
 constexpr Field v5_user_acl_fields[] = {{"username", "string", ""}, {"rules", "[V5AclRule]", ""}};
 constexpr Field v5_user_change_fields[] = {
     {"user_id", "string", "Required for a new user", true},
-    {"password", "string", "Required for a new user", true},
+    holding(Holds::secret, {"password", "string", "Required for a new user", true}),
     {"is_superuser", "boolean", "", true},
 };
 

@@ -1,61 +1,15 @@
 #include "rest/server/call_audit.hpp"
 
-#include <algorithm>
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
-#include <iterator>
 #include <utility>
 
 #include "rest/contract/number.hpp"
-#include "rule/catalog/secrets.hpp"
-#include "rule/sql/json.hpp"
+#include "rest/server/audited_body.hpp"
 
 namespace meshmq::rest {
 
 namespace {
-
-constexpr std::size_t detail_bytes_max = 1024;
-constexpr std::string_view secrets[] = {"password", "pwd", "secret", "cookie", "token", ".headers."};
-
-bool is_secret(std::string_view name) {
-  return name.ends_with(".proxy") ||
-         std::any_of(std::begin(secrets), std::end(secrets),
-                     [&](std::string_view part) { return name.find(part) != std::string_view::npos; });
-}
-
-void hide(boost::json::value& value) {
-  if (auto* array = value.if_array()) {
-    for (auto& item : *array) hide(item);
-  }
-  if (auto* object = value.if_object()) {
-    for (auto& member : *object) {
-      const auto name = member.key();
-      if (is_secret({name.data(), name.size()})) {
-        member.value() = "***";
-      } else {
-        hide(member.value());
-      }
-    }
-  }
-}
-
-/// Exports and user files contain passwords or their hashes, so only their size is recorded.
-std::string detail_of(const Endpoint& endpoint, std::string_view body) {
-  // A backend may have a key anywhere in its URL, headers or request body.
-  const bool is_backend = endpoint.path.starts_with("/auth") && endpoint.body == "object";
-  const bool is_file =
-      endpoint.body == "ExportedData" || endpoint.body == "UserFile" || endpoint.body == file_body;
-  if (is_backend || is_file) return std::to_string(body.size()) + " bytes";
-  constexpr std::string_view with_params[] = {"/rules",   "/resources", "/connectors",
-                                              "/actions", "/sources",   "/bridges"};
-  if (std::ranges::none_of(with_params,
-                           [&](std::string_view path) { return endpoint.path.starts_with(path); }))
-    return body_without_secrets(body);
-  const auto value = rule::parse_json(body);
-  return value ? body_without_secrets(rule::to_json(rule::without_secrets(*value, rule::Hide::all)))
-               : std::string();
-}
 
 std::string text_of(const boost::json::object& object, std::string_view name) {
   const auto* value = object.if_contains(name);
@@ -97,21 +51,6 @@ bool changes_something(const Endpoint& endpoint) {
          endpoint.name != "explain_delivery";
 }
 
-std::string body_without_secrets(std::string_view body) {
-  boost::system::error_code error;
-  boost::json::value value = boost::json::parse({body.data(), body.size()}, error);
-  if (error) return {};
-  hide(value);
-  std::string text = boost::json::serialize(value);
-  // Not within a character.
-  if (text.size() > detail_bytes_max) {
-    std::size_t end = detail_bytes_max;
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
-    text.resize(end);
-  }
-  return text;
-}
-
 std::string outcome_of(const http::Response& response) {
   if (response.status >= 300) return "status " + std::to_string(response.status);
   constexpr std::string_view code = "\"code\":";
@@ -137,7 +76,7 @@ void audit_call(admin::Audit& audit, const http::Request& request, Call& call) {
                           .who = call.who,
                           .from = call.peer,
                           .action = request.method + " " + std::string(target.substr(0, target.find('?'))),
-                          .detail = detail_of(*call.endpoint, request.body)};
+                          .detail = audited_body(*call.endpoint, request.body)};
   if (request.stream) entry.detail = "a streamed file";
   call.respond = [&audit, entry = std::move(entry), user = login_name(*call.endpoint, request.body),
                   respond = std::move(call.respond)](http::Response response) {

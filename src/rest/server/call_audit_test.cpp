@@ -20,13 +20,6 @@ TEST(CallAudit, WhatOnlyLooksOrPublishesIsNotRecorded) {
   EXPECT_FALSE(changes("POST", "/api/v4/trace_explain"));
 }
 
-TEST(CallAudit, SecretsAreLeftOut) {
-  EXPECT_EQ(body_without_secrets(R"({"username":"joe","password":"x","more":[{"old_pwd":"y","secret":1}]})"),
-            R"({"username":"joe","password":"***","more":[{"old_pwd":"***","secret":"***"}]})");
-  EXPECT_EQ(body_without_secrets("password=x"), "");
-  EXPECT_LE(body_without_secrets("{\"a\":\"" + std::string(5000, 'x') + "\"}").size(), 1024U);
-}
-
 TEST(CallAudit, OutcomesAreWords) {
   EXPECT_EQ(outcome_of({.body = R"({"code":0})"}), "ok");
   EXPECT_EQ(outcome_of({.body = R"({"data":{"code":7},"code":0})"}), "ok");

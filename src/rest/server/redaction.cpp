@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "config/schema/secrecy.hpp"
 
 namespace meshmq::rest {
 
@@ -70,9 +71,7 @@ class Redactor {
 
 bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view value) {
   const bool of_backend = entry.key.starts_with("auth.") && entry.type == "string";
-  const bool of_request =
-      entry.key.ends_with(".path") && (entry.key.starts_with("rule.") || entry.key.starts_with("action."));
-  return !value.empty() && (of_backend || of_request || value.find("://") != std::string_view::npos);
+  return !value.empty() && (of_backend || config::is_sensitive(entry.key, value));
 }
 
 void redact(http::Response& response, const admin::Configuration* configuration) {

@@ -298,7 +298,8 @@ constexpr Endpoint section_routes[] = {
      .run = run_bridge_call<&BridgeCall::create>,
      .data = "object",
      .body = "object",
-     .status = 201},
+     .status = 201,
+     .body_holds = Holds::definitions},
     {.method = "GET",
      .path = "/:id",
      .name = "show",
@@ -311,7 +312,8 @@ constexpr Endpoint section_routes[] = {
      .help = "Replace one",
      .run = run_bridge_call<&BridgeCall::update>,
      .data = "object",
-     .body = "object"},
+     .body = "object",
+     .body_holds = Holds::definitions},
     {.method = "DELETE",
      .path = "/:id",
      .name = "delete",
@@ -339,7 +341,8 @@ constexpr Endpoint section_routes[] = {
      .name = "probe",
      .help = "Test the connection",
      .run = run_bridge_call<&BridgeCall::probe>,
-     .body = "object"},
+     .body = "object",
+     .body_holds = Holds::definitions},
 };
 
 struct BridgeRoutes {

@@ -2,6 +2,7 @@
 // Hides the secrets in any JSON that holds configs or params, and puts them back.
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -19,9 +20,16 @@ enum class Hide : std::uint8_t {
   all,
 };
 
-/// Whether some resource type or action declares a param of this name as secret.
+/// The names that some resource type or action declares as Param::secret, and as Param::sensitive.
+const std::set<std::string_view>& secret_params();
+const std::set<std::string_view>& sensitive_params();
+/// One of secret_params(), or what looks like a misspelling of a credential.
 bool is_secret_param(std::string_view name);
 
+/// A PEM file may hold a certificate together with its key.
+bool has_private_key(std::string_view text);
+/// `url` contains `://`.
+std::string url_without_secrets(std::string_view url, Hide hide);
 Value without_secrets(const Value& value, Hide hide);
 /// Where `given` has a value as without_secrets() shows it, the result has that of `stored`. Fails for any
 /// other value with `hidden_value` in it, which would be stored as the secret.

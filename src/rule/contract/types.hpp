@@ -29,6 +29,7 @@ struct Param {
   bool required = false;
   bool secret = false;  ///< hidden from viewers, logs and the audit trail
   std::vector<std::string_view> choices{};
+  bool sensitive = false;  ///< may contain a key, so only administrators see it
 };
 
 /// What an action works on.

@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/printable.hpp"
 #include "config/schema/effect.hpp"
 #include "config/schema/schema.hpp"
+#include "config/schema/secrecy.hpp"
 #include "config/source/nearest.hpp"
 #include "config/source/spelling.hpp"
 #include "sasl/same_secret.hpp"
@@ -36,7 +38,7 @@ std::string value_in(const config::Merged& merged, const std::string& key) {
 }
 
 std::string shown(const std::string& key, const std::string& value) {
-  return config::is_secret(key) && !value.empty() ? std::string(hidden) : value;
+  return !value.empty() && config::is_secret(key) ? std::string(hidden) : value;
 }
 
 std::set<std::string> differences(const config::Merged& a, const config::Merged& b) {
@@ -183,7 +185,9 @@ std::string RuntimeConfig::obstacle(const std::string& key, const std::string& v
     return "the value must be a single line and must not contain a comment (#)";
   if (!value.empty()) {
     const auto parsed = config::parse_value(row->type, value, row->range, row->words);
-    if (!parsed) return fmt::format("{} = {}: expected {}", key, shown(key, value), parsed.error().message);
+    if (!parsed)
+      return fmt::format("{} = {}: expected {}", key, shortened(config::loggable(key, value, hidden), 200),
+                         parsed.error().message);
   }
   for (const config::Source* source : {&layers_.environment, &layers_.arguments}) {
     for (const config::Setting& setting : source->settings) {
@@ -301,7 +305,8 @@ Result<void> RuntimeConfig::save(const config::Saved& saved) const {
 
 void RuntimeConfig::tell(const Plan& plan) const {
   const auto value_or_default = [](const config::Merged& merged, const std::string& key) {
-    return merged.settings.contains(key) ? shown(key, value_in(merged, key)) : std::string("(default)");
+    return merged.settings.contains(key) ? config::loggable(key, value_in(merged, key), hidden)
+                                         : std::string("(default)");
   };
   for (const auto* keys : {&plan.hot, &plan.cold}) {
     for (const std::string& key : *keys) {

@@ -9,6 +9,7 @@
 #include "access/backends.hpp"
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
+#include "broker/acl/client_acl.hpp"
 #include "config/source/source.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "sasl/digest.hpp"
@@ -34,6 +35,28 @@ node::CookieMask mask_of(const std::string& cookie) {
   const std::string bytes = sasl::hmac(sasl::Digest::sha256, cookie, "client key seed");
   ByteReader r(bytes);
   return {.id = r.u64(), .bits = r.u64()};
+}
+
+/// Events describe all clients, whatever their mountpoints and ACL rules.
+void warn_of_open_events(config::Loaded& loaded, const broker::AclRulesPtr& rules) {
+  constexpr std::string_view prefix = "rule_engine.events.";
+  for (const auto& [key, setting] : loaded.merged.settings) {
+    if (!key.starts_with(prefix) || std::ranges::count(loaded.config.rules.rules, key, &rule::Rule::id) == 0)
+      continue;
+    const std::string name = "$events/" + key.substr(prefix.size());
+    const auto is_open = [&](const broker::Config& zone) {
+      if (!zone.mountpoint.empty()) return false;
+      if (!zone.enable_acl) return true;
+      if (loaded.config.access.acl_file.empty()) return zone.acl_nomatch_allow;
+      const auto acl = broker::ClientAcl::make({&rules, 1}, {}, zone.acl_nomatch_allow);
+      return acl->may_subscribe(name) || acl->may_publish(name);
+    };
+    if (!loaded.config.node.broker.in_any_zone(is_open)) continue;
+    loaded.warnings.push_back(
+        fmt::format("{}: the ACL file lets any client without a mountpoint read or forge {}. Allow its "
+                    "readers, then add {{deny, all, pubsub, [\"$events/#\"]}}.",
+                    key, name));
+  }
 }
 
 }  // namespace
@@ -89,6 +112,7 @@ void check_files(config::Loaded& loaded) {
   const access::AclFile acl = read_acl(acl_file);
   loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());
   if (!acl.errors.empty()) return;
+  warn_of_open_events(loaded, acl.rules);
   if (std::string warning = unreachable_nomatch(acl_file, *acl.rules, loaded.config.node.broker);
       !warning.empty())
     loaded.warnings.push_back(std::move(warning));

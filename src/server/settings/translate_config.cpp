@@ -19,6 +19,7 @@
 #include "config/load.hpp"
 #include "config/source/source.hpp"
 #include "config/translate/translation.hpp"
+#include "hocon/reader.hpp"
 #include "net/io/socket_address.hpp"
 #include "net/io/unique_fd.hpp"
 #include "server/settings/configuration.hpp"
@@ -27,11 +28,12 @@ namespace meshmq::server {
 
 namespace {
 
-Result<std::string> read_text(const std::string& path) {
+Result<std::string> read_text(const std::string& path, std::size_t megabytes_max) {
   errno = 0;
   std::ifstream file(path, std::ios::binary);
-  const std::string bytes = read_all(file);
-  if (file.is_open() && !file.bad()) return checked_text(bytes, path, '#');
+  auto bytes = read_at_most(file, megabytes_max, path);
+  if (!bytes) return bytes;
+  if (file.is_open() && !file.bad()) return checked_text(*bytes, path, '#');
   return fail(Errc::io, fmt::format("cannot read {}: {}", path, std::strerror(errno != 0 ? errno : EIO)));
 }
 
@@ -71,12 +73,14 @@ std::vector<std::string> problems_of(const std::string& text) {
 }
 
 config::Translation translation_of(const Options& options) {
+  // mosquitto's password and ACL files can be large.
+  const std::size_t megabytes_max = options.from_emqx ? hocon::megabytes_max : 1024;
+  const auto read = [megabytes_max](const std::string& path) { return read_text(path, megabytes_max); };
   if (!options.from_emqx)
-    return config::translate_mosquitto(*options.from_mosquitto, read_text,
-                                       {has_ipv6(), localhost_has_ipv6()});
+    return config::translate_mosquitto(*options.from_mosquitto, read, {has_ipv6(), localhost_has_ipv6()});
   return config::is_emqx5_file(*options.from_emqx)
              ? config::translate_emqx5(*options.from_emqx, config::environment())
-             : config::translate_emqx(*options.from_emqx, read_text);
+             : config::translate_emqx(*options.from_emqx, read);
 }
 
 void complain(const std::vector<std::string>& lines, std::string_view before = {}) {

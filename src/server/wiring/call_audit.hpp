@@ -5,9 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "admin/commands/secret_arguments.hpp"
 #include "admin/context/answer.hpp"
 #include "admin/context/audit.hpp"
 #include "base/time.hpp"
+#include "config/schema/secrecy.hpp"
 #include "node/tables/shared_settings.hpp"
 #include "server/settings/conf_keeper.hpp"
 
@@ -19,11 +21,14 @@ inline void audit_command(admin::Audit& audit, const std::string& caller,
   if (!audit.on() || admin::only_reads(words) || answer.outcome == admin::Outcome::usage) return;
   std::string result = answer.outcome == admin::Outcome::done ? "ok" : answer.text;
   while (result.ends_with('\n')) result.pop_back();
+  const auto show = [](std::string_view key, std::string_view value) {
+    return config::loggable(key, value, admin::audit_mask);
+  };
   audit.record({.at = now.wall,
                 .who = caller,
                 .from = "command line",
                 .action = words[0] + " " + words[1],
-                .detail = admin::without_secrets(words),
+                .detail = admin::without_secrets(words, show),
                 .result = std::move(result)});
 }
 

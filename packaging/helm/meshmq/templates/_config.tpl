@@ -34,14 +34,16 @@ It reads `on` as true, which the broker accepts in its place. What YAML may have
 
 {{/* Takes a key: "true" if its value is a credential. */}}
 {{- define "meshmq.isSecret" -}}
-{{- if regexMatch "([._](password|cookie)|\\.secret|\\.headers\\.[^.]+|^auth\\.[^.]+\\.proxy)$" . }}true{{ end -}}
+{{- if regexMatch (include "meshmq.secretKeys" . | replace "\n" "|" | printf "^(%s)$") . }}true{{ end -}}
 {{- end -}}
 
 {{/* Takes (list $ SECRET): the lines of `config` that are credentials (true), or the others (false). */}}
 {{- define "meshmq.configLines" -}}
 {{- $secret := last . -}}
 {{- range include "meshmq.settingLines" (list "" (first .).Values.config) | splitList "\n" | compact -}}
-{{- if eq $secret (splitList " " . | first | include "meshmq.isSecret" | eq "true") -}}
+{{- /* URLs, PEM keys, and the passwords of EMQ X keys that the schema lacks. */ -}}
+{{- $holdsCredential := regexMatch "[._](password|cookie|secret) = |://[^ ]*[@/?][^ ]|PRIVATE KEY-----" . -}}
+{{- if eq $secret (or $holdsCredential (splitList " " . | first | include "meshmq.isSecret" | eq "true")) -}}
 {{- println . -}}
 {{- end -}}
 {{- end -}}
