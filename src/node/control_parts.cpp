@@ -46,14 +46,21 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
              flush_barriers, alarms),
+      surplus_limit(
+          config,
+          [this] {
+            return SurplusLimit::Usage{journal.message_bytes(), journal.disk().free_bytes(), memory.mark()};
+          },
+          [this](TrimSurplus request) { tell_workers(ports, config.workers, request); }),
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
-      integration({config, ports, cluster, tables, writer, sessions.moves().directory(), store_limit, alarms,
-                   log, [this] { return opening.ready(); },
-                   [this] { return clean_stop.begun() || evacuation.refuses_clients(); }}),
+      integration(
+          {config, ports, cluster, tables, writer, sessions.moves().directory(), store_limit, alarms, log,
+           [this] { return opening.ready(); },
+           [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); }}),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     cluster.observe(stamp);
@@ -66,6 +73,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   };
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
+  clean_stop.hand_over_hints = [this] { return succession.hand_over(); };
+  succession.is_needed = [this] { return copies.any_durable(); };
+  succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
   events.write_rows(now);
 }
 

@@ -13,6 +13,7 @@
 #include "node/access/admissions.hpp"
 #include "node/calls/peer_calls.hpp"
 #include "node/calls/worker_queries.hpp"
+#include "node/cluster_leave.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
@@ -25,9 +26,11 @@
 #include "node/memory_guard.hpp"
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
+#include "node/peer_alarms.hpp"
 #include "node/peer_events.hpp"
 #include "node/profiles.hpp"
 #include "node/quotas/quota_relay.hpp"
+#include "node/replication/disk_fence.hpp"
 #include "node/replication/session_replication.hpp"
 #include "node/restoring.hpp"
 #include "node/retained_and_delayed.hpp"
@@ -61,10 +64,11 @@ struct ControlParts {
 
   /// In the order of the calls. Also used to dispatch the workers' messages.
   auto all() {
-    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, store_limit,
-                    integration, opening, access, admissions, settings, watches, sessions, subscribes,
-                    flush_barriers, calls, queries, wills, evacuation, discovery, disk, quarantine,
-                    submissions, messages, operator_writes, quotas, evictions, upkeep);
+    return std::tie(clean_stop, events, profiles, restoring, meetings, journal, copies, surplus_limit,
+                    store_limit, integration, opening, access, admissions, settings, watches, sessions,
+                    subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
+                    quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
+                    upkeep, succession, leave, disk_fence);
   }
 
   ManagedParts managed() {
@@ -111,9 +115,12 @@ struct ControlParts {
   DiscoveryDriver discovery;
   QuotaRelay quotas{config, ports};
   EvictionAlarm evictions{alarms, log};
+  PeerAlarms peer_alarms{cluster, alarms, log};
   JournalStore journal{config, ports, cluster, sessions, alarms, log};
   SessionReplication copies;
-  StoreLimit store_limit{config, ports, cluster, journal};
+  DiskFence disk_fence{config, ports, cluster, journal, copies, log};
+  SurplusLimit surplus_limit;
+  StoreLimit store_limit{config, ports, cluster, journal, surplus_limit};
   FirstMeetings meetings{config, ports, cluster};
   Profiles profiles{config, cluster, sessions.moves().directory(), alarms};
 
@@ -123,6 +130,9 @@ struct ControlParts {
   CleanStop clean_stop;
   Upkeep upkeep;
   IntegrationPart integration;
+  Succession succession{config, ports, cluster};
+  ClusterLeave leave{
+      {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};
 
   PartList list;
 };

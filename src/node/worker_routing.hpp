@@ -16,6 +16,7 @@
 #include "node/forwarding/hinted_handoff.hpp"
 #include "node/forwarding/publish_waits.hpp"
 #include "node/forwarding/worker_acks.hpp"
+#include "node/hint_handover.hpp"
 #include "node/shared/shared_routing.hpp"
 
 namespace meshmq::node {
@@ -66,6 +67,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const PlacementChanged& m, Now now);
   void handle(const ExpectStragglers&, Now now) { hint_replay_.expect_stragglers(now); }
   void handle(HintsInherited& m, Now now);
+  void handle(const HandOverHints& m, Now now) { handover_.begin(m, now); }
   void handle(const DiscardRestored& m, Now now);
 
   // --- from other workers and nodes; what is routed until the next of these calls is dated `now`
@@ -115,6 +117,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void committed(WorkerAcks::Sender sender);
   void settle_confirmed();
   void resume_if_uncongested();
+  void apply_backpressure(broker::RouteResult& result);
+  void watch_slow_links();
 
   // --- worker_routing_hints.cpp
   /// Stores a message for the unreachable nodes. True: HintedHandoff has written it.
@@ -123,6 +127,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void watch_hint_limit();
   void deliver_picks(const Envelope& envelope);
   void take_back();
+  void inherit_hints(const mqtt::Message& handover);
   void stop_waiting_for_down_nodes();
   void tick_hints();
 
@@ -134,6 +139,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
+  HintHandover handover_{worker_, links_, handoff_, hint_replay_, shared_.hints()};
   Now now_;
   cluster::RouteMatch match_;      ///< scratch
   std::string_view matched_;       ///< within a frame: the topic of match_
@@ -147,10 +153,11 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   /// Restored from the disk, and held until the node knows that its replica has not been promoted.
   std::vector<broker::JournalHint> restored_group_hints_;
   TimePoint promotion_requested_at_{};
+  std::vector<Slot> bottlenecks_;        ///< that publishers wait for; Slot(): the mailboxes
+  std::vector<std::string> slow_nodes_;  ///< as last reported
   FlushBarrierCount flush_barriers_;
   std::uint64_t unclaimed_ = 0;     ///< forwarded here without a subscriber
   bool complete_ = true;            ///< all other nodes are reachable
-  bool congested_ = false;          ///< publishers were told to pause
   bool mailbox_congested_ = false;  ///< a worker of this node has a full mailbox
 };
 

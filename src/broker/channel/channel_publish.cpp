@@ -6,6 +6,7 @@
 #include "base/hash.hpp"
 #include "broker/channel/publishing.hpp"
 #include "mqtt/payload_format.hpp"
+#include "mqtt/property_text.hpp"
 
 namespace meshmq::broker {
 
@@ -50,6 +51,9 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     if (packet.qos == QoS::exactly_once && answer_known(channel, packet)) return std::nullopt;
     if (Verdict fatal = check_quota(channel)) return fatal;
   }
+  if (channel.zone->check_property_text && !mqtt::has_printable_text(packet.properties))
+    return Fatal{ReasonCode::malformed_packet,
+                 "unprintable character in a property (mqtt.check_property_text)"};
   if (channel.zone->check_payload_format && !mqtt::keeps_payload_format(packet.properties, packet.payload)) {
     if (!acknowledged)
       return Fatal{ReasonCode::payload_format_invalid, "payload is declared as UTF-8 but is not"};
@@ -117,7 +121,7 @@ Verdict Publishing::handle_over_quota(Channel& channel, const mqtt::Publish& pac
 void Publishing::pause_if_congested(Channel& channel, const RouteResult& result) {
   if (!result.congested || (channel.paused & static_cast<std::uint16_t>(PauseReason::route)) != 0) return;
   world_.sender.pause(channel, PauseReason::route);
-  paused_.push_back({channel.conn, channel.generation});
+  paused_[result.bottleneck].push_back({channel.conn, channel.generation});
 }
 
 RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) {
@@ -256,12 +260,11 @@ void Publishing::overdue(PublishToken token) {
   (void)refused(token, PublishRefusal::session_store);
 }
 
-void Publishing::resume_publishers() {
-  for (const PausedPublisher& paused : paused_) {
+void Publishing::resume_publishers(std::uint32_t bottleneck) {
+  for (const PausedPublisher& paused : std::exchange(paused_[bottleneck], {})) {
     Channel* channel = world_.channels.find(paused.conn, paused.generation);
     if (channel != nullptr) world_.sender.resume(*channel, PauseReason::route);
   }
-  paused_.clear();
 }
 
 std::uint16_t Publishing::receive_maximum(const Config& config) {

@@ -30,6 +30,10 @@ void session_expiry_max(Target& t, const Value& v) {
   t.zone->session_expiry_max_s =
       static_cast<std::uint32_t>(std::min<std::int64_t>(v.number / 1000, UINT32_MAX));
 }
+void queue_length(Target& t, const Value& v) {
+  assign(t.zone->queue_messages_max, v);
+  t.zone->queue_messages_max_set = t.is_set;
+}
 void queue_priorities(Target& t, const Value& v) {
   const auto priorities = parse_priorities(v.text);
   for (const auto& [topic, priority] : *priorities) {
@@ -115,7 +119,10 @@ constexpr Key zone_table[] = {
     {"mqtt.check_payload_format", Type::boolean, new_clients, "false",
      "Reject payloads that are declared as UTF-8 (Payload Format Indicator) but are not valid UTF-8",
      zone<&B::check_payload_format>},
-    {"mqtt.response_information", Type::text, new_clients, "",
+    {"mqtt.check_property_text", Type::boolean, new_clients, "false",
+     "Disconnect a client whose message has a control character or a Unicode noncharacter in a property",
+     zone<&B::check_property_text>},
+    {"mqtt.response_information", Type::mqtt_string, new_clients, "",
      "Response Information returned in CONNACK to MQTT 5 clients that request it",
      zone<&B::response_information>},
 
@@ -175,7 +182,7 @@ constexpr Key zone_table[] = {
      "Overrides mqtt.ignore_loop_deliver for this zone", zone<&B::ignore_loop_deliver>},
     {"zone.*.check_payload_format", Type::boolean, new_clients, "",
      "Overrides mqtt.check_payload_format for this zone", zone<&B::check_payload_format>},
-    {"zone.*.response_information", Type::text, new_clients, "",
+    {"zone.*.response_information", Type::mqtt_string, new_clients, "",
      "Overrides mqtt.response_information for this zone", zone<&B::response_information>},
     {"zone.*.server_keepalive",
      Type::integer,
@@ -223,8 +230,8 @@ constexpr Key zone_table[] = {
      "Use the username, if there is one, as the client ID", zone<&B::use_username_as_clientid>},
     {"zone.*.max_mqueue_len", Type::integer, new_clients, "1000",
      "Maximum number of messages queued for an offline client; 0: unlimited, which also disables "
-     "max_mqueue_bytes",
-     zone<&B::queue_messages_max>, zone_counter},
+     "max_mqueue_bytes. Unless it is set, durable sessions keep QoS 1 and 2 messages beyond it",
+     queue_length, zone_counter},
     {"zone.*.max_mqueue_bytes",
      Type::bytes,
      new_clients,

@@ -52,8 +52,19 @@ struct BacklogPageRead {
 struct BacklogStaged {
   std::uint64_t backlog = 0;
 };
+/// Answer to HandOverHints: the successor has committed them.
+struct HintsHandedOver {
+  std::uint64_t round = 0;
+};
 struct MessagesEvicted {
   broker::Evictions evictions;
+};
+struct SurplusGrew {
+  std::uint64_t messages = 0;
+};
+/// Answer to TrimSurplus, once its evictions are committed.
+struct SurplusTrimmed {
+  broker::Surplus remaining;
 };
 /// Answer to ListLongQueues.
 struct LongQueuesListed {
@@ -131,6 +142,11 @@ struct SessionPromoted {
 struct HintsInherited {
   std::vector<broker::JournalHint> envelopes;
 };
+/// See HintHandover. It cancels an earlier round.
+struct HandOverHints {
+  cluster::Slot successor;
+  std::uint64_t round = 0;
+};
 /// The sessions that were restored from this node's disk have failed over to another node.
 struct DiscardRestored {};
 /// See SessionTransfer::hold_for_restored().
@@ -165,6 +181,11 @@ struct SessionPlacement {
 };
 struct PlacementChanged {
   std::shared_ptr<const SessionPlacement> now;
+};
+/// See Delivery::trim_surplus(). By default it only measures.
+struct TrimSurplus {
+  std::uint64_t bytes_max = UINT64_MAX;
+  broker::Shortage shortage{};
 };
 struct ListLongQueues {
   std::size_t bytes_min = 0;

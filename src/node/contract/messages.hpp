@@ -101,6 +101,11 @@ struct PublishDone {
 };
 /// A worker's hints approach cluster.forward_keep_bytes: the replicas of missing nodes should take over.
 struct PromotionWanted {};
+/// The nodes to which a worker's links are slow: see LinkPressure.
+struct SlowLinks {
+  WorkerIndex worker;
+  std::vector<std::string> nodes;
+};
 /// Latency histograms of one worker.
 struct WorkerTimes {
   Histogram delivery{};  ///< from PUBLISH to delivery
@@ -247,7 +252,8 @@ using ToControl =
           SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
           SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
           SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, QuotaUsed, SubscriberGone, ToControlIntegration>;
+          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, QuotaUsed,
+          SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -372,6 +378,10 @@ struct ConfigChanged {
   std::shared_ptr<const Config> config;
 };
 struct ShutDown {};
+/// Disconnects all clients and refuses new ones, or ends that: see DiskFence.
+struct FenceClients {
+  bool on = false;
+};
 /// Disconnects this many clients.
 struct SendAway {
   std::size_t count = 0;
@@ -451,6 +461,7 @@ using ToWorker =
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
           ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, QuotaUsed, ToWorkerIntegration>;
+          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, QuotaUsed,
+          ToWorkerIntegration>;
 
 }  // namespace meshmq::node

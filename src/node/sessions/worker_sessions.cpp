@@ -171,10 +171,16 @@ void WorkerSessions::handle(const SessionTakeBack& m, Now now) {
 
 void WorkerSessions::handle(const SendAway& m, Now now) {
   broker::Clients& clients = worker_.broker.clients();
-  clients.turn_away(m.turn_away);
+  clients.turn_away(m.turn_away || fenced_);
   const std::size_t sent = clients.send_away(m.count, now);
   const broker::Stats stats = clients.stats();
   worker_.ports.to_control(SentAway{worker_.self, sent, stats.connections, stats.sessions});
+}
+
+void WorkerSessions::handle(const FenceClients& m, Now now) {
+  fenced_ = m.on;
+  worker_.broker.clients().turn_away(m.on);
+  if (m.on) (void)worker_.broker.clients().send_away(SIZE_MAX, now);
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {
@@ -248,6 +254,8 @@ void WorkerSessions::handle(const PageTurn& m, Now now) {
 void WorkerSessions::tick(Now now) {
   if (broker::Evictions evictions = worker_.broker.take_evictions(); evictions.count != 0)
     worker_.ports.to_control(MessagesEvicted{std::move(evictions)});
+  if (const std::uint64_t growth = worker_.broker.take_surplus_growth(); growth != 0)
+    worker_.ports.to_control(SurplusGrew{growth});
   for (const std::string& client_id : std::exchange(cancelling_, {})) resume(client_id, now);
 }
 
@@ -266,6 +274,13 @@ void WorkerSessions::handle(const JournalBarrier& m, Now) {
 
 void WorkerSessions::handle(const ListLongQueues& m, Now) {
   worker_.ports.to_control(LongQueuesListed{worker_.broker.publishing().long_queues(m.bytes_min)});
+}
+
+void WorkerSessions::handle(const TrimSurplus& m, Now now) {
+  if (frozen_) return;
+  const SurplusTrimmed answer{worker_.broker.trim_surplus(m.bytes_max, m.shortage, now)};
+  if (m.bytes_max == UINT64_MAX) return worker_.ports.to_control(answer);
+  worker_.broker.journal().wait([this, answer](Now) { worker_.ports.to_control(answer); });
 }
 
 void WorkerSessions::handle(const FullQueues& m, Now) {

@@ -6,10 +6,11 @@
 #include <optional>
 #include <utility>
 
+#include "broker/contract/topic_check.hpp"
 #include "mqtt/message.hpp"
 #include "net/io/step_meter.hpp"
+#include "node/access/access_admin.hpp"
 #include "server/wiring/call_audit.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::server {
 
@@ -87,6 +88,7 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
         {.refused = true, .output = {}, .value = {}, .reason = "the arguments must be a list of strings"});
   }
   const bool json = std::find(options->begin(), options->end(), "json") != options->end();
+  const bool notices = std::ranges::count(*options, "notices") != 0;
   const bool emqx = call.module == "emqx_ctl";
   const bool prints = call.arguments.size() == 1;
   const std::string who = who_calls(call, *options);
@@ -96,12 +98,14 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
   };
   net::StepMeter::name_step("a command");
   commands_.run(*words, {.json = json}, now,
-                [done = std::move(done), note, emqx, prints](admin::Answer answer) {
+                [done = std::move(done), note, emqx, prints, notices](admin::Answer answer) {
                   note(answer);
                   RemoteAnswer result;
                   const auto status = static_cast<std::int64_t>(answer.outcome);
                   if (!prints) {
                     result.value = Term::tuple({Term::of(status), Term::binary(answer.text)});
+                    if (notices && !answer.notice.empty())
+                      result.value.items.push_back(Term::binary(answer.notice));
                   } else if (!emqx) {
                     result.value = Term::of(status);
                   } else if (answer.outcome == admin::Outcome::usage) {
@@ -123,7 +127,8 @@ void RemoteCalls::publish(const std::vector<Term>& arguments, Now now, const Don
   const auto topic = erldist::text_of(arguments[0]);
   const auto payload = erldist::text_of(arguments[1]);
   const Term& qos = arguments[2];
-  if (!topic || !topic::is_valid_name(*topic)) return answer(error_term("invalid topic name"));
+  if (!topic || !broker::topic_fault(control_.access().config().broker, *topic).empty())
+    return answer(error_term("invalid topic name"));
   if (!payload) return answer(error_term("the payload must be a binary or a string"));
   if (qos.kind != Kind::integer || qos.integer < 0 || qos.integer > 2)
     return answer(error_term("QoS must be 0, 1 or 2"));
