@@ -23,7 +23,8 @@ It reads `on` as true, which the broker accepts in its place. What YAML may have
 {{- fail (printf "%s: a value in meshmq.conf cannot contain a line break, or a # at its start or after a space; set it through extraEnv" $key) -}}
 {{- end -}}
 {{- trim $value -}}
-{{- else if or (include "meshmq.isSecret" $key) (hasSuffix ".mode" $key) -}}
+{{- else if regexMatch "([._](password|cookie)|\\.(secret|mode)|\\.headers\\.[^.]+|^auth\\.[^.]+\\.proxy)$" $key -}}
+{{- /* Not every secret key: released values files may have an unquoted token or psk. */ -}}
 {{- fail (printf "%s: put the value in quotes or use --set-string; YAML changes values such as 0660, 1e3 and no" $key) -}}
 {{- else if and (kindIs "float64" $value) (eq (floor $value) $value) -}}
 {{- printf "%.0f" $value -}}
