@@ -39,6 +39,7 @@ std::shared_ptr<Process> Scenario::launch(node::Config config, std::uint64_t inc
   auto process =
       std::make_shared<Process>(*this, network_, random_, config, incarnation, images_[config.name]);
   processes_[config.name] = process;
+  process->set_skew(clock_errors_[config.name]);
   process->start();
   return process;
 }

@@ -59,6 +59,7 @@ class Scenario : public Universe {
   std::vector<std::string> names_;
   std::map<std::string, Disk> disks_;
   std::map<std::string, std::string> images_;
+  std::map<std::string, WallMillis> clock_errors_;
   std::map<std::string, std::shared_ptr<Process>> processes_;
   std::uint64_t last_operation_ = 0;
   Outcome outcome_;

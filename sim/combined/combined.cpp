@@ -73,6 +73,7 @@ Outcome Combined::run(const std::function<void(Combined&)>& script) {
   note(plan_.describe());
   form_cluster();
   if (plan_.verifying) keep_verifying();
+  if (plan_.clocks) disturb_clocks();
   wait(300_ms);
   script(*this);
   come_to_rest();

@@ -55,6 +55,8 @@ class Combined final : public Scenario {
   void isolate(const std::string& node, Micros time);
   void partition(const std::string& a, const std::string& b, Micros time);
   void pause(const std::string& node, Micros time);
+  /// From now on the node's wall clock is wrong by this much, also after a restart.
+  void set_clock(const std::string& node, WallMillis error);
   /// The client disconnects, and connects to the next node.
   void move_client(std::size_t client);
   /// The client connects to this node now, with or without a session expiry.
@@ -109,6 +111,7 @@ class Combined final : public Scenario {
   // --- faults.cpp
   void next_overlapping_fault();
   void next_single_fault();
+  void disturb_clocks();
   void crash_and_restart(const std::string& node);
   void stop_and_restart(const std::string& node);
   void return_with(const std::string& node, const Disk::Rows& rows);

@@ -113,6 +113,27 @@ void Combined::pause(const std::string& node, Micros time) {
   find(node)->pause(time);
 }
 
+// ---------------------------------------------------------------- clocks
+
+void Combined::set_clock(const std::string& node, WallMillis error) {
+  clock_errors_[node] = error;
+  if (const auto process = find(node)) process->set_skew(error);
+}
+
+/// A wrong clock does not count as a fault, so it excuses no loss, duplicate or delay.
+void Combined::disturb_clocks() {
+  // A delayed message waits for a clock that was set back, and must fall due while the cluster settles.
+  constexpr WallMillis error_max = 15'000;
+  if (over_) return;
+  scheduler.after(up_to(100_ms), [this] { disturb_clocks(); });
+  const std::string& node = any_node();
+  const WallMillis drift = node < names_[names_.size() / 2] ? -up_to(40) : up_to(40);
+  const bool jumps = random_.percent(5);
+  const WallMillis error = jumps ? up_to(2 * error_max) - error_max : clock_errors_[node] + drift;
+  if (jumps) note("the clock of " + node + " is off by " + std::to_string(error) + " ms");
+  set_clock(node, std::clamp(error, -error_max, error_max));
+}
+
 // ---------------------------------------------------------------- overlapping faults
 
 void Combined::crash_and_restart(const std::string& node) {

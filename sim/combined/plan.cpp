@@ -86,6 +86,7 @@ constexpr Feature all_features[] = {
     {"republish", 15, add_republishing, nullptr},
     {"bridge", 15, [](Plan& p, Random&) { p.bridge = true; },
      [](Publication& p, Random& r) { p.through_bridge = r.percent(20); }},
+    {"clocks", 25, [](Plan& p, Random&) { p.clocks = true; }, nullptr},
 };
 
 FaultKind draw_faults(const std::string& wanted, Random& random) {

@@ -67,6 +67,7 @@ struct Plan {
   bool verifying = false;  ///< `cluster verify` runs all the time
   bool sink = false;       ///< a rule writes every message to a sink
   bool bridge = false;
+  bool clocks = false;  ///< wall clocks drift and jump
   bool republishing = false;
   bool delaying = false;         ///< rules delay what they republish
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages

@@ -361,8 +361,29 @@ void fail_over_after_two_moves(Combined& run) {
   run.wait(4_s);
 }
 
+void set_clock_back_after_move(Combined& run) {
+  const std::string next = node_after(run, run.node_of(0), 1);
+  run.set_clock(next, 60'000);
+  run.move_client(0);
+  run.wait(7_s);
+  run.set_clock(next, 0);
+  run.wait(1_s);
+}
+
+/// The error is too small to be recognized as a step.
+void hand_over_to_fast_clock(Combined& run) {
+  const std::string node = run.node_of(0);
+  run.wait(1_s);
+  run.set_clock(node_after(run, node, 1), 4500);
+  run.take_offline(0, 6_s);
+  run.stop(node, [&run, node] { run.start(node); });
+  run.wait(5_s);
+}
+
 std::vector<Regression> regressions() {
   return {
+      {"clock_set_back", {{"qos2"}, "none", 2}, set_clock_back_after_move},
+      {"handover_to_fast_clock", {{"api", "sink"}, "losses", 3}, hand_over_to_fast_clock},
       {"order_after_moves_and_failover", {{"qos2"}, "losses", 3, 1}, fail_over_after_two_moves},
       {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
       {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},

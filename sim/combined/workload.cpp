@@ -193,6 +193,8 @@ void Combined::check_order(const Client& client, MessageId message) {
   // An expired or evicted message can come back, as a duplicate or from the disk.
   if (publication.expiry_s != mqtt::no_message_expiry) return;
   if (client.plan.role != ClientPlan::Role::persistent || client.plan.small_queue) return;
+  // After an outage, the buffers of different nodes are merged by the time of acceptance.
+  if (plan_.clocks && outcome_.faults != 0) return;
   MessageId& newest =
       newest_[{client.subscription, publication.publisher, publication.topic, publication.qos}];
   const bool acknowledged = ledger_.entries()[message].acknowledged_at >= 0;
