@@ -56,7 +56,7 @@ void run_session_image(std::string_view bytes, WallMillis clock_ahead) {
   if (!broker::restore_session(copy.bytes(), session, now, clock_ahead)) return;
   session.journal = std::make_unique<broker::JournalState>();
   const std::string plain = broker::offline_snapshot(session, nullptr, now);
-  const std::string moving = broker::with_former_owners(plain, session, "a@10.0.0.1");
+  const std::string moving = broker::with_former_owners(plain, session, "a@10.0.0.1", now);
   FUZZ_CHECK(broker::without_former_owners(moving) == plain);
   broker::Session arrived;
   FUZZ_CHECK(broker::restore_session(moving, arrived, now).has_value());

@@ -86,7 +86,7 @@ void add_durable_seeds(Seeds& seeds) {
   make_busy(session);
   const std::string image = offline_snapshot(session, nullptr, {TimePoint(Duration(1000)), 1000});
   for (const char* kind : {"\x05", "\x0A"})
-    seeds.add("cluster_wire", kind + with_former_owners(image, session, "a"));
+    seeds.add("cluster_wire", kind + with_former_owners(image, session, "a", {}));
   add_journal(seeds, session);
   add_copy_frames(seeds);
 }

@@ -35,7 +35,7 @@ struct Broker::Parts {
   Connecting connecting{world, subscribing, life, closing, authenticating, presence, timekeeping};
   SessionTransfer transfer{world, life, closing, subscribing};
   Clients clients{world, life, closing, subscribing};
-  Lanes lanes{world, life};
+  Lanes lanes{world, life, transfer.arrivals()};
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};

@@ -5,6 +5,7 @@
 
 #include "broker/channel/session_life.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/transfer/arrival_buffer.hpp"
 
 namespace meshmq::broker {
 
@@ -35,14 +36,19 @@ bool Lanes::claim_done(SessionToken token, bool superseded, Now now) {
 }
 
 void Lanes::create(const std::string& lane, SessionToken token, Now now) {
-  Session& session = world_.sessions.create(lane, now.wall);
+  Session& session = life_.create(lane, now);
   session.zone = &zone(false);
   session.version = mqtt::Version::v5;
   session.clean_start = false;
   session.expiry_s = expiry_never;
   session.detached_at = now.mono;
   session.disconnected_at = now.wall;
-  session.subscribed_at = world_.dispatcher.recent().end();
+  // After a failure it may replace a lost lane, whose records are waiting as hints.
+  if (!world_.journal.dedup_ids_expire()) {
+    session.arrival = std::make_unique<Arrival>();
+    session.arrival->former_owners.add_any_node();
+    arrivals_.settle(session, now);
+  }
   const SubscriptionOptions options{0, static_cast<std::uint32_t>(mqtt::QoS::at_least_once), 0, 0};
   const SubscribeToken routed = world_.next_subscribe_token();
   (void)world_.subscriptions.subscribe(session, lane, options, routed);

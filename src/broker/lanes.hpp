@@ -17,6 +17,7 @@
 
 namespace meshmq::broker {
 
+class ArrivalBuffer;
 class SessionLife;
 struct Session;
 struct World;
@@ -34,7 +35,8 @@ class Lanes {
     WallMillis next_at = 0;   ///< when the first record of the queue was made; 0: unknown
   };
 
-  Lanes(World& world, SessionLife& life) : world_(world), life_(life) {}
+  Lanes(World& world, SessionLife& life, ArrivalBuffer& arrivals)
+      : world_(world), life_(life), arrivals_(arrivals) {}
 
   /// Whether the cluster has a sink. Its lanes are durable even if no zone is.
   bool in_use() const { return in_use_; }
@@ -68,6 +70,7 @@ class Lanes {
 
   World& world_;
   SessionLife& life_;
+  ArrivalBuffer& arrivals_;
   bool in_use_ = false;
   std::map<SessionToken, std::string> claims_;
   /// The upper half of the tokens; Connecting uses the lower.

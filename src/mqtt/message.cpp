@@ -11,7 +11,6 @@ namespace meshmq::mqtt {
 namespace {
 
 constexpr std::uint8_t wire_qos_mask = 0x03;
-constexpr std::uint8_t wire_retain = 0x04;
 constexpr std::uint8_t wire_has_expiry = 0x08;
 
 }  // namespace
@@ -26,7 +25,7 @@ Message::Message(const MessageParts& parts)
       publisher_size_(static_cast<std::uint16_t>(parts.publisher.size())),
       origin_(parts.origin),
       qos_(parts.qos),
-      retain_(parts.retain) {
+      flags_(static_cast<std::uint8_t>(parts.retain * flag_retain | parts.sequenced * flag_sequenced)) {
   char* to = const_cast<char*>(data());
   to = put_bytes(to, parts.topic);
   to = put_bytes(to, parts.payload);
@@ -62,7 +61,7 @@ MessageParts Message::parts() const {
           .properties = properties(),
           .publisher = publisher(),
           .qos = qos_,
-          .retain = retain_,
+          .retain = retain(),
           .expiry_s = expiry_s_,
           .created_at = created_at_,
           .id = id_,
@@ -79,6 +78,7 @@ MessagePtr Message::with(QoS qos, bool retain) const {
 MessagePtr Message::with_id(std::uint64_t id) const {
   MessageParts changed = parts();
   changed.id = id;
+  changed.sequenced = true;
   return make(changed);
 }
 
@@ -91,8 +91,7 @@ std::size_t Message::encoded_size() const {
 
 char* Message::encode_head(char* to) const {
   const bool has_expiry = expiry_s_ != no_expiry;
-  *to++ = static_cast<char>(static_cast<std::uint8_t>(qos_) | (retain_ ? wire_retain : 0) |
-                            (has_expiry ? wire_has_expiry : 0));
+  *to++ = static_cast<char>(static_cast<std::uint8_t>(qos_) | flags_ | (has_expiry ? wire_has_expiry : 0));
   if (has_expiry) to = put_integer<4>(to, expiry_s_);
   to = put_integer<8>(to, static_cast<std::uint64_t>(created_at_));
   to = put_integer<8>(to, id_);
@@ -117,7 +116,8 @@ Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahea
   MessageParts parts{.origin = origin};
   if ((flags & wire_qos_mask) > 2) return fail(Errc::malformed, "message: QoS 3");
   parts.qos = static_cast<QoS>(flags & wire_qos_mask);
-  parts.retain = (flags & wire_retain) != 0;
+  parts.retain = (flags & flag_retain) != 0;
+  parts.sequenced = (flags & flag_sequenced) != 0;
   if ((flags & wire_has_expiry) != 0) parts.expiry_s = r.u32();
   parts.created_at = r.time() + clock_ahead;
   parts.id = r.u64();

@@ -33,6 +33,9 @@ struct MessageParts {
   std::uint64_t id = 0;
   /// The route by which it reached this node, as the node numbers them; 0 for a local client. Not encoded.
   std::uint16_t origin = 0;
+  /// The id comes from a counter whose messages are routed in the order of their ids: see broker::MessageCut.
+  /// Message::parts() clears it, because a copy may be routed later.
+  bool sequenced = false;
 };
 
 class Message;
@@ -56,7 +59,8 @@ class Message {
     return {data() + topic_size_ + payload_size_ + properties_size_, publisher_size_};
   }
   QoS qos() const { return qos_; }
-  bool retain() const { return retain_; }
+  bool retain() const { return (flags_ & flag_retain) != 0; }
+  bool sequenced() const { return (flags_ & flag_sequenced) != 0; }
   WallMillis created_at() const { return created_at_; }
   /// Identifies duplicates of a message that arrived by two routes; 0 if it has no id.
   std::uint64_t id() const { return id_; }
@@ -76,7 +80,7 @@ class Message {
 
   /// Returns a copy with another QoS or retain flag.
   MessagePtr with(QoS qos, bool retain) const;
-  /// Returns a copy with the given id.
+  /// Returns a copy with the next id of a sequence, to be routed at once.
   MessagePtr with_id(std::uint64_t id) const;
 
   /// Form in which messages travel between nodes and to disk (docs/wire/forward-v1.md). Appends to `out`.
@@ -100,6 +104,10 @@ class Message {
   Message& operator=(const Message&) = delete;
 
  private:
+  // As in the encoded form.
+  static constexpr std::uint8_t flag_retain = 0x04;
+  static constexpr std::uint8_t flag_sequenced = 0x10;
+
   explicit Message(const MessageParts& parts);
   static void destroy(const Message* message);
 
@@ -118,7 +126,7 @@ class Message {
   std::uint16_t publisher_size_;
   std::uint16_t origin_;
   QoS qos_;
-  bool retain_;
+  std::uint8_t flags_;
 };
 
 }  // namespace meshmq::mqtt

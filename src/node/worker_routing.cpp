@@ -166,8 +166,9 @@ Envelope WorkerRouting::envelope_for(Destination to, const mqtt::MessagePtr& mes
 bool WorkerRouting::handle_control_message(const Envelope& envelope) {
   const mqtt::Message& control = *envelope.message;
   if (is_flush_barrier(envelope)) {
-    if (flush_barriers_.add(control))
-      worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
+    if (!flush_barriers_.add(control)) return true;
+    hint_replay_.unflushed().passed(control.origin(), control.id());
+    worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
   } else if (is_slow_down(envelope)) {
     worker_.broker.pacing().slow_down(control.publisher(), now_);
   } else if (is_stranded_signal(envelope)) {
@@ -405,6 +406,7 @@ void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
 void WorkerRouting::handle(const PeerUp& m, Now now) {
   links_.peer_up(m, now);
   handoff_.peer_up(m, now);
+  hint_replay_.unflushed().add(static_cast<std::uint16_t>(m.slot.value));
 }
 
 void WorkerRouting::handle(const SendFlushBarrier& m, Now) {

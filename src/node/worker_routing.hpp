@@ -65,7 +65,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(UnmetMembers& m, Now) { handoff_.set_unmet(std::move(m.nodes)); }
   void handle(const EnableWorkerAcks& m, Now now);
   void handle(const PlacementChanged& m, Now now);
-  void handle(const ExpectStragglers&, Now now) { hint_replay_.expect_stragglers(now); }
+  void handle(const ExpectStragglers& m, Now) { hint_replay_.unflushed().expect(m.round); }
   void handle(HintsInherited& m, Now now);
   void handle(const HandOverHints& m, Now now) { handover_.begin(m, now); }
   void handle(const DiscardRestored& m, Now now);

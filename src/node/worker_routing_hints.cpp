@@ -167,6 +167,7 @@ void WorkerRouting::handle(const PlacementChanged& m, Now now) {
 }
 
 void WorkerRouting::tick_hints() {
+  if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
   shared_.replay_unmatched(!routes_are_unknown(), now_);
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);

@@ -144,6 +144,8 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
   configure(session, channel, packet, now);
   if (channel.left_behind) remember_messages(session);
   life_.attach(session, channel, now);
+  if (!present && session.journal)
+    session.journal->created_after = world_.dispatcher.watermarks().checkpoint(now.mono);
   start_delivery_filter(world_, channel);
   guard_dead_letters(world_, channel);
   if (present) reauthorize(world_, channel, resumption, now);
@@ -460,7 +462,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
     return {*session, true};
   }
   ++metrics.session_created;
-  return {world_.sessions.create(client_id, now.wall), false};
+  return {life_.create(client_id, now), false};
 }
 
 /// When the two sessions are merged, the older one may hold the same messages.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/channel/publishing.hpp"
+#include "broker/session/older_nodes.hpp"
 
 namespace meshmq::broker {
 
@@ -36,7 +37,7 @@ void Publishing::qos2_record_written(RowNumber row, Now now) {
   const UnroutedQos2& written = found.mapped();
   Channel& channel = *world_.channels.find(written.conn);
   std::erase(channel.session->journal->qos2_records, row);
-  const RouteResult result = route_inbound_qos2(written.qos2_record, written.token, now);
+  const RouteResult result = route_inbound_qos2(written.qos2_record, written.token, false, now);
   if (!result.matched)
     channel.acks.find(tokens_.find(written.token)->number)->reason =
         mqtt::ReasonCode::no_matching_subscribers;
@@ -57,15 +58,14 @@ void Publishing::resume_inbound_qos2(InboundQos2Record qos2_record, Now now) {
   }
   const PublishToken token = tokens_.next();
   tokens_.add({});
-  if (route_inbound_qos2(qos2_record, token, now).settled) settled(token);
+  if (route_inbound_qos2(qos2_record, token, true, now).settled) settled(token);
 }
 
 RouteResult Publishing::route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token,
-                                           Now now) {
+                                           bool resumed, Now now) {
   unsettled_[token] = qos2_record;
-  // Sessions that have moved use this timestamp to tell where the message was routed.
-  mqtt::MessageParts parts = qos2_record.message->parts();
-  parts.created_at = now.wall;
+  mqtt::MessageParts parts = older_nodes::redated(*qos2_record.message, now);
+  parts.sequenced = !resumed;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   return enter(message, qos2_record.due, token, {world_.sessions.find(message->publisher())}, now);
 }

@@ -78,6 +78,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   const bool qos2_record = packet.qos == QoS::exactly_once && session.journal;
   if (packet.qos == QoS::exactly_once)
     session.awaiting_rel.insert(packet.packet_id, now.mono, qos2_record ? fingerprint_of(packet) : 0);
+  const std::uint64_t id = qos2_record ? world_.next_qos2_record_id() : world_.next_message_id();
   const mqtt::MessagePtr message = mqtt::Message::make({.topic = target.topic,
                                                         .payload = packet.payload,
                                                         .properties = packet.properties,
@@ -86,7 +87,8 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
                                                         .retain = packet.retain,
                                                         .expiry_s = packet.expiry_s,
                                                         .created_at = now.wall,
-                                                        .id = world_.next_message_id()});
+                                                        .id = id,
+                                                        .sequenced = !qos2_record});
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   if (world_.observation.watching()) note_received(session, *message, packet);
   if (world_.allowance.published_bytes != SIZE_MAX) [[unlikely]]

@@ -6,6 +6,7 @@
 
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/lane_name.hpp"
+#include "broker/session/older_nodes.hpp"
 
 namespace meshmq::broker {
 
@@ -107,10 +108,7 @@ void Publishing::release_held(Now now) {
     it = held_.erase(it);
     for (const auto& [record, token] : records) {
       held_bytes_ -= record->footprint();
-      // A session that has moved ignores messages that were routed before it arrived.
-      mqtt::MessageParts parts = record->parts();
-      parts.created_at = now.wall;
-      (void)distribute(mqtt::Message::make(parts), token, false, now);
+      (void)distribute(mqtt::Message::make(older_nodes::redated(*record, now)), token, false, now);
       if (token != PublishToken()) world_.node.router.release(token);
     }
   }

@@ -25,6 +25,7 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
   // for a duplicate, although a session that has moved there since may lack it.
   parts.id = world_.next_message_id();
+  parts.sequenced = true;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;

@@ -267,7 +267,7 @@ ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wa
   const auto [list, is_new, add_route] = world_.subscriptions.subscribe(session, filter, chosen, token);
   if (is_new) {
     session.subscribed_at = world_.dispatcher.recent().end();
-    world_.journal.date_subscription(session, filter);
+    world_.journal.date_subscription(session, filter, world_.dispatcher.watermarks());
   }
   // [MQTT-3.3.1-9], [MQTT-3.3.1-10], [MQTT-3.3.1-11]
   const bool retained = wanted.retain_handling == mqtt::RetainHandling::send ||

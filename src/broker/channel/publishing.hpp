@@ -131,7 +131,9 @@ class Publishing {
   };
   void begin_inbound_qos2(Channel& channel, mqtt::PacketId packet_id, InboundQos2Record qos2_record);
   void qos2_record_written(RowNumber row, Now now);
-  RouteResult route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token, Now now);
+  /// `resumed`: after a crash, and so out of its sequence.
+  RouteResult route_inbound_qos2(const InboundQos2Record& qos2_record, PublishToken token, bool resumed,
+                                 Now now);
   void end_inbound_qos2(PublishToken token, Session* publisher);
 
   // --- channel_full_queues.cpp

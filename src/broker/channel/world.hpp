@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "base/hash.hpp"
 #include "base/log.hpp"
 #include "base/random.hpp"
 #include "broker/channel/access.hpp"
@@ -88,6 +89,12 @@ struct World {
     return last_message_id;
   }
   std::uint64_t last_message_id = 0;
+  /// Inbound QoS 2 records are routed only after their commit, so they form a sequence of their own.
+  std::uint64_t next_qos2_record_id() {
+    if (++last_qos2_record_id == 0) ++last_qos2_record_id;
+    return last_qos2_record_id;
+  }
+  std::uint64_t last_qos2_record_id = hash_mix(last_message_id, 2);
 
   /// Each call of Router::subscribe() needs one.
   SubscribeToken next_subscribe_token() { return SubscribeToken(++last_subscribe.value); }

@@ -19,7 +19,8 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   if (!twice_.empty() && comes_again(*message)) [[unlikely]]
     return deliver_again(message, now);
   frames_.begin(*message, observation_.looks_at(*message, now), now);
-  recent_.add(*message, now.wall);
+  recent_.add(*message, now.mono);
+  watermarks_.observe(*message);
   fresh_.note(message);
   std::size_t count = 0;
   if (lists_.size() == 1) {
@@ -44,8 +45,8 @@ void Dispatcher::for_each_copy(const mqtt::MessagePtr& message,
 void Dispatcher::expect_duplicates(const std::vector<std::uint64_t>& ids) {
   auto earlier = std::exchange(twice_, {});
   for (const std::uint64_t id : ids) twice_[id] = earlier[id];
-  recent_.since(0, 0, [this](std::uint64_t id, mqtt::QoS) {
-    if (twice_.contains(id)) twice_[id] = true;
+  recent_.since(recent_.begin(), nullptr, [this](const RecentMessages::Entry& entry) {
+    if (twice_.contains(entry.id)) twice_[entry.id] = true;
   });
 }
 

@@ -43,6 +43,7 @@ class Dispatcher {
   /// Matches the copy against the session's current subscriptions and updates it. False: none matches.
   bool reconsider(Session& session, Outgoing& outgoing);
   const RecentMessages& recent() const { return recent_; }
+  Watermarks& watermarks() { return watermarks_; }
   FreshValues& fresh() { return fresh_; }
   CopyTally& tally() { return tally_; }
 
@@ -80,6 +81,7 @@ class Dispatcher {
   Observation& observation_;
   PublishFrames frames_;
   RecentMessages recent_;
+  Watermarks watermarks_;
   FreshValues fresh_;
   std::unordered_map<std::uint64_t, bool> twice_;  ///< and whether the first one has come
   std::vector<SubscriberList*> lists_;             ///< scratch

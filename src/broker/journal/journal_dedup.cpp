@@ -62,7 +62,7 @@ void SessionJournal::expire_dedup_ids(Now now) {
     Session* session = find(number);
     if (session == nullptr) return true;
     std::unique_ptr<DedupWindow>& window = session->journal->dedup_window;
-    for (; window->size() != 0 && window->oldest() < now.wall - dedup_retention.count(); --remembered_)
+    for (; window->size() != 0 && window->oldest() < now.mono - dedup_retention; --remembered_)
       window->forget_oldest();
     if (window->size() == 0) window.reset();
     return !window;

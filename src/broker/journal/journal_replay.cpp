@@ -288,7 +288,7 @@ void JournalReplay::complete(Loading& loaded, Now now) const {
   for (const auto& [id, fingerprint] : window.awaiting_rel)
     session.awaiting_rel.insert(id, now.mono, fingerprint);
   for (const std::uint64_t id : loaded.dedup_ids)
-    (replica_ ? session.arrival->inherited : loaded.replayed.dedup_ids).push_back({id, now.wall});
+    (replica_ ? session.arrival->inherited : loaded.replayed.dedup_ids).push_back({id, now.mono});
   // The time of a crash is unknown, so a client that was connected counts as offline from now.
   const bool was_connected = session.disconnected_at == 0;
   const mqtt::PacketId skipped = was_connected ? skipped_ids : 0;

@@ -109,9 +109,9 @@ void SessionJournal::subscribe(Session& session, std::string_view filter, std::u
   list(*session.journal, session.online ? Urgency::awaited : Urgency::urgent);
 }
 
-void SessionJournal::date_subscription(Session& session, std::string_view filter) {
+void SessionJournal::date_subscription(Session& session, std::string_view filter, Watermarks& watermarks) {
   if (!session.journal || !session.arrival) return;
-  session.arrival->new_subscriptions.add(filter, now_.wall);
+  session.arrival->new_subscriptions.add(filter, watermarks.cut());
   change_head(session);
 }
 
@@ -173,7 +173,7 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
       once || troubled || state.staged ||
       (session.moving != Moving::none && session.arrival && !session.arrival->former_owners.empty());
   if (may_come_again && !outgoing.group && !provisional && outgoing.message->id() != 0) {
-    if (remember(state, {copy_id(outgoing), now_.wall}) && once) write_dedup_id(state, copy_id(outgoing));
+    if (remember(state, {copy_id(outgoing), now_.mono}) && once) write_dedup_id(state, copy_id(outgoing));
   }
   return row;
 }

@@ -60,7 +60,7 @@ class SessionJournal {
   void change_window(Session& session, Urgency urgency);
   void subscribe(Session& session, std::string_view filter, std::uint32_t options);
   /// The client has added this subscription just now; see NewSubscriptions.
-  void date_subscription(Session& session, std::string_view filter);
+  void date_subscription(Session& session, std::string_view filter, Watermarks& watermarks);
   void unsubscribe(Session& session, std::string_view filter);
 
   // --- messages

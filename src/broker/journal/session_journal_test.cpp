@@ -105,31 +105,31 @@ TEST_F(Journal, WhatAnArrivingSessionHoldsBackMovesOnWithItsPayloads) {
             std::string::npos);
 }
 
-/// A hint for the former owner of session "a" is replayed five seconds late.
+/// A hint for the former owner of session "a" is replayed after later messages of its sequence.
 class LateHint : public Journal {
  protected:
   LateHint() {
     reader("a");
     arrives(h->broker.transfer().export_snapshot("a", h->now).value());
-    accepted = h->now.wall;
     client = &h->connecting(durable("a"));
-    h->now.wall += 5000;
+    h->connect("bystander").subscribes("other");
+    h->delivers({.topic = "other", .id = accepted + 2, .sequenced = true});
     write();
   }
-  bool is_delivered(WallMillis accepted_at) {
-    const auto id = static_cast<std::uint64_t>(accepted_at);
+  bool is_delivered(std::uint64_t id) {
     const std::string payload = std::to_string(id);
     const auto message = mqtt::Message::make({.topic = "t",
                                               .payload = payload,
                                               .qos = mqtt::QoS::at_least_once,
-                                              .created_at = accepted_at,
-                                              .id = id});
+
+                                              .id = id,
+                                              .sequenced = true});
     h->broker.transfer().follow({0, Config().node_name, message}, h->now);
     h->broker.transfer().caught_up("a", h->now);
     return waits_for("a").find(payload) != std::string::npos;
   }
 
-  WallMillis accepted = 0;
+  std::uint64_t accepted = 1000;
   TestClient* client = nullptr;
 };
 
@@ -140,7 +140,7 @@ TEST_F(LateHint, SkipsARenewedSubscriptionAlsoAfterACrashAndAMove) {
   EXPECT_FALSE(is_delivered(accepted + 1));
   arrives(h->broker.transfer().export_snapshot("a", h->now).value());
   EXPECT_FALSE(is_delivered(accepted + 2));
-  EXPECT_TRUE(is_delivered(accepted + 4500)) << "within the error of clocks";
+  EXPECT_TRUE(is_delivered(accepted + 3));
 }
 
 TEST_F(LateHint, ReachesASubscriptionThatWasRepeatedOrOverlapped) {

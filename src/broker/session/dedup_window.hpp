@@ -11,7 +11,7 @@ namespace meshmq::broker {
 
 struct DedupId {
   std::uint64_t id = 0;  ///< copy_id()
-  WallMillis at = 0;
+  TimePoint at{};
 };
 
 /// Ids are forgotten in the order in which they came. Owned by one session.
@@ -25,7 +25,7 @@ class DedupWindow {
     if (is_new) order_.push_back(entry);
     return is_new;
   }
-  WallMillis oldest() const { return order_[0].at; }
+  TimePoint oldest() const { return order_[0].at; }
   void forget_oldest() { ids_.erase(order_.pop_front().id); }
   template <class Visit>
   void for_each(Visit&& visit) const {

@@ -16,7 +16,9 @@ class FormerOwners {
  public:
   bool empty() const { return owners_.empty(); }
   bool was_at(std::string_view node) const {
-    return std::find(owners_.begin(), owners_.end(), hash_bytes(node)) != owners_.end();
+    const std::uint64_t wanted = hash_bytes(node);
+    return std::ranges::any_of(owners_,
+                               [&](std::uint64_t owner) { return owner == wanted || owner == any_node; });
   }
   /// The session was promoted from a replica, which may be behind what its client has seen.
   bool is_promoted() const { return promoted_; }
@@ -25,6 +27,8 @@ class FormerOwners {
   void client_connected() { dormant_ = false; }
 
   void leave(std::string_view node) { add(hash_bytes(node)); }
+  /// The session replaces one that was lost on an unknown node.
+  void add_any_node() { add(any_node); }
   void promote_from(std::string_view node) {
     leave(node);
     promoted_ = dormant_ = true;
@@ -49,6 +53,7 @@ class FormerOwners {
 
  private:
   static constexpr std::size_t owners_max = 16;
+  static constexpr std::uint64_t any_node = 0;
 
   void add(std::uint64_t home) {
     std::erase(owners_, home);

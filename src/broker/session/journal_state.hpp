@@ -13,6 +13,7 @@
 #include "broker/session/dedup_window.hpp"
 #include "broker/session/paged_index.hpp"
 #include "broker/session/qos2_ids.hpp"
+#include "broker/session/watermarks.hpp"
 
 namespace meshmq::broker {
 
@@ -70,7 +71,8 @@ struct JournalState {
   /// queue that keeps growing.
   std::vector<Outgoing> recent;
   std::unique_ptr<QueueStream> stream;
-  std::uint16_t zone = 0;  ///< its number, for version 0.1; see SessionAttributes
+  std::weak_ptr<const MessageCut> created_after;  ///< see Session::creation_cut()
+  std::uint16_t zone = 0;                         ///< its number, for version 0.1; see SessionAttributes
   bool head_changed = false;
   bool window_changed = false;
   bool listed_urgent = false;

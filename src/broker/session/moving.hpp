@@ -1,10 +1,10 @@
 #pragma once
 // What Delivery must know of a session that moves between nodes.
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +15,7 @@
 #include "broker/session/held_messages.hpp"
 #include "broker/session/new_subscriptions.hpp"
 #include "broker/session/received_messages.hpp"
+#include "broker/session/recent_messages.hpp"
 
 namespace meshmq::broker {
 
@@ -63,9 +64,11 @@ struct Arrival {
   bool relaying = true;
   /// When buffering ends at the latest; once the session has settled, when this state is dropped.
   TimePoint due{};
-  /// What this worker dispatched before this time may have missed the session, even if it had a forwarding
-  /// entry here: that may have relayed to a duplicate.
-  WallMillis installed_at = 0;
+  /// The messages before this cut went to the former owner, so their direct copies are skipped. Null unless
+  /// the session has come by a move.
+  CutPtr cutover;
+  std::optional<DispatchPosition> skipped_until;  ///< the end of those copies
+  CutPtr created_after;                           ///< see Session::creation_cut()
   /// An older session is unreachable, so QoS 2 ids are remembered until the two are merged.
   bool remember = false;
   FormerOwners former_owners;
@@ -79,35 +82,6 @@ class Diversion {
   virtual ~Diversion() = default;
   /// True: the message has been dealt with.
   virtual bool divert(Session& session, const Outgoing& outgoing, Now now) = 0;
-};
-
-/// The ids of the messages that a worker has dispatched last. Hot path: one store per message.
-class RecentMessages {
- public:
-  static constexpr std::size_t capacity = 4096;
-
-  void add(const mqtt::Message& message, WallMillis now) {
-    ring_[next_++ % capacity] = {message.id(), now, message.created_at(), message.qos()};
-  }
-  /// No message so far has been dispatched at this time, or later.
-  WallMillis end() const { return ring_[(next_ - 1) % capacity].at + 1; }
-  /// Calls visit(id, qos) for those dispatched since `oldest` and accepted since `accepted_from`.
-  template <class Visit>
-  void since(WallMillis oldest, WallMillis accepted_from, Visit&& visit) const {
-    for (const Entry& entry : ring_) {
-      if (entry.id != 0 && entry.at >= oldest && entry.accepted >= accepted_from) visit(entry.id, entry.qos);
-    }
-  }
-
- private:
-  struct Entry {
-    std::uint64_t id = 0;
-    WallMillis at = 0;
-    WallMillis accepted = 0;
-    mqtt::QoS qos{};
-  };
-  std::array<Entry, capacity> ring_{};
-  std::size_t next_ = 0;
 };
 
 }  // namespace meshmq::broker

@@ -3,11 +3,12 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.hpp"
 #include "base/hash.hpp"
-#include "base/time.hpp"
+#include "broker/session/watermarks.hpp"
 
 namespace meshmq::broker {
 
@@ -16,43 +17,45 @@ namespace meshmq::broker {
 class NewSubscriptions {
  public:
   bool empty() const { return entries_.empty(); }
-  void add(std::string_view filter, WallMillis at) { add({hash_bytes(filter), at}); }
+  void add(std::string_view filter, CutPtr cut) { add({hash_bytes(filter), std::move(cut)}); }
   void erase(std::string_view filter) {
     std::erase_if(entries_, [&](const Entry& entry) { return entry.filter == hash_bytes(filter); });
   }
-  bool made_after(std::string_view filter, WallMillis time) const {
+  bool made_after(std::string_view filter, const mqtt::Message& message) const {
     for (const Entry& entry : entries_) {
-      if (entry.at > time && entry.filter == hash_bytes(filter)) return true;
+      if (entry.filter == hash_bytes(filter) && entry.cut->covers(message)) return true;
     }
     return false;
   }
 
-  /// Stored times count from the session's creation, which each node converts to its own clock.
-  void write(ByteWriter& w, WallMillis created_at) const {
+  void write(ByteWriter& w) const {
     w.varint(entries_.size());
+    const MessageCut* previous = nullptr;
     for (const Entry& entry : entries_) {
+      const bool repeats = std::exchange(previous, entry.cut.get()) == entry.cut.get();
       w.u64(entry.filter);
-      w.u64(static_cast<std::uint64_t>(entry.at < created_at ? 0 : entry.at - created_at));
+      w.u8(repeats ? 1 : 0);
+      if (!repeats) entry.cut->write(w);
     }
   }
   void read(ByteReader& r) {
-    for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) add(Entry{r.u64(), r.time()});
-  }
-  /// Completes read().
-  void rebase(WallMillis created_at) {
-    for (Entry& entry : entries_) entry.at += created_at;
+    for (std::uint64_t left = r.varint(); left > 0 && r.ok(); --left) {
+      const std::uint64_t filter = r.u64();
+      const bool repeats = r.u8() != 0 && !empty();
+      add(Entry{filter, repeats ? entries_.back().cut : MessageCut::read(r)});
+    }
   }
 
  private:
   static constexpr std::size_t entries_max = 16;
   struct Entry {
     std::uint64_t filter;  ///< its hash
-    WallMillis at;
+    CutPtr cut;
   };
 
   void add(Entry entry) {
     if (entries_.size() == entries_max) entries_.erase(entries_.begin());
-    entries_.push_back(entry);
+    entries_.push_back(std::move(entry));
   }
 
   std::vector<Entry> entries_;

@@ -108,11 +108,14 @@ struct Session {
   WallMillis created_at = 0;
   WallMillis connected_at = 0;
   WallMillis disconnected_at = 0;
-  WallMillis arrived_at = 0;  ///< from another node; 0: made here
-  /// All subscriptions are older than this; earlier messages may have missed the newest one.
-  WallMillis subscribed_at = 0;
-  TimePoint detached_at{};  ///< valid while offline
-  TimePoint deadline{};     ///< its entry in the registry's schedule; TimePoint{}: none
+  /// Unique in the cluster, and the same in its snapshots and replicas; 0: an older version has stored it.
+  std::uint64_t id = 0;
+  /// Earlier messages may have missed the session, even if it had a forwarding entry here: that may have
+  /// relayed to a duplicate.
+  DispatchPosition installed_at = 0;
+  DispatchPosition subscribed_at = 0;  ///< earlier messages may have missed its newest subscription
+  TimePoint detached_at{};             ///< valid while offline
+  TimePoint deadline{};                ///< its entry in the registry's schedule; TimePoint{}: none
 
   /// [MQTT5 4.1] Of both kinds.
   std::size_t subscription_count() const { return subscriptions.size() + (shared ? shared->size() : 0); }
@@ -120,6 +123,12 @@ struct Session {
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
   bool has_paged() const { return queue && queue->has_paged(); }
+  const MessageCut* cutover() const { return arrival ? arrival->cutover.get() : nullptr; }
+  /// Hints that this cut covers are older than the session. Null: unknown, or too long ago to matter.
+  CutPtr creation_cut() const {
+    if (arrival && arrival->created_after) return arrival->created_after;
+    return journal ? journal->created_after.lock() : nullptr;
+  }
   /// Frees the memory of a past burst. Called periodically.
   void trim() {
     if (!has_waiting()) queue.reset();

@@ -15,9 +15,52 @@ constexpr unsigned attribute_ids_uncertain = 4;
 constexpr unsigned attribute_interrupted = 64;
 constexpr unsigned attribute_length_set = 128;
 
+enum class AttributeTag : std::uint8_t { identity = 1, new_subscriptions = 2, move = 3 };
+
+template <class Write>
+void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
+  std::string value;
+  ByteWriter field(value);
+  write(field);
+  w.u8(static_cast<std::uint8_t>(tag));
+  w.varint(value.size());
+  w.bytes(value);
+}
+
+void write_tagged_attributes(ByteWriter& out, const Session& session, const MoveAttributes* move) {
+  write_attribute(out, AttributeTag::identity, [&](ByteWriter& w) { w.u64(session.id); });
+  if (session.arrival && !session.arrival->new_subscriptions.empty())
+    write_attribute(out, AttributeTag::new_subscriptions,
+                    [&](ByteWriter& w) { session.arrival->new_subscriptions.write(w); });
+  if (move == nullptr) return;
+  write_attribute(out, AttributeTag::move, [&](ByteWriter& w) {
+    w.u64(static_cast<std::uint64_t>(move->exported_at));
+    w.bytes32(move->watermarks);
+    w.u8(move->created_after ? 1 : 0);
+    if (move->created_after) move->created_after->write(w);
+  });
+}
+
+bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes& attributes) {
+  ByteReader r(value);
+  switch (tag) {
+    case AttributeTag::identity:
+      attributes.id = r.u64();
+      break;
+    case AttributeTag::new_subscriptions:
+      attributes.new_subscriptions.read(r);
+      break;
+    case AttributeTag::move:
+      attributes.move = MoveAttributes{r.time(), std::string(r.bytes32())};
+      if (r.u8() != 0) attributes.move->created_after = MessageCut::read(r);
+      break;
+  }
+  return r.ok();
+}
+
 }  // namespace
 
-std::string encode_attributes(const Session& session) {
+std::string encode_attributes(const Session& session, const MoveAttributes* move) {
   const SavedZone zone = SavedZone::of(*session.zone);
   const bool ids_uncertain = session.journal && session.journal->qos2_ids;
   std::string bytes;
@@ -30,8 +73,8 @@ std::string encode_attributes(const Session& session) {
                                  (session.online || session.interrupted ? attribute_interrupted : 0U) |
                                  (zone.durable_sessions ? attribute_durable : 0U) |
                                  (ids_uncertain ? attribute_ids_uncertain : 0U)));
-  if (session.arrival && !session.arrival->new_subscriptions.empty())
-    session.arrival->new_subscriptions.write(w, session.created_at);
+  w.varint(0);  // version 0.2 lists the times of subscriptions here
+  write_tagged_attributes(w, session, move);
   return bytes;
 }
 
@@ -47,8 +90,16 @@ SessionAttributes decode_attributes(std::string_view bytes) {
   attributes.zone.queue_store_qos0 = (flags & attribute_store_qos0) != 0;
   attributes.zone.durable_sessions = (flags & attribute_durable) != 0;
   attributes.packet_ids_uncertain = (flags & attribute_ids_uncertain) != 0;
-  if (!r.at_end()) attributes.new_subscriptions.read(r);
+  if (!r.at_end()) (void)r.bytes(r.varint() * 2 * sizeof(std::uint64_t));
+  while (r.ok() && !r.at_end()) {
+    const auto tag = static_cast<AttributeTag>(r.u8());
+    if (!read_attribute(tag, r.bytes(r.varint()), attributes)) return {};
+  }
   return r.ok() ? attributes : SessionAttributes();
+}
+
+void apply_attributes(const SessionAttributes& attributes, Session& session) {
+  session.id = attributes.id;
 }
 
 }  // namespace meshmq::broker

@@ -1,6 +1,8 @@
 #pragma once
 // The extensible part of a stored session, shared by its journal head and its snapshot.
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -11,17 +13,28 @@ namespace meshmq::broker {
 
 struct Session;
 
-/// Form: docs/wire/session-v1.md. New fields go to the end; readers ignore what they do not know.
+/// What only the snapshot of a move carries.
+struct MoveAttributes {
+  WallMillis exported_at = 0;  ///< by the former owner's clock, which makes its other times ages
+  std::string watermarks{};    ///< Watermarks::write()
+  CutPtr created_after{};
+};
+
+/// Form: docs/wire/session-v1.md. New fields get a tag; readers skip those that they do not know.
 struct SessionAttributes {
   SavedZone zone{};
   bool packet_ids_uncertain = false;  ///< see Qos2Ids
   bool interrupted = false;           ///< see Session
   NewSubscriptions new_subscriptions{};
+  std::uint64_t id = 0;
+  std::optional<MoveAttributes> move{};
 };
 
 /// The session must have a zone.
-std::string encode_attributes(const Session& session);
+std::string encode_attributes(const Session& session, const MoveAttributes* move = nullptr);
 /// Missing or damaged attributes are the defaults: that is no reason to lose the session.
 SessionAttributes decode_attributes(std::string_view bytes);
+/// Sets the members of a decoded session that do not depend on its node.
+void apply_attributes(const SessionAttributes& attributes, Session& session);
 
 }  // namespace meshmq::broker

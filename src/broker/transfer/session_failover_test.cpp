@@ -133,10 +133,10 @@ TEST_F(Recovery, AnotherUserDoesNotInheritHeldMessagesThatTheAclDeniesIt) {
 
 TEST_F(Recovery, AtTheLimitMessagesAreQueuedAsTheyArrive) {
   Config config;
-  config.queue_bytes_max = 2 * SessionTransfer::held_bytes_max;
+  config.queue_bytes_max = 2 * ArrivalBuffer::held_bytes_max;
   crash(config);
   transfer().hold_for_restored(true, h->now);
-  h->delivers(accepted(1, 1, 0, std::string(SessionTransfer::held_bytes_max, 'a')));
+  h->delivers(accepted(1, 1, 0, std::string(ArrivalBuffer::held_bytes_max, 'a')));
   EXPECT_EQ(h->broker.clients().list().at(0).queued, 0U);
   h->delivers(accepted(1, 2, 0, "b"));
   EXPECT_EQ(h->broker.clients().list().at(0).queued, 2U);

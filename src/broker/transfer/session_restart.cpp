@@ -11,7 +11,7 @@ namespace meshmq::broker {
 
 std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t count, Now now) {
   if (!to_snapshot_) {
-    release_all_held(now);
+    arrivals_.release_all_held(now);
     to_snapshot_.emplace();
     for (const Session* session : world_.sessions.sorted()) {
       if (session->expiry_s != 0) to_snapshot_->push_back(session->client_id.str());
@@ -58,8 +58,9 @@ Result<void> SessionTransfer::restore(std::string_view snapshot, Duration grace,
   return {};
 }
 
-SessionTransfer::Incoming SessionTransfer::decode(ReplayedSession& replayed) {
-  Incoming incoming{std::move(replayed.session), {}, replayed.attributes, replayed.state->zone};
+IncomingSession SessionTransfer::decode(ReplayedSession& replayed) {
+  IncomingSession incoming{std::move(replayed.session), {}, replayed.attributes, replayed.state->zone};
+  apply_attributes(incoming.attributes, *incoming.session);
   for (auto& [filter, options] : replayed.subscriptions)
     incoming.subscriptions.push_back({std::move(filter), SubscriptionOptions::unpacked(options)});
   return incoming;
@@ -69,7 +70,7 @@ void SessionTransfer::restore(std::span<ReplayedSession> sessions, Duration grac
   const SubscribeToken token = world_.next_subscribe_token();
   std::vector<SubscribeFilter> filters;
   for (ReplayedSession& replayed : sessions) {
-    Incoming incoming = decode(replayed);
+    IncomingSession incoming = decode(replayed);
     Session& session = install(incoming, Origin::disk, now);
     resume_timers(session, grace, now);
     add_subscriptions(session, incoming.subscriptions, token, filters);

@@ -127,9 +127,11 @@ std::vector<std::uint64_t> seen_by(const Session& session, const RecentMessages*
   // session cannot rule that out, but its journal records exactly what it has received at QoS 2.
   const bool incomplete = session.journal || (session.arrival && session.arrival->remember);
   if (recent != nullptr) {
-    const WallMillis oldest = std::max(now.wall - transit_max_ms, session.subscribed_at);
-    recent->since(oldest, session.arrived_at, [&](std::uint64_t id, mqtt::QoS qos) {
-      if (!incomplete || qos == mqtt::QoS::at_most_once) seen.push_back(id);
+    // For copies that no cut covers. The limit keeps snapshots small.
+    const TimePoint oldest = now.mono - std::chrono::seconds(1);
+    recent->since(session.subscribed_at, session.cutover(), [&](const RecentMessages::Entry& entry) {
+      if (entry.at >= oldest && (!incomplete || entry.qos == mqtt::QoS::at_most_once))
+        seen.push_back(entry.id);
     });
   }
   if (session.arrival)
@@ -202,7 +204,10 @@ bool read_former_owners(std::string_view snapshot, Session& session, Now now, Wa
     const mqtt::PacketId id = r.u16();
     session.awaiting_rel.insert(id, now.mono, r.u32());
   }
-  while (r.ok() && !r.at_end()) session.arrival->inherited.push_back({r.u64(), r.time() + clock_ahead});
+  const std::optional<MoveAttributes> move = snapshot_attributes(snapshot).move;
+  const WallMillis exported_at = move ? move->exported_at : now.wall - clock_ahead;
+  while (r.ok() && !r.at_end())
+    session.arrival->inherited.push_back({r.u64(), now.mono - Duration(exported_at - r.time())});
   return r.ok();
 }
 
@@ -229,7 +234,8 @@ std::string offline_snapshot(Session& session, const RecentMessages* recent, Now
   return snapshot;
 }
 
-std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home) {
+std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home,
+                               Now now) {
   std::string part;
   ByteWriter w(part);
   FormerOwners former_owners = session.arrival ? session.arrival->former_owners : FormerOwners();
@@ -242,7 +248,7 @@ std::string with_former_owners(std::string_view snapshot, const Session& session
   });
   const auto write_id = [&](DedupId entry) {
     w.u64(entry.id);
-    w.u64(static_cast<std::uint64_t>(entry.at));
+    w.u64(static_cast<std::uint64_t>(now.wall - (now.mono - entry.at).count()));
   };
   if (session.journal->dedup_window) session.journal->dedup_window->for_each(write_id);
   std::string whole(1, former_owners_version);
@@ -251,9 +257,9 @@ std::string with_former_owners(std::string_view snapshot, const Session& session
   return whole;
 }
 
-std::string with_attributes(std::string_view snapshot, const Session& session) {
+std::string with_attributes(std::string_view snapshot, const Session& session, const MoveAttributes* move) {
   std::string whole(1, attributes_version);
-  ByteWriter(whole).bytes32(encode_attributes(session));
+  ByteWriter(whole).bytes32(encode_attributes(session, move));
   whole += snapshot;
   return whole;
 }

@@ -29,18 +29,17 @@ struct SavedSubscription {
 /// Its memberships of shared groups, by the groups' names.
 std::vector<SavedSubscription> shared_subscriptions(const Session& session);
 
-/// The longest that a copy of a delivered message may be in transit to the new owner.
-inline constexpr WallMillis transit_max_ms = 1000;
-
 /// The session state of [MQTT5 4.1] and the counters, for a client that is connecting; without the will.
 /// `recent`: the messages dispatched here lately, if the session was here to receive them.
 std::string session_snapshot(Session& session, const RecentMessages* recent, Now now);
 /// The same for a session that stays offline, with its will and the time of its disconnection.
 std::string offline_snapshot(Session& session, const RecentMessages* recent, Now now);
 /// Adds the former owners, now including `home`, and the deduplication window of a durable session.
-std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home);
+std::string with_former_owners(std::string_view snapshot, const Session& session, std::string_view home,
+                               Now now);
 /// The outermost layer of a snapshot.
-std::string with_attributes(std::string_view snapshot, const Session& session);
+std::string with_attributes(std::string_view snapshot, const Session& session,
+                            const MoveAttributes* move = nullptr);
 /// For a node without cluster::wire::feature_attributes.
 std::string_view without_attributes(std::string_view snapshot);
 SessionAttributes snapshot_attributes(std::string_view snapshot);

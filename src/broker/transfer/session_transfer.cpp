@@ -32,26 +32,7 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   }
   // After a clean start, the previous session's forwarding entry may still be here.
   end_leaving(client_id);
-  release_held(*session, now);
-  forget_old_ids(*session, now);
-  // Messages dispatched here while the session was elsewhere are recent too, but it has not received them.
-  const bool fresh = session->moving == Moving::arriving && session->arrival->relaying;
-  if (fresh) {
-    drain(*session, now);
-    session->arrival->relaying = false;
-  }
-  const RecentMessages* recent = fresh ? nullptr : &world_.dispatcher.recent();
-  std::string snapshot;
-  if (departure == Departure::to_client) {
-    // [MQTT-3.1.3-9] The client has reconnected before the will delay expired.
-    life_.drop_will(*session);
-    snapshot = session_snapshot(*session, recent, now);
-  } else {
-    life_.drop_delegated_will(*session);
-    snapshot = offline_snapshot(*session, recent, now);
-  }
-  if (session->journal) snapshot = with_former_owners(snapshot, *session, world_.config.node_name);
-  snapshot = with_attributes(snapshot, *session);
+  std::string snapshot = snapshot_for_move(*session, departure, now);
   world_.journal.unpin(*session);
   Leaving leaving{world_.sessions.extract(*session), shared_subscriptions(*session), departure};
   // A session is a group member on one node only. A message picked for it here from now on goes to another
@@ -65,14 +46,30 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
   return snapshot;
 }
 
-/// Arrival's ids have no age and every move extends their life, so they would pile up in a session that keeps
-/// moving. In a healthy cluster no copy is as late as the deduplication window.
-void SessionTransfer::forget_old_ids(Session& session, Now now) const {
-  if (session.moving != Moving::settled || !world_.journal.dedup_ids_expire()) return;
-  MessageIds& ids = session.arrival->received.ids();
-  const TimePoint settled_at = session.arrival->due - world_.config.message_lateness_max;
-  if (settled_at + SessionJournal::dedup_retention <= now.mono || ids.size() >= buffered_max)
-    ids = MessageIds();
+std::string SessionTransfer::snapshot_for_move(Session& session, Departure departure, Now now) {
+  arrivals_.release_held(session, now);
+  arrivals_.forget_old_ids(session, now);
+  // Messages dispatched here while the session was elsewhere are recent too, but it has not received them.
+  const bool fresh = ArrivalBuffer::is_relayed_to(session);
+  if (fresh) {
+    arrivals_.drain(session, now);
+    session.arrival->relaying = false;
+  }
+  const RecentMessages* recent = fresh ? nullptr : &world_.dispatcher.recent();
+  std::string snapshot;
+  if (departure == Departure::to_client) {
+    // [MQTT-3.1.3-9] The client has reconnected before the will delay expired.
+    life_.drop_will(session);
+    snapshot = session_snapshot(session, recent, now);
+  } else {
+    life_.drop_delegated_will(session);
+    snapshot = offline_snapshot(session, recent, now);
+  }
+  if (session.journal) snapshot = with_former_owners(snapshot, session, world_.config.node_name, now);
+  MoveAttributes move{.exported_at = now.wall, .created_after = session.creation_cut()};
+  ByteWriter watermarks(move.watermarks);
+  world_.dispatcher.watermarks().write(watermarks);
+  return with_attributes(snapshot, session, &move);
 }
 
 bool SessionTransfer::cancel_inbound_qos2(std::string_view client_id, Now now) {
@@ -165,7 +162,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
     Arrival& arrival = *leaving.forwarder->arrival;
     arrival.relaying = arriving;
     leaving.forwarder->moving = arriving || arrival.remember ? Moving::arriving : Moving::settled;
-    if (leaving.forwarder->moving == Moving::settled) linger(*leaving.forwarder, now);
+    if (leaving.forwarder->moving == Moving::settled) arrivals_.settle(*leaving.forwarder, now);
   } else {
     leaving.forwarder->moving = Moving::none;
   }
@@ -189,14 +186,14 @@ void SessionTransfer::join_group(Session& session, const SavedSubscription& want
 
 // ---------------------------------------------------------------- new owner
 
-Result<SessionTransfer::Incoming> SessionTransfer::decode(std::string_view snapshot, Now now,
-                                                          WallMillis clock_ahead) {
-  Incoming incoming{.attributes = snapshot_attributes(snapshot)};
+Result<IncomingSession> SessionTransfer::decode(std::string_view snapshot, Now now, WallMillis clock_ahead) {
+  IncomingSession incoming{.attributes = snapshot_attributes(snapshot)};
   incoming.session->client_id = snapshot_client_id(snapshot);
   if (incoming.session->client_id.empty())
     return fail(Errc::malformed, "session snapshot without a client id");
   auto subscriptions = restore_session(snapshot, *incoming.session, now, clock_ahead);
   if (!subscriptions) return tl::unexpected<Error>(subscriptions.error());
+  apply_attributes(incoming.attributes, *incoming.session);
   incoming.subscriptions = std::move(*subscriptions);
   return incoming;
 }
@@ -205,42 +202,44 @@ Result<bool> SessionTransfer::import(std::string_view snapshot, Now now, bool ne
                                      BacklogId backlog) {
   auto incoming = decode(snapshot, now, clock_ahead);
   if (!incoming) return tl::unexpected<Error>(incoming.error());
+  if (incoming->attributes.move) {
+    ByteReader watermarks(incoming->attributes.move->watermarks);
+    world_.dispatcher.watermarks().merge(watermarks);
+  }
   const bool subscribed = !incoming->subscriptions.empty();
   arrive(std::move(*incoming), Origin::move, newer, backlog, now);
   return subscribed;
 }
 
-Session& SessionTransfer::arrive(Incoming incoming, Origin origin, bool newer, BacklogId backlog, Now now) {
+Session& SessionTransfer::arrive(IncomingSession incoming, Origin origin, bool newer, BacklogId backlog,
+                                 Now now) {
   const std::string client_id = incoming.session->client_id.str();
   bool ids_uncertain = incoming.attributes.packet_ids_uncertain;
   const Session* resident = world_.sessions.find(client_id);
-  const bool in_pages = resident != nullptr && merges_in_pages(*resident, backlog, newer);
+  const bool in_pages = resident != nullptr && merger_.merges_in_pages(*resident, backlog, newer);
   if (resident != nullptr && !in_pages) backlogs_.unstage(backlog, *incoming.session);
   std::optional<std::string> older;
   if (newer) older = export_snapshot(client_id, now);
   Session* local = world_.sessions.find(client_id);
+  incoming.meets_forwarder = leaving_.contains(client_id);
   if (in_pages) {
-    begin_paged_merge(*local, incoming, backlog, now);
+    merger_.begin_paged_merge(*local, incoming, backlog, now);
   } else if (local != nullptr) {
-    strip_if_same_session(*local, *incoming.session, incoming.subscriptions);
-    strip_if_other_identity(*local, incoming);
-    merge(*local, *incoming.session, incoming.subscriptions, now);
+    merger_.merge(*local, incoming, now);
   } else {
     local = &install(incoming, origin, now);
     backlogs_.adopt(backlog, *local);
   }
   Session& session = *local;
-  session.arrival->due = now.mono + buffering_max;
-  buffering_.emplace_back(session.arrival->due, client_id);
+  arrivals_.begin(session, now);
   // If the session has been here before, its forwarding entry may end once its filters have a subscriber.
   subscribe_all(session, incoming.subscriptions);
   if (older) {
     auto other = decode(*older, now);
     MESHMQ_ASSERT(other, "it was written a moment ago");
     ids_uncertain = ids_uncertain || other->attributes.packet_ids_uncertain;
-    strip_if_same_session(session, *other->session, other->subscriptions);
-    strip_if_other_identity(session, *other);
-    merge(session, *other->session, other->subscriptions, now);
+    other->meets_forwarder = true;
+    merger_.merge(session, *other, now);
     subscribe_all(session, other->subscriptions);
   }
   end_leaving(client_id);

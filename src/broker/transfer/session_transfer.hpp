@@ -21,7 +21,9 @@
 #include "broker/channel/session_life.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/transfer/arrival_buffer.hpp"
 #include "broker/transfer/backlog_transfer.hpp"
+#include "broker/transfer/session_merger.hpp"
 #include "broker/transfer/session_snapshot.hpp"
 
 namespace meshmq::broker {
@@ -38,16 +40,8 @@ struct ReplayedSession;
 /// node::SessionMoves decides which node owns it, and when each stage begins. Thread rule: one owner.
 class SessionTransfer final : public Diversion {
  public:
-  /// Buffered direct messages of one arriving session; at this number they are released.
-  static constexpr std::size_t buffered_max = 100'000;
-  /// The HeldMessages of all sessions together are released at this size, or at `buffered_max` copies.
-  static constexpr std::size_t held_bytes_max = 64 * 1024 * 1024;
-  /// How long direct messages wait for a former owner that does not answer, to preserve their order.
-  static constexpr Duration buffering_max = std::chrono::seconds(3);
   /// How long a straggler waits for the messages that it would overtake.
   static constexpr Duration straggler_wait = Duration(200);
-  /// QoS 2 ids that a session remembers while an older one is unreachable; later ones may be duplicated.
-  static constexpr std::size_t remembered_max = 10'000;
 
   SessionTransfer(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
       : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {
@@ -82,6 +76,7 @@ class SessionTransfer final : public Diversion {
   void caught_up(std::string_view client_id, Now now);
   void arrival_over(std::string_view client_id, Now now);
   void tick(Now now);
+  ArrivalBuffer& arrivals() { return arrivals_; }
 
   // --- disk: session_restart.cpp
   /// Up to `count` more persistent in-memory sessions, by client id; none: that was all. Durable ones write
@@ -95,7 +90,7 @@ class SessionTransfer final : public Diversion {
   /// See SessionJournal::begin(). Sessions that were restored from snapshots become durable.
   void begin_journal(RowNumber first);
   /// While on, restored sessions collect their messages in HeldMessages.
-  void hold_for_restored(bool on, Now now);
+  void hold_for_restored(bool on, Now now) { arrivals_.hold_for_restored(on, now); }
 
   // --- failover: session_failover.cpp
   /// As import(), for a session from a replica.
@@ -115,7 +110,7 @@ class SessionTransfer final : public Diversion {
   /// The same before a session arrives, for what a merge with the one that is here needs in memory.
   bool load_for_merge(std::string_view client_id, BacklogId backlog, bool newer);
   /// After a session has arrived: merges the next page of its long queue. False: call again after page_in().
-  bool continue_merge(std::string_view client_id, Now now);
+  bool continue_merge(std::string_view client_id, Now now) { return merger_.continue_merge(client_id, now); }
   /// Starts to stream the queue if it is long, and closes the client's connection. True: it is being
   /// streamed.
   bool begin_stream(std::string_view client_id, Departure departure, Now now);
@@ -134,24 +129,18 @@ class SessionTransfer final : public Diversion {
   }
 
  private:
-  /// A session that belongs to no worker yet, whether it was a snapshot or rows of a journal.
-  struct Incoming {
-    std::unique_ptr<Session> session = std::make_unique<Session>();
-    std::vector<SavedSubscription> subscriptions{};
-    SessionAttributes attributes{};
-    std::size_t zone_index = 0;  ///< in a journal of version 0.1
-  };
   enum class Origin : std::uint8_t {
     move,     ///< its former owner relays messages
     replica,  ///< hints that were stored for its primary follow
     disk,     ///< this node's own, at a start
   };
-  static Result<Incoming> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0);
-  static Incoming decode(ReplayedSession& replayed);
+  static Result<IncomingSession> decode(std::string_view snapshot, Now now, WallMillis clock_ahead = 0);
+  static IncomingSession decode(ReplayedSession& replayed);
+  std::string snapshot_for_move(Session& session, Departure departure, Now now);
   /// The one way into the registry. The subscriptions are left to the caller.
-  Session& install(Incoming& incoming, Origin origin, Now now);
+  Session& install(IncomingSession& incoming, Origin origin, Now now);
   /// Installs the session, or merges it with the one that is here.
-  Session& arrive(Incoming incoming, Origin origin, bool newer, BacklogId backlog, Now now);
+  Session& arrive(IncomingSession incoming, Origin origin, bool newer, BacklogId backlog, Now now);
   /// Schedules the will and the expiry of a session from the disk, for no sooner than after `grace`.
   void resume_timers(Session& session, Duration grace, Now now);
   void complete_journal(Session& session);
@@ -160,66 +149,10 @@ class SessionTransfer final : public Diversion {
   /// Appends to `filters` what the router must be told.
   void add_subscriptions(Session& session, const std::vector<SavedSubscription>& subscriptions,
                          SubscribeToken token, std::vector<SubscribeFilter>& filters);
-  /// Selects messages that a session is not to inherit; empty: none.
-  using Unwanted = std::function<bool(Session&, const Outgoing&)>;
-  /// A long queue that is merged page by page after the rest of its session. Its source keeps it meanwhile.
-  struct PagedMerge {
-    BacklogId backlog = 0;
-    std::uint64_t serial = 0;     ///< of the session here
-    WallMillis connected_at = 0;  ///< of that session, at the start
-    Unwanted needless{};
-    bool other_identity = false;
-    /// By sessions of earlier merges. The other session's own ids include the messages of its queue.
-    MessageIds delivered_earlier{};
-    /// Queued here, and either delivered by the other session or still in its queue.
-    std::vector<Outgoing> suspects{};
-  };
-  bool merges_in_pages(const Session& local, BacklogId backlog, bool newer);
-  void begin_paged_merge(Session& session, Incoming& incoming, BacklogId backlog, Now now);
-  void merge_paged_message(Session& session, const PagedMerge& merging, Outgoing outgoing, Now now);
-  void end_paged_merge(Session& session, const PagedMerge& merging);
-
-  /// `complete`: `other` has all its queued messages.
-  void merge(Session& session, Session& other, const std::vector<SavedSubscription>& of_other, Now now,
-             bool complete = true);
-  /// If `other` is an unused replica of this very session, keeps only its messages that are still wanted and
-  /// have not been delivered. Returns the test for the others.
-  Unwanted strip_if_same_session(Session& session, Session& other, std::vector<SavedSubscription>& of_other);
-  /// Removes from `incoming` what `session` may not inherit, if user, zone or mountpoint differ: true.
-  bool strip_if_other_identity(Session& session, Incoming& incoming);
-  /// Since the session arrived here.
-  void note_delivered(const Session& session, Delivered& delivered) const;
-  void drop_delivered_by_merged(Session& session);
-  /// The message was accepted before all subscriptions that match it, which may have newer ones by now.
-  bool predates_subscriptions(Session& session, const mqtt::Message& message) const;
   void relayed(std::string_view client_id, Outgoing outgoing, Relayed how, Now now);
   bool is_known(std::string_view client_id, const Outgoing& outgoing) const;
   void keep(Session& forwarder, Outgoing outgoing);
-  /// For Arrival::buffered.
-  Outgoing provisional(Session& session, Outgoing outgoing);
-  void linger(Session& session, Now now);
-  void drain(Session& session, Now now);
   void join_group(Session& session, const SavedSubscription& wanted);
-  void forget_old_ids(Session& session, Now now) const;
-
-  // --- session_holding.cpp
-  struct Holding {
-    bool restored = false;
-    TimePoint paused_until{};  ///< after a limit was reached
-    std::vector<std::string> client_ids{};
-    std::size_t copies = 0;
-    std::size_t bytes = 0;
-    std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
-  };
-  /// The session is being promoted, or a replica is being merged into it.
-  static bool awaits_hints(const Session& session) {
-    return session.arrival && session.arrival->buffering && session.arrived_at == 0;
-  }
-  /// False: a limit is reached, and the caller delivers the message.
-  bool hold(Session& session, Outgoing outgoing, Now now);
-  void release_held(Session& session, Now now);
-  void release_all_held(Now now);
-  void forget_released();
 
   struct Leaving {
     std::unique_ptr<Session> forwarder;
@@ -234,9 +167,9 @@ class SessionTransfer final : public Diversion {
   Closing& closing_;
   Subscribing& subscribing_;
   BacklogTransfer backlogs_{world_};
-  Holding holding_;
+  ArrivalBuffer arrivals_{world_};
+  SessionMerger merger_{world_, arrivals_, backlogs_};
   std::map<std::string, Leaving, std::less<>> leaving_;
-  std::map<std::string, PagedMerge, std::less<>> merging_;
   std::map<SubscribeToken, std::string> adopting_;
   struct Straggler {
     TimePoint due;
@@ -244,10 +177,6 @@ class SessionTransfer final : public Diversion {
     Outgoing outgoing;
   };
   std::deque<Straggler> stragglers_;
-  /// When arriving sessions stop buffering, unless they have arrived again since.
-  std::deque<std::pair<TimePoint, std::string>> buffering_;
-  /// When completed arrivals are forgotten, because no late copy can come any more.
-  std::deque<std::pair<TimePoint, std::string>> lingering_;
   /// Client ids that snapshot_for_shutdown() has not reached yet, in reverse order.
   std::optional<std::vector<std::string>> to_snapshot_;
 };

@@ -115,8 +115,7 @@ TEST_F(Transfer, WhatReachesTheOldHomeFollowsInOrderAndOnce) {
   EXPECT_FALSE(old_home.router.has_route("t"));
   new_home.broker.transfer().arrival_over("a", new_home.now);
   directly({.topic = "t", .payload = "7", .id = 7});
-  new_home.delivers({.topic = "t", .payload = "8", .created_at = new_home.now.wall - 1000, .id = 8});
-  EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' payload='7'")) << "8 was sent before it moved";
+  EXPECT_EQ(a.receives(), lines("PUBLISH topic='t' payload='7'"));
 }
 
 TEST_F(Transfer, WhatTheStubCatchesOfASessionThatIsBackComesBehindWhatGoesTheLongWay) {

@@ -161,8 +161,10 @@ struct AssignWills {
 struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;
 };
-/// See HintReplay::expect_stragglers().
-struct ExpectStragglers {};
+/// See UnflushedPeers.
+struct ExpectStragglers {
+  std::uint64_t round = 0;
+};
 /// Where the cluster's durable sessions are, as far as this node knows: see HintReplay.
 struct SessionPlacement {
   bool any_durable = false;

@@ -203,6 +203,8 @@ struct FlushBarrierPassed {
   std::string node;
   std::uint64_t round = 0;
 };
+/// A barrier that the worker waits for may have been lost with its link.
+struct FlushBarrierWanted {};
 // --- wills, replicated in case this node fails: Wills
 struct WillLeft {
   std::string client_id;
@@ -249,11 +251,11 @@ using ToControl =
           DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
           std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
           SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
-          SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
-          SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
-          SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, QuotaUsed,
-          SubscriberGone, ToControlIntegration>;
+          SessionRelay, SessionAdopted, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped,
+          SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+          HintsHandedOver, QuotaUsed, SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 

@@ -13,6 +13,7 @@
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/forward_links.hpp"
 #include "node/forwarding/handover_wire.hpp"
+#include "node/forwarding/unflushed_peers.hpp"
 
 namespace meshmq::node {
 
@@ -47,13 +48,11 @@ class HintReplay {
   const std::vector<std::string>& partitioned() const { return placement_->partitioned; }
   /// True: the message was written, and its acknowledgement must wait for the commit.
   bool keep(const std::string& node, const mqtt::MessagePtr& message);
-  /// Sessions have left this node's disk while a link was stalled. Messages that are delayed on it now need
-  /// hints when they arrive, because forwarding entries relay from memory only.
-  void expect_stragglers(Now now) { stragglers_before_ = now.wall - held_up_min; }
+  UnflushedPeers& unflushed() { return unflushed_; }
   /// For a message from another node, whose sessions here may have left or may yet be discarded.
   bool keep_forwarded(const mqtt::MessagePtr& message) {
-    return (message->created_at() < stragglers_before_ || placement_->awaits_promotion) &&
-           !are_in(*message) && !is_handover(*message) && keep(worker_.config.name, message);
+    return (unflushed_.is_straggler(*message) || placement_->awaits_promotion) && !are_in(*message) &&
+           !is_handover(*message) && keep(worker_.config.name, message);
   }
   /// `has_all(node)`: no message waits for that node itself any more.
   void advance(const std::function<bool(const std::string&)>& has_all, Now now);
@@ -68,8 +67,6 @@ class HintReplay {
  private:
   /// No client can publish to it [MQTT-1.5.4-2].
   static constexpr std::string_view hints_topic{"$\0late", 6};
-  /// Half of SessionMoves::settle_wait; the other half allows for clock error.
-  static constexpr WallMillis held_up_min = 100;
 
   struct Box {
     std::deque<broker::JournalHint> hints;
@@ -96,7 +93,7 @@ class HintReplay {
   std::map<std::string, std::vector<broker::JournalHint>> parked_;
   std::map<Slot, std::uint64_t> last_offers_;  ///< sequence numbers on the links
   std::size_t uncommitted_here_ = 0;
-  WallMillis stragglers_before_ = 0;
+  UnflushedPeers unflushed_;
   bool placed_ = false;
 };
 

@@ -46,6 +46,7 @@ void WorkerIntegration::Parts::handle(const Received& m, Now now) {
   parts.publisher = publisher;
   parts.created_at = now.wall;
   parts.id = publishing.next_message_id();
+  parts.sequenced = true;
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   broker::RuleOutputs outputs;
   if (m.source.empty()) outputs.push_back(message);

@@ -8,6 +8,7 @@
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/lane_name.hpp"
 #include "broker/lanes.hpp"
+#include "broker/session/older_nodes.hpp"
 #include "rule/actions/field_template.hpp"
 #include "topic/system_topic.hpp"
 
@@ -124,11 +125,8 @@ void WorkerLanes::add_dead_letter(const mqtt::Message& message, const rule::Batc
 /// The batch stays in the lane until its dead letters are committed. A refusal is retried with the next tick.
 void WorkerLanes::publish_dead_letters(const std::string& name, Lane& lane, Now now) {
   broker::RuleOutputs outputs = *std::exchange(lane.dead_letters, std::nullopt);
-  // A session that has moved since the first attempt ignores messages that are older than its arrival.
-  for (mqtt::MessagePtr& output : outputs) {
-    mqtt::MessageParts parts = output->parts();
-    if (std::exchange(parts.created_at, now.wall) != now.wall) output = mqtt::Message::make(parts);
-  }
+  for (mqtt::MessagePtr& output : outputs)
+    output = mqtt::Message::make(broker::older_nodes::redated(*output, now));
   const auto done = [this, name, outputs](broker::PublishRefusal refusal) {
     if (refusal == broker::PublishRefusal::none) return finish(name);
     lanes_[name].dead_letters = outputs;

@@ -215,6 +215,8 @@ Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAc
   if (was_delayed && topic::is_delayed(republished_.topic))
     return fail(Errc::refused, "a message that a rule has delayed is not delayed again");
   const std::string_view root = of_event ? std::string_view(action.id) : step.event_root;
+  // Its id is that of the original plus a constant, and the two are routed together.
+  const bool sequenced = event != nullptr && !of_event && event->message->sequenced();
   mqtt::MessagePtr message = mqtt::Message::make({.topic = republished_.topic,
                                                   .payload = republished_.payload,
                                                   .properties = republished_.properties,
@@ -223,7 +225,8 @@ Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAc
                                                   .retain = republished_.retain,
                                                   .expiry_s = republished_.expiry_s,
                                                   .created_at = now_.wall,
-                                                  .id = input.id});
+                                                  .id = input.id,
+                                                  .sequenced = sequenced});
   if (Result<void> added = add_output(message); !added) return added;
   if (!republished_.direct && !topic::is_delayed(republished_.topic))
     pending_.push_back({std::move(message), step.hops + 1, action.id, root});

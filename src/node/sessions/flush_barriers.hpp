@@ -39,6 +39,7 @@ class FlushBarriers final : public ControlPart {
   }
   bool has_passed(std::uint64_t round) const { return round <= passed_; }
   void handle(const FlushBarrierPassed& m, Now now);
+  void handle(const FlushBarrierWanted&, Now) { ask(); }
   void peer(const PeerEvent& event, Now now) override;
   void write_rows(Now now) override;
   /// Another node asks.

@@ -44,8 +44,9 @@ class SessionMovesPorts {
   virtual bool promote_replica(const std::string&) { return false; }
   /// A replica is about to be promoted whose primary has no directory rows, or outdated ones.
   virtual bool rows_are_missing() { return false; }
-  /// Durable sessions have left while messages for them may still be in transit to this node.
-  virtual void expect_stragglers() {}
+  /// Durable sessions have left while messages for them may still be in transit to this node, ahead of
+  /// this round of flush barriers.
+  virtual void expect_stragglers(std::uint64_t) {}
   /// No member is unreachable.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;
@@ -72,7 +73,7 @@ struct MoveTimeouts {
   /// For wire::Adopted after the snapshot was sent.
   static constexpr Duration adopt_wait = std::chrono::seconds(15);
   /// A session that has arrived may move on after this time, even without wire::CaughtUp.
-  static constexpr Duration catch_up_wait = broker::SessionTransfer::buffering_max;
+  static constexpr Duration catch_up_wait = broker::ArrivalBuffer::buffering_max;
   /// Messages that were matched with the old routes are in transit for no longer than this...
   static constexpr Duration settle_wait = Duration(200);
   /// ... except for stragglers, for which the forwarding entry stays this long.

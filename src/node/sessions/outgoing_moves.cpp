@@ -233,7 +233,7 @@ void OutgoingMoves::drop_obsolete_barriers() {
 }
 
 void OutgoingMoves::tick(Now now) {
-  bool unflushed = false;
+  std::uint64_t unflushed = 0;
   std::set<std::string> complete;
   std::set<std::string> ready;
   std::set<std::string> stalled;
@@ -243,13 +243,15 @@ void OutgoingMoves::tick(Now now) {
     if (out.phase == Phase::streaming && age >= MoveTimeouts::page_wait) stalled.insert(client_id);
     if (out.phase == Phase::sent && age >= MoveTimeouts::adopt_wait) out.phase = Phase::adopted;
     if (out.phase == Phase::adopted && age >= MoveTimeouts::settle_wait) {
-      unflushed = unflushed || out.awaits_commit;
+      if (out.awaits_commit)
+        unflushed = std::max(
+            unflushed, out.flush_barrier != 0 ? out.flush_barrier : context_.ports.request_flush_barrier());
       send_caught_up(out);
     }
     if (out.phase == Phase::caught_up && !out.awaits_commit && !forwarder_is_needed(out, now))
       complete.insert(client_id);
   }
-  if (unflushed) context_.ports.expect_stragglers();
+  if (unflushed != 0) context_.ports.expect_stragglers(unflushed);
   drop_obsolete_barriers();
   for (const std::string& client_id : stalled) cancel_stream(exports_.find(client_id), now);
   for (const std::string& client_id : ready) start_if_waiting(client_id, now);

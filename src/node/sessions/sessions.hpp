@@ -82,7 +82,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
     return on_replica_wanted && on_replica_wanted(node);
   }
   bool rows_are_missing() override { return lacks_rows && lacks_rows(); }
-  void expect_stragglers() override { tell_workers(ports_, config_.workers, ExpectStragglers{}); }
+  void expect_stragglers(std::uint64_t round) override {
+    tell_workers(ports_, config_.workers, ExpectStragglers{round});
+  }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }

@@ -1,0 +1,90 @@
+#pragma once
+// Orders and deduplicates the messages of sessions that have moved here, failed over or been restored.
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/channel/world.hpp"
+
+namespace meshmq::broker {
+
+/// A message can reach such a session in three ways. It gets relayed messages first, then hints, then direct
+/// messages, and each message once. The state of one session is its Arrival. Thread rule: one owner.
+class ArrivalBuffer {
+ public:
+  /// Buffered direct messages of one arriving session; at this number they are released.
+  static constexpr std::size_t buffered_max = 100'000;
+  /// The HeldMessages of all sessions together are released at this size, or at `buffered_max` copies.
+  static constexpr std::size_t held_bytes_max = 64 * 1024 * 1024;
+  /// How long direct messages wait for a former owner that does not answer, to preserve their order.
+  static constexpr Duration buffering_max = std::chrono::seconds(3);
+  /// QoS 2 ids that a session remembers while an older one is unreachable; later ones may be duplicated.
+  static constexpr std::size_t remembered_max = 10'000;
+
+  explicit ArrivalBuffer(World& world) : world_(world) {}
+
+  // --- stages; the session must have an Arrival
+  /// Direct messages are buffered until drain(), or for `buffering_max`.
+  void begin(Session& session, Now now);
+  void drain(Session& session, Now now);
+  /// Nobody relays any more. The Arrival is kept for as long as a late copy may come.
+  void settle(Session& session, Now now);
+  /// From now on the session takes all direct copies.
+  void drop_cutover(Session& session) const;
+  void tick(Now now);
+
+  // --- messages
+  /// True: the message was routed before the session arrived, so its copy went to the former owner.
+  bool skips(Session& session, const mqtt::Message& message) const;
+  /// False: the caller delivers it.
+  bool take_direct(Session& session, const Outgoing& outgoing, Now now);
+  void take_relayed(Session& session, Outgoing outgoing, Relayed how, Now now);
+  void take_hint(Session& session, Outgoing outgoing, Now now);
+  /// The message was routed before all subscriptions that match it, which may have newer ones by now.
+  bool predates_subscriptions(Session& session, const mqtt::Message& message) const;
+
+  /// While on, restored sessions collect their messages in HeldMessages.
+  void hold_for_restored(bool on, Now now);
+  void release_held(Session& session, Now now);
+  void release_all_held(Now now);
+  /// Before a snapshot.
+  void forget_old_ids(Session& session, Now now) const;
+
+  static bool is_relayed_to(const Session& session) {
+    return session.moving == Moving::arriving && session.arrival->relaying;
+  }
+  /// The session is being promoted, or a replica is being merged into it.
+  static bool awaits_hints(const Session& session) {
+    return session.arrival && session.arrival->buffering && !session.arrival->cutover;
+  }
+
+ private:
+  struct Holding {
+    bool restored = false;
+    TimePoint paused_until{};  ///< after a limit was reached
+    std::vector<std::string> client_ids{};
+    std::size_t copies = 0;
+    std::size_t bytes = 0;
+    std::uint64_t last_id = 0;  ///< the copies of one message share its bytes
+  };
+
+  /// For Arrival::buffered.
+  Outgoing provisional(Session& session, Outgoing outgoing);
+  /// False: a limit is reached, and the caller delivers the message.
+  bool hold(Session& session, Outgoing outgoing, Now now);
+  void forget_released();
+
+  World& world_;
+  Holding holding_;
+  /// When arriving sessions stop buffering, unless they have arrived again since.
+  std::deque<std::pair<TimePoint, std::string>> buffering_;
+  /// When completed arrivals are forgotten, because no late copy can come any more.
+  std::deque<std::pair<TimePoint, std::string>> lingering_;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,249 @@
+#include "broker/transfer/session_merger.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/channel/session_acl.hpp"
+#include "broker/session/older_nodes.hpp"
+#include "topic/shared_filter.hpp"
+
+namespace meshmq::broker {
+
+namespace {
+
+bool is_same_session(const Session& a, const Session& b) {
+  return a.id != 0 && b.id != 0 ? a.id == b.id : older_nodes::is_same_creation(a.created_at, b.created_at);
+}
+
+}  // namespace
+
+void SessionMerger::merge(Session& session, IncomingSession& incoming, Now now) {
+  strip_if_same_session(session, incoming);
+  strip_if_other_identity(session, incoming);
+  merge_state(session, *incoming.session, now);
+  merge_messages(session, incoming, true, now);
+}
+
+SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, IncomingSession& incoming) {
+  Session& other = *incoming.session;
+  const bool has_gone_on = !session.arrival || !session.arrival->former_owners.is_dormant();
+  if (!is_same_session(session, other) || !has_gone_on || !other.arrival->former_owners.is_dormant())
+    return {};
+  incoming.subscriptions.clear();
+  MessageIds dispatched;
+  // A session that was promoted here does not know since when it receives what this worker dispatches.
+  const bool promoted =
+      session.arrival && session.arrival->former_owners.is_promoted() && !session.arrival->cutover;
+  // A session that replaces its duplicate has received none of it.
+  const bool is_new_here = promoted || incoming.meets_forwarder;
+  const RecentMessages& recent = world_.dispatcher.recent();
+  recent.since(is_new_here ? session.subscribed_at : session.installed_at, session.cutover(),
+               [&](const RecentMessages::Entry& entry) { dispatched.insert(entry.id); });
+  Unwanted is_needless = [this, dispatched](Session& heir, Outgoing outgoing) {
+    if (outgoing.group) return false;
+    if (outgoing.qos == mqtt::QoS::at_most_once || dispatched.contains(outgoing.message->id())) return true;
+    return !world_.dispatcher.reconsider(heir, outgoing) || outgoing.qos == mqtt::QoS::at_most_once;
+  };
+  if (other.queue)
+    (void)other.queue->take_if([&](const Outgoing& queued) { return is_needless(session, queued); });
+  // The duplicate has sent nothing, so its ids must not count as delivered.
+  const FormerOwners former_owners = std::exchange(*other.arrival, {}).former_owners;
+  if (!session.arrival) session.arrival = std::make_unique<Arrival>();
+  // A session that has moved may be the older one, and lack the hints for its duplicate's former owners.
+  if (!session.arrival->former_owners.empty()) other.arrival->former_owners = former_owners;
+  // The duplicate's forwarding entry may relay more; merge() only knows what came since the last SUBSCRIBE.
+  recent.since(session.subscribed_at, nullptr,
+               [&](const RecentMessages::Entry& entry) { dispatched.erase(entry.id); });
+  session.arrival->received.ids().merge(dispatched);
+  return is_needless;
+}
+
+bool SessionMerger::strip_if_other_identity(Session& session, IncomingSession& incoming) {
+  Session& other = *incoming.session;
+  std::vector<SavedSubscription>& of_other = incoming.subscriptions;
+  const auto is_outside = [&](const SavedSubscription& one) {
+    return session.view && !is_below_mountpoint(one.filter, session.view->mountpoint);
+  };
+  // Version 0.1 stored no zone names.
+  const std::string& zone = incoming.attributes.zone.name;
+  const bool same_zone = zone.empty() || session.zone->zone_name.empty() || zone == session.zone->zone_name;
+  const bool same = session.username.view() == other.username.view() && same_zone &&
+                    std::none_of(of_other.begin(), of_other.end(), is_outside);
+  if (same || !session.zone->reauthorize_sessions) return false;
+  std::erase_if(of_other, [&](const SavedSubscription& one) {
+    return !may_inherit_subscription(world_, session, one.filter, one.options.qos());
+  });
+  const auto denied = [&](const Outgoing& outgoing) {
+    return !may_inherit_message(world_, session, outgoing);
+  };
+  for (InflightEntry* entry : other.inflight.in_order()) {
+    if (entry->outgoing.message && denied(entry->outgoing)) other.inflight.remove(*entry);
+  }
+  if (other.queue) (void)other.queue->take_if(denied);
+  return true;
+}
+
+void SessionMerger::merge_state(Session& session, Session& other, Now now) {
+  session.moving == Moving::arriving ? arrivals_.drain(session, now) : arrivals_.release_held(session, now);
+  if (!session.arrival) session.arrival = std::make_unique<Arrival>();
+  Arrival& arrival = *session.arrival;
+  remember_waiting(session, mqtt::QoS::at_least_once);
+  for (const DedupId inherited_id : arrival.inherited) arrival.received.ids().insert(inherited_id.id);
+  for (const DedupId inherited_id : other.arrival->inherited) {
+    other.arrival->received.ids().insert(inherited_id.id);
+    arrival.inherited.push_back(inherited_id);
+  }
+  arrival.former_owners.unite(other.arrival->former_owners);
+  note_delivered(session, arrival.received.before_merge());
+  session.moving = Moving::arriving;
+  arrival.buffering = true;
+  arrival.relaying = true;
+  if (!is_same_session(session, other)) {
+    arrival.created_after = nullptr;
+    if (session.journal) session.journal->created_after.reset();
+    // Either id would be right. The older session is more likely to have further replicas.
+    if (other.created_at < session.created_at) session.id = other.id;
+  }
+  session.created_at = std::min(session.created_at, other.created_at);
+  session.enqueued_count += other.enqueued_count;
+  session.dropped_count += other.dropped_count;
+}
+
+void SessionMerger::merge_messages(Session& session, IncomingSession& incoming, bool complete, Now now) {
+  Session& other = *incoming.session;
+  Arrival& arrival = *session.arrival;
+  const bool durable = session.journal || !arrival.former_owners.empty();
+  std::vector<Outgoing> waiting;
+  for (InflightEntry* entry : other.inflight.in_order()) {
+    if (entry->state != InflightState::awaiting_pubcomp) waiting.push_back(std::move(entry->outgoing));
+    if (durable && entry->state != InflightState::awaiting_puback)
+      world_.delivery.release(session, entry->packet_id, now);
+  }
+  while (other.has_waiting()) waiting.push_back(other.queue->pop());
+  MessageIds got = other.arrival->received.ids();
+  for (const Outgoing& outgoing : waiting) {
+    got.erase(outgoing.message->id());
+    got.erase(copy_id(outgoing));
+  }
+  arrival.received.by_merged().ids.merge(got);
+  for (const SavedSubscription& subscription : incoming.subscriptions) {
+    arrival.new_subscriptions.erase(subscription.filter);
+    if (!topic::is_shared(subscription.filter))
+      arrival.received.by_merged().filters.push_back(subscription.filter);
+  }
+  if (!session.online && complete) drop_delivered_by_merged(session);
+  for (Outgoing& outgoing : waiting) {
+    // A direct copy may be buffered, and then is not marked as seen yet.
+    if (!arrival.received.insert_indirect(outgoing)) continue;
+    world_.delivery.deliver_late(session, std::move(outgoing), now);
+  }
+}
+
+void SessionMerger::note_delivered(const Session& session, Delivered& delivered) const {
+  // The ids of an earlier merge apply only to the filters of that time.
+  if (session.journal) delivered.ids.clear();
+  world_.dispatcher.recent().since(
+      session.subscribed_at, session.cutover(),
+      [&](const RecentMessages::Entry& entry) { delivered.ids.insert(entry.id); });
+  delivered.filters.clear();
+  for (const SubscriptionRef& ref : session.subscriptions) {
+    delivered.filters.emplace_back(SubscriptionTable::filter_of(*ref.list));
+  }
+  for (const SavedSubscription& group : shared_subscriptions(session))
+    delivered.filters.push_back(group.filter);
+}
+
+void SessionMerger::drop_delivered_by_merged(Session& session) {
+  const Arrival& arrival = *session.arrival;
+  for (InflightEntry* entry : session.inflight.in_order()) {
+    if (!entry->outgoing.message || !arrival.received.delivered_by_merged(entry->outgoing)) continue;
+    world_.journal.drop(session, entry->outgoing);
+    // The client may hold the id.
+    const bool owes_pubrel = entry->state == InflightState::awaiting_pubrec && !arrival.former_owners.empty();
+    owes_pubrel ? session.inflight.received(*entry, entry->sent_at) : session.inflight.remove(*entry);
+  }
+  if (!session.has_waiting()) return;
+  const auto got = [&](const Outgoing& outgoing) { return arrival.received.delivered_by_merged(outgoing); };
+  for (const Outgoing& outgoing : session.queue->take_if(got)) world_.journal.drop(session, outgoing);
+}
+
+// ---------------------------------------------------------------- long queues
+
+bool SessionMerger::merges_in_pages(const Session& local, BacklogId backlog, bool newer) {
+  const Session* staged = backlogs_.find(backlog, local.client_id);
+  return !newer && local.journal && staged != nullptr && staged->journal && !staged->journal->pinned;
+}
+
+void SessionMerger::begin_paged_merge(Session& session, IncomingSession& incoming, BacklogId backlog,
+                                      Now now) {
+  Session& other = *incoming.session;
+  while (other.has_waiting()) backlogs_.stage(backlog, session.client_id, other.queue->pop());
+  PagedMerge merging{backlog, session.serial, session.connected_at};
+  if (session.arrival) merging.delivered_earlier = session.arrival->received.by_merged().ids;
+  merging.needless = strip_if_same_session(session, incoming);
+  merging.other_identity = strip_if_other_identity(session, incoming);
+  merge_state(session, other, now);
+  merge_messages(session, incoming, false, now);
+  if (session.queue) {
+    session.queue->for_each([&](const Outgoing& queued) {
+      if (session.arrival->received.delivered_by_merged(queued)) merging.suspects.push_back(queued);
+    });
+  }
+  merging_[session.client_id.str()] = std::move(merging);
+}
+
+bool SessionMerger::continue_merge(std::string_view client_id, Now now) {
+  const auto it = merging_.find(client_id);
+  if (it == merging_.end()) return true;
+  const PagedMerge& merging = it->second;
+  Session* session = world_.sessions.find(client_id);
+  Session* staged = backlogs_.find(merging.backlog, client_id);
+  if (staged != nullptr && session != nullptr && session->serial == merging.serial && session->arrival) {
+    while (staged->queue->peek() != nullptr) {
+      Outgoing outgoing = staged->queue->pop();
+      world_.journal.drop(*staged, outgoing);
+      outgoing.row = 0;
+      merge_paged_message(*session, merging, std::move(outgoing), now);
+    }
+    if (staged->has_paged()) {
+      world_.journal.read_ahead(*staged);
+      return false;
+    }
+    end_paged_merge(*session, merging);
+  }
+  backlogs_.discard(merging.backlog, client_id);
+  merging_.erase(it);
+  return true;
+}
+
+void SessionMerger::merge_paged_message(Session& session, const PagedMerge& merging, Outgoing outgoing,
+                                        Now now) {
+  if (merging.needless && merging.needless(session, outgoing)) return;
+  // Another user may have resumed the session since the merge began.
+  const bool authorize = session.zone->reauthorize_sessions &&
+                         (merging.other_identity || session.connected_at != merging.connected_at);
+  if (authorize && !may_inherit_message(world_, session, outgoing)) return;
+  Arrival& arrival = *session.arrival;
+  for (const std::uint64_t id : {outgoing.message->id(), copy_id(outgoing)}) {
+    if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);
+  }
+  if (arrival.received.delivered_before_merge(outgoing)) return;
+  // Beyond this many ids, only the journal's deduplication window catches later copies.
+  const bool is_new = arrival.received.ids().size() < ArrivalBuffer::buffered_max
+                          ? arrival.received.insert(outgoing)
+                          : !arrival.received.contains(outgoing);
+  if (is_new) world_.delivery.deliver_late(session, std::move(outgoing), now);
+}
+
+void SessionMerger::end_paged_merge(Session& session, const PagedMerge& merging) {
+  world_.journal.inherit(session);
+  if (session.online) return;
+  drop_delivered_by_merged(session);
+  for (const Outgoing& suspect : merging.suspects) {
+    if (!session.has_paged() || !session.arrival->received.delivered_by_merged(suspect)) continue;
+    if (const auto entry = session.queue->take_paged(suspect.row))
+      world_.journal.discard(session, {*entry}, false);
+  }
+}
+
+}  // namespace meshmq::broker
