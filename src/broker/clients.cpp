@@ -76,7 +76,7 @@ class SmallestRows {
 template <class Visit>
 void for_each_listed(const World& world, std::string_view client_id, Visit visit) {
   const auto unless_lane = [&](const Session& session) {
-    if (!is_lane(session.client_id)) visit(session);
+    if (session.kind == SessionKind::client) visit(session);
   };
   if (client_id.empty()) return world.sessions.for_each(unless_lane);
   if (const Session* session = world.sessions.find(client_id)) unless_lane(*session);
@@ -140,7 +140,7 @@ Channel* Clients::connected(std::string_view client_id) {
 
 bool Clients::kick(std::string_view client_id, Now now) {
   Session* session = world_.sessions.find(client_id);
-  if (session == nullptr || is_lane(client_id)) return false;
+  if (session == nullptr || session->kind != SessionKind::client) return false;
   if (session->online) {
     Channel& channel = *world_.channels.find(session->conn);
     closing_.close(channel, CloseReason::kicked, ReasonCode::administrative_action, now);

@@ -36,7 +36,7 @@ bool Lanes::claim_done(SessionToken token, bool superseded, Now now) {
 }
 
 void Lanes::create(const std::string& lane, SessionToken token, Now now) {
-  Session& session = life_.create(lane, now);
+  Session& session = life_.create(lane, SessionKind::lane, now);
   session.zone = &zone(false);
   session.version = mqtt::Version::v5;
   session.clean_start = false;

@@ -462,7 +462,7 @@ Connecting::Found Connecting::find_session(std::string_view client_id, bool clea
     return {*session, true};
   }
   ++metrics.session_created;
-  return {life_.create(client_id, now), false};
+  return {life_.create(client_id, SessionKind::client, now), false};
 }
 
 /// When the two sessions are merged, the older one may hold the same messages.

@@ -34,10 +34,6 @@ bool has_assigned_mountpoint(const Channel& channel) {
   return cached_auth != nullptr && cached_auth->rights.mountpoint.has_value();
 }
 
-std::string_view last_mountpoint(const Session& session) {
-  return session.view ? std::string_view(session.view->mountpoint) : std::string_view();
-}
-
 std::string_view without_group(std::string_view filter) {
   const auto shared = topic::parse_shared(filter);
   return shared ? shared->filter : filter;
@@ -61,11 +57,17 @@ bool all_below(const Session& session, std::string_view mountpoint) {
   });
 }
 
-/// The mountpoint is not stored. For a session from the disk or another node it follows from the zone and
-/// the user name, and the subscriptions confirm it: older nodes do not send the zone.
-bool has_other_mountpoint(const Session& session, const Channel& channel, std::string_view mountpoint) {
-  if (session.connected_at != 0) return last_mountpoint(session) != mountpoint;
-  if (!all_below(session, mountpoint)) return true;
+bool inflight_below(Session& session, std::string_view mountpoint) {
+  return std::ranges::all_of(session.inflight.in_order(), [&](const InflightEntry* entry) {
+    return !entry->outgoing.message || entry->outgoing.message->topic().starts_with(mountpoint);
+  });
+}
+
+/// Older versions store no mountpoint. It then follows from the zone and the user name, and the subscriptions
+/// and unacknowledged messages confirm it.
+bool has_other_mountpoint(Session& session, const Channel& channel, std::string_view mountpoint) {
+  if (session.knows_mountpoint()) return session.mountpoint() != mountpoint;
+  if (!all_below(session, mountpoint) || !inflight_below(session, mountpoint)) return true;
   if (has_assigned_mountpoint(channel)) return false;
   const std::string former =
       expand_mountpoint(session.zone->mountpoint, session.client_id, session.username).value_or("");
@@ -74,7 +76,7 @@ bool has_other_mountpoint(const Session& session, const Channel& channel, std::s
 
 /// `topic` is a mounted topic or filter.
 bool acl_allows_reading(World& world, const Session& session, std::string_view topic, mqtt::QoS qos) {
-  const std::string_view mountpoint = last_mountpoint(session);
+  const std::string_view mountpoint = session.mountpoint();
   return session.online && topic.starts_with(mountpoint) &&
          world.access.may_inherit(*world.channels.find(session.conn), topic.substr(mountpoint.size()), qos);
 }
@@ -148,7 +150,7 @@ bool is_below_mountpoint(std::string_view filter, std::string_view mountpoint) {
 
 Resumption resumption_of(World& world, const Channel& channel, std::string_view client_id,
                          std::string_view username) {
-  const Session* session = world.sessions.find(client_id);
+  Session* session = world.sessions.find(client_id);
   if (session == nullptr || !channel.zone->reauthorize_sessions) return Resumption::keep;
   if (has_other_mountpoint(*session, channel, mountpoint_of(channel, client_id, username)))
     return Resumption::discard;
@@ -158,6 +160,8 @@ Resumption resumption_of(World& world, const Channel& channel, std::string_view 
   // Rules may name addresses. The same user must not lose subscriptions because a backend is failing, or
   // because a filter was rewritten after it had been authorized.
   if (authorization_of(channel) != nullptr || world.config.rewrite_subscribe) return Resumption::keep;
+  // The rules of another node or process may differ.
+  if (!session->attached_here) return Resumption::recheck;
   return address_of(session->peername) == address_of(channel.peer->name) ? Resumption::keep
                                                                          : Resumption::recheck;
 }
@@ -173,7 +177,7 @@ std::vector<TopicUse> acl_filters_of(const Session& session, std::string_view mo
 
 bool may_inherit_subscription(World& world, const Session& session, std::string_view filter, mqtt::QoS qos) {
   if (session.online && filters_deliveries(session) && !topic::is_shared(filter))
-    return filter.starts_with(last_mountpoint(session));
+    return filter.starts_with(session.mountpoint());
   return acl_allows_reading(world, session, without_group(filter), qos);
 }
 

@@ -43,8 +43,8 @@ void for_each_subscription(const Session& session, Visit&& visit) {
 
 }  // namespace
 
-Session& SessionLife::create(std::string_view client_id, Now now) {
-  Session& session = world_.sessions.create(client_id, now.wall);
+Session& SessionLife::create(std::string_view client_id, SessionKind kind, Now now) {
+  Session& session = world_.sessions.create(client_id, now.wall, kind);
   session.id = world_.next_message_id();
   session.installed_at = session.subscribed_at = world_.dispatcher.recent().end();
   return session;
@@ -53,7 +53,7 @@ Session& SessionLife::create(std::string_view client_id, Now now) {
 void SessionLife::attach(Session& session, Channel& channel, Now now) {
   world_.sessions.unschedule(session);
   if (session.id == 0) session.id = world_.next_message_id();
-  session.online = true;
+  session.online = session.attached_here = true;
   session.interrupted = false;
   session.congested = false;
   session.conn = channel.conn;

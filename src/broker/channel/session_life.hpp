@@ -32,7 +32,7 @@ class SessionLife {
       : world_(world), publishing_(publishing), presence_(presence) {}
 
   /// The client id must have no session here.
-  Session& create(std::string_view client_id, Now now);
+  Session& create(std::string_view client_id, SessionKind kind, Now now);
   /// CONNECT was accepted: the session, new or resumed, belongs to this channel now.
   void attach(Session& session, Channel& channel, Now now);
   /// The channel's connection is ending. The session may end with it, so it must not be used afterwards.

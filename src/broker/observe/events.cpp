@@ -19,7 +19,7 @@ mqtt::EventClient event_client(const Session& session) {
 }
 
 void Events::raise(const Session& session, mqtt::Event event) {
-  if (!wants(event.kind) || is_lane(session.client_id)) return;
+  if (!wants(event.kind) || session.kind != SessionKind::client) return;
   const std::uint16_t port = event.client.listener_port;
   event.client = event_client(session);
   event.client.listener_port = port;

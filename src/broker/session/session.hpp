@@ -61,6 +61,12 @@ struct PendingWill {
   }
 };
 
+/// Stored: see SessionAttributes.
+enum class SessionKind : std::uint8_t {
+  client = 0,
+  lane = 1,  ///< the backlog of a sink
+};
+
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;
 
 /// [MQTT5 4.1] Session state: subscriptions, messages in flight in both directions, and the queue. Created by
@@ -81,7 +87,7 @@ struct Session {
   bool online = false;
   bool congested = false;  ///< more than Config::output_bytes_max wait for this connection
   Moving moving = Moving::none;
-  std::unique_ptr<TopicView> view;        ///< of the connection; nearly always absent
+  std::unique_ptr<TopicView> view;        ///< of the last connection; nearly always absent
   std::unique_ptr<JournalState> journal;  ///< absent: the session is in memory only
   Traffic traffic;                        ///< of the connection, or of the last one that it had here
   ShortText client_id;
@@ -92,7 +98,9 @@ struct Session {
   bool interrupted : 1 = false;
   std::uint16_t keepalive_s = 0;
   std::uint32_t expiry_s = 0;  ///< expiry_never: no end
-  std::uint64_t serial = 0;    ///< age order; ties of time are broken by it
+  std::uint32_t serial = 0;    ///< tells the sessions of a worker apart, and breaks ties of time
+  SessionKind kind = SessionKind::client;
+  bool attached_here = false;  ///< a client has connected since it was created, restored or moved here
   ShortText username;
   ShortText peername;  ///< of the last connection
   OneOrMany<SubscriptionRef> subscriptions;
@@ -106,7 +114,7 @@ struct Session {
   std::uint64_t enqueued_count = 0;
   std::uint64_t dropped_count = 0;
   WallMillis created_at = 0;
-  WallMillis connected_at = 0;
+  WallMillis connected_at = 0;  ///< 0: an older version has stored it, without its connection and mountpoint
   WallMillis disconnected_at = 0;
   /// Unique in the cluster, and the same in its snapshots and replicas; 0: an older version has stored it.
   std::uint64_t id = 0;
@@ -123,6 +131,10 @@ struct Session {
   bool defers_packets() const { return journal && journal->awaited != 0; }
   bool has_waiting() const { return queue && !queue->empty(); }
   bool has_paged() const { return queue && queue->has_paged(); }
+  std::string_view mountpoint() const {
+    return view ? std::string_view(view->mountpoint) : std::string_view();
+  }
+  bool knows_mountpoint() const { return connected_at != 0; }
   const MessageCut* cutover() const { return arrival ? arrival->cutover.get() : nullptr; }
   /// Hints that this cut covers are older than the session. Null: unknown, or too long ago to matter.
   CutPtr creation_cut() const {

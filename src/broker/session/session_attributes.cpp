@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "base/bytes.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -15,7 +16,7 @@ constexpr unsigned attribute_ids_uncertain = 4;
 constexpr unsigned attribute_interrupted = 64;
 constexpr unsigned attribute_length_set = 128;
 
-enum class AttributeTag : std::uint8_t { identity = 1, new_subscriptions = 2, move = 3 };
+enum class AttributeTag : std::uint8_t { identity = 1, new_subscriptions = 2, move = 3, connection = 4 };
 
 template <class Write>
 void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
@@ -28,7 +29,16 @@ void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
 }
 
 void write_tagged_attributes(ByteWriter& out, const Session& session, const MoveAttributes* move) {
-  write_attribute(out, AttributeTag::identity, [&](ByteWriter& w) { w.u64(session.id); });
+  write_attribute(out, AttributeTag::identity, [&](ByteWriter& w) {
+    w.u64(session.id);
+    w.u8(static_cast<std::uint8_t>(session.kind));
+  });
+  write_attribute(out, AttributeTag::connection, [&](ByteWriter& w) {
+    w.bytes32(session.mountpoint());
+    w.bytes16(session.peername);
+    w.u16(session.keepalive_s);
+    w.u64(static_cast<std::uint64_t>(session.connected_at));
+  });
   if (session.arrival && !session.arrival->new_subscriptions.empty())
     write_attribute(out, AttributeTag::new_subscriptions,
                     [&](ByteWriter& w) { session.arrival->new_subscriptions.write(w); });
@@ -46,6 +56,10 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
   switch (tag) {
     case AttributeTag::identity:
       attributes.id = r.u64();
+      attributes.kind = static_cast<SessionKind>(r.u8());
+      break;
+    case AttributeTag::connection:
+      attributes.connection = {std::string(r.bytes32()), std::string(r.bytes16()), r.u16(), r.time()};
       break;
     case AttributeTag::new_subscriptions:
       attributes.new_subscriptions.read(r);
@@ -100,6 +114,16 @@ SessionAttributes decode_attributes(std::string_view bytes) {
 
 void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.id = attributes.id;
+  // Older versions store no kind.
+  session.kind =
+      attributes.kind.value_or(is_lane(session.client_id) ? SessionKind::lane : SessionKind::client);
+  const SavedConnection& connection = attributes.connection;
+  session.peername = connection.peername;
+  session.keepalive_s = connection.keepalive_s;
+  session.connected_at = connection.connected_at;
+  if (connection.mountpoint.empty()) return;
+  session.view = std::make_unique<TopicView>();
+  session.view->mountpoint = connection.mountpoint;
 }
 
 }  // namespace meshmq::broker

@@ -12,6 +12,14 @@
 namespace meshmq::broker {
 
 struct Session;
+enum class SessionKind : std::uint8_t;
+
+struct SavedConnection {
+  std::string mountpoint{};
+  std::string peername{};
+  std::uint16_t keepalive_s = 0;
+  WallMillis connected_at = 0;
+};
 
 /// What only the snapshot of a move carries.
 struct MoveAttributes {
@@ -27,6 +35,8 @@ struct SessionAttributes {
   bool interrupted = false;           ///< see Session
   NewSubscriptions new_subscriptions{};
   std::uint64_t id = 0;
+  std::optional<SessionKind> kind{};
+  SavedConnection connection{};  ///< the last one
   std::optional<MoveAttributes> move{};
 };
 

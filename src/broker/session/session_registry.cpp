@@ -17,9 +17,10 @@ Session* SessionRegistry::find(std::string_view client_id) const {
   return it == by_id_.end() ? nullptr : *it;
 }
 
-Session& SessionRegistry::create(std::string_view client_id, WallMillis now) {
+Session& SessionRegistry::create(std::string_view client_id, WallMillis now, SessionKind kind) {
   auto session = std::make_unique<Session>();
   session->client_id = client_id;
+  session->kind = kind;
   session->created_at = now;
   return adopt(std::move(session));
 }
@@ -31,7 +32,7 @@ void SessionRegistry::destroy(Session& session) {
 std::unique_ptr<Session> SessionRegistry::extract(Session& session) {
   unschedule(session);
   by_id_.erase(&session);
-  if (is_lane(session.client_id)) lanes_.erase(session.client_id.str());
+  if (session.kind == SessionKind::lane) lanes_.erase(session.client_id.str());
   return std::unique_ptr<Session>(&session);
 }
 
@@ -39,7 +40,7 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   session->serial = next_serial_++;
   const bool is_new = by_id_.insert(session.get()).second;
   MESHMQ_ASSERT(is_new, "one session per client id");
-  if (is_lane(session->client_id)) {
+  if (session->kind == SessionKind::lane) {
     lanes_.insert(session->client_id.str());
     lanes_changed_ = true;
   }

@@ -31,7 +31,7 @@ class SessionRegistry {
 
   Session* find(std::string_view client_id) const;
   /// The id must be new.
-  Session& create(std::string_view client_id, WallMillis now);
+  Session& create(std::string_view client_id, WallMillis now, SessionKind kind = SessionKind::client);
   void destroy(Session& session);
   /// Passes ownership out of the registry, and back in.
   std::unique_ptr<Session> extract(Session& session);
@@ -55,7 +55,9 @@ class SessionRegistry {
   /// The ids of the sessions that are lanes of sinks.
   const std::set<std::string, std::less<>>& lanes() const { return lanes_; }
   /// The session has more messages to take, which matters if it is a lane.
-  void note_fed(const Session& session) { lanes_changed_ = lanes_changed_ || is_lane(session.client_id); }
+  void note_fed(const Session& session) {
+    lanes_changed_ = lanes_changed_ || session.kind == SessionKind::lane;
+  }
   bool take_lanes_changed() { return std::exchange(lanes_changed_, false); }
 
  private:
@@ -77,7 +79,7 @@ class SessionRegistry {
 
   boost::unordered_flat_set<Session*, IdHash, IdEqual> by_id_;
   std::map<std::pair<TimePoint, std::uint64_t>, Session*> deadlines_;
-  std::uint64_t next_serial_ = 1;
+  std::uint32_t next_serial_ = 1;
   std::set<std::string, std::less<>> lanes_;
   bool lanes_changed_ = false;
 };

@@ -20,7 +20,8 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
   const bool for_all = late.for_residents && late.node == world_.config.node_name;
   world_.dispatcher.for_each_copy(late.message, [&](Session& session, Outgoing outgoing) {
     // A record has one lane, wherever that is now.
-    const bool resides = (for_all && session.journal) || (late.for_residents && is_lane(session.client_id));
+    const bool resides =
+        (for_all && session.journal) || (late.for_residents && session.kind == SessionKind::lane);
     const bool meant = resides || (session.arrival && session.arrival->former_owners.was_at(late.node));
     if (!meant || outgoing.qos == mqtt::QoS::at_most_once) return;
     if (const CutPtr created = session.creation_cut(); created && created->covers(*late.message)) return;
@@ -37,7 +38,7 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
 
 void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
   for (const Session* listed : world_.sessions.sorted()) {
-    if (!listed->journal || listed->journal->number >= first_row || listed->connected_at != 0) continue;
+    if (!listed->journal || listed->journal->number >= first_row || listed->attached_here) continue;
     Session& session = *world_.sessions.find(listed->client_id);
     life_.drop_will(session);
     // Shared groups get back only what the replica lacks.

@@ -67,7 +67,9 @@ bool SessionMerger::strip_if_other_identity(Session& session, IncomingSession& i
   // Version 0.1 stored no zone names.
   const std::string& zone = incoming.attributes.zone.name;
   const bool same_zone = zone.empty() || session.zone->zone_name.empty() || zone == session.zone->zone_name;
-  const bool same = session.username.view() == other.username.view() && same_zone &&
+  const bool same_mountpoint =
+      !session.knows_mountpoint() || !other.knows_mountpoint() || session.mountpoint() == other.mountpoint();
+  const bool same = session.username.view() == other.username.view() && same_zone && same_mountpoint &&
                     std::none_of(of_other.begin(), of_other.end(), is_outside);
   if (same || !session.zone->reauthorize_sessions) return false;
   std::erase_if(of_other, [&](const SavedSubscription& one) {

@@ -30,8 +30,9 @@ std::vector<SessionSnapshot> SessionTransfer::snapshot_for_shutdown(std::size_t 
       continue;
     }
     std::string snapshot = offline_snapshot(session, nullptr, now);
-    // The only zone needs no name, and without it version 0.1 can still read the snapshot.
-    if (!world_.config.more_zones.empty() || world_.zones.index_of(*session.zone) != 0)
+    // The only zone needs no name, and without attributes version 0.1 can still read the snapshot.
+    if (!world_.config.more_zones.empty() || world_.zones.index_of(*session.zone) != 0 ||
+        !session.mountpoint().empty())
       snapshot = with_attributes(snapshot, session);
     result.push_back({client_id, std::move(snapshot)});
   }

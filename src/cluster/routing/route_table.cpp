@@ -1,5 +1,8 @@
 #include "cluster/routing/route_table.hpp"
 
+#include <algorithm>
+#include <vector>
+
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::cluster {
@@ -14,6 +17,10 @@ std::string_view filter_of(std::string_view group) {
 
 bool is_packed(std::string_view filter) {
   return filter.size() <= PackedMap::key_bytes_max && !topic::has_wildcard(filter);
+}
+
+bool is_internal_topic(std::string_view filter) {
+  return filter.starts_with(std::string_view("$\0", 2));
 }
 
 }  // namespace
@@ -80,6 +87,7 @@ bool RouteTable::add(std::string_view filter, Slot slot) {
   Row row = row_of(filter);
   if (sets_.get(row.slots).contains(slot)) return false;
   const bool is_new = row.empty();
+  if (is_internal_topic(filter)) internal_.emplace(filter);
   row.slots = sets_.with(row.slots, slot);
   if (is_new) {
     insert(filter, row);
@@ -93,6 +101,7 @@ bool RouteTable::remove(std::string_view filter, Slot slot) {
   Row row = row_of(filter);
   if (!sets_.get(row.slots).contains(slot)) return false;
   row.slots = sets_.without(row.slots, slot);
+  if (row.slots == 0 && is_internal_topic(filter)) internal_.erase(std::string(filter));
   store(filter, row);
   return true;
 }
@@ -108,7 +117,12 @@ void RouteTable::for_each(const std::function<void(std::string_view, const SlotS
 }
 
 void RouteTable::for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const {
-  sets_.for_each(visit);
+  std::vector<SlotSet> internal;
+  internal.reserve(internal_.size());
+  for (const std::string& filter : internal_) internal.push_back(slots_of(filter));
+  sets_.for_each([&](const SlotSet& slots, std::size_t filters) {
+    visit(slots, filters - static_cast<std::size_t>(std::ranges::count(internal, slots)));
+  });
 }
 
 SlotSet RouteTable::slots_of(std::string_view filter) const {

@@ -2,6 +2,8 @@
 // The single-threaded route table: topics and filters -> slots. The shell keeps two of them for its readers.
 
 #include <cstdint>
+#include <set>
+#include <string>
 
 #include "base/packed_map.hpp"
 #include "cluster/routing/group_table.hpp"
@@ -60,6 +62,7 @@ class RouteTable final : public RouteReader, public RouteWriter {
   PackedMap topics_;
   topic::PackedFilters common_filters_;
   topic::TopicTable<Row> filters_;  ///< other wildcards, and topics that are too long to be packed
+  std::set<std::string> internal_;  ///< those that for_each_set() leaves out
   SlotSetPool sets_;
   GroupTable groups_;
   SlotSet live_;

@@ -37,6 +37,7 @@ class RouteWriter {
   virtual void for_each(
       const std::function<void(std::string_view filter, const SlotSet& slots)>& visit) const = 0;
   /// Every distinct set of slots with the number of filters that have it: a handful for millions of routes.
+  /// The broker's internal topics, which begin with `$` and NUL, are not counted.
   virtual void for_each_set(
       const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;
   /// The slots of one filter; empty if it has no route.
