@@ -144,6 +144,7 @@ meshmq_e2e_test(session_zones)
 meshmq_e2e_test(failover)
 meshmq_e2e_test(history)
 meshmq_e2e_test(wills threads)
+meshmq_e2e_test(partition_identity)
 meshmq_e2e_test(bridges)
 meshmq_e2e_test(evacuation threads)
 # The longest begin first, so that none is left to run alone.

@@ -23,6 +23,7 @@ namespace meshmq::sim {
 /// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
 /// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless a running
 ///   node was unreachable or a session and its replicas could fail together.
+/// - The will of a connected client does not reach the other clients of its node.
 /// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
 class Combined final : public Scenario {
  public:
@@ -65,6 +66,8 @@ class Combined final : public Scenario {
   void expect_duplicates() { exact_ = false; }
   /// The client disconnects, and stays offline for this time.
   void take_offline(std::size_t client, Micros time);
+  /// Clients no longer disconnect by themselves.
+  void keep_connections() { disconnecting_ = false; }
   void stop_publishing() { publishing_ = false; }
   /// The destinations of sinks and bridges accept nothing for this time.
   void take_sinks_down(Micros time);
@@ -82,8 +85,9 @@ class Combined final : public Scenario {
     Ledger::Subscriptions subscription = 0;
     Micros offline_until = 0;
     Micros connecting_since = 0;
-    MessageId ordered_from = 0;  ///< earlier messages were in transit when a crash interrupted its move
-    bool gone = false;           ///< a client with a will, after its only connection
+    MessageId ordered_from = 0;       ///< earlier messages were in transit when a crash interrupted its move
+    std::set<std::string> visited{};  ///< nodes that it has connected to
+    bool gone = false;                ///< a client with a will, after its only connection
   };
   using Violations = std::vector<std::string>;
 
@@ -105,6 +109,7 @@ class Combined final : public Scenario {
   Ledger::Subscriptions existing_subscriptions() const;
   void acknowledged(const Client& client, MessageId message);
   void received(const Client& client, MessageId message);
+  void check_will(const Client& receiver, MessageId message);
   void check_order(const Client& client, MessageId message);
   void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);
 
@@ -162,6 +167,7 @@ class Combined final : public Scenario {
   Micros calm_at_ = 0;
   std::uint64_t starts_ = 0;
   bool publishing_ = false;
+  bool disconnecting_ = true;
   bool over_ = false;
 };
 

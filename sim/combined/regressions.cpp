@@ -380,10 +380,19 @@ void hand_over_to_fast_clock(Combined& run) {
   run.wait(5_s);
 }
 
+/// For longer than cluster.dead_node_wills.
+void isolate_bystander(Combined& run) {
+  run.keep_connections();
+  run.stop_publishing();
+  run.isolate(node_after(run, run.node_of(0), 1), 75_s);
+  run.wait(85_s);
+}
+
 std::vector<Regression> regressions() {
   return {
       {"clock_set_back", {{"qos2"}, "none", 2}, set_clock_back_after_move},
       {"handover_to_fast_clock", {{"api", "sink"}, "losses", 3}, hand_over_to_fast_clock},
+      {"wills_of_connected_clients", {{"wills", "shared"}, "losses", 3}, isolate_bystander},
       {"order_after_moves_and_failover", {{"qos2"}, "losses", 3, 1}, fail_over_after_two_moves},
       {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
       {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},

@@ -54,7 +54,7 @@ void Combined::act() {
   if (client.device->idle()) return connect(client);
   if (over_ || !publishing_ || !client.device->ready()) return;
   const bool transient = client.plan.role == ClientPlan::Role::transient;
-  if (random_.percent(transient ? 30 : 4)) return disconnect(client);
+  if (disconnecting_ && random_.percent(transient ? 30 : 4)) return disconnect(client);
   const bool publishes = !transient && client.plan.role != ClientPlan::Role::will;
   if (publishes && client.device->in_flight() < publish_window) publish(client);
 }
@@ -71,6 +71,7 @@ void Combined::connect(Client& client) {
   note(client.device->id() + " connects to " + client.node);
   client.connecting_since = scheduler.now_us();
   client.device->settings.zone = plan_.zone_of(client.plan, configs_[client.node].broker);
+  client.visited.insert(client.node);
   client.device->connect(process);
 }
 
@@ -97,6 +98,7 @@ void Combined::visit(std::size_t client, const std::string& node, bool persisten
   Client& visitor = clients_[client];
   take_offline(client, 10_s);
   visitor.node = node;
+  visitor.visited.insert(node);
   visitor.connecting_since = scheduler.now_us();
   visitor.device->settings.persistent = persistent;
   visitor.device->connect(find(node));
@@ -203,11 +205,23 @@ void Combined::check_order(const Client& client, MessageId message) {
   newest = std::max(newest, message);
 }
 
+/// The other side of a partition may presume the client dead, and tell its own subscribers and rules.
+void Combined::check_will(const Client& receiver, MessageId message) {
+  if (receiver.visited.size() != 1 || !receiver.plan.source.empty()) return;
+  for (const Client& owner : clients_) {
+    const bool connected = owner.device->ready() && serving(owner.node) != nullptr;
+    if (owner.device->settings.will == message && connected && owner.node == receiver.node)
+      violated(fmt::format("{} receives the will of {}, which is connected", receiver.device->id(),
+                           owner.device->id()));
+  }
+}
+
 void Combined::received(const Client& client, MessageId message) {
   ++outcome_.delivered;
   if (verbose_) note(fmt::format("{}@{} receives {}", client.device->id(), client.node, message));
   if (!ledger_.matches(message, client.subscription))
     return violated(fmt::format("{} receives {} without a subscription", client.device->id(), message));
+  check_will(client, message);
   const bool first = ledger_.receive(message, client.subscription);
   const Ledger::Entry& entry = ledger_.entries()[message];
   const Publication& publication = entry.publication;

@@ -25,7 +25,8 @@ Message::Message(const MessageParts& parts)
       publisher_size_(static_cast<std::uint16_t>(parts.publisher.size())),
       origin_(parts.origin),
       qos_(parts.qos),
-      flags_(static_cast<std::uint8_t>(parts.retain * flag_retain | parts.sequenced * flag_sequenced)) {
+      flags_(static_cast<std::uint8_t>(parts.retain * flag_retain | parts.sequenced * flag_sequenced |
+                                       static_cast<std::uint8_t>(parts.will))) {
   char* to = const_cast<char*>(data());
   to = put_bytes(to, parts.topic);
   to = put_bytes(to, parts.payload);
@@ -65,7 +66,8 @@ MessageParts Message::parts() const {
           .expiry_s = expiry_s_,
           .created_at = created_at_,
           .id = id_,
-          .origin = origin_};
+          .origin = origin_,
+          .will = will()};
 }
 
 MessagePtr Message::with(QoS qos, bool retain) const {
@@ -118,6 +120,7 @@ Result<MessagePtr> Message::decode(std::string_view bytes, WallMillis clock_ahea
   parts.qos = static_cast<QoS>(flags & wire_qos_mask);
   parts.retain = (flags & flag_retain) != 0;
   parts.sequenced = (flags & flag_sequenced) != 0;
+  parts.will = static_cast<WillKind>(flags & flags_will);
   if ((flags & wire_has_expiry) != 0) parts.expiry_s = r.u32();
   parts.created_at = r.time() + clock_ahead;
   parts.id = r.u64();

@@ -13,6 +13,13 @@
 
 namespace meshmq::mqtt {
 
+/// The values are the bits of the encoded form.
+enum class WillKind : std::uint8_t {
+  none = 0,
+  observed = 0x20,  ///< the client's node has seen the connection end
+  presumed = 0x40,  ///< another node takes the client's node for dead: see broker::RunningProcesses
+};
+
 /// What a message is made from. All views are borrowed; Message::make copies them into its block.
 struct MessageParts {
   std::string_view topic = {};
@@ -36,6 +43,7 @@ struct MessageParts {
   /// The id comes from a counter whose messages are routed in the order of their ids: see broker::MessageCut.
   /// Message::parts() clears it, because a copy may be routed later.
   bool sequenced = false;
+  WillKind will = WillKind::none;
 };
 
 class Message;
@@ -61,6 +69,7 @@ class Message {
   QoS qos() const { return qos_; }
   bool retain() const { return (flags_ & flag_retain) != 0; }
   bool sequenced() const { return (flags_ & flag_sequenced) != 0; }
+  WillKind will() const { return static_cast<WillKind>(flags_ & flags_will); }
   WallMillis created_at() const { return created_at_; }
   /// Identifies duplicates of a message that arrived by two routes; 0 if it has no id.
   std::uint64_t id() const { return id_; }
@@ -107,6 +116,7 @@ class Message {
   // As in the encoded form.
   static constexpr std::uint8_t flag_retain = 0x04;
   static constexpr std::uint8_t flag_sequenced = 0x10;
+  static constexpr std::uint8_t flags_will = 0x60;
 
   explicit Message(const MessageParts& parts);
   static void destroy(const Message* message);

@@ -41,7 +41,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       access(config, tables, writer, ports, alarms, log, hash_mix(seed, 3)),
       admissions(config, access, ports, hash_mix(seed, 2)),
       watches(config, tables, writer, ports),
-      wills(config, incarnation, submissions, cluster, sessions.moves(), log),
+      wills(config, ports, incarnation, submissions, cluster, sessions.moves(), log),
       evacuation(config, ports, cluster, sessions.moves(), log),
       discovery(config, ports, cluster, log, ~seed),
       copies({config, ports, cluster, journal, log, Random(hash_mix(seed, 4))}, incarnation, sessions,
@@ -71,6 +71,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     report.config_drift = profiles.describe_drift();
     copies.verify(operation, report, at);
   };
+  messages.is_refuted = std::bind_front(&Wills::refutes, &wills);
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   clean_stop.hand_over_hints = [this] { return succession.hand_over(); };

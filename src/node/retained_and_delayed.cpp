@@ -42,6 +42,14 @@ RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports
       retaining_(store) {
   tables.add(SharedTable::retained, retained_);
   tables.add(SharedTable::delayed, delayed_.rows());
+  retained_.on_will = [this](const mqtt::MessagePtr& will, const mqtt::MessagePtr& previous,
+                             cluster::RowStamp of_previous) {
+    if (!is_refuted || !is_refuted(*will, previous.get(), of_previous)) return;
+    RefutedWill& refuted = refuted_[std::string(will->topic())];
+    // Several nodes may have published the same will.
+    if (refuted.will.get() != previous.get()) refuted.previous = previous;
+    refuted.will = will;
+  };
 }
 
 // ---------------------------------------------------------------- delayed messages
@@ -93,6 +101,16 @@ void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
   if (m.token == 0) return;
   if (change == 0) return ports_.to_worker(m.worker, Retained{m.token});
   retaining_.wait({m.worker, m.token}, change);
+}
+
+void RetainedAndDelayed::write_rows(Now now) {
+  for (const auto& [topic, refuted] : refuted_) {
+    if (retained_.find(topic).get() != refuted.will.get()) continue;
+    log_.info("Undoing the retained will of client '{}' on '{}'", refuted.will->publisher(), topic);
+    retainer_.retain(
+        refuted.previous ? refuted.previous : mqtt::Message::make({.topic = topic, .retain = true}), now);
+  }
+  refuted_.clear();
 }
 
 void RetainedAndDelayed::stored(Now now) {

@@ -3,6 +3,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -33,9 +36,14 @@ class RetainedAndDelayed final : public ControlPart {
                      SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
                      const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
 
+  /// See Wills::refutes(). Such a will is replaced again with the message that was retained before it.
+  std::function<bool(const mqtt::Message& will, const mqtt::Message* previous, cluster::RowStamp of_previous)>
+      is_refuted;
+
   void handle(const DelayRequest& m, Now now);
   void handle(const RetainRequest& m, Now now);
   void tick(Now now) override;
+  void write_rows(Now now) override;
   bool answer_waiting(Now now) override;
   /// Answers the publishers that waited only for the disk.
   void stored(Now now);
@@ -62,6 +70,10 @@ class RetainedAndDelayed final : public ControlPart {
     std::uint64_t change = 0;  ///< the change number to wait for on disk
     TimePoint deadline{};
   };
+  struct RefutedWill {
+    mqtt::MessagePtr will;
+    mqtt::MessagePtr previous;
+  };
 
   void publish_delayed(const mqtt::MessagePtr& message, const std::string& key, Now now);
   bool lacks_memory(const mqtt::Message& message) const;
@@ -79,6 +91,7 @@ class RetainedAndDelayed final : public ControlPart {
   PeerGate<Delaying> delaying_;
   DiskGate<Publisher> delayed_here_;  ///< replicated; waiting for the disk
   DiskGate<Publisher> retaining_;
+  std::map<std::string, RefutedWill> refuted_;  ///< by topic, within one iteration
 };
 
 }  // namespace meshmq::node

@@ -83,7 +83,8 @@ void Worker::handle(ToWorker message, Now now) {
   p.routing.set_now(now);
   // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
   if (p.sessions.frozen() &&
-      (holds_alternative<PublishRequest>(message) || holds_alternative<ToWorkerIntegration>(message)))
+      (holds_alternative<PublishRequest>(message) || holds_alternative<ProcessesChanged>(message) ||
+       holds_alternative<ToWorkerIntegration>(message)))
     return;
   message.visit([&](auto& m) {
     hand_out(m, now,

@@ -8,6 +8,7 @@
 
 #include "broker/channel/pacing.hpp"
 #include "broker/channel/publishing.hpp"
+#include "broker/channel/session_life.hpp"
 #include "broker/clients.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "broker/delivery/dispatcher.hpp"
@@ -206,6 +207,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
   confirmed_.clear();
   links_.link_frame(link, frame, received_, confirmed_, now_);
   for (const Envelope& envelope : received_) {
+    if (refuted_wills_.hold(envelope, now_.mono)) continue;
     const bool lasts = envelope.message->qos() != mqtt::QoS::at_most_once;
     if (lasts) worker_acks_.begin({SenderKind::link, links_.last_frame()});
     distribute(envelope);
@@ -292,6 +294,7 @@ void WorkerRouting::tick() {
   settle_confirmed();
   tick_hints();
   offer_stranded();
+  refuted_wills_.tick(now_.mono);
   waits_.tick(now_);
   watch_slow_links();
   resume_if_uncongested();
@@ -401,6 +404,12 @@ void WorkerRouting::handle(const PublishRequest& m, Now now) {
 void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
   worker_acks_.set_asking(m.on);
   if (m.on) worker_.ports.to_control(WorkerAcksEnabled{});
+}
+
+void WorkerRouting::handle(const ProcessesChanged& m, Now) {
+  worker_.broker.life().set_running(m.running);
+  for (const Envelope& will : refuted_wills_.set_running(m.running)) distribute(will);
+  matched_ = {};
 }
 
 void WorkerRouting::handle(const PeerUp& m, Now now) {

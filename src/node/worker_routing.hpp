@@ -18,6 +18,7 @@
 #include "node/forwarding/worker_acks.hpp"
 #include "node/hint_handover.hpp"
 #include "node/shared/shared_routing.hpp"
+#include "node/wills/refuted_wills.hpp"
 
 namespace meshmq::node {
 
@@ -56,6 +57,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const Retained& m, Now) { waits_.retained(m); }
   void handle(const DelayDone& m, Now) { waits_.delayed(m); }
   void handle(const MembersChanged& m, Now) { complete_ = m.complete; }
+  void handle(const ProcessesChanged& m, Now now);
   void handle(const PeerUp& m, Now now);
   void handle(const PeerDown& m, Now now);
   void handle(const PeerGone& m, Now now);
@@ -81,8 +83,10 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void tick();
 
   ForwardLinks& links() { return links_; }
-  /// Messages whose subscriber was no longer here when they arrived.
-  std::uint64_t dropped() const { return shared_.dropped() + handoff_.dropped() + unclaimed_; }
+  /// Messages whose subscriber was no longer here when they arrived, and refuted wills.
+  std::uint64_t dropped() const {
+    return shared_.dropped() + handoff_.dropped() + unclaimed_ + refuted_wills_.dropped();
+  }
 
  private:
   /// One destination of a message.
@@ -155,6 +159,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   TimePoint promotion_requested_at_{};
   std::vector<Slot> bottlenecks_;        ///< that publishers wait for; Slot(): the mailboxes
   std::vector<std::string> slow_nodes_;  ///< as last reported
+  RefutedWills refuted_wills_{worker_.config.net_ticktime};
   FlushBarrierCount flush_barriers_;
   std::uint64_t unclaimed_ = 0;     ///< forwarded here without a subscriber
   bool complete_ = true;            ///< all other nodes are reachable

@@ -3,8 +3,23 @@
 #include <utility>
 
 #include "broker/channel/publishing.hpp"
+#include "broker/contract/running_processes.hpp"
 
 namespace meshmq::broker {
+
+namespace {
+
+void identify_submitted(mqtt::MessageParts& parts, Origin origin, std::uint64_t id) {
+  if (origin == Origin::will && parts.will == mqtt::WillKind::presumed) {
+    parts.id = (parts.id & process_tag_mask) | (id & ~process_tag_mask);
+    return;
+  }
+  parts.id = id;
+  parts.sequenced = true;
+  parts.will = origin == Origin::will ? mqtt::WillKind::observed : mqtt::WillKind::none;
+}
+
+}  // namespace
 
 void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
   PublishTarget target{parts.topic};
@@ -24,8 +39,7 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   parts.topic = target.topic;
   // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
   // for a duplicate, although a session that has moved there since may lack it.
-  parts.id = world_.next_message_id();
-  parts.sequenced = true;
+  identify_submitted(parts, origin, world_.next_message_id());
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;

@@ -198,9 +198,20 @@ void SessionLife::work() {
   if (!ending_.empty() && take_apart(*ending_.front())) ending_.pop_front();
 }
 
+bool SessionLife::outlives_expiry(const Session& session, Now now) const {
+  const bool is_replica = session.arrival && session.arrival->former_owners.is_dormant();
+  return keeps_expired_ && session.journal && !is_replica && session.has_expired(now.mono) &&
+         now.mono < session.expires_at() + world_.config.message_lateness_max;
+}
+
 void SessionLife::tick(Now now) {
   while (Session* session = world_.sessions.due(now.mono)) {
-    if (session->expiry_s != expiry_never && session->expires_at() <= now.mono) {
+    if (outlives_expiry(*session, now)) {
+      publish_will(*session, now);
+      world_.sessions.schedule_at(*session, now.mono + std::chrono::seconds(2));
+      continue;
+    }
+    if (session->has_expired(now.mono)) {
       end(*session, SessionEnd::terminated, now);
       continue;
     }

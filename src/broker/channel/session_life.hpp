@@ -59,6 +59,11 @@ class SessionLife {
   }
   /// Gives all wills that are WillOwner::undecided to `owner`.
   void assign_wills(WillOwner owner);
+  void set_running(const RunningProcesses& running) { world_.delivery.set_running(running); }
+  /// While on, a replica of this node's sessions may be serving their clients: see node::ReplicaDoubt.
+  void keep_expired(bool on) { keeps_expired_ = on; }
+  /// The session has expired here, but goes on queuing for its replica. No client can resume it.
+  bool outlives_expiry(const Session& session, Now now) const;
   /// Makes the session durable, or not, according to its current expiry and zone.
   void update_journal(Session& session);
   /// Erases the session from the disk.
@@ -85,6 +90,7 @@ class SessionLife {
   World& world_;
   Publishing& publishing_;
   Presence& presence_;
+  bool keeps_expired_ = false;
   std::deque<std::unique_ptr<Session>> ending_;
 };
 

@@ -72,6 +72,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
 
 void Delivery::deliver_late(Session& session, Outgoing outgoing, Now now) {
   if (journal_.is_repetition(session, outgoing)) return;
+  if (running_.refute(*outgoing.message)) return (void)++metrics_.delivery_dropped;
   const bool qos0 = outgoing.qos == QoS::at_most_once;
   const bool at_once = qos0 ? has_room(session) && !qos0_waits(session) : window_open(session);
   outdate_retained(session, outgoing.message->topic(), outgoing.message->created_at());

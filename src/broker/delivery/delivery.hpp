@@ -11,6 +11,7 @@
 #include "broker/contract/metrics.hpp"
 #include "broker/contract/outgoing.hpp"
 #include "broker/contract/ports.hpp"
+#include "broker/contract/running_processes.hpp"
 #include "broker/delivery/evictions.hpp"
 #include "broker/delivery/overload.hpp"
 #include "broker/delivery/publish_frames.hpp"
@@ -107,6 +108,7 @@ class Delivery {
   void set_store_full(bool full) { store_full_ = full; }
   Overload& overload() { return overload_; }
   const Overload& overload() const { return overload_; }
+  void set_running(const RunningProcesses& running) { running_ = running; }
   /// Set once, before any session moves.
   void set_diversion(Diversion& diversion) { diversion_ = &diversion; }
 
@@ -242,6 +244,7 @@ class Delivery {
   bool requeuing_ = false;
   std::uint64_t surplus_growth_ = 0;
   Diversion* diversion_ = nullptr;
+  RunningProcesses running_;
   Overload overload_;
   Evictions evictions_;
   std::size_t queue_bytes_max_ = SIZE_MAX;

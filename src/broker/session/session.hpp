@@ -148,6 +148,7 @@ struct Session {
     awaiting_rel.trim();
   }
   TimePoint expires_at() const { return detached_at + std::chrono::seconds(expiry_s); }
+  bool has_expired(TimePoint now) const { return !online && expiry_s != expiry_never && expires_at() <= now; }
   TimePoint will_due_at() const { return detached_at + will->wait(); }
 };
 

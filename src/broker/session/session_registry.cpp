@@ -48,12 +48,16 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
 }
 
 void SessionRegistry::schedule(Session& session) {
-  unschedule(session);
   TimePoint deadline = TimePoint::max();
   if (session.expiry_s != expiry_never) deadline = session.expires_at();
   if (session.will) deadline = std::min(deadline, session.will_due_at());
   if (session.queue && session.queue->earliest_expiry() != never_expires)
     deadline = std::min(deadline, std::max(session.queue->sweep_at(), TimePoint(Duration(1))));
+  schedule_at(session, deadline);
+}
+
+void SessionRegistry::schedule_at(Session& session, TimePoint deadline) {
+  unschedule(session);
   if (deadline == TimePoint::max()) return;
   session.deadline = deadline;
   deadlines_.emplace(std::pair(deadline, session.serial), &session);

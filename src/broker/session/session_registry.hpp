@@ -40,6 +40,7 @@ class SessionRegistry {
 
   /// Schedules an offline session's next event, if any: its will, its expiry, or a sweep of its queue.
   void schedule(Session& session);
+  void schedule_at(Session& session, TimePoint deadline);
   void unschedule(Session& session);
   /// The session that is due first, or nullptr.
   Session* due(TimePoint now) const;

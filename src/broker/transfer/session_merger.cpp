@@ -18,10 +18,25 @@ bool is_same_session(const Session& a, const Session& b) {
 }  // namespace
 
 void SessionMerger::merge(Session& session, IncomingSession& incoming, Now now) {
-  strip_if_same_session(session, incoming);
+  strip_unwanted(session, incoming, now);
   strip_if_other_identity(session, incoming);
   merge_state(session, *incoming.session, now);
   merge_messages(session, incoming, true, now);
+}
+
+SessionMerger::Unwanted SessionMerger::strip_unwanted(Session& session, IncomingSession& incoming, Now now) {
+  Session& other = *incoming.session;
+  const bool expired = other.disconnected_at != 0 && other.has_expired(now.mono);
+  if (!expired || is_same_session(session, other)) return strip_if_same_session(session, incoming);
+  // The messages of shared groups do not expire with a member.
+  const auto is_its_own = [](const Outgoing& outgoing) { return !outgoing.group; };
+  incoming.subscriptions.clear();
+  for (InflightEntry* entry : other.inflight.in_order()) {
+    if (is_its_own(entry->outgoing)) other.inflight.remove(*entry);
+  }
+  if (other.queue) (void)other.queue->take_if(is_its_own);
+  *other.arrival = {};
+  return [is_its_own](Session&, const Outgoing& outgoing) { return is_its_own(outgoing); };
 }
 
 SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, IncomingSession& incoming) {
@@ -182,7 +197,7 @@ void SessionMerger::begin_paged_merge(Session& session, IncomingSession& incomin
   while (other.has_waiting()) backlogs_.stage(backlog, session.client_id, other.queue->pop());
   PagedMerge merging{backlog, session.serial, session.connected_at};
   if (session.arrival) merging.delivered_earlier = session.arrival->received.by_merged().ids;
-  merging.needless = strip_if_same_session(session, incoming);
+  merging.needless = strip_unwanted(session, incoming, now);
   merging.other_identity = strip_if_other_identity(session, incoming);
   merge_state(session, other, now);
   merge_messages(session, incoming, false, now);

@@ -59,6 +59,8 @@ class SessionMerger {
     std::vector<Outgoing> suspects{};
   };
 
+  /// An expired session lives on only in a session with the same id. Returns the test for paged messages.
+  Unwanted strip_unwanted(Session& session, IncomingSession& incoming, Now now);
   /// If `incoming` is an unused replica of this very session, keeps only its messages that are still wanted
   /// and have not been delivered. Returns the test for the others.
   Unwanted strip_if_same_session(Session& session, IncomingSession& incoming);

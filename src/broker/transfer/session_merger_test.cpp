@@ -49,5 +49,54 @@ TEST_F(SessionMergerTest, AMessageThatTheCutoverSkippedDoesNotCountAsDelivered) 
   EXPECT_EQ(resumed(), "a");
 }
 
+/// The session has expired while its replica was unreachable, and has queued a message since.
+class ExpiredInDoubt : public MovingSession {
+ protected:
+  ExpiredInDoubt() {
+    h->broker.life().keep_expired(true);
+    h->advance(std::chrono::seconds(101));
+    h->delivers(letter("a"));
+  }
+  std::string leaves() {
+    std::string snapshot = exported();
+    const Now now = h->now;
+    start_other_node();
+    h->now = now;
+    return snapshot;
+  }
+  void import(const std::string& snapshot) {
+    ASSERT_TRUE(transfer().import(snapshot, h->now));
+    h->run();
+  }
+};
+
+TEST_F(ExpiredInDoubt, HandsItsQueueToTheReplicaThatTheClientUses) {
+  const std::string snapshot = leaves();
+  promote(100'000);
+  h->connect(durable("a"));
+  import(snapshot);
+  EXPECT_EQ(resumed(), "a");
+}
+
+TEST_F(ExpiredInDoubt, LeavesNothingToANewSession) {
+  const std::string snapshot = leaves();
+  h->connect(durable("a"));
+  import(snapshot);
+  h->delivers(letter("b"));
+  EXPECT_EQ(resumed(), "");
+}
+
+TEST_F(ExpiredInDoubt, CannotBeResumedOnAnotherNode) {
+  import(leaves());
+  EXPECT_EQ(resumed(), "");
+}
+
+TEST_F(ExpiredInDoubt, EndsWithTheDoubt) {
+  EXPECT_TRUE(h->broker.clients().has_session("a"));
+  h->broker.life().keep_expired(false);
+  h->advance(std::chrono::seconds(3));
+  EXPECT_FALSE(h->broker.clients().has_session("a"));
+}
+
 }  // namespace
 }  // namespace meshmq::broker::testing

@@ -26,7 +26,10 @@ std::optional<std::string> SessionTransfer::export_snapshot(std::string_view cli
                    ReasonCode::session_taken_over, now);
     session = world_.sessions.find(client_id);
     if (session == nullptr) return std::nullopt;
-  } else if (session->expiry_s != expiry_never && session->expires_at() <= now.mono) {
+  } else if (life_.outlives_expiry(*session, now)) {
+    // With the time of its disconnection, it has expired on the other node too unless it is merged there.
+    departure = Departure::offline;
+  } else if (session->has_expired(now.mono)) {
     life_.end(*session, SessionEnd::terminated, now);
     return std::nullopt;
   }

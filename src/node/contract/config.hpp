@@ -96,6 +96,7 @@ struct Config {
   std::size_t evacuation_rate = 100;                  ///< cluster.evacuation_rate: clients per second
   std::size_t rebalance_tolerance = 10;               ///< cluster.rebalance_tolerance: percent
   std::string server_reference = {};                  ///< cluster.server_reference
+  Duration net_ticktime = std::chrono::seconds(8);    ///< node.net_ticktime
   /// cluster.dead_node_wills: the silence after which a node is presumed dead; 0: never presumed
   Duration dead_node_wills = std::chrono::seconds(60);
   std::size_t wills_bytes = 64 * 1024 * 1024;  ///< cluster.wills_bytes: replicated wills of this node

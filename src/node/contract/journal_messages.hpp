@@ -153,6 +153,10 @@ struct DiscardRestored {};
 struct HoldForRestored {
   bool on = false;
 };
+/// See SessionLife::keep_expired().
+struct KeepExpired {
+  bool on = false;
+};
 /// Decides on the wills that came from the disk after a crash: see broker::WillOwner.
 struct AssignWills {
   bool to_peers = false;

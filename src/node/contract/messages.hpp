@@ -22,6 +22,7 @@
 #include "broker/contract/origin.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
+#include "broker/contract/running_processes.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/explain.hpp"
 #include "broker/observe/topic_metrics.hpp"
@@ -432,6 +433,9 @@ struct SessionTakeBack {
   std::string client_id;
   bool arriving = false;  ///< its own former owner still relays
 };
+struct ProcessesChanged {
+  broker::RunningProcesses running;
+};
 // --- messages in transit: FlushBarriers
 /// The barrier follows all messages for that node. A slot of this node means all of its own workers.
 struct SendFlushBarrier {
@@ -461,9 +465,9 @@ using ToWorker =
           SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd,
           JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
-          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
-          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, QuotaUsed,
-          ToWorkerIntegration>;
+          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
+          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
+          StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
+          FenceClients, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

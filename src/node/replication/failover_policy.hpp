@@ -64,6 +64,11 @@ class FailoverPolicy {
     const auto it = nodes_.find(name);
     return it == nodes_.end() ? 0 : it->second.incarnation;
   }
+  /// The node has closed its link, and refuses connections.
+  bool is_dead(const std::string& name) const {
+    const auto it = nodes_.find(name);
+    return it != nodes_.end() && it->second.dead;
+  }
   /// Time since the node came up, went down, or was removed.
   Duration age_of(const std::string& name, Now now) { return now.mono - of(name, now).since; }
 

@@ -187,6 +187,10 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
     if (!duplicates_.empty()) context_.send(event.node, replica_wire::Duplicates{duplicate_ids()});
   }
   if (!std::holds_alternative<PeerWent>(event.what)) return;
+  const replica_wire::Report* last = replica_reports_.report_of(event.node);
+  if (std::get<PeerWent>(event.what).lost && last != nullptr &&
+      std::ranges::count(last->replicas, context_.config.name, &ReplicaInfo::primary) != 0)
+    doubt_.replica_node_lost(event.node, now);
   replica_reports_.peer_down(event.node);
   streams_.peer_down(event.node, now);
   held_.detach(event.node);
@@ -353,6 +357,7 @@ void SessionReplication::tick(Now now) {
   if (std::exchange(has_room_, room) != room) context_.changed = true;
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     receive({}, replica_wire::Duplicates{}, now);
+  doubt_.tick(now);
   watch_replicas(now);
 }
 

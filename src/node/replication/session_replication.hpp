@@ -9,6 +9,7 @@
 #include "node/replication/partial_partitions.hpp"
 #include "node/replication/promotion.hpp"
 #include "node/replication/replica_comparisons.hpp"
+#include "node/replication/replica_doubt.hpp"
 #include "node/replication/replica_reports.hpp"
 #include "node/replication/replica_store.hpp"
 #include "node/replication/replica_verification.hpp"
@@ -109,6 +110,7 @@ class SessionReplication final : public ControlPart {
   ReplicaStore held_{context_};
   ReplicaReports replica_reports_{context_};
   FailoverPolicy failover_{context_};
+  ReplicaDoubt doubt_{context_, failover_};
   PartialPartitions partitions_{context_, replica_reports_, failover_};
   Promotion promotion_;
   FlushWait peers_buffers_;

@@ -103,6 +103,11 @@ bool RetainedStore::store(const mqtt::MessagePtr& message, cluster::RowStamp sta
 bool RetainedStore::apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) {
   if (value.empty()) return put(key, stamp, {});
   auto message = mqtt::Message::decode(value);
+  if (message && (*message)->will() != mqtt::WillKind::none && on_will) {
+    const auto it = messages_.find(key);
+    const Row previous = it == messages_.end() ? Row{} : it->second;
+    if (previous.stamp < stamp) on_will(*message, previous.message, previous.stamp);
+  }
   return message && put(key, stamp, std::move(*message));
 }
 

@@ -37,6 +37,10 @@ class RetainedStore final : public cluster::SharedRows {
 
   /// Called before a message is replaced or deleted.
   std::function<void(const mqtt::Message&)> on_replace;
+  /// Called before a will from another node replaces `previous`, which may be null.
+  std::function<void(const mqtt::MessagePtr& will, const mqtt::MessagePtr& previous,
+                     cluster::RowStamp of_previous)>
+      on_will;
 
   /// Stores the message, or deletes the topic if the payload is empty [MQTT-3.3.1-6]. False: the stored row
   /// is newer and stays.

@@ -305,6 +305,10 @@ void WorkerSessions::handle(const HoldForRestored& m, Now now) {
   if (!frozen_) worker_.broker.transfer().hold_for_restored(m.on, now);
 }
 
+void WorkerSessions::handle(const KeepExpired& m, Now) {
+  worker_.broker.life().keep_expired(m.on);
+}
+
 void WorkerSessions::handle(const AssignWills& m, Now) {
   if (!frozen_)
     worker_.broker.life().assign_wills(m.to_peers ? broker::WillOwner::peers : broker::WillOwner::session);

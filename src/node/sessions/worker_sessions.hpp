@@ -63,6 +63,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(SessionPromoted& m, Now now);
   void handle(const DiscardRestored& m, Now now);
   void handle(const HoldForRestored& m, Now now);
+  void handle(const KeepExpired& m, Now now);
   void handle(const AssignWills& m, Now now);
   void handle(const ExpectDuplicates& m, Now now);
   /// Hands the journal's next batch over, if one is due.

@@ -5,15 +5,18 @@
 #include <tuple>
 
 #include "base/bytes.hpp"
+#include "broker/contract/running_processes.hpp"
 #include "node/contract/peer_frames.hpp"
 
 namespace meshmq::node {
 
 namespace {
 
-mqtt::MessagePtr published_now(const mqtt::Message& will, Now now) {
+mqtt::MessagePtr presumed_will(const mqtt::Message& will, std::uint64_t process_tag, Now now) {
   mqtt::MessageParts parts = will.parts();
   parts.created_at = now.wall;
+  parts.id = process_tag;
+  parts.will = mqtt::WillKind::presumed;
   return mqtt::Message::make(parts);
 }
 
@@ -240,7 +243,7 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
     const std::string* value = find(dead_node, client_id);
     const auto will = value == nullptr ? std::nullopt : decode_will(*value);
     if (!will || ports_.lives(client_id)) continue;
-    ports_.publish(published_now(*will->message, now));
+    ports_.publish(presumed_will(*will->message, broker::process_tag(life.first, life.second), now));
     ++published_;
     ++count;
   }
@@ -285,7 +288,20 @@ void DeadWills::say_taken(const Life& life, const std::vector<ClientKey>& client
   ports_.broadcast(bytes);
 }
 
+/// Nodes that still reach a process have dropped the wills that this side published for it. If it fails
+/// later, they must not be told that those are settled.
+void DeadWills::forget_refuted_deaths(Now now) {
+  for (const auto& [node, incarnation] : lives_) {
+    if (ports_.running(node) || !ports_.seen_by_others(node)) {
+      seen_elsewhere_.erase(node);
+    } else if (seen_elsewhere_.try_emplace(node, now.mono).first->second + noticed_by_all < now.mono) {
+      over_[node].erase(incarnation);
+    }
+  }
+}
+
 void DeadWills::tick(Now now) {
+  forget_refuted_deaths(now);
   for (auto it = dead_nodes_.begin(); it != dead_nodes_.end();) {
     auto& [life, dead_node] = *it;
     say_arrived(life, dead_node, now);

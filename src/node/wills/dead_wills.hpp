@@ -135,6 +135,7 @@ class DeadWills {
   };
 
   void note_over(const Life& life, std::uint64_t position);
+  void forget_refuted_deaths(Now now);
   void settle(const Life& life, DeadNode& dead_node);
   void handle_heir(const std::string& node, const Life& life, ByteReader& r);
   /// Returns nullptr if the node is running, or left no wills.
@@ -161,6 +162,8 @@ class DeadWills {
   /// This node's last positions in the logs of past incarnations. An heir that is no further is told that
   /// such an incarnation is settled, if it has no DeadNode here.
   std::map<std::string, std::map<std::uint64_t, std::uint64_t>> over_;
+  /// Since when a node has been reachable from others, but not from here.
+  std::map<std::string, TimePoint> seen_elsewhere_;
   TimePoint last_came_{};  ///< when a node last came up
   /// Taken announcements about nodes that this one has not lost yet.
   std::map<Life, std::unordered_set<ClientKey>> taken_early_;

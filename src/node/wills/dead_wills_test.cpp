@@ -283,6 +283,20 @@ TEST_F(DeadWillsTest, WhatIsSaidBeforeTheLossIsNoticedCounts) {
   EXPECT_EQ(published(), Published{"a@h c1"});
 }
 
+TEST_F(DeadWillsTest, ADeathThatWasWronglyPresumedDoesNotSettleTheRealOne) {
+  town.mute = {"b@h"};
+  b.loses_x();
+  pass(std::chrono::seconds(70));
+  EXPECT_EQ(published(), (Published{"b@h c1", "b@h late"}));
+  town.mute.clear();
+  town.seen = {"x@h"};
+  pass(std::chrono::seconds(15));
+  town.seen.clear();
+  a.sees_x_die();
+  pass(std::chrono::seconds(3));
+  EXPECT_EQ(published(), Published{"a@h c1"});
+}
+
 TEST_F(DeadWillsTest, WhoWasAwayMeanwhileHearsThatAllIsSettled) {
   a.leaves_will("gone in peace");
   town.running.erase("a@h");  // it stands still

@@ -11,9 +11,11 @@ constexpr Slot own_slot(0);
 
 }  // namespace
 
-Wills::Wills(const Config& config, std::uint64_t incarnation, Submissions& submissions,
+Wills::Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnation, Submissions& submissions,
              cluster::Cluster& cluster, SessionMoves& moves, Logger log)
     : config_(config),
+      ports_(ports),
+      self_{{broker::process_tag(config.name, incarnation)}},
       submissions_(submissions),
       cluster_(cluster),
       moves_(moves),
@@ -42,9 +44,34 @@ bool Wills::lives(std::string_view client_id) const {
   return newest && !is_restored(key_of(client_id), *newest);
 }
 
+bool Wills::is_connected_with_will(const std::string& client_id) const {
+  const WillRows::Rows* rows = rows_.of(own_slot);
+  if (rows == nullptr || !rows->contains(client_id)) return false;
+  const std::optional<LeftWill> will = decode_will(rows->at(client_id));
+  return will && will->detached_at == 0;
+}
+
+bool Wills::refutes(const mqtt::Message& will, const mqtt::Message* previous, RowStamp of_previous) const {
+  if (self_.refute(will)) return true;
+  const std::string client_id(will.publisher());
+  if (previous == nullptr || previous->publisher() != client_id || previous->will() != mqtt::WillKind::none)
+    return false;
+  // If the connection here is only half open, its own will follows.
+  if (!is_connected_with_will(client_id) || moves_.directory().newer_elsewhere(client_id)) return false;
+  return moves_.directory().row_of(client_id).stamp < of_previous;
+}
+
+void Wills::set_running(const std::string& node, bool runs) {
+  const std::uint64_t tag = broker::process_tag(node, peers_[node].incarnation);
+  runs ? (void)running_.tags.insert(tag) : (void)running_.tags.erase(tag);
+  tell_workers(ports_, config_.workers, ProcessesChanged{running_});
+}
+
 void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
   PeerLife& life = peers_[node];
+  running_.tags.erase(broker::process_tag(node, life.incarnation));
   if (std::exchange(life.incarnation, peer.incarnation) != peer.incarnation) life.crashed = life.lost;
+  set_running(node, true);
   dead_.peer_up(peer.slot, node, peer.incarnation, now);
 }
 
@@ -53,6 +80,7 @@ void Wills::peer(const PeerEvent& event, Now now) {
 }
 
 void Wills::hear(const std::string& node, const PeerWent& peer, Now now) {
+  set_running(node, false);
   if (!peer.lost) return dead_.peer_left(node);
   peers_[node].lost = cluster_.row_stamp(now);
   // Converted to that node's clock, which its clients' times use.

@@ -13,6 +13,7 @@
 #include "node/contract/config.hpp"
 #include "node/contract/control_part.hpp"
 #include "node/contract/messages.hpp"
+#include "node/contract/ports.hpp"
 #include "node/contract/submissions.hpp"
 #include "node/sessions/session_moves.hpp"
 #include "node/wills/dead_wills.hpp"
@@ -25,8 +26,12 @@ namespace meshmq::node {
 class Wills final : public ControlPart, private DeadWillsPorts {
  public:
   /// The arguments must outlive it. Must be constructed before any peer is up.
-  Wills(const Config& config, std::uint64_t incarnation, Submissions& submissions, cluster::Cluster& cluster,
-        SessionMoves& moves, Logger log);
+  Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnation, Submissions& submissions,
+        cluster::Cluster& cluster, SessionMoves& moves, Logger log);
+
+  /// A replicated will must not replace the retained message `previous`, which may be null: it presumes
+  /// this process dead, or the client has published `previous` on a connection that is still open here.
+  bool refutes(const mqtt::Message& will, const mqtt::Message* previous, RowStamp of_previous) const;
 
   void handle(const WillLeft& m, Now now);
   void handle(const WillDropped& m, Now now);
@@ -70,12 +75,17 @@ class Wills final : public ControlPart, private DeadWillsPorts {
 
   /// The row belongs to a session that was restored from a crashed node's disk and has had no client since.
   bool is_restored(ClientKey key, RowStamp row) const;
+  bool is_connected_with_will(const std::string& client_id) const;
+  void set_running(const std::string& node, bool runs);
   void hear_row(ClientKey key, std::string_view node, RowStamp row);
   /// The size of this client's row; 0: there is none.
   std::size_t bytes_of(const std::string& client_id) const;
   void write(const std::string& client_id, std::string value);
 
   const Config& config_;
+  ControlPorts& ports_;
+  const broker::RunningProcesses self_;
+  broker::RunningProcesses running_ = self_;
   Submissions& submissions_;
   cluster::Cluster& cluster_;
   SessionMoves& moves_;

@@ -78,6 +78,7 @@ void complete(config::Config& config) {
   node.broker.worker_count = node.workers;
   // While the cookie is being changed, the other nodes still use the seed of the previous one.
   const config::Mesh& mesh = config.mesh;
+  node.net_ticktime = mesh.net_ticktime;
   node.client_key_seed = hash_bytes(mesh.previous_cookie.empty() ? mesh.cookie : mesh.previous_cookie);
   node.cookie_masks = {mask_of(mesh.cookie)};
   if (!mesh.previous_cookie.empty()) node.cookie_masks.push_back(mask_of(mesh.previous_cookie));

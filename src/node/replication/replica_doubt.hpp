@@ -1,0 +1,44 @@
+#pragma once
+// Whether a replica of this node's sessions may have been promoted behind a partition.
+
+#include <chrono>
+#include <map>
+#include <string>
+
+#include "node/replication/failover_policy.hpp"
+#include "node/replication/replication_context.hpp"
+
+namespace meshmq::node {
+
+/// A client that has left this node may be connected to such a replica. Its session then has not expired, and
+/// is owed what this side accepts. Thread rule: one owner.
+class ReplicaDoubt {
+ public:
+  /// After the partition, for the other node to claim the sessions.
+  static constexpr Duration merge_wait = std::chrono::seconds(30);
+
+  ReplicaDoubt(ReplicationContext& context, const FailoverPolicy& failover)
+      : context_(context), failover_(failover) {}
+
+  void replica_node_lost(const std::string& node, Now now) { until_[node] = now.mono + merge_wait; }
+  void tick(Now now) {
+    for (auto& [node, until] : until_) {
+      const cluster::Cluster& cluster = context_.cluster;
+      if (!cluster.running(node) && !cluster.said_goodbye(node) && cluster.membership().is_member(node))
+        until = now.mono + merge_wait;
+    }
+    std::erase_if(until_,
+                  [&](const auto& item) { return item.second <= now.mono || failover_.is_dead(item.first); });
+    const bool in_doubt = !until_.empty();
+    if (std::exchange(in_doubt_, in_doubt) != in_doubt)
+      tell_workers(context_.ports, context_.config.workers, KeepExpired{in_doubt});
+  }
+
+ private:
+  ReplicationContext& context_;
+  const FailoverPolicy& failover_;
+  std::map<std::string, TimePoint> until_;  ///< by replica node
+  bool in_doubt_ = false;
+};
+
+}  // namespace meshmq::node
