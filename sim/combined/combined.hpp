@@ -23,6 +23,7 @@ namespace meshmq::sim {
 /// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
 /// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless a running
 ///   node was unreachable or a session and its replicas could fail together.
+/// - The will of a connected client does not reach the other clients of its node.
 /// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
 class Combined final : public Scenario {
  public:
@@ -55,6 +56,8 @@ class Combined final : public Scenario {
   void isolate(const std::string& node, Micros time);
   void partition(const std::string& a, const std::string& b, Micros time);
   void pause(const std::string& node, Micros time);
+  /// From now on the node's wall clock is wrong by this much, also after a restart.
+  void set_clock(const std::string& node, WallMillis error);
   /// The client disconnects, and connects to the next node.
   void move_client(std::size_t client);
   /// The client connects to this node now, with or without a session expiry.
@@ -63,6 +66,8 @@ class Combined final : public Scenario {
   void expect_duplicates() { exact_ = false; }
   /// The client disconnects, and stays offline for this time.
   void take_offline(std::size_t client, Micros time);
+  /// Clients no longer disconnect by themselves.
+  void keep_connections() { disconnecting_ = false; }
   void stop_publishing() { publishing_ = false; }
   /// The destinations of sinks and bridges accept nothing for this time.
   void take_sinks_down(Micros time);
@@ -80,8 +85,9 @@ class Combined final : public Scenario {
     Ledger::Subscriptions subscription = 0;
     Micros offline_until = 0;
     Micros connecting_since = 0;
-    MessageId ordered_from = 0;  ///< earlier messages were in transit when a crash interrupted its move
-    bool gone = false;           ///< a client with a will, after its only connection
+    MessageId ordered_from = 0;       ///< earlier messages were in transit when a crash interrupted its move
+    std::set<std::string> visited{};  ///< nodes that it has connected to
+    bool gone = false;                ///< a client with a will, after its only connection
   };
   using Violations = std::vector<std::string>;
 
@@ -103,12 +109,14 @@ class Combined final : public Scenario {
   Ledger::Subscriptions existing_subscriptions() const;
   void acknowledged(const Client& client, MessageId message);
   void received(const Client& client, MessageId message);
+  void check_will(const Client& receiver, MessageId message);
   void check_order(const Client& client, MessageId message);
   void bound_latency(const Client& client, std::string_view what, Micros since, Micros limit);
 
   // --- faults.cpp
   void next_overlapping_fault();
   void next_single_fault();
+  void disturb_clocks();
   void crash_and_restart(const std::string& node);
   void stop_and_restart(const std::string& node);
   void return_with(const std::string& node, const Disk::Rows& rows);
@@ -159,6 +167,7 @@ class Combined final : public Scenario {
   Micros calm_at_ = 0;
   std::uint64_t starts_ = 0;
   bool publishing_ = false;
+  bool disconnecting_ = true;
   bool over_ = false;
 };
 

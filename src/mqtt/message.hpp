@@ -13,6 +13,13 @@
 
 namespace meshmq::mqtt {
 
+/// The values are the bits of the encoded form.
+enum class WillKind : std::uint8_t {
+  none = 0,
+  observed = 0x20,  ///< the client's node has seen the connection end
+  presumed = 0x40,  ///< another node takes the client's node for dead: see broker::RunningProcesses
+};
+
 /// What a message is made from. All views are borrowed; Message::make copies them into its block.
 struct MessageParts {
   std::string_view topic = {};
@@ -33,6 +40,10 @@ struct MessageParts {
   std::uint64_t id = 0;
   /// The route by which it reached this node, as the node numbers them; 0 for a local client. Not encoded.
   std::uint16_t origin = 0;
+  /// The id comes from a counter whose messages are routed in the order of their ids: see broker::MessageCut.
+  /// Message::parts() clears it, because a copy may be routed later.
+  bool sequenced = false;
+  WillKind will = WillKind::none;
 };
 
 class Message;
@@ -56,7 +67,9 @@ class Message {
     return {data() + topic_size_ + payload_size_ + properties_size_, publisher_size_};
   }
   QoS qos() const { return qos_; }
-  bool retain() const { return retain_; }
+  bool retain() const { return (flags_ & flag_retain) != 0; }
+  bool sequenced() const { return (flags_ & flag_sequenced) != 0; }
+  WillKind will() const { return static_cast<WillKind>(flags_ & flags_will); }
   WallMillis created_at() const { return created_at_; }
   /// Identifies duplicates of a message that arrived by two routes; 0 if it has no id.
   std::uint64_t id() const { return id_; }
@@ -76,7 +89,7 @@ class Message {
 
   /// Returns a copy with another QoS or retain flag.
   MessagePtr with(QoS qos, bool retain) const;
-  /// Returns a copy with the given id.
+  /// Returns a copy with the next id of a sequence, to be routed at once.
   MessagePtr with_id(std::uint64_t id) const;
 
   /// Form in which messages travel between nodes and to disk (docs/wire/forward-v1.md). Appends to `out`.
@@ -100,6 +113,11 @@ class Message {
   Message& operator=(const Message&) = delete;
 
  private:
+  // As in the encoded form.
+  static constexpr std::uint8_t flag_retain = 0x04;
+  static constexpr std::uint8_t flag_sequenced = 0x10;
+  static constexpr std::uint8_t flags_will = 0x60;
+
   explicit Message(const MessageParts& parts);
   static void destroy(const Message* message);
 
@@ -118,7 +136,7 @@ class Message {
   std::uint16_t publisher_size_;
   std::uint16_t origin_;
   QoS qos_;
-  bool retain_;
+  std::uint8_t flags_;
 };
 
 }  // namespace meshmq::mqtt

@@ -8,6 +8,7 @@
 
 #include "broker/channel/pacing.hpp"
 #include "broker/channel/publishing.hpp"
+#include "broker/channel/session_life.hpp"
 #include "broker/clients.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "broker/delivery/dispatcher.hpp"
@@ -166,8 +167,9 @@ Envelope WorkerRouting::envelope_for(Destination to, const mqtt::MessagePtr& mes
 bool WorkerRouting::handle_control_message(const Envelope& envelope) {
   const mqtt::Message& control = *envelope.message;
   if (is_flush_barrier(envelope)) {
-    if (flush_barriers_.add(control))
-      worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
+    if (!flush_barriers_.add(control)) return true;
+    hint_replay_.unflushed().passed(control.origin(), control.id());
+    worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
   } else if (is_slow_down(envelope)) {
     worker_.broker.pacing().slow_down(control.publisher(), now_);
   } else if (is_stranded_signal(envelope)) {
@@ -205,6 +207,7 @@ void WorkerRouting::link_frame(LinkId link, std::string_view frame) {
   confirmed_.clear();
   links_.link_frame(link, frame, received_, confirmed_, now_);
   for (const Envelope& envelope : received_) {
+    if (refuted_wills_.hold(envelope, now_.mono)) continue;
     const bool lasts = envelope.message->qos() != mqtt::QoS::at_most_once;
     if (lasts) worker_acks_.begin({SenderKind::link, links_.last_frame()});
     distribute(envelope);
@@ -291,6 +294,7 @@ void WorkerRouting::tick() {
   settle_confirmed();
   tick_hints();
   offer_stranded();
+  refuted_wills_.tick(now_.mono);
   waits_.tick(now_);
   watch_slow_links();
   resume_if_uncongested();
@@ -402,9 +406,16 @@ void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {
   if (m.on) worker_.ports.to_control(WorkerAcksEnabled{});
 }
 
+void WorkerRouting::handle(const ProcessesChanged& m, Now) {
+  worker_.broker.life().set_running(m.running);
+  for (const Envelope& will : refuted_wills_.set_running(m.running)) distribute(will);
+  matched_ = {};
+}
+
 void WorkerRouting::handle(const PeerUp& m, Now now) {
   links_.peer_up(m, now);
   handoff_.peer_up(m, now);
+  hint_replay_.unflushed().add(static_cast<std::uint16_t>(m.slot.value));
 }
 
 void WorkerRouting::handle(const SendFlushBarrier& m, Now) {

@@ -31,6 +31,8 @@ class SessionLife {
   SessionLife(World& world, Publishing& publishing, Presence& presence)
       : world_(world), publishing_(publishing), presence_(presence) {}
 
+  /// The client id must have no session here.
+  Session& create(std::string_view client_id, SessionKind kind, Now now);
   /// CONNECT was accepted: the session, new or resumed, belongs to this channel now.
   void attach(Session& session, Channel& channel, Now now);
   /// The channel's connection is ending. The session may end with it, so it must not be used afterwards.
@@ -57,6 +59,11 @@ class SessionLife {
   }
   /// Gives all wills that are WillOwner::undecided to `owner`.
   void assign_wills(WillOwner owner);
+  void set_running(const RunningProcesses& running) { world_.delivery.set_running(running); }
+  /// While on, a replica of this node's sessions may be serving their clients: see node::ReplicaDoubt.
+  void keep_expired(bool on) { keeps_expired_ = on; }
+  /// The session has expired here, but goes on queuing for its replica. No client can resume it.
+  bool outlives_expiry(const Session& session, Now now) const;
   /// Makes the session durable, or not, according to its current expiry and zone.
   void update_journal(Session& session);
   /// Erases the session from the disk.
@@ -83,6 +90,7 @@ class SessionLife {
   World& world_;
   Publishing& publishing_;
   Presence& presence_;
+  bool keeps_expired_ = false;
   std::deque<std::unique_ptr<Session>> ending_;
 };
 

@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "base/bytes.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -15,9 +16,65 @@ constexpr unsigned attribute_ids_uncertain = 4;
 constexpr unsigned attribute_interrupted = 64;
 constexpr unsigned attribute_length_set = 128;
 
+enum class AttributeTag : std::uint8_t { identity = 1, new_subscriptions = 2, move = 3, connection = 4 };
+
+template <class Write>
+void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
+  std::string value;
+  ByteWriter field(value);
+  write(field);
+  w.u8(static_cast<std::uint8_t>(tag));
+  w.varint(value.size());
+  w.bytes(value);
+}
+
+void write_tagged_attributes(ByteWriter& out, const Session& session, const MoveAttributes* move) {
+  write_attribute(out, AttributeTag::identity, [&](ByteWriter& w) {
+    w.u64(session.id);
+    w.u8(static_cast<std::uint8_t>(session.kind));
+  });
+  write_attribute(out, AttributeTag::connection, [&](ByteWriter& w) {
+    w.bytes32(session.mountpoint());
+    w.bytes16(session.peername);
+    w.u16(session.keepalive_s);
+    w.u64(static_cast<std::uint64_t>(session.connected_at));
+  });
+  if (session.arrival && !session.arrival->new_subscriptions.empty())
+    write_attribute(out, AttributeTag::new_subscriptions,
+                    [&](ByteWriter& w) { session.arrival->new_subscriptions.write(w); });
+  if (move == nullptr) return;
+  write_attribute(out, AttributeTag::move, [&](ByteWriter& w) {
+    w.u64(static_cast<std::uint64_t>(move->exported_at));
+    w.bytes32(move->watermarks);
+    w.u8(move->created_after ? 1 : 0);
+    if (move->created_after) move->created_after->write(w);
+  });
+}
+
+bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes& attributes) {
+  ByteReader r(value);
+  switch (tag) {
+    case AttributeTag::identity:
+      attributes.id = r.u64();
+      attributes.kind = static_cast<SessionKind>(r.u8());
+      break;
+    case AttributeTag::connection:
+      attributes.connection = {std::string(r.bytes32()), std::string(r.bytes16()), r.u16(), r.time()};
+      break;
+    case AttributeTag::new_subscriptions:
+      attributes.new_subscriptions.read(r);
+      break;
+    case AttributeTag::move:
+      attributes.move = MoveAttributes{r.time(), std::string(r.bytes32())};
+      if (r.u8() != 0) attributes.move->created_after = MessageCut::read(r);
+      break;
+  }
+  return r.ok();
+}
+
 }  // namespace
 
-std::string encode_attributes(const Session& session) {
+std::string encode_attributes(const Session& session, const MoveAttributes* move) {
   const SavedZone zone = SavedZone::of(*session.zone);
   const bool ids_uncertain = session.journal && session.journal->qos2_ids;
   std::string bytes;
@@ -30,8 +87,8 @@ std::string encode_attributes(const Session& session) {
                                  (session.online || session.interrupted ? attribute_interrupted : 0U) |
                                  (zone.durable_sessions ? attribute_durable : 0U) |
                                  (ids_uncertain ? attribute_ids_uncertain : 0U)));
-  if (session.arrival && !session.arrival->new_subscriptions.empty())
-    session.arrival->new_subscriptions.write(w, session.created_at);
+  w.varint(0);  // version 0.2 lists the times of subscriptions here
+  write_tagged_attributes(w, session, move);
   return bytes;
 }
 
@@ -47,8 +104,26 @@ SessionAttributes decode_attributes(std::string_view bytes) {
   attributes.zone.queue_store_qos0 = (flags & attribute_store_qos0) != 0;
   attributes.zone.durable_sessions = (flags & attribute_durable) != 0;
   attributes.packet_ids_uncertain = (flags & attribute_ids_uncertain) != 0;
-  if (!r.at_end()) attributes.new_subscriptions.read(r);
+  if (!r.at_end()) (void)r.bytes(r.varint() * 2 * sizeof(std::uint64_t));
+  while (r.ok() && !r.at_end()) {
+    const auto tag = static_cast<AttributeTag>(r.u8());
+    if (!read_attribute(tag, r.bytes(r.varint()), attributes)) return {};
+  }
   return r.ok() ? attributes : SessionAttributes();
+}
+
+void apply_attributes(const SessionAttributes& attributes, Session& session) {
+  session.id = attributes.id;
+  // Older versions store no kind.
+  session.kind =
+      attributes.kind.value_or(is_lane(session.client_id) ? SessionKind::lane : SessionKind::client);
+  const SavedConnection& connection = attributes.connection;
+  session.peername = connection.peername;
+  session.keepalive_s = connection.keepalive_s;
+  session.connected_at = connection.connected_at;
+  if (connection.mountpoint.empty()) return;
+  session.view = std::make_unique<TopicView>();
+  session.view->mountpoint = connection.mountpoint;
 }
 
 }  // namespace meshmq::broker

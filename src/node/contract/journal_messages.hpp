@@ -153,6 +153,10 @@ struct DiscardRestored {};
 struct HoldForRestored {
   bool on = false;
 };
+/// See SessionLife::keep_expired().
+struct KeepExpired {
+  bool on = false;
+};
 /// Decides on the wills that came from the disk after a crash: see broker::WillOwner.
 struct AssignWills {
   bool to_peers = false;
@@ -161,8 +165,10 @@ struct AssignWills {
 struct ExpectDuplicates {
   std::vector<std::uint64_t> ids;
 };
-/// See HintReplay::expect_stragglers().
-struct ExpectStragglers {};
+/// See UnflushedPeers.
+struct ExpectStragglers {
+  std::uint64_t round = 0;
+};
 /// Where the cluster's durable sessions are, as far as this node knows: see HintReplay.
 struct SessionPlacement {
   bool any_durable = false;

@@ -22,6 +22,7 @@
 #include "broker/contract/origin.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
+#include "broker/contract/running_processes.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/explain.hpp"
 #include "broker/observe/topic_metrics.hpp"
@@ -203,6 +204,8 @@ struct FlushBarrierPassed {
   std::string node;
   std::uint64_t round = 0;
 };
+/// A barrier that the worker waits for may have been lost with its link.
+struct FlushBarrierWanted {};
 // --- wills, replicated in case this node fails: Wills
 struct WillLeft {
   std::string client_id;
@@ -249,11 +252,11 @@ using ToControl =
           DelayRequest, PublishDone, PromotionWanted, std::unique_ptr<QueryReply>,
           std::unique_ptr<AdmitRequest>, AdmitMore, AdmitNoMore, ClientFlapping, SessionClaim,
           SessionUnclaimed, SessionRegistered, SessionReleased, SessionExported, SessionImported,
-          SessionRelay, SessionAdopted, FlushBarrierPassed, WillLeft, WillDropped, SentAway, ClientsGone,
-          SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored, WorkerAcksEnabled,
-          SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed, BacklogPageRead,
-          BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks, HintsHandedOver, QuotaUsed,
-          SubscriberGone, ToControlIntegration>;
+          SessionRelay, SessionAdopted, FlushBarrierPassed, FlushBarrierWanted, WillLeft, WillDropped,
+          SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
+          WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
+          BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
+          HintsHandedOver, QuotaUsed, SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -430,6 +433,9 @@ struct SessionTakeBack {
   std::string client_id;
   bool arriving = false;  ///< its own former owner still relays
 };
+struct ProcessesChanged {
+  broker::RunningProcesses running;
+};
 // --- messages in transit: FlushBarriers
 /// The barrier follows all messages for that node. A slot of this node means all of its own workers.
 struct SendFlushBarrier {
@@ -459,9 +465,9 @@ using ToWorker =
           SessionLeavingOver, SessionTakeBack, SendFlushBarrier, SnapshotSessions, SessionRestore, RestoreEnd,
           JournalOpened, SessionsReplayed, RoutesRestored, ResumeInboundQos2, JournalWritten,
           EnableWorkerAcks, UnmetMembers, CommitSession, SessionCommittedElsewhere, PageTurn, JournalBarrier,
-          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, ExpectDuplicates,
-          ExpectStragglers, PlacementChanged, ListLongQueues, StageBacklog, DiscardBacklog,
-          CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints, FenceClients, QuotaUsed,
-          ToWorkerIntegration>;
+          SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
+          ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
+          StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
+          FenceClients, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node
