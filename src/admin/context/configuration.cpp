@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <memory>
 
+#include <set>
 #include "admin/context/context.hpp"
 
 namespace meshmq::admin {
@@ -29,7 +30,7 @@ std::vector<ConfigChange> all_with(const ConfigValues& values, const std::string
 }
 
 /// A change for the whole cluster while the nodes are asked.
-class ClusterChange {
+class ClusterChange : public std::enable_shared_from_this<ClusterChange> {
  public:
   using Done = std::function<void(const std::vector<ConfigChange>&)>;
 
@@ -56,7 +57,23 @@ class ClusterChange {
     }
     std::stable_sort(changes_.begin(), changes_.end(),
                      [](const ConfigChange& a, const ConfigChange& b) { return a.node < b.node; });
-    done_(changes_);
+    std::set<std::string> peers;
+    for (const ConfigChange& change : changes_) {
+      if (change.result == ConfigResult::changed && change.node != context_.name) peers.insert(change.node);
+    }
+    if (peers.empty() || any_refused(changes_)) return done_(changes_);
+    context_.when_known(now_, [self = shared_from_this(), peers] { self->wait_until_applied(peers); });
+  }
+
+  /// A node acknowledges a row before its workers have the new settings. They answer a query only after that.
+  void wait_until_applied(const std::set<std::string>& peers) {
+    waiting_ = peers.size();
+    for (const std::string& node : peers) {
+      context_.ask_peer(node, {{"broker", "stats"}, {.json = true}}, now_,
+                        [self = shared_from_this()](const Result<Answer>&) {
+                          if (--self->waiting_ == 0) self->done_(self->changes_);
+                        });
+    }
   }
 
   Context& context_;
