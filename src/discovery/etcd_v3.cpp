@@ -27,6 +27,12 @@ std::int64_t EtcdNames::ttl_s() const {
 
 namespace {
 
+/// The name of the member depends on the version of etcd's gateway.
+std::string etcd_error(const std::string& body) {
+  const std::string error = json_text_at(body, "/error");
+  return error.empty() ? json_text_at(body, "/message") : error;
+}
+
 /// Names live as long as a lease, which every question renews.
 class V3 final : public EtcdApi {
  public:
@@ -37,7 +43,7 @@ class V3 final : public EtcdApi {
     const json::object body{{"name", names_.options.user}, {"password", names_.options.password}};
     caller_.call(request("/v3/auth/authenticate", body),
                  [this, next = std::move(next)](const http::Response& answer) {
-                   const std::string why = json_text_at(answer.body, "/error");
+                   const std::string why = etcd_error(answer.body);
                    // A server without authentication accepts the request anyway.
                    if (why.find("authentication is not enabled") != std::string::npos) return next();
                    token_ = answer.status == 200 ? json_text_at(answer.body, "/token") : std::string();
@@ -139,7 +145,7 @@ class V3 final : public EtcdApi {
                    const bool had_token = !std::exchange(token_, {}).empty();
                    if (answer.status == 401 && had_token)
                      return log_in([this, path, body, next] { post(path, body, next); });
-                   caller_.refused(answer, json_text_at(answer.body, "/error"));
+                   caller_.refused(answer, etcd_error(answer.body));
                  });
   }
 

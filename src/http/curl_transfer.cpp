@@ -72,8 +72,9 @@ void CurlTransfer::set_policy(const ClientOptions& options) {
       proxy ? fmt::format("{}:{}", url::bracketed(proxy->host), proxy->port.value_or(80)).c_str() : "");
   set(CURLOPT_NOPROXY, "");
   if (proxy && proxy->user) {
-    set(CURLOPT_PROXYUSERNAME, url::encode(*proxy->user).c_str());
-    set(CURLOPT_PROXYPASSWORD, url::encode(proxy->password.value_or("")).c_str());
+    // Every version of libcurl decodes this option. Only some decode the separate ones for user and password.
+    set(CURLOPT_PROXYUSERPWD,
+        (url::encode(*proxy->user) + ":" + url::encode(proxy->password.value_or(""))).c_str());
   }
   set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
   set(CURLOPT_NOSIGNAL, 1L);
