@@ -13,7 +13,7 @@ COUNT = 60
 
 def main():
     transport, host, port, version, topic = sys.argv[1:6]
-    client = mqtt.Client(f"paho-python-{version}", protocol=int(version), transport=transport)
+    client = mqtt.Client(client_id=f"paho-python-{version}", protocol=int(version), transport=transport)
     connected, subscribed, received = queue.Queue(), queue.Queue(), queue.Queue()
     client.on_connect = lambda *arguments: connected.put(arguments[3])
     client.on_subscribe = lambda *arguments: subscribed.put(arguments[3])

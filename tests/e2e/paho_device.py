@@ -23,7 +23,7 @@ class PahoDevice(threading.Thread):
         self.got = collections.Counter()
         self.sessions_begun = self._published = 0
         self.in_flight = {}  # packet id -> payload
-        self._client = client = paho.Client(client_id, clean_session=False)
+        self._client = client = paho.Client(client_id=client_id, clean_session=False)
         client._create_socket_connection = self._open_socket
         client.on_connect, client.on_subscribe = self._on_connect, self._on_subscribe
         client.on_message = lambda _client, _data, message: self.got.update([message.payload.decode()])

@@ -44,6 +44,7 @@ class Authority:
         extension = "basicConstraints=critical,CA:TRUE"
         self.openssl(
             *("req", "-x509", *P256, "-days", 30, "-subj", f"/CN={name}", "-config", self.config),
+            *("-addext", "keyUsage=keyCertSign,cRLSign,digitalSignature", "-addext", "subjectKeyIdentifier=hash"),
             *("-addext", extension, "-keyout", directory / "ca.key", "-out", self.cert),
         )
 

@@ -1,6 +1,7 @@
 """What a test needs from the system. A test that lacks something is skipped, and tools/run_ctest.py names it."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -28,6 +29,16 @@ def need_system_module(name):
     """A module of the distribution's Python, which need not be the one that runs the tests."""
     if subprocess.run(["/usr/bin/python3", "-c", f"import {name}"], capture_output=True).returncode != 0:
         raise unittest.SkipTest(f"the Python module {name} is not installed")
+
+
+def mosquitto_psk_versions(test):
+    """The TLS versions in which mosquitto_pub can use a pre-shared key."""
+    usage = subprocess.run(["mosquitto_pub", "--help"], capture_output=True, text=True).stdout
+    if tuple(map(int, re.search(r"version (\d+)\.(\d+)\.(\d+)", usage).groups())) < (2, 0, 12):
+        return ("tlsv1.2", "tlsv1.3")
+    with test.subTest("tlsv1.3"):
+        test.skipTest("mosquitto 2.0.12 and later have no pre-shared keys in TLS 1.3")
+    return ("tlsv1.2",)
 
 
 def need_namespaces():

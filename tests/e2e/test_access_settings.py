@@ -11,6 +11,7 @@ import unittest
 from harness import BIN, PATIENCE, SceneTest, eventually, main, wait_running
 from mqtt_client import Message
 from pki import Authority
+from requirements import mosquitto_psk_versions
 from rest_api import Api
 from web_service import BackendTest
 
@@ -205,7 +206,7 @@ class Tls(SettingsTest):
 
         cert, key = self.ca.issue("laptop")
         self.assertTrue(publishes("of/laptop", "--cafile", self.ca.cert, "--cert", cert, "--key", key))
-        for version in ("tlsv1.2", "tlsv1.3"):
+        for version in mosquitto_psk_versions(self):
             psk = ("--tls-version", version, "--psk-identity", "thing", "--psk")
             self.assertTrue(publishes("of/thing", *psk, "0123456789abcdef"), version)
             self.assertFalse(publishes("of/chief", *psk, "0123456789abcdef"), version)

@@ -16,17 +16,20 @@ RETAIN_AS_PUBLISHED = 0x08
 
 def numbers(first, end):
     return [str(n) for n in range(first, end)]
+OPEN_LISTENER = "allow_anonymous true\n"
 
 
 class Mosquitto:
     """`listener` configures the port for the bridge; watchers have an open one. Sessions survive stop()."""
 
-    def __init__(self, scene, listener="allow_anonymous true\n", broker=""):
+    def __init__(self, scene, listener=OPEN_LISTENER, broker=""):
         self.scene, self.host = scene, scene.host()
         self.directory = scene.directory / f"mosquitto-{self.host.address}"
         self.directory.mkdir()
+        # With settings per listener, mosquitto 2.0.21 queues nothing for offline clients.
+        per_listener = "false" if listener == OPEN_LISTENER else "true"
         (self.directory / "conf").write_text(
-            f"per_listener_settings true\nuser root\nmax_queued_messages 0\n{broker}"
+            f"per_listener_settings {per_listener}\nuser root\nmax_queued_messages 0\n{broker}"
             f"persistence true\npersistence_location {self.directory}/\n"
             f"listener {WATCHER_PORT}\nallow_anonymous true\nlistener {BRIDGE_PORT}\n{listener}"
         )

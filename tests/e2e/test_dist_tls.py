@@ -183,7 +183,7 @@ class BesideErlang(TlsScene):
         self.assertIn("pang", done.stdout)
         node.wait_log("TLS: it does not use TLS")
         nobody = self.scene.directory / "nobody.conf"
-        nobody.write_text(f"[{{server,[{common}]}},{{client,[]}}].")
+        nobody.write_text(f"[{{server,[{common}]}},{{client,[{{verify,verify_none}}]}}].")
         self.assertIn("pang", self.erl(host, ping, nobody, "probe@localhost"))
         node.wait_log("TLS: it presented no certificate")
 

@@ -6,6 +6,7 @@ import time
 
 from harness import BIN, Failed, SceneTest, eventually, eventually_equal, main
 from pki import LONG_AGO, Authority
+from requirements import mosquitto_psk_versions
 
 HERE = "listener.ssl.external"
 
@@ -52,6 +53,7 @@ class TlsTest(SceneTest):
 
     def s_client(self, node, *words):
         command = ["openssl", "s_client", "-connect", f"{self.address}:{node.ports[HERE]}", "-CAfile", self.ca.cert]
+        command += ["-nameopt", "oneline"]
         done = self.host.run([*command, *words], check=False)
         return done.stdout + done.stderr
 
@@ -109,7 +111,7 @@ class Protocol(TlsTest):
             words = ("--psk-identity", identity, "--psk", key, "--tls-version", version)
             return self.publishes(node, *words, ca=False)
 
-        for version in ("tlsv1.2", "tlsv1.3"):
+        for version in mosquitto_psk_versions(self):
             self.assertTrue(publishes("thing-1", "0123456789abcdef", version), version)
             self.assertTrue(publishes("thing-2", "feedbeef", version), version)
             self.assertFalse(publishes("thing-1", "feedbeef", version), version)
