@@ -11,7 +11,8 @@ CTEST = python3 $(CURDIR)/tools/run_ctest.py $(if $(STRICT),--fail-on-skip) --re
 CTEST += $(if $(ONLY),-R '$(ONLY)')
 JOBS ?= $(shell nproc)
 # End-to-end tests wait more than they work.
-TEST_JOBS ?= $(shell expr $(JOBS) \* 2)
+TEST_JOBS ?= $(shell expr $(JOBS) \* 4)
+SANITIZER_JOBS ?= $(shell expr $(JOBS) \* 2)
 SECONDS ?= 60
 KUBE_BIN ?= build/kubernetes/bin
 WITH_KUBERNETES = PATH="$(abspath $(KUBE_BIN)):$$PATH" MESHMQ_BIN=$(abspath $(BIN))
@@ -124,12 +125,12 @@ test-all:
 test-asan: deps
 	@cmake --preset asan >/dev/null
 	@cmake --build --preset asan
-	@cd build/asan && $(CTEST) -j$(TEST_JOBS)
+	@cd build/asan && $(CTEST) -j$(SANITIZER_JOBS)
 
 test-tsan: deps
 	@cmake --preset tsan >/dev/null
 	@cmake --build --preset tsan --target threaded_tests
-	@cd build/tsan && $(CTEST) -j$(TEST_JOBS) -L threads
+	@cd build/tsan && $(CTEST) -j$(SANITIZER_JOBS) -L threads
 
 # Linking the portable programs here shows when a change breaks `make package`.
 test-release: deps
@@ -141,7 +142,7 @@ coverage: deps
 	@cmake --preset coverage >/dev/null
 	@cmake --build --preset coverage
 	@find build/coverage -name '*.gcda' -delete
-	@cd build/coverage && $(CTEST) -j$(TEST_JOBS) -L "unit|e2e"
+	@cd build/coverage && $(CTEST) -j$(SANITIZER_JOBS) -L "unit|e2e"
 	@python3 tools/coverage_report.py build/coverage
 
 # Needs root and a mirror. ROOT=DIR keeps the system; CLANG=1 builds with its Clang.
