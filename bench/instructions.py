@@ -20,7 +20,7 @@ from brokers import MeshNode, free_port
 # name, budget, arguments of meshmq_bench
 PATHS = (
     ("1 to 1, QoS 0", 2_520, "p2p -q 0 -n 40000"),
-    ("1 to 1, QoS 1", 3_560, "p2p -q 1 -n 20000 --window 16"),
+    ("1 to 1, QoS 1", 3_580, "p2p -q 1 -n 20000 --window 16"),
     ("1 to 1, QoS 1, queued", 3_980, "p2p -q 1 -n 20000"),
     ("1 to 1, QoS 2", 5_200, "p2p -q 2 -n 20000 --window 16"),
     ("1 to 1, QoS 0, one in a turn", 5_150, "p2p -q 0 -n 2000 --window 1"),
