@@ -102,24 +102,20 @@ class PgsqlConnection final : public Connection {
   }
 
   Result<void> write(std::span<Write> rows) override {
-    const bool had_statements = !statements_.empty();
+    const bool had_formats = !formats_.empty();
     auto done = write_transaction(rows);
-    // The parameter types of a statement date from when it was prepared, and a column may have changed since.
-    const bool rejects = !done && done.error().code == Errc::invalid_argument && rows.size() == 1;
-    if (!(rejects && had_statements) && statements_.size() <= statements_max) return done;
-    statements_.clear();
-    if (!send("deallocate all", {})) return last_error();
-    if (const auto dropped = sync(); !dropped) return error_of(dropped);
+    // A column may have changed to or from bytea since its statement was described.
+    const bool rejects =
+        had_formats && !done && done.error().code == Errc::invalid_argument && rows.size() == 1;
+    if (rejects || formats_.size() > statements_max) formats_.clear();
     return rejects ? write_transaction(rows) : done;
   }
 
  private:
   static constexpr std::size_t statements_max = 256;
 
-  struct Prepared {
-    std::string name{};
-    std::vector<int> formats{};  ///< of the parameters; 1 is binary, for bytea
-  };
+  /// Of a statement's parameters; 1 is binary, for bytea.
+  using Formats = std::vector<int>;
 
   /// The server does not notice a closed connection while a query waits for a lock, so it gets the deadline.
   /// The setting lasts for this pipeline's transaction only, which suits PgBouncer too.
@@ -128,18 +124,19 @@ class PgsqlConnection final : public Connection {
     return send("select set_config('statement_timeout', $1, true)", {timeout.c_str()});
   }
 
-  /// A pipeline is one transaction.
+  /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may get another server connection, and a column may have another type by then.
   Result<void> write_transaction(std::span<Write> rows) {
-    std::vector<const Prepared*> statements;
+    const auto repeats = [&](std::size_t i) { return i > 0 && rows[i].statement == rows[i - 1].statement; };
+    std::vector<const Formats*> formats;
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      const bool repeats = i > 0 && rows[i].statement == rows[i - 1].statement;
-      const auto statement = repeats ? statements.back() : prepared(rows[i].statement);
-      if (!statement) return error_of(statement);
-      statements.push_back(*statement);
+      const auto found = repeats(i) ? formats.back() : formats_of(rows[i].statement);
+      if (!found) return error_of(found);
+      formats.push_back(*found);
     }
     if (!send_deadline()) return last_error();
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (!send_row(*statements[i], rows[i])) return last_error();
+      if (!repeats(i) && !send_parse(rows[i].statement)) return last_error();
+      if (!send_row(*formats[i], rows[i])) return last_error();
     }
     if (const auto done = sync(); !done) return error_of(done);
     for (Write& row : rows) {
@@ -148,24 +145,27 @@ class PgsqlConnection final : public Connection {
     return {};
   }
 
-  Result<const Prepared*> prepared(std::string_view text) {
-    if (const auto known = statements_.find(text); known != statements_.end()) return &known->second;
-    Prepared statement{"meshmq_" + std::to_string(++last_statement_)};
-    if (!send_deadline() ||
-        PQsendPrepare(handle_.get(), statement.name.c_str(), std::string(text).c_str(), 0, nullptr) == 0 ||
-        PQsendDescribePrepared(handle_.get(), statement.name.c_str()) == 0)
+  /// Replaces the unnamed statement.
+  bool send_parse(std::string_view text) {
+    return PQsendPrepare(handle_.get(), "", std::string(text).c_str(), 0, nullptr) != 0;
+  }
+
+  Result<const Formats*> formats_of(std::string_view text) {
+    if (const auto known = formats_.find(text); known != formats_.end()) return &known->second;
+    if (!send_deadline() || !send_parse(text) || PQsendDescribePrepared(handle_.get(), "") == 0)
       return last_error();
     const auto description = sync();
     if (!description) return error_of(description);
+    Formats formats;
     for (int i = 0; i < PQnparams(description->get()); ++i)
-      statement.formats.push_back(PQparamtype(description->get(), i) == bytea ? 1 : 0);
-    return &statements_.emplace(text, std::move(statement)).first->second;
+      formats.push_back(PQparamtype(description->get(), i) == bytea ? 1 : 0);
+    return &formats_.emplace(text, std::move(formats)).first->second;
   }
 
   /// Rejects a row that the protocol cannot carry. False if the connection has failed.
-  bool send_row(const Prepared& statement, Write& row) {
+  bool send_row(const Formats& formats, Write& row) {
     const std::size_t count = row.values.size();
-    if (count != statement.formats.size()) {
+    if (count != formats.size()) {
       row.reject("the statement contains a literal $1, or a placeholder in a dollar-quoted string");
       return true;
     }
@@ -175,15 +175,15 @@ class PgsqlConnection final : public Connection {
     lengths_.assign(count, 0);
     for (std::size_t i = 0; i < count; ++i) {
       if (!row.values[i]) continue;
-      if (statement.formats[i] == 0 && row.values[i]->find('\0') != std::string_view::npos) {
+      if (formats[i] == 0 && row.values[i]->find('\0') != std::string_view::npos) {
         row.reject("a value contains a NUL character, which only bytea can hold");
         return true;
       }
       pointers_[i] = texts_[i].assign(*row.values[i]).c_str();
       lengths_[i] = static_cast<int>(texts_[i].size());
     }
-    return PQsendQueryPrepared(handle_.get(), statement.name.c_str(), static_cast<int>(count),
-                               pointers_.data(), lengths_.data(), statement.formats.data(), 0) != 0;
+    return PQsendQueryPrepared(handle_.get(), "", static_cast<int>(count), pointers_.data(), lengths_.data(),
+                               formats.data(), 0) != 0;
   }
 
   /// Ends the pipeline. Returns its last result, or its first error.
@@ -241,6 +241,7 @@ class PgsqlConnection final : public Connection {
         {"dbname", options().database},
         {"client_encoding", "UTF8"},
         {"application_name", "meshmq"},
+        {"target_session_attrs", options().user == "sink" ? "read-write" : "any"},
         {"gssencmode", "disable"},
         {"sslmode", ssl_mode(tls)},
         {"sslrootcert", tls.verify ? tls.cacertfile : ""},
@@ -292,8 +293,7 @@ class PgsqlConnection final : public Connection {
   }
 
   Owned<PGconn, PQfinish> handle_;
-  std::map<std::string, Prepared, std::less<>> statements_;
-  std::uint64_t last_statement_ = 0;
+  std::map<std::string, Formats, std::less<>> formats_;  ///< by statement
   /// Of the row that is being sent.
   std::vector<std::string> texts_;
   std::vector<const char*> pointers_;

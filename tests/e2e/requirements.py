@@ -9,7 +9,7 @@ import unittest
 
 # Servers and tools that not every distribution has. A missing program that is not listed here is an error.
 OPTIONAL_PROGRAMS = {
-    *("initdb", "mariadb-install-db", "redis-server", "slapadd", "influxd", "kcat"),
+    *("initdb", "pgbouncer", "mariadb-install-db", "redis-server", "slapadd", "influxd", "kcat"),
     *("etcd", "dnsmasq", "haproxy", "mosquitto", "erl", "promtool", "chromium", "paho_c", "paho_cpp"),
 }
 SKIPPED_STATUS = 77  # SKIP_RETURN_CODE in tests/CMakeLists.txt
