@@ -73,6 +73,8 @@ void WorkerLoop::take_turn(WakeModeration& moderation) {
   doorbell_.get_up();
   // What was left over is an event of its own: nothing else might come.
   if (left_over_) turn();
+  // The operator who added a user or a ban has had the answer already, so it must apply to this input.
+  if (orders_.waiting() && orders_at_ == taken_orders_.size()) read_orders();
   handle_events();
   if (in_turn_) gather_more();
   read_mail();
@@ -144,11 +146,11 @@ void WorkerLoop::gather_more() {
 
 void WorkerLoop::read_mail() {
   arrivals_.take(taken_arrivals_);
+  // Before their CONNECTs, for the same reason as in take_turn().
+  read_orders();
   if (!taken_arrivals_.empty()) turn();
   for (MovedConnection& arrival : taken_arrivals_) connections_.adopt(std::move(arrival));
   taken_arrivals_.clear();
-
-  read_orders();
 
   // Control gives tasks in the order of its orders: they do not overtake what is left of those.
   if (orders_at_ == taken_orders_.size()) tasks_.take(taken_tasks_);
