@@ -202,6 +202,7 @@ void Management::handle(const HttpListener& entry_point, const http::Request& re
     if (auto page = pages_.answer(request)) return respond(std::move(*page));
   }
   net::StepMeter::name_step("an API request");
+  recheck_default_password();
   event_([&] { api_->handle(request, net::read_clock(), std::move(respond)); });
 }
 
@@ -221,6 +222,7 @@ void Management::arm_feed() {
   feed_timer_.expires_after(feed_->in_hurry() ? feed_hurry : feed_interval);
   feed_timer_.async_wait([this](boost::system::error_code error) {
     if (error) return;
+    recheck_default_password();
     event_([this] { feed_->tick(net::read_clock()); });
     feeding_ = feed_->listeners() > 0;
     if (feeding_) arm_feed();
@@ -232,6 +234,17 @@ void Management::watch_default_password() {
   const std::string warning = admin::default_password_warning(api_->context());
   if (std::exchange(password_warning_, warning) == warning) return;
   event_([&] { api_->context().control.alarms().set("default_password", warning, net::read_clock()); });
+}
+
+/// Otherwise the dashboard would show the alarm to the user who has just changed the password.
+void Management::recheck_default_password() {
+  if (!password_warning_.empty()) watch_default_password();
+}
+
+void Management::serve_peer(const std::string& question,
+                            const std::function<void(const std::string&)>& done) {
+  recheck_default_password();
+  api_->serve(question, net::read_clock(), done);
 }
 
 /// Also on a node without an HTTP listener, because other nodes request its history.

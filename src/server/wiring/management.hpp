@@ -43,7 +43,8 @@ class Management {
   /// another node on this machine has the port.
   Result<void> start(const std::function<void(const std::string&)>& say, bool dashboard_asked);
   void stop();
-  rest::ApiServer& api() { return *api_; }
+  /// Answers the API of another node.
+  void serve_peer(const std::string& question, const std::function<void(const std::string&)>& done);
 
   // --- one listener, named http:dashboard, https:dashboard or :management; as admin::Host has it
   static bool is_one(std::string_view id) { return id.starts_with("http:") || id.starts_with("https:"); }
@@ -77,6 +78,7 @@ class Management {
   void arm_feed();
   void arm_history();
   void watch_default_password();
+  void recheck_default_password();
   HttpListener* find(std::string_view id);
 
   boost::asio::io_context& io_;

@@ -338,7 +338,7 @@ Result<void> NodeProcess::Impl::start_control() {
   };
   shell_.on_peer_asks = [this](const node::PeerCall& call, const std::string& question) {
     const auto answered = [this, call](const std::string& answer) { control_->calls().answer(call, answer); };
-    if (rest::is_question(question)) return management_.api().serve(question, net::read_clock(), answered);
+    if (rest::is_question(question)) return management_.serve_peer(question, answered);
     if (TicketKeyExchange::is_request(question)) return answered(tickets_.serve(question, net::read_clock()));
     commands_->serve(question, net::read_clock(), answered);
   };
