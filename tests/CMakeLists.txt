@@ -131,7 +131,14 @@ meshmq_e2e_test(databases threads)
 meshmq_e2e_test(sinks_http threads)
 meshmq_e2e_test(sinks_sql threads)
 meshmq_e2e_test(sinks_postgresql)
-meshmq_e2e_test(sinks_streams threads)
+meshmq_e2e_test(sinks_streams)
+if(MESHMQ_SANITIZE MATCHES "thread")
+  # Without Kafka: librdkafka starts C11 threads, which crash ThreadSanitizer because it does not intercept them.
+  add_test(NAME e2e.sinks_redis
+           COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/test_sinks_streams.py Redis)
+  set_tests_properties(e2e.sinks_redis PROPERTIES LABELS "e2e;threads" TIMEOUT 600 SKIP_RETURN_CODE 77
+                                                  ENVIRONMENT "MESHMQ_BIN=${CMAKE_BINARY_DIR}/bin")
+endif()
 meshmq_e2e_test(devices)
 meshmq_e2e_test(contracts)
 meshmq_e2e_test(installing)

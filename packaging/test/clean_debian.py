@@ -47,6 +47,8 @@ class Debian:
         self.root = pathlib.Path(root).resolve()
         if not (self.root / "etc/debian_version").exists():
             run("debootstrap", "--variant=minbase", release, self.root)
+        # A temporary directory is closed to the system's other users.
+        self.root.chmod(0o755)
 
     def run(self, *command, network=False, **options):
         alone = [] if network else ["unshare", "--net"]

@@ -124,7 +124,8 @@ class PgsqlConnection final : public Connection {
     return send("select set_config('statement_timeout', $1, true)", {timeout.c_str()});
   }
 
-  /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may get another server connection, and a column may have another type by then.
+  /// A pipeline is one transaction. It parses its statements itself: behind a pooler the next transaction may
+  /// get another server connection, and a column may have another type by then.
   Result<void> write_transaction(std::span<Write> rows) {
     const auto repeats = [&](std::size_t i) { return i > 0 && rows[i].statement == rows[i - 1].statement; };
     std::vector<const Formats*> formats;
