@@ -76,9 +76,9 @@ class BridgeTest(SceneTest):
     def wait_status(self, node, status):
         eventually_equal(lambda: node.ctl("bridges", "list").out, f"name: b     status: {status}\n", "the bridge")
 
-    def assert_all_in_order(self, client, expected):
-        """Duplicates are allowed."""
-        seen = {}
+    def assert_all_in_order(self, client, expected, received=()):
+        """Duplicates are allowed, also of the messages that the client has `received` before."""
+        seen = dict.fromkeys(received, True)
         while len(seen) < len(expected):
             seen[client.receive().payload.decode()] = True
         self.assertEqual(list(seen), expected)
@@ -109,7 +109,8 @@ class ToMosquitto(BridgeTest):
         publisher.publish_all("t", numbers(600, 700))
         self.wait_status(node, "Stopped")
         far.process.send_signal(signal.SIGCONT)
-        self.assert_all_in_order(watcher, numbers(600, 700))
+        # mosquitto may have been stopped before it acknowledged the last messages, which are then sent again.
+        self.assert_all_in_order(watcher, numbers(0, 700), received=numbers(0, 600))
 
     def assert_one_rejected(self, far, topic, payload, **settings):
         watcher = far.watcher("#")
