@@ -12,7 +12,7 @@ constexpr Micros journey = 10_s;
 /// Everything has come by then.
 constexpr Micros arrived = 10_s;
 constexpr const char* order_topic = "order/t";
-constexpr MessageId window = 20;
+constexpr MessageId unacknowledged_max = 20;
 
 }  // namespace
 
@@ -63,7 +63,7 @@ void Order::received(const SimClient& client, MessageId message) {
 
 void Order::publish() {
   if (over_) return;
-  if (last_message_ - acknowledged_ < window) {
+  if (last_message_ - acknowledged_ < unacknowledged_max) {
     ++outcome_.published;
     publisher_->publish(++last_message_, order_topic, qos_);
   }

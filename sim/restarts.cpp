@@ -12,7 +12,7 @@ namespace {
 
 /// After a start all members have met by then.
 constexpr Micros calm_after = 18_s;
-constexpr Micros storm = 240_s;
+constexpr Micros fault_period = 240_s;
 
 }  // namespace
 
@@ -334,7 +334,7 @@ Outcome Restarts::run() {
   act();
   scheduler.run_until(30_s);
   misfortune();
-  scheduler.run_until(30_s + storm);
+  scheduler.run_until(30_s + fault_period);
   over_ = true;
   for (const std::string& node : names_) {
     disk(node).set_full(false);
