@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
+#include <array>
 #include <csignal>
+#include <cstdlib>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
@@ -32,6 +34,14 @@ class SignalsBlocked {
   sigset_t before_;
 };
 
+constexpr std::size_t name_bytes_max = 15;
+
+tl::unexpected<Error> cannot_start(const std::string& name, const std::exception& error) {
+  return fail(Errc::io, fmt::format("cannot start the thread {}: {} (check ulimit -u, TasksMax or the "
+                                    "container's PID limit)",
+                                    name, error.what()));
+}
+
 }  // namespace
 
 Result<std::thread> start_thread(const std::string& name, std::function<void()> body) {
@@ -43,20 +53,34 @@ Result<std::thread> start_thread(const std::string& name, std::function<void()> 
       run();
     });
   } catch (const std::system_error& error) {
-    return fail(Errc::io, fmt::format("cannot start the thread {}: {} (check ulimit -u, TasksMax or the "
-                                      "container's PID limit)",
-                                      name, error.what()));
+    return cannot_start(name, error);
   }
 }
 
 std::thread start_required_thread(const std::string& name, std::function<void()> body) {
   auto thread = start_thread(name, std::move(body));
-  if (!thread) throw std::runtime_error(thread.error().message);
-  return std::move(*thread);
+  if (thread) return std::move(*thread);
+  fmt::print(stderr, "Error: {}\n", thread.error().message);
+  // Other threads are running, so static destructors must not.
+  std::_Exit(EXIT_FAILURE);
+}
+
+Result<void> start_library_threads(const std::string& name, const std::function<void()>& call) {
+  std::array<char, name_bytes_max + 1> own_name{};
+  pthread_getname_np(pthread_self(), own_name.data(), own_name.size());
+  name_this_thread(name);
+  Result<void> result;
+  try {
+    const SignalsBlocked blocked;
+    call();
+  } catch (const std::runtime_error& error) {
+    result = cannot_start(name, error);
+  }
+  name_this_thread(own_name.data());
+  return result;
 }
 
 void name_this_thread(const std::string& name) {
-  constexpr std::size_t name_bytes_max = 15;
   pthread_setname_np(pthread_self(), name.substr(0, name_bytes_max).c_str());
 }
 

@@ -12,8 +12,11 @@ namespace meshmq::os {
 /// Linux shows the first 15 bytes of `name`. Fails if the process has reached a limit on tasks or memory.
 Result<std::thread> start_thread(const std::string& name, std::function<void()> body);
 
-/// For a thread without which a node cannot start. Throws std::runtime_error where start_thread() fails.
+/// For a thread without which a node cannot start: on failure, prints the reason and exits with status 1.
 std::thread start_required_thread(const std::string& name, std::function<void()> body);
+
+/// Runs a library call that starts threads and throws if it cannot. The threads inherit `name`.
+Result<void> start_library_threads(const std::string& name, const std::function<void()>& call);
 
 /// Names the calling thread, if a library has started it.
 void name_this_thread(const std::string& name);

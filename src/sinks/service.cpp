@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "os/thread.hpp"
+#include "os/resolver_thread.hpp"
 #include "sinks/running_sink.hpp"
 
 namespace meshmq::sinks {
@@ -41,7 +41,9 @@ class Service::Impl {
  private:
   /// Calls stay queued until a thread is available.
   void start() {
-    auto thread = os::start_thread("sinks", [this] { run(); });
+    auto thread = os::start_resolver_thread(runtime.io, "sinks-resolver").and_then([this] {
+      return os::start_thread("sinks", [this] { run(); });
+    });
     if (thread) {
       thread_ = std::move(*thread);
       return;

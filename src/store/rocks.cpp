@@ -8,6 +8,7 @@
 #include <rocksdb/table.h>
 
 #include <cstdarg>
+#include "os/thread.hpp"
 
 namespace meshmq::store {
 
@@ -96,7 +97,10 @@ Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksd
   auto wanted = store::families();
   for (auto& family : wanted) family.options.compaction_thread_limiter = rocks->compactions;
   rocksdb::DB* opened = nullptr;
-  const rocksdb::Status status = rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened);
+  rocksdb::Status status;
+  const auto started = os::start_library_threads(
+      "rocksdb", [&] { status = rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened); });
+  if (!started) return tl::unexpected(started.error());
   rocks->db.reset(opened);
   if (!status.ok()) return failure(status, path);
   return rocks;

@@ -55,6 +55,7 @@
 #include "server/wiring/system_load.hpp"
 #include "server/wiring/ticket_key_exchange.hpp"
 #include "server/wiring/unpredictable.hpp"
+#include "os/resolver_thread.hpp"
 
 namespace meshmq::server {
 
@@ -241,6 +242,7 @@ std::vector<net::WorkerThread*> NodeProcess::Impl::pointers() const {
 
 Result<void> NodeProcess::Impl::start() {
   options_.say("Starting meshmq on node " + config_.node.name);
+  if (auto started = os::start_resolver_thread(io_, "resolver"); !started) return started;
   if (auto secured = secure_mesh(); !secured) return secured;
   if (auto started = start_store_and_mesh(); !started) return started;
   if (auto started = start_discovery(); !started) return started;

@@ -5,6 +5,7 @@
 
 #include "admin/monitor/metrics.hpp"
 #include "net/io/clock.hpp"
+#include "os/resolver_thread.hpp"
 
 namespace meshmq::server {
 
@@ -17,6 +18,7 @@ StatsdPush::StatsdPush(asio::io_context& io, const config::Config& config, Logge
       node_(config.node.name),
       log_(log),
       lines_(config.statsd.prefix, node_, config.statsd.tags),
+      io_(io),
       timer_(io),
       resolver_(io),
       socket_(io) {}
@@ -53,7 +55,18 @@ void StatsdPush::arm() {
   });
 }
 
+/// Logs once until a push succeeds.
+void StatsdPush::complain(std::string_view problem) {
+  if (std::exchange(complained_, true)) return;
+  log_.warning("StatsD at {}:{} (statsd.server): {}", settings_.host, settings_.port, problem);
+}
+
 void StatsdPush::push(std::vector<std::string> datagrams) {
+  if (!resolver_started_) {
+    const auto started = os::start_resolver_thread<udp>(io_, "statsd-resolver");
+    if (!started) return complain(started.error().message);
+    resolver_started_ = true;
+  }
   resolver_.async_resolve(
       settings_.host, std::to_string(settings_.port),
       [this, datagrams = std::move(datagrams)](error_code error, const udp::resolver::results_type& found) {
@@ -66,12 +79,8 @@ void StatsdPush::push(std::vector<std::string> datagrams) {
             if (!error) socket_.send_to(asio::buffer(datagram), server, 0, error);
           }
         }
-        // An unreachable server is logged only once.
-        if (error && !std::exchange(complained_, true)) {
-          log_.warning("StatsD at {}:{} (statsd.server): {}", settings_.host, settings_.port,
-                       error.message());
-        }
-        if (!error) complained_ = false;
+        if (error) return complain(error.message());
+        complained_ = false;
       });
 }
 

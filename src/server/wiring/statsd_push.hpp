@@ -26,6 +26,7 @@ class StatsdPush {
 
  private:
   void arm();
+  void complain(std::string_view problem);
   void push(std::vector<std::string> datagrams);
 
   config::Statsd settings_;
@@ -33,9 +34,11 @@ class StatsdPush {
   const Logger log_;
   admin::StatsdLines lines_;
   admin::Context* context_ = nullptr;
+  boost::asio::io_context& io_;
   boost::asio::steady_timer timer_;
   boost::asio::ip::udp::resolver resolver_;
   boost::asio::ip::udp::socket socket_;
+  bool resolver_started_ = false;
   bool complained_ = false;
 };
 
