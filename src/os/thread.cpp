@@ -59,8 +59,12 @@ Result<std::thread> start_thread(const std::string& name, std::function<void()> 
 
 std::thread start_required_thread(const std::string& name, std::function<void()> body) {
   auto thread = start_thread(name, std::move(body));
-  if (thread) return std::move(*thread);
-  fmt::print(stderr, "Error: {}\n", thread.error().message);
+  if (!thread) exit_for_lack_of_threads(thread.error());
+  return std::move(*thread);
+}
+
+void exit_for_lack_of_threads(const Error& error) {
+  fmt::print(stderr, "Error: {}\n", error.message);
   // Other threads are running, so static destructors must not.
   std::_Exit(EXIT_FAILURE);
 }

@@ -12,8 +12,11 @@ namespace meshmq::os {
 /// Linux shows the first 15 bytes of `name`. Fails if the process has reached a limit on tasks or memory.
 Result<std::thread> start_thread(const std::string& name, std::function<void()> body);
 
-/// For a thread without which a node cannot start: on failure, prints the reason and exits with status 1.
+/// For a thread without which a node cannot start: a failure ends the process.
 std::thread start_required_thread(const std::string& name, std::function<void()> body);
+
+/// Prints the error and exits with status 1.
+[[noreturn]] void exit_for_lack_of_threads(const Error& error);
 
 /// Runs a library call that starts threads and throws if it cannot. The threads inherit `name`.
 Result<void> start_library_threads(const std::string& name, const std::function<void()>& call);

@@ -62,6 +62,8 @@ rocksdb::DBOptions database_options() {
   options.create_missing_column_families = true;
   options.db_write_buffer_size = 32 * 1024 * 1024;
   options.max_total_wal_size = 64 * 1024 * 1024;
+  // RocksDB aborts if it cannot start the further threads.
+  options.max_file_opening_threads = 1;
   options.max_open_files = 256;
   options.info_log = std::make_shared<NullLogger>();
   options.listeners.push_back(std::make_shared<NoRecovery>());
@@ -100,7 +102,8 @@ Result<std::unique_ptr<Rocks>> Rocks::open(const std::string& path, const rocksd
   rocksdb::Status status;
   const auto started = os::start_library_threads(
       "rocksdb", [&] { status = rocksdb::DB::Open(options, path, wanted, &rocks->families, &opened); });
-  if (!started) return tl::unexpected(started.error());
+  // RocksDB is not exception-safe, and has left the database half open.
+  if (!started) os::exit_for_lack_of_threads(started.error());
   rocks->db.reset(opened);
   if (!status.ok()) return failure(status, path);
   return rocks;

@@ -12,6 +12,8 @@ class TaskLimit(SceneTest):
         if subprocess.run([*AS_USER, "true"], capture_output=True).returncode != 0:
             self.skipTest("needs root")
         host = self.scene.host(alone=True)
+        # RocksDB looks for its files with access(2), which ignores capabilities.
+        self.scene.directory.chmod(0o755)
 
         def meshmq(launcher, *words):
             command = [*AS_USER, *launcher, BIN / "meshmq", *words, "--data-dir", self.scene.directory / "data"]
@@ -21,8 +23,11 @@ class TaskLimit(SceneTest):
             started = meshmq(["prlimit", f"--nproc={tasks}"], "start", "--set=node.workers=2")
             if started.returncode == 0:
                 break
-            self.assertIn("ulimit -u", started.stdout + started.stderr, f"{tasks} tasks")
-            self.assertNotIn("crashed in thread", started.stdout + started.stderr, f"{tasks} tasks")
+            console = self.scene.directory / "data/log/console.log"
+            said = started.stdout + started.stderr + console.read_text()
+            console.unlink()
+            self.assertIn("ulimit -u", said, f"{tasks} tasks")
+            self.assertNotIn("crashed in thread", said, f"{tasks} tasks")
         self.assertEqual(meshmq([], "stop").returncode, 0)
         self.assertGreater(tasks, 5)
 
