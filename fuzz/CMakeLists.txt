@@ -30,7 +30,7 @@ if(MESHMQ_FUZZ)
   target_sources(fuzzed_config INTERFACE ${config_sources} ${src}/url/url.cpp)
   target_link_libraries(fuzzed_config INTERFACE meshmq_boost_url)
   target_sources(fuzzed_jwt INTERFACE ${src}/access/json_rights.cpp ${src}/access/jwt_key.cpp ${src}/access/jwt_token.cpp
-                                      ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
+                                      ${src}/admin/context/acl_json.cpp ${CMAKE_SOURCE_DIR}/cmake/boost_json.cpp)
   target_sources(
     fuzzed_wire
     INTERFACE ${src}/cluster/forwarding/forward.cpp ${src}/cluster/forwarding/forward_wire.cpp

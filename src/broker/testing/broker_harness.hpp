@@ -89,7 +89,8 @@ class TestRouter : public Router,
                                     (detached_at == 0 ? "" : " from " + std::to_string(detached_at));
   }
   void drop(std::string_view client_id) override {
-    MESHMQ_ASSERT(wills.erase(std::string(client_id)) == 1, "nobody drops a will that was not left");
+    // Called twice if two wills of one client ID await their commits.
+    wills.erase(std::string(client_id));
   }
 
   /// What was called since the last take().
