@@ -12,6 +12,7 @@
 #include "rule/actions/bridge_settings.hpp"
 #include "rule/actions/field_template.hpp"
 #include "rule/actions/params.hpp"
+#include "rule/actions/republish.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::rule {
@@ -27,6 +28,20 @@ Result<mqtt::QoS> write_bridge_record(const BridgeRecord& record, RecordWriter& 
 
 const mqtt::Message* message_to_bridge(const ActionInput& input) {
   return input.event == nullptr ? nullptr : input.event->message;
+}
+
+Result<mqtt::QoS> write_with_properties(Republished message, const Value& properties,
+                                        const ActionInput& input, RecordWriter& out) {
+  if (auto set = set_publish_properties(message, properties); !set) return tl::unexpected(set.error());
+  BridgeRecord record{.publish = {.topic = message.topic,
+                                  .payload = message.payload,
+                                  .properties = message.properties,
+                                  .qos = message.qos,
+                                  .retain = message.retain}};
+  const mqtt::Message* original = message_to_bridge(input);
+  if (original != nullptr && message.expiry_s != mqtt::Message::no_expiry)
+    record.expires_at = original->created_at() + WallMillis{message.expiry_s} * 1000;
+  return write_bridge_record(record, out);
 }
 
 class ForwardFormat final : public RecordFormat {
@@ -68,7 +83,8 @@ class PublishFormat final : public RecordFormat {
         topic_(params["forward_topic"].text(), dialect),
         payload_(FieldTemplate::document(params["payload_tmpl"].text(), dialect, false)),
         qos_(params["qos"].text(), dialect),
-        retain_(params["retain"].text(), dialect) {}
+        retain_(params["retain"].text(), dialect),
+        dialect_(dialect) {}
 
   /// Values without placeholders are checked when the rule is created.
   Result<void> check() const {
@@ -106,8 +122,11 @@ class PublishFormat final : public RecordFormat {
         is_unset(retain) ? message != nullptr && message->retain() : bridge_retain_of(retain);
     if (!level) return bad_param("qos", fmt::format("expected 0, 1 or 2, not {:.20}", qos));
     if (!retained) return bad_param("retain", fmt::format("expected true or false, not {:.20}", retain));
-    return write_bridge_record(
-        {.publish = {.topic = topic, .payload = payload, .qos = *level, .retain = *retained}}, out);
+    // EMQ X 4.3 forwards no properties.
+    const Value properties = dialect_ == Dialect::v5 ? input.columns["pub_props"].view() : Value();
+    return write_with_properties(
+        {.topic = std::move(topic), .payload = std::move(payload), .qos = *level, .retain = *retained},
+        properties, input, out);
   }
 
  private:
@@ -116,6 +135,7 @@ class PublishFormat final : public RecordFormat {
   FieldTemplate payload_;
   FieldTemplate qos_;
   FieldTemplate retain_;
+  Dialect dialect_;
 };
 
 Result<RecordFormatPtr> compile_bridge_forward(const Value& /*params*/, const Value& config, Dialect) {

@@ -150,6 +150,20 @@ Result<std::vector<std::pair<mqtt::PropertyId, Template>>> property_templates(co
 
 }  // namespace
 
+Result<void> set_publish_properties(Republished& out, const Value& properties) {
+  for (const Member& member : properties.members()) {
+    const auto id = property_named(member.name());
+    if (!id || *id > mqtt::PropertyId::correlation_data) continue;
+    // A template may have replaced the text with other bytes.
+    if (*id == mqtt::PropertyId::payload_format_indicator && !mqtt::is_valid_utf8(out.payload)) continue;
+    add_mqtt_property(out, *id, to_text(member.value, Dialect::v5));
+  }
+  // Only the pairs keep repeated names.
+  const Value& pairs = properties["User-Property-Pairs"];
+  return add_all_user_properties(out.properties, pairs.is_list() ? pairs : properties["User-Property"],
+                                 Dialect::v5);
+}
+
 const ActionType& Republish::type(Dialect dialect) {
   static const ActionType types[] = {republish_type(false), republish_type(true)};
   return types[dialect == Dialect::v5 ? 1 : 0];

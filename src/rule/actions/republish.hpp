@@ -26,6 +26,10 @@ struct Republished {
   bool direct = false;  ///< no rule sees the message
 };
 
+/// Sets the properties and the expiry from an object like the column `pub_props`. Invalid values are left
+/// out.
+Result<void> set_publish_properties(Republished& out, const Value& properties);
+
 /// Immutable, and shared by all workers.
 class Republish {
  public:
