@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <cctype>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,6 +46,19 @@ Json acl_rule_json(const broker::AclRule& rule, const broker::AclTopic& where) {
   return Json::object(members);
 }
 
+/// What applications keep beside a rule, and what cannot be a condition. `createdAt` counts as `created_at`.
+bool is_acl_annotation(std::string_view name) {
+  constexpr std::string_view known[] = {"id",       "uuid",    "name",    "label",  "title",  "description",
+                                        "desc",     "comment", "note",    "notes",  "remark", "tags",
+                                        "priority", "order",   "index",   "ruleid", "aclid",  "version",
+                                        "v",        "meta",    "metadata"};
+  std::string word;
+  for (const char c : name) {
+    if (c != '_' && c != '-') word += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  }
+  return std::ranges::count(known, word) > 0 || word.starts_with("create") || word.starts_with("update");
+}
+
 }  // namespace
 
 Result<broker::AclFields> parse_acl_fields(const boost::json::value& value) {
@@ -62,7 +77,7 @@ Result<broker::AclFields> parse_acl_fields(const boost::json::value& value) {
       std::erase(fields.qos.emplace_back(acl_field_text(member.value())), '"');
     } else if (name == "retain") {
       fields.retain = acl_field_text(member.value());
-    } else {
+    } else if (!is_acl_annotation(name)) {
       return fail(
           Errc::malformed,
           fmt::format("unknown field '{:.40}'; expected permission, action, topic, qos and retain", name));

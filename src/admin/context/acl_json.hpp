@@ -9,8 +9,8 @@
 
 namespace meshmq::admin {
 
-/// `{"permission", "action", "topic" or "topics", "qos", "retain"}`. Any other member is an error, because
-/// without its condition a rule might allow too much.
+/// `{"permission", "action", "topic" or "topics", "qos", "retain"}`. Annotations such as `id` are ignored.
+/// Any other member is an error, because without its condition a rule might allow too much.
 Result<broker::AclFields> parse_acl_fields(const boost::json::value& value);
 /// A list of such objects. Errors start with the number of the rule.
 Result<broker::AclRules> parse_acl_rules(const boost::json::value& value);
