@@ -501,6 +501,9 @@ export const zhSettings: Record<string, string> = {
   "How long a backend's result for an unknown or rejected client is cached":
     "后端对未知或被拒绝客户端的应答的缓存时长",
   "Maximum number of cached results per backend on each node": "节点为每个后端缓存的应答数",
+  "Query a client's ACL rules again before a SUBSCRIBE, at most once a second":
+    "在 SUBSCRIBE 之前重新查询客户端的 ACL 规则，每秒最多一次",
+  "Whether the ACL must allow this automatic subscription; on if unset": "此自动订阅是否须经 ACL 允许；未设置时为开启",
   "How long after acl_cache_ttl connected clients keep their cached ACL while a backend is unavailable":
     "后端故障期间，已连接客户端的规则在 acl_cache_ttl 之后还可沿用多久",
   "Cache ACL rules and authorization results from backends": "是否缓存后端关于规则和主题的应答",

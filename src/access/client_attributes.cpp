@@ -3,53 +3,97 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include <functional>
 #include <memory>
+#include <random>
 #include <utility>
 #include <vector>
 
-#include "rule/sql/statement.hpp"
+#include "mqtt/properties.hpp"
+#include "rule/attributes/attribute_expression.hpp"
 
 namespace meshmq::access {
 
 namespace {
 
-rule::Value client_variables(const node::AuthQuestion& client) {
-  return rule::Value::object({{"clientid", client.client_id},
-                              {"username", client.username},
-                              {"peerhost", client.address},
-                              {"zone", client.zone},
-                              {"cn", client.cn},
-                              {"dn", client.dn},
-                              {"cert_common_name", client.cn},
-                              {"cert_subject", client.dn}});
+rule::Value client_variables(const node::AuthQuestion& client, std::string_view user_properties) {
+  rule::Value properties = rule::Value::object();
+  // Setting a member searches the others, and the client is not authenticated yet.
+  constexpr std::size_t properties_max = 256;
+  std::size_t count = 0;
+  for (const mqtt::Property& property : mqtt::UserProperties(user_properties)) {
+    if (++count > properties_max) break;
+    properties.set(property.key, property.bytes);
+  }
+  rule::Value variables = rule::Value::object({{"clientid", client.client_id},
+                                               {"username", client.username},
+                                               {"password", client.password.value_or("")},
+                                               {"peerhost", client.address},
+                                               {"sockport", client.port},
+                                               {"protocol", "mqtt"},
+                                               {"zone", client.zone}});
+  variables.set("user_property", std::move(properties));
+  if (client.cn.empty() && client.dn.empty()) return variables;
+  variables.set("cn", client.cn).set("cert_common_name", client.cn);
+  variables.set("dn", client.dn).set("cert_subject", client.dn);
+  return variables;
 }
 
-/// The evaluator would take an unknown variable for a missing value, and silently set no attribute.
-std::string unknown_variable(std::string expression) {
+/// SQL would take an unknown variable for a missing value, and silently set no attribute.
+bool has_unknown_variable(std::string expression) {
   static const RE2 quoted(R"('(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*")");
   static const RE2 word(R"(\b([A-Za-z_]\w*)\s*(\(?))");
   RE2::GlobalReplace(&expression, quoted, "''");
-  const rule::Value known = client_variables({});
+  const rule::Value known = client_variables({.cn = "any"}, {});
   re2::StringPiece rest(expression);
   for (std::string name, call; RE2::FindAndConsume(&rest, word, &name, &call);) {
-    if (call.empty() && known.find(name) == nullptr) return name;
+    if (call.empty() && known.find(name) == nullptr) return true;
   }
-  return {};
+  return false;
+}
+
+using Computation = std::function<Result<std::string>(const rule::Value&, const rule::Environment&)>;
+
+/// For expressions with operators or subscripts. Empty if the text is no valid SQL.
+Computation compile_sql_attribute(const std::string& text) {
+  const auto statement =
+      rule::Statement::parse(fmt::format("SELECT {} AS attribute FROM \"#\"", text), rule::Dialect::v5);
+  if (!statement || has_unknown_variable(text)) return {};
+  return [statement, evaluator = std::make_shared<rule::Evaluator>()](rule::Value variables,
+                                                                      const rule::Environment& environment) {
+    for (const char* name : {"cn", "dn", "cert_common_name", "cert_subject"})
+      variables.set(name, variables[name].text());
+    return evaluator->run(*statement, variables, environment).map([](std::span<const rule::Value> rows) {
+      const rule::Value value = rows.empty() ? rule::Value() : rows.front()["attribute"];
+      return value.is_integer() ? std::to_string(value.integer()) : std::string(value.text());
+    });
+  };
+}
+
+Result<Computation> compile_attribute(const std::string& name, const std::string& text) {
+  if (!topic::is_attribute_name(name))
+    return fail(Errc::invalid_argument, "a name consists of letters, digits, _ and -");
+  const auto expression = rule::AttributeExpression::parse(text);
+  if (expression) return Computation(std::bind_front(&rule::AttributeExpression::evaluate, *expression));
+  if (Computation sql = compile_sql_attribute(text)) return sql;
+  return tl::unexpected(expression.error());
 }
 
 struct AttributeExpressions {
-  std::vector<std::pair<std::string, rule::Statement>> statements;
-  rule::Evaluator evaluator;
+  rule::Variables environment;
+  Logger log;
+  std::vector<std::pair<std::string, Computation>> computations{};
+  Random random{std::random_device()()};
 
-  topic::Attributes compute(const node::AuthQuestion& client) {
-    const rule::Value variables = client_variables(client);
+  topic::Attributes operator()(const node::AuthQuestion& client, std::string_view user_properties) {
+    const rule::Value variables = client_variables(client, user_properties);
     topic::Attributes attributes;
-    for (const auto& [name, statement] : statements) {
-      const auto rows = evaluator.run(statement, variables, {});
-      if (!rows || rows->empty()) continue;
-      const rule::Value& value = rows->front()["attribute"];
-      if (value.is_integer()) attributes.emplace_back(name, std::to_string(value.integer()));
-      if (!value.text().empty()) attributes.emplace_back(name, value.text());
+    for (const auto& [name, compute] : computations) {
+      const auto value = compute(variables, {.random = &random, .variables = &environment});
+      if (value && !value->empty()) attributes.emplace_back(name, *value);
+      // The error is left out, because it may quote the password.
+      if (!value && value.error().code != Errc::not_found)
+        log.warning("client '{}': the expression of client_attrs.{} failed", client.client_id, name);
     }
     return attributes;
   }
@@ -57,26 +101,18 @@ struct AttributeExpressions {
 
 }  // namespace
 
-Result<node::InitialAttributes> make_initial_attributes(
-    const std::map<std::string, std::string>& expressions) {
+Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
+                                                        rule::Variables environment, Logger log) {
   if (expressions.empty()) return node::InitialAttributes();
-  const auto compiled = std::make_shared<AttributeExpressions>();
-  for (const auto& entry : expressions) {
-    const auto wrong = [&](const std::string& what) {
-      return fail(Errc::invalid_argument, fmt::format("client_attrs.{}: {}", entry.first, what));
-    };
-    if (!topic::is_attribute_name(entry.first)) return wrong("a name consists of letters, digits, _ and -");
-    if (const std::string unknown = unknown_variable(entry.second); !unknown.empty())
-      return wrong(
-          fmt::format("unknown variable {}; expected clientid, username, peerhost, zone, cn or dn", unknown));
-    auto statement = rule::Statement::parse(fmt::format("SELECT {} AS attribute FROM \"#\"", entry.second),
-                                            rule::Dialect::v5);
-    // The position would be that in the statement, not in the key's value.
-    if (!statement) return wrong(statement.error().message.substr(statement.error().message.find(": ") + 2));
-    compiled->statements.emplace_back(entry.first, *std::move(statement));
+  AttributeExpressions compiled{std::move(environment), log};
+  for (const auto& [name, text] : expressions) {
+    auto computation = compile_attribute(name, text);
+    if (!computation)
+      return fail(Errc::invalid_argument,
+                  fmt::format("client_attrs.{}: {}", name, computation.error().message));
+    compiled.computations.emplace_back(name, *std::move(computation));
   }
-  return node::InitialAttributes(
-      [compiled](const node::AuthQuestion& client) { return compiled->compute(client); });
+  return node::InitialAttributes(std::move(compiled));
 }
 
 }  // namespace meshmq::access

@@ -1,17 +1,19 @@
 #pragma once
-// The keys client_attrs.*: expressions of the rule language over a client's names.
+// The keys client_attrs.*: expressions over what a client presents when it connects.
 
 #include <map>
 #include <string>
 
+#include "base/log.hpp"
 #include "base/result.hpp"
 #include "node/access/auth_backend.hpp"
+#include "rule/sql/statement.hpp"
 
 namespace meshmq::access {
 
-/// Empty if there are no expressions. One that fails for a client, or gives no text or integer, sets nothing.
+/// Empty if there are no expressions. One that fails for a client, or gives empty text, sets nothing.
 /// Thread rule of the result: one owner.
-Result<node::InitialAttributes> make_initial_attributes(
-    const std::map<std::string, std::string>& expressions);
+Result<node::InitialAttributes> make_initial_attributes(const std::map<std::string, std::string>& expressions,
+                                                        rule::Variables environment = {}, Logger log = {});
 
 }  // namespace meshmq::access

@@ -48,16 +48,20 @@ void add(Merged& merged, const Source& source) {
   }
 }
 
-/// Whether a listener is named in MeshMQ's own words.
+/// Whether listeners are named in MeshMQ's own words. Those of the container image do not count, because they
+/// only repeat EMQX's defaults.
 bool names_own_listener(const Layers& layers) {
   std::set<std::string_view> translated;
   for (const Setting& setting : layers.emqx5.settings) translated.insert(setting.origin);
-  const auto is_own = [&](const Setting& setting) {
-    return names_listener(setting.key) && !translated.contains(setting.origin);
-  };
-  return std::ranges::any_of(layers.file.settings, is_own) ||
-         std::ranges::any_of(layers.environment.settings, is_own) ||
-         std::ranges::any_of(layers.arguments.settings, is_own);
+  Values own;
+  for (const Source* source : {&layers.file, &layers.environment, &layers.arguments}) {
+    for (const Setting& setting : source->settings) {
+      if (names_listener(setting.key) && !translated.contains(setting.origin))
+        own[setting.key] = setting.value;
+    }
+  }
+  const Values of_image{{"listener.tcp.external", "0.0.0.0:1883"}, {"listener.ws.external", "0.0.0.0:8083"}};
+  return !own.empty() && own != of_image;
 }
 
 void add_emqx5_defaults(Merged& merged, const Layers& layers) {

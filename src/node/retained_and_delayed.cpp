@@ -3,6 +3,7 @@
 #include <string>
 
 #include "node/cluster_status.hpp"
+#include "node/tables/deferred_message.hpp"
 
 namespace meshmq::node {
 
@@ -55,7 +56,7 @@ RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports
 // ---------------------------------------------------------------- delayed messages
 
 void RetainedAndDelayed::handle(const DelayRequest& m, Now now) {
-  const bool taken = delayed_.add(m.message, m.due, now);
+  const bool taken = delayed_.add(readable_by_all(cluster_, m.message), m.due, now);
   if (m.token == 0) return;
   if (!taken) return ports_.to_worker(m.worker, DelayDone{m.token, PublishRefusal::delayed_full});
   const Duration timeout = config_.forward_ack_wait;

@@ -57,13 +57,13 @@ bool is_lone_short_form(std::string_view text, std::size_t at, std::string_view 
 
 /// Empty for literal text.
 std::string_view name_for(const Token& token, const ClientNames& names, AttributesView attributes) {
-  if (token.letter == attribute_letter) return attribute_value(attributes, token.attribute());
+  if (token.letter == attribute_letter) return attribute_value(attributes, token.attribute()).value_or("");
   return is_one_of(token.letter, name_letters) ? names.of(token.letter) : std::string_view();
 }
 
 }  // namespace
 
-std::string_view attribute_value(AttributesView attributes, std::string_view name) {
+std::optional<std::string_view> attribute_value(AttributesView attributes, std::string_view name) {
   for (const auto& [own, value] : attributes) {
     if (own == name) return value;
   }
@@ -148,7 +148,8 @@ std::optional<std::string> put_names(std::string_view pattern, const ClientNames
     if (name.empty() && is_one_of(token.letter, name_letters)) {
       result += {'%', token.letter};
     } else {
-      result += name.empty() ? token.text : name;
+      const bool is_set = token.letter == attribute_letter && attribute_value(attributes, token.attribute());
+      result += name.empty() && !is_set ? token.text : name;
     }
   }
   return result;

@@ -16,13 +16,14 @@ inline constexpr std::string_view name_letters = "cu";
 /// The letter of `${client_attrs.NAME}`.
 inline constexpr char attribute_letter = 'x';
 inline constexpr std::string_view mountpoint_letters = "cux";
+inline constexpr std::string_view subscription_letters = "cuae";
 inline constexpr std::string_view acl_letters = "cuCzx";
 
 /// Named values that a client gets when it connects, from a backend or from the keys client_attrs.*.
 using Attributes = std::vector<std::pair<std::string, std::string>>;
 using AttributesView = std::span<const std::pair<std::string, std::string>>;
-/// Empty if there is none.
-std::string_view attribute_value(AttributesView attributes, std::string_view name);
+/// An attribute may be set and empty.
+std::optional<std::string_view> attribute_value(AttributesView attributes, std::string_view name);
 /// Letters, digits, `_` and `-`.
 bool is_attribute_name(std::string_view name);
 

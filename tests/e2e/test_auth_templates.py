@@ -125,7 +125,7 @@ class Attributes(WithService):
         meter = login(node, client_id="meter-north-7")
         self.assertEqual([publishes(meter, f"sites/{site}") for site in ("north", "south")], [True, False])
         self.assertFalse(publishes(login(node, client_id="meter"), "sites/"))
-        for expression, expected in (("user_property.site", "unknown variable user_property"), ("nht(1)", "nht")):
+        for expression, expected in (("property.site", "unknown variable property"), ("nht(1)", "nht")):
             self.assertIn(expected, self.config_errors({"client_attrs.site": expression}))
 
 

@@ -2,7 +2,9 @@
 
 import contextlib
 import ssl
+import time
 import unittest.mock
+import uuid
 
 import database_servers as servers
 from harness import Failed, eventually, main
@@ -103,6 +105,16 @@ MARIADB = database_rows(
     needed("exact_names", "off", logs_in("ANN"), DENIED),
 )
 
+
+def subscribes_after_grant(node):
+    client = begin(node, "ann").connected()
+    topic = uuid.uuid4().hex
+    database = str(servers.Redis.keys.get("database", 0))
+    node.host.run(["redis-cli", "-a", servers.SECRET, "-n", database, "hset", "mqtt_acl:ann", topic, "1"])
+    time.sleep(1.1)  # the minimum time between two queries
+    return client.try_subscribe(topic)[0]
+
+
 SENTINEL = {"server": "127.0.0.1:26379", "sentinel": "main", "sentinel_password": "of-sentinel"}
 REDIS = database_rows(
     servers.Redis,
@@ -119,7 +131,7 @@ REDIS = database_rows(
     Row("sentinel", "another", connack, OK, UNAVAILABLE, SENTINEL),
     needed("sentinel_password", "of-sentinel", base=SENTINEL),
     needed("sentinel_username", "reader", base=SENTINEL | {"sentinel_password": "of-reader"}),
-)
+) + [Row("acl_refresh_on_subscribe", "on", subscribes_after_grant, DENIED, OK, {"enable_acl_cache": "on"})]
 
 FILTERS = {"filters.1.key": "uid", "filters.1.value": "${user}"}
 NOT_A_PERSON = FILTERS | {"filters.1.op": "and", "filters.2.key": "objectClass", "filters.2.value": "person"}

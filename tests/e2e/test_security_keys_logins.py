@@ -43,6 +43,11 @@ def with_a_list(node):
     return may_publish("ann")(node)
 
 
+def subscription_count(node):
+    login(node, "ann").ping()
+    return len(node.subscriptions())
+
+
 def api_status(node):
     return Api(node, "app", "secret").raw("GET", "/api/v4/nodes").status
 
@@ -60,6 +65,8 @@ LOGINS = [
     Row("acl_check_superuser_will", "off", logs_in("chief", will=WILL), DENIED, OK, USERS),
     Row("acl_order_strict", "on", with_a_list, True, False, FILE_FIRST),
     Row("acl_list_max_rules", 1, with_a_list, True, False, USERS),
+    Row("module.subscription.*.check_acl", {"module.subscription.1.check_acl": "off"}, subscription_count, 0, 1,
+        FILE_FIRST | {"module.subscription.1.topic": "down/%u"}),
     Row("client_attrs.*", {"client_attrs.site": "username"}, may_publish("ann"), False, True, OF_SITE),
     Row("auth.jwt.secret_base64", "on", logs_in("j", token()), DENIED, OK, JWT),
     Row("auth.jwt.on_bad_signature", "ignore", logs_in("j", token()), DENIED, OK, JWT | {"allow_anonymous": "true"}),

@@ -24,8 +24,8 @@ bool AclWho::means(const AclClient& client) const {
       return range.contains(client.address);
     case Kind::attribute:
     case Kind::attribute_pattern: {
-      const std::string_view value = topic::attribute_value(client.attributes, attribute);
-      return !value.empty() && (pattern ? pattern->matches(value) : value == text);
+      const auto value = topic::attribute_value(client.attributes, attribute);
+      return value && (pattern ? pattern->matches(*value) : *value == text);
     }
     case Kind::all_of:
       return std::all_of(parts.begin(), parts.end(), meant);

@@ -61,6 +61,10 @@ struct Rights {
   TimePoint fresh_until = TimePoint::max();  ///< of the fetched layers
   std::vector<JudgedTopic> topics{};         ///< for AdmissionRequest::topics
   topic::Attributes attributes{};
+  topic::Attributes initial_attributes{};  ///< computed from CONNECT, which a review no longer has
+  /// After this, SUBSCRIBE waits for the fetched layers to be queried again (acl_refresh_on_subscribe).
+  TimePoint fresh_for_subscribe_until = TimePoint::max();
+  bool uncached = false;  ///< enable_acl_cache is off, so PUBLISH does not go on with outdated layers
 };
 
 }  // namespace meshmq::broker

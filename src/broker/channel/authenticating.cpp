@@ -81,13 +81,14 @@ AdmissionRequest Authenticating::request_of(const Channel& channel, const mqtt::
       .port = channel.listener_port,
       .cn = channel.peer->cn,
       .dn = channel.peer->dn,
-      .mountpoint = expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or("")};
+      .mountpoint = expand_mountpoint(channel.zone->mountpoint, client_id, username).value_or(""),
+      .user_properties = std::string(packet.user_properties.encoded())};
   if (packet.password) request.password = std::string(*packet.password);
   if (packet.will)
     request.topics.push_back(
         {.topic = will_topic(*packet.will), .qos = packet.will->qos, .retain = packet.will->retain});
   for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
-    const auto filter = topic::put_names(wanted.filter, {client_id, username});
+    const auto filter = wanted.filter_for({client_id, username}, channel.peer->name);
     if (!filter) continue;
     const auto shared = topic::parse_shared(*filter);
     request.topics.push_back(

@@ -72,16 +72,20 @@ bool Authorizing::is_too_old(TimePoint fresh_until, Now now) const {
 }
 
 bool Authorizing::awaits_acl(Channel& channel, AclAction action, Now now) {
-  const CachedAuthorization& cached_auth = *authorization_of(channel);
-  if (now.mono < cached_auth.rights.fresh_until || now.mono < cached_auth.retry_at) return false;
+  CachedAuthorization& cached_auth = *authorization_of(channel);
+  const Rights& rights = cached_auth.rights;
+  const bool subscribes = action == AclAction::subscribe;
+  const bool refreshes = subscribes && now.mono >= rights.fresh_for_subscribe_until;
+  if ((now.mono < rights.fresh_until && !refreshes) || now.mono < cached_auth.retry_at) return false;
   // A packet that has waited for its topics does not start over: with a slow backend it would never finish.
   if (cached_auth.heard != CachedAuthorization::LookupResult::nothing && !cached_auth.forgotten) return false;
   // A subscription outlasts the rules that allowed it, so it is worth the wait.
-  const bool urgent = !cached_auth.failing && (cached_auth.forgotten || action == AclAction::subscribe);
-  if (!urgent && !is_too_old(cached_auth.rights.fresh_until, now)) {
+  const bool urgent = !cached_auth.failing && (cached_auth.forgotten || subscribes || rights.uncached);
+  if (!urgent && !is_too_old(rights.fresh_until, now)) {
     enqueue(channel, now.mono);
     return false;
   }
+  cached_auth.bypass_cache = refreshes;
   ask_for_rights(channel);
   world_.sender.pause(channel, PauseReason::access);
   return true;
@@ -152,13 +156,15 @@ void Authorizing::ask(Channel& channel, AdmissionPurpose purpose, std::vector<To
                            .purpose = purpose,
                            .port = channel.listener_port,
                            .topics = std::move(topics),
-                           .attributes = cached_auth.rights.attributes};
+                           .attributes = cached_auth.rights.attributes,
+                           .uncached = std::exchange(cached_auth.bypass_cache, false)};
   if (channel.peer) {
     request.cn = channel.peer->cn;
     request.dn = channel.peer->dn;
   }
   if (purpose == AdmissionPurpose::review) {
     request.password = cached_auth.password;
+    request.attributes = cached_auth.rights.initial_attributes;
     request.mountpoint =
         expand_mountpoint(channel.zone->mountpoint, session.client_id, session.username).value_or("");
   } else if (session.view) {
@@ -250,6 +256,7 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
     if (rights.mountpoint != cached_auth.rights.mountpoint)
       return closing_.fail(channel, other_mountpoint, now);
     cached_auth.rights = rights;
+    channel.session->set_client_attributes(rights.attributes);
     cached_auth.expired = false;
     timekeeping_.watch(channel, now);
   } else {
@@ -259,6 +266,9 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
       }
     }
     cached_auth.rights.fresh_until = cached_auth.rights.superuser ? TimePoint::max() : rights.fresh_until;
+    if (!cached_auth.rights.superuser)
+      cached_auth.rights.fresh_for_subscribe_until = rights.fresh_for_subscribe_until;
+    cached_auth.rights.uncached = rights.uncached;
   }
   cached_auth.forgotten.reset();
   cached_auth.failing = false;

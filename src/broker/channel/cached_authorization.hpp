@@ -43,6 +43,7 @@ struct CachedAuthorization {
   LookupResult heard = LookupResult::nothing;   ///< result for the waiting packet's topics
   bool queued = false;                          ///< for a background query
   bool failing = false;                         ///< the last query for rules failed
+  bool bypass_cache = false;                    ///< for the next query: see AdmissionRequest::uncached
   bool expired = false;
 
   Topics& topics(AclAction action) { return action == AclAction::publish ? published : subscribed; }

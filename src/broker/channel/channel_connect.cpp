@@ -491,6 +491,7 @@ void Connecting::configure(Session& session, Channel& channel, const mqtt::Conne
   session.inflight.set_window(
       std::min(packet.receive_maximum, std::max<std::uint16_t>(config.inflight_max, 1)));
   session.view = make_view(channel, session, packet.topic_alias_max);
+  session.set_client_attributes(attributes_of(channel));
   if (packet.will) keep_will(session, channel, *packet.will, now);
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/hash.hpp"
 #include "broker/channel/publishing.hpp"
+#include "broker/contract/publisher_attributes.hpp"
 #include "mqtt/payload_format.hpp"
 #include "mqtt/property_text.hpp"
 
@@ -126,9 +127,11 @@ void Publishing::pause_if_congested(Channel& channel, const RouteResult& result)
   paused_[result.bottleneck].push_back({channel.conn, channel.generation});
 }
 
-RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token) {
+RouteResult Publishing::delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token,
+                              const Entry& entry) {
   ++world_.metrics.messages_delayed;
-  world_.node.retained.delay(message, due, token);
+  world_.node.retained.delay(with_publisher_attributes(message, entry.client(*message).attributes), due,
+                             token);
   return {.matched = true, .settled = token == PublishToken()};
 }
 
@@ -141,7 +144,8 @@ void Publishing::handle_pubrel(Channel& channel, const mqtt::Ack& packet) {
                     known ? ReasonCode::success : ReasonCode::packet_identifier_not_found);
 }
 
-RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken token, Entry entry, Now now) {
+RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken token, const Entry& entry,
+                                Now now) {
   Metrics& metrics = world_.metrics;
   ++metrics.messages_publish;
   bool stored = false;
@@ -154,11 +158,11 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
   }
   RouteResult result = distribute(message, token, stored, now);
   if (world_.observation.events.wants(mqtt::EventKind::message_publish) && !entry.seen_by_rules) [[unlikely]]
-    apply_rules(*message, entry.publisher, token, result, now);
+    apply_rules(*message, entry, token, result, now);
   if (!result.matched) {
     ++metrics.messages_dropped;
     ++metrics.messages_dropped_no_subscribers;
-    if (world_.observation.watching()) note_dropped(*message, entry.publisher);
+    if (world_.observation.watching()) note_dropped(*message, entry);
   }
   return result;
 }
@@ -174,13 +178,12 @@ void Publishing::note_received(const Session& session, const mqtt::Message& mess
                             packet.payload.size());
 }
 
-void Publishing::note_dropped(const mqtt::Message& message, const Session* publisher) {
-  world_.observation.events.raise(
-      {.kind = mqtt::EventKind::message_dropped,
-       .client = publisher ? event_client(*publisher) : mqtt::EventClient{.client_id = message.publisher()},
-       .message = &message,
-       .qos = message.qos(),
-       .reason = "no_subscribers"});
+void Publishing::note_dropped(const mqtt::Message& message, const Entry& entry) {
+  world_.observation.events.raise({.kind = mqtt::EventKind::message_dropped,
+                                   .client = entry.client(message),
+                                   .message = &message,
+                                   .qos = message.qos(),
+                                   .reason = "no_subscribers"});
   world_.observation.topics.dropped(message.topic());
   world_.observation.tracing.write(LogLevel::info, {message.publisher(), {}, message.topic()},
                                    "PUBLISH dropped: no subscribers");
@@ -190,7 +193,7 @@ void Publishing::publish_system(const mqtt::MessagePtr& message, Now now) {
   const mqtt::MessagePtr numbered = message->with_id(world_.next_message_id());
   RouteResult result = distribute(numbered, {}, false, now);
   if (world_.observation.events.wants(mqtt::EventKind::message_publish))
-    apply_rules(*numbered, nullptr, {}, result, now);
+    apply_rules(*numbered, {}, {}, result, now);
 }
 
 RouteResult Publishing::distribute(const mqtt::MessagePtr& message, PublishToken token, bool stored,

@@ -15,14 +15,8 @@ namespace {
 /// Of the records that wait in memory for their lanes to exist.
 constexpr std::size_t held_bytes_max = 32 * 1024 * 1024;
 
-mqtt::Event publish_event(const World& world, const mqtt::Message& message, const Session* publisher) {
-  mqtt::Event event{.message = &message, .qos = message.qos()};
-  if (publisher != nullptr) event.client = event_client(*publisher);
-  const Channel* channel =
-      publisher != nullptr && publisher->online ? world.channels.find(publisher->conn) : nullptr;
-  if (channel != nullptr) event.client.attributes = attributes_of(*channel);
-  event.client.client_id = message.publisher();
-  return event;
+mqtt::Event publish_event(const mqtt::Message& message, const mqtt::EventClient& publisher) {
+  return {.client = publisher, .message = &message, .qos = message.qos()};
 }
 
 void add_result(RouteResult& sum, const RouteResult& one) {
@@ -33,12 +27,19 @@ void add_result(RouteResult& sum, const RouteResult& one) {
 
 }  // namespace
 
-void Publishing::apply_rules(const mqtt::Message& message, const Session* publisher, PublishToken token,
+mqtt::EventClient Publishing::Entry::client(const mqtt::Message& message) const {
+  mqtt::EventClient result = publisher != nullptr ? event_client(*publisher) : mqtt::EventClient();
+  result.client_id = message.publisher();
+  if (attributes != nullptr) result.attributes = *attributes;
+  return result;
+}
+
+void Publishing::apply_rules(const mqtt::Message& message, const Entry& entry, PublishToken token,
                              RouteResult& result, Now now) {
   Events& events = world_.observation.events;
   // The publisher's own earlier events come first in its lanes.
   if (events.has_outputs()) emit_events(now);
-  if (events.rules().evaluate(publish_event(world_, message, publisher), outputs_)) result.matched = true;
+  if (events.rules().evaluate(publish_event(message, entry.client(message)), outputs_)) result.matched = true;
   if (outputs_.empty()) return;
   add_result(result, emit(outputs_, token, now));
   outputs_.clear();
@@ -142,7 +143,8 @@ PublishRefusal Publishing::storage_refusal(const PublishTarget& target, mqtt::Me
   if (!may_refuse() || !events.rules().matches(target.topic)) return why;
   parts.topic = target.topic;
   RuleOutputs outputs;
-  events.rules().predict(publish_event(world_, *mqtt::Message::make(parts), publisher), outputs);
+  const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  events.rules().predict(publish_event(*message, Entry{publisher}.client(*message)), outputs);
   return storage_refusal(outputs);
 }
 

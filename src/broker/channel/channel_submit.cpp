@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "broker/channel/publishing.hpp"
+#include "broker/contract/publisher_attributes.hpp"
 #include "broker/contract/running_processes.hpp"
 
 namespace meshmq::broker {
@@ -22,6 +23,8 @@ void identify_submitted(mqtt::MessageParts& parts, Origin origin, std::uint64_t 
 }  // namespace
 
 void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
+  const bool deferred = origin == Origin::will || origin == Origin::delayed;
+  const topic::Attributes attributes = deferred ? take_publisher_attributes(parts) : topic::Attributes();
   PublishTarget target{parts.topic};
   if (!checks_.take_delay(target, now)) {
     world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic", parts.publisher,
@@ -43,7 +46,8 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;
-  if (enter(message, target.due, token, {publisher}, now).settled) return done(PublishRefusal::none);
+  if (enter(message, target.due, token, {.publisher = publisher, .attributes = &attributes}, now).settled)
+    return done(PublishRefusal::none);
   tokens_.add({});
   submitted_.emplace(token, Submitted{origin, std::move(done)});
   if (origin == Origin::will) record_until_settled({0, message, target.due}, token);

@@ -95,10 +95,9 @@ void Subscribing::subscribe_automatically(Channel& channel) {
   for (const AutoSubscription& wanted : world_.config.auto_subscriptions) {
     // MQTT 3 clients cannot request options other than QoS, and do not expect them.
     const bool is_v5 = session.version == mqtt::Version::v5;
-    const bool nameless = session.username.empty() && topic::uses_placeholder(wanted.filter, 'u');
-    const auto filter = topic::put_names(wanted.filter, {session.client_id, session.username});
+    const auto filter = wanted.filter_for({session.client_id, session.username}, session.peername);
     auto code = ReasonCode::topic_filter_invalid;
-    if (filter && !nameless) {
+    if (filter) {
       mqtt::Subscription subscription{.filter = *filter, .qos = wanted.qos};
       if (is_v5) {
         subscription.no_local = wanted.no_local;
@@ -237,7 +236,8 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, m
   }
   // A group's message goes to one member only, so filtering it there would take it from the others.
   if (!shared && filters_deliveries(session)) return ReasonCode::success;
-  if (!world_.access.may_subscribe(*world_.channels.find(session.conn), filter, qos)) {
+  if (!is_granted_automatically(world_.config, session, filter) &&
+      !world_.access.may_subscribe(*world_.channels.find(session.conn), filter, qos)) {
     world_.log.about(about(session, filter), LogLevel::info,
                      "client '{}' ({}) is not authorized to subscribe to '{}'", session.client_id,
                      session.peername, filter);

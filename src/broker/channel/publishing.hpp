@@ -84,16 +84,19 @@ class Publishing {
   struct Entry {
     const Session* publisher = nullptr;  ///< nullptr: not a client of this worker
     bool seen_by_rules = false;
+    const topic::Attributes* attributes = nullptr;  ///< of a publisher without a session here
+
+    mqtt::EventClient client(const mqtt::Message& message) const;
   };
   /// The single entry point for messages. `due`: the message is delayed until then. Without a token, nothing
   /// waits for the outcome.
   RouteResult enter(const mqtt::MessagePtr& message, const std::optional<WallMillis>& due, PublishToken token,
-                    Entry entry, Now now) {
-    return due ? delay(message, *due, token) : publish(message, token, entry, now);
+                    const Entry& entry, Now now) {
+    return due ? delay(message, *due, token, entry) : publish(message, token, entry, now);
   }
   /// In order: the retained store, the rest of the node, this worker's own subscribers, the rules.
-  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, Entry entry, Now now);
-  RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token);
+  RouteResult publish(const mqtt::MessagePtr& message, PublishToken token, const Entry& entry, Now now);
+  RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token, const Entry& entry);
   /// Determines the topic, with or without an alias.
   static Verdict resolve_alias(Channel& channel, const mqtt::Publish& packet, std::string_view& topic);
   static Verdict check_quota(const Channel& channel);
@@ -106,7 +109,7 @@ class Publishing {
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
   /// For traces and topic metrics.
   void note_received(const Session& session, const mqtt::Message& message, const mqtt::Publish& packet);
-  void note_dropped(const mqtt::Message& message, const Session* publisher);
+  void note_dropped(const mqtt::Message& message, const Entry& entry);
   /// Refuses through the acknowledgement, if the QoS has one.
   void refuse(Channel& channel, const mqtt::Publish& packet, mqtt::ReasonCode reason);
   struct Owed {
@@ -149,8 +152,8 @@ class Publishing {
     mqtt::MessagePtr record;
     PublishToken token;
   };
-  void apply_rules(const mqtt::Message& message, const Session* publisher, PublishToken token,
-                   RouteResult& result, Now now);
+  void apply_rules(const mqtt::Message& message, const Entry& entry, PublishToken token, RouteResult& result,
+                   Now now);
   RouteResult emit(const RuleOutputs& outputs, PublishToken token, Now now);
   RouteResult republish(const mqtt::MessagePtr& message, PublishToken token, Now now);
   RouteResult enqueue_record(const mqtt::MessagePtr& record, PublishToken token, Now now);

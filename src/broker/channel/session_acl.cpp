@@ -17,7 +17,7 @@ class AclDeliveryFilter final : public DeliveryFilter {
 
   bool allows(const Session& session, std::string_view topic) override {
     if (session.online) acl_ = world_.access.read_acl(*world_.channels.find(session.conn));
-    return acl_ && acl_->may_subscribe(topic);
+    return acl_ && (acl_->may_subscribe(topic) || is_granted_automatically(world_.config, session, topic));
   }
 
  private:
@@ -77,8 +77,10 @@ bool has_other_mountpoint(Session& session, const Channel& channel, std::string_
 /// `topic` is a mounted topic or filter.
 bool acl_allows_reading(World& world, const Session& session, std::string_view topic, mqtt::QoS qos) {
   const std::string_view mountpoint = session.mountpoint();
-  return session.online && topic.starts_with(mountpoint) &&
-         world.access.may_inherit(*world.channels.find(session.conn), topic.substr(mountpoint.size()), qos);
+  if (!session.online || !topic.starts_with(mountpoint)) return false;
+  topic.remove_prefix(mountpoint.size());
+  return is_granted_automatically(world.config, session, topic) ||
+         world.access.may_inherit(*world.channels.find(session.conn), topic, qos);
 }
 
 void revoke_subscription(World& world, Session& session, const std::string& filter) {
@@ -138,6 +140,18 @@ void revoke_messages(World& world, Session& session, Now now) {
 }
 
 }  // namespace
+
+bool is_granted_automatically(const Config& config, const Session& session, std::string_view wanted) {
+  const topic::ClientNames names{session.client_id, session.username};
+  return std::ranges::any_of(config.auto_subscriptions, [&](const AutoSubscription& subscription) {
+    // As in an ACL rule, a name must not reach into the topics of another client or of the broker.
+    if (subscription.check_acl || topic::names_add_levels(subscription.filter, names)) return false;
+    const auto filter = subscription.filter_for(names, session.peername);
+    if (!filter || (filter->starts_with('$') && topic::starts_with_name(subscription.filter))) return false;
+    const std::string_view granted = without_group(*filter);
+    return granted.starts_with('$') == wanted.starts_with('$') && acl_filter_takes(granted, wanted, true);
+  });
+}
 
 std::string mountpoint_of(const Channel& channel, std::string_view client_id, std::string_view username) {
   if (has_assigned_mountpoint(channel)) return *authorization_of(channel)->rights.mountpoint;

@@ -50,4 +50,7 @@ inline bool filters_deliveries(const Session& session) {
   return session.view && session.view->filter && session.view->filter->applies_acl();
 }
 
+/// Whether a filter or topic lies within an automatic subscription that needs no ACL check.
+bool is_granted_automatically(const Config& config, const Session& session, std::string_view wanted);
+
 }  // namespace meshmq::broker

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/assert.hpp"
+#include "broker/contract/publisher_attributes.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
@@ -258,8 +259,9 @@ void SessionLife::leave_will(const Session& session) {
   if (!session.will || session.will->owner != WillOwner::session) return;
   // [MQTT5 3.1.3.2.2] The end of the session is the end of the delay.
   const std::uint32_t delay_s = std::min(session.will->delay_s, session.expiry_s);
-  world_.node.wills.keep(session.client_id, session.will->message, delay_s,
-                         session.online ? 0 : session.disconnected_at);
+  world_.node.wills.keep(session.client_id,
+                         with_publisher_attributes(session.will->message, session.client_attributes()),
+                         delay_s, session.online ? 0 : session.disconnected_at);
 }
 
 void SessionLife::drop_will(Session& session) {
@@ -272,7 +274,8 @@ void SessionLife::drop_will(Session& session) {
 void SessionLife::publish_will(Session& session, Now now) {
   drop_delegated_will(session);
   if (!session.will) return;
-  const mqtt::MessagePtr made = std::exchange(session.will, nullptr)->message;
+  const mqtt::MessagePtr made =
+      with_publisher_attributes(std::exchange(session.will, nullptr)->message, session.client_attributes());
   // The will's lifetime begins when it is published ([MQTT5 3.1.3.2.4]), not at CONNECT.
   mqtt::MessageParts parts = made->parts();
   parts.created_at = now.wall;

@@ -48,7 +48,9 @@ struct AdmissionRequest {
   std::string dn{};
   std::string mountpoint{};
   std::vector<TopicUse> topics{};  ///< at CONNECT: the will and automatic subscriptions
-  topic::Attributes attributes{};  ///< of a client that has been accepted
+  topic::Attributes attributes{};  ///< of a client that has been accepted; for a review, the initial ones
+  std::string user_properties{};   ///< of CONNECT, encoded
+  bool uncached = false;           ///< the node's cached ACL rules do not count
 };
 
 struct Admission {

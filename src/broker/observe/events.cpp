@@ -15,7 +15,8 @@ mqtt::EventClient event_client(const Session& session) {
           .expiry_s = session.expiry_s,
           .clean_start = session.clean_start,
           .bridge = session.bridge,
-          .connected_at = session.connected_at};
+          .connected_at = session.connected_at,
+          .attributes = session.client_attributes()};
 }
 
 void Events::raise(const Session& session, mqtt::Event event) {

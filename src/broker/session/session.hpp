@@ -134,6 +134,13 @@ struct Session {
   std::string_view mountpoint() const {
     return view ? std::string_view(view->mountpoint) : std::string_view();
   }
+  topic::AttributesView client_attributes() const {
+    return view ? view->attributes : topic::AttributesView();
+  }
+  void set_client_attributes(topic::AttributesView attributes) {
+    if (!view && !attributes.empty()) view = std::make_unique<TopicView>();
+    if (view) view->attributes.assign(attributes.begin(), attributes.end());
+  }
   bool knows_mountpoint() const { return connected_at != 0; }
   const MessageCut* cutover() const { return arrival ? arrival->cutover.get() : nullptr; }
   /// Hints that this cut covers are older than the session. Null: unknown, or too long ago to matter.

@@ -4,6 +4,7 @@
 
 #include "base/bytes.hpp"
 #include "broker/contract/lane_name.hpp"
+#include "broker/contract/publisher_attributes.hpp"
 #include "broker/session/session.hpp"
 
 namespace meshmq::broker {
@@ -16,7 +17,13 @@ constexpr unsigned attribute_ids_uncertain = 4;
 constexpr unsigned attribute_interrupted = 64;
 constexpr unsigned attribute_length_set = 128;
 
-enum class AttributeTag : std::uint8_t { identity = 1, new_subscriptions = 2, move = 3, connection = 4 };
+enum class AttributeTag : std::uint8_t {
+  identity = 1,
+  new_subscriptions = 2,
+  move = 3,
+  connection = 4,
+  client_attributes = 9
+};
 
 template <class Write>
 void write_attribute(ByteWriter& w, AttributeTag tag, const Write& write) {
@@ -39,6 +46,9 @@ void write_tagged_attributes(ByteWriter& out, const Session& session, const Move
     w.u16(session.keepalive_s);
     w.u64(static_cast<std::uint64_t>(session.connected_at));
   });
+  if (!session.client_attributes().empty())
+    write_attribute(out, AttributeTag::client_attributes,
+                    [&](ByteWriter& w) { w.bytes(encode_client_attributes(session.client_attributes())); });
   if (session.arrival && !session.arrival->new_subscriptions.empty())
     write_attribute(out, AttributeTag::new_subscriptions,
                     [&](ByteWriter& w) { session.arrival->new_subscriptions.write(w); });
@@ -60,6 +70,9 @@ bool read_attribute(AttributeTag tag, std::string_view value, SessionAttributes&
       break;
     case AttributeTag::connection:
       attributes.connection = {std::string(r.bytes32()), std::string(r.bytes16()), r.u16(), r.time()};
+      break;
+    case AttributeTag::client_attributes:
+      attributes.client_attributes = decode_client_attributes(value);
       break;
     case AttributeTag::new_subscriptions:
       attributes.new_subscriptions.read(r);
@@ -121,8 +134,9 @@ void apply_attributes(const SessionAttributes& attributes, Session& session) {
   session.peername = connection.peername;
   session.keepalive_s = connection.keepalive_s;
   session.connected_at = connection.connected_at;
+  session.set_client_attributes(attributes.client_attributes);
   if (connection.mountpoint.empty()) return;
-  session.view = std::make_unique<TopicView>();
+  if (!session.view) session.view = std::make_unique<TopicView>();
   session.view->mountpoint = connection.mountpoint;
 }
 

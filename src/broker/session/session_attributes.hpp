@@ -8,6 +8,7 @@
 
 #include "broker/contract/saved_zone.hpp"
 #include "broker/session/new_subscriptions.hpp"
+#include "topic/placeholders.hpp"
 
 namespace meshmq::broker {
 
@@ -38,6 +39,7 @@ struct SessionAttributes {
   std::optional<SessionKind> kind{};
   SavedConnection connection{};  ///< the last one
   std::optional<MoveAttributes> move{};
+  topic::Attributes client_attributes{};
 };
 
 /// The session must have a zone.

@@ -31,6 +31,7 @@ struct TopicView {
   std::string mountpoint;  ///< of this client; empty: none
   std::optional<OutgoingAliases> aliases;
   std::unique_ptr<DeliveryFilter> filter{};
+  topic::Attributes attributes{};  ///< of the client, for rule events that outlast its connection
 
   /// Bytes of the topic that the client does not see.
   std::uint16_t hidden(std::string_view topic) const {

@@ -43,9 +43,11 @@ inline constexpr std::uint64_t feature_rules = 128;
 inline constexpr std::uint64_t feature_acl_lists = 256;
 /// Takes over the hints of a node that stops or leaves.
 inline constexpr std::uint64_t feature_handover = 4096;
-inline constexpr std::uint64_t features = feature_handover | feature_acl_lists | feature_rules |
-                                          feature_profile | feature_backlog | feature_attributes |
-                                          feature_heard | feature_kept | feature_copies;
+/// Wills and delayed messages may carry the attributes of their client.
+inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
+inline constexpr std::uint64_t features = feature_client_attributes | feature_handover | feature_acl_lists |
+                                          feature_rules | feature_profile | feature_backlog |
+                                          feature_attributes | feature_heard | feature_kept | feature_copies;
 
 /// The first frame from each side.
 struct Hello {

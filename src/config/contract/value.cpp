@@ -84,7 +84,8 @@ bool valid_mountpoint(std::string_view text) {
 }
 
 bool valid_filter(std::string_view text) {
-  if (!topic::unknown_placeholder(text).empty()) return false;
+  if (!topic::unknown_placeholder(text, topic::subscription_letters, "/", topic::name_letters).empty())
+    return false;
   return topic::is_shared(text) ? topic::parse_shared(text).has_value() : topic::is_valid_filter(text);
 }
 
@@ -229,11 +230,13 @@ Result<Value> parse_value(Type type, std::string_view text, Range range, std::st
   if (value) return *std::move(value);
   if (type == Type::rewrite_rule)
     return fail(Errc::invalid_argument, topic::RewriteRule::parse(text).error().message);
-  const std::string_view letters = type == Type::mountpoint ? topic::mountpoint_letters : topic::name_letters;
-  const std::string_view unknown = topic::unknown_placeholder(text, letters);
+  const std::string_view letters =
+      type == Type::mountpoint ? topic::mountpoint_letters : topic::subscription_letters;
+  const std::string_view unknown = topic::unknown_placeholder(text, letters, "/", topic::name_letters);
   if (!unknown.empty() && (type == Type::mountpoint || type == Type::topic_filter)) {
-    return fail(Errc::invalid_argument, fmt::format("only the placeholders {}, not {}",
-                                                    topic::describe_placeholders(letters), unknown));
+    return fail(Errc::invalid_argument,
+                fmt::format("only the placeholders {}, not {}",
+                            topic::describe_placeholders(letters, topic::name_letters), unknown));
   }
   return fail(Errc::invalid_argument, describe_type(type, range, words));
 }

@@ -163,6 +163,7 @@ void translate_authorization(Translator& t, const Place& place) {
     translate_acl_file(t, place["sources"]);
   }
   t.imply("acl_order_strict", "on");
+  t.imply("acl_refresh_on_subscribe", "on");
   t.imply("acl_check_superuser_will", "off");
   t.imply("acl_deny_will_action", "ignore");
   t.copy_each(place, "", "no_match>acl_nomatch deny_action>acl_deny_action cache.ttl>acl_cache_ttl");
@@ -174,6 +175,8 @@ void translate_authorization(Translator& t, const Place& place) {
   } else {
     t.copy(place["cache.enable"], "enable_acl_cache");
   }
+  if (t.flag(place["include_mountpoint"], false))
+    t.refuse(place["include_mountpoint"], "the ACL sees topics without the mountpoint");
   t.ignore(place, "node_cache");
 }
 

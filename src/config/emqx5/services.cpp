@@ -90,8 +90,17 @@ void translate_monitoring(Translator& t) {
   }
   const Place events = topics["sys_event_messages"];
   const bool connected = t.flag(events["client_connected"], true);
-  if (!t.flag(events["client_disconnected"], true) && !connected) t.set("module.presence", "off", events);
+  if (t.flag(events["client_disconnected"], true) != connected) {
+    t.warn(events[connected ? "client_disconnected" : "client_connected"],
+           "these $SYS messages can only be disabled together");
+  } else if (!connected) {
+    t.set("module.presence", "off", events);
+  }
   t.ignore(events, "client_subscribed=false client_unsubscribed=false");
+  if (const Place actions = t.root["alarm.actions"]; actions && t.text(actions).empty())
+    t.set("alarm.actions", "none", actions);
+  if (const Place check = t.root["sysmon.os.mem_check_interval"]; t.text(check) == "disabled")
+    t.warn(check, "the memory check cannot be disabled");
   t.copy_each(t.root["alarm"], "alarm.", "actions size_limit validity_period");
   t.copy_each(
       t.root["sysmon.os"], "os_mon.",
@@ -105,8 +114,9 @@ void translate_monitoring(Translator& t) {
 void translate_retainer(Translator& t, const Place& retainer) {
   if (!t.flag(retainer["enable"], true))
     t.warn(retainer["enable"], "retained messages are stored; mqtt.retain_available = false refuses them");
+  t.copy_limit(retainer["max_payload_size"], "retainer.max_payload_size", "256MB");
   t.copy_each(retainer, "retainer.",
-              "max_payload_size stop_publish_clear_msg msg_expiry_interval>expiry_interval "
+              "stop_publish_clear_msg msg_expiry_interval>expiry_interval "
               "backend.max_retained_messages>max_retained_messages");
   // They are always kept on disk too.
   t.accept(retainer["backend.storage_type"]);
@@ -130,9 +140,17 @@ void translate_topic_features(Translator& t) {
     if (action != "subscribe") t.set(fmt::format("module.rewrite.pub.rule.{}", number), line, rule);
     if (action != "publish") t.set(fmt::format("module.rewrite.sub.rule.{}", number), line, rule);
   }
-  number = 0;
-  for (const Place& topic : t.root["auto_subscribe.topics"].items())
-    t.copy_each(topic, fmt::format("module.subscription.{}.", ++number), "topic qos nl rap rh");
+}
+
+void translate_auto_subscriptions(Translator& t) {
+  std::size_t number = 0;
+  for (const Place& topic : t.root["auto_subscribe.topics"].items()) {
+    const std::string prefix = fmt::format("module.subscription.{}.", ++number);
+    const std::string filter = replace_all(t.text(topic["topic"]), "${host}", "${peerhost}");
+    t.set(prefix + "topic", replace_all(filter, "${port}", "${peerport}"), topic);
+    t.copy_each(topic, prefix, "qos nl rap rh");
+    t.imply(prefix + "check_acl", "off");
+  }
 }
 
 }  // namespace
@@ -143,6 +161,7 @@ void translate_services(Translator& t) {
   translate_monitoring(t);
   translate_retainer(t, t.root["retainer"]);
   translate_topic_features(t);
+  translate_auto_subscriptions(t);
 }
 
 }  // namespace meshmq::config::emqx5

@@ -26,6 +26,11 @@ bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+/// With or without a unit.
+bool is_zero(std::string_view text) {
+  return text.starts_with('0') && text.find_first_of("123456789") == std::string_view::npos;
+}
+
 std::string unlimited(const Key& key) {
   if (key.type == Type::duration_ms || key.type == Type::duration_s) return "3650d";
   return key.range.min == 0 ? "0" : std::to_string(key.range.max);
@@ -33,7 +38,7 @@ std::string unlimited(const Key& key) {
 
 std::string duration_for(const Key& key, const std::string& written) {
   std::string value = is_number(written) ? written + "ms" : key_of_words(written);  // in lower case
-  if (value.find_first_of("123456789") != std::string::npos || !value.starts_with('0')) return value;
+  if (!is_zero(value)) return value;
   return key.type == Type::duration_or_integer
              ? "0"
              : fmt::format("{}ms", std::max<std::int64_t>(key.range.min, 1));
@@ -166,6 +171,10 @@ void Translator::copy(const Place& place, const std::string& key, std::string_vi
                                                     : text(place);
   if (!value.empty()) return set(key, spelled_for(key, value), place);
   if (!fallback.empty()) imply(key, spelled_for(key, std::string(fallback)));
+}
+
+void Translator::copy_limit(const Place& place, const std::string& key, std::string no_limit) {
+  is_zero(text(place)) ? set(key, std::move(no_limit), place) : copy(place, key);
 }
 
 void Translator::copy_each(const Place& place, const std::string& prefix, std::string_view names) {

@@ -51,6 +51,8 @@ class Translator {
   void set(const std::string& key, std::string value, const Place& cause);
   /// Writes the value as `key` spells it. `fallback` is EMQX's default, if it is needed.
   void copy(const Place& place, const std::string& key, std::string_view fallback = {});
+  /// As copy(), for a limit that EMQX lifts with zero and MeshMQ with `no_limit`.
+  void copy_limit(const Place& place, const std::string& key, std::string no_limit);
   /// copy() for each of `names` below `place`, to the same name after `prefix`. `theirs>ours` renames.
   void copy_each(const Place& place, const std::string& prefix, std::string_view names);
   /// As copy(), but of two values the larger one applies.

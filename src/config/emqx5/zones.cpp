@@ -5,6 +5,7 @@
 
 #include "config/contract/value.hpp"
 #include "config/emqx5/sections.hpp"
+#include "rule/attributes/attribute_expression.hpp"
 
 namespace meshmq::config::emqx5 {
 
@@ -73,6 +74,21 @@ void translate_flapping_policy(Translator& t) {
   }
 }
 
+void translate_client_attributes(Translator& t, const Place& list) {
+  std::map<std::string, std::string> by_name;
+  for (const Place& attribute : list.items()) {
+    const std::string written = replace_all(t.text(attribute["expression"]), "\n", " ");
+    std::string& expression = by_name[t.text(attribute["set_as_attr"])];
+    // Of several expressions for one name, the last one with a value applies.
+    expression = expression.empty() ? written : fmt::format("coalesce({}, {})", written, expression);
+  }
+  for (const auto& [name, expression] : by_name) {
+    if (const auto parsed = rule::AttributeExpression::parse(expression); !parsed)
+      t.warn(list, fmt::format("the expression of '{}': {}", name, parsed.error().message));
+    t.set("client_attrs." + name, expression, list);
+  }
+}
+
 }  // namespace
 
 Place in_zone(Translator& t, const std::string& zone, const std::string& key) {
@@ -116,8 +132,7 @@ void translate_mqtt(Translator& t) {
   t.imply("mqtt.strict_mode", "false");
   t.copy(mqtt["shared_subscription_strategy"].or_else(t.root["broker.shared_subscription_strategy"]),
          "broker.shared_subscription_strategy", "round_robin");
-  for (const Place& attribute : mqtt["client_attrs_init"].items())
-    t.copy(attribute["expression"], "client_attrs." + t.text(attribute["set_as_attr"]));
+  translate_client_attributes(t, mqtt["client_attrs_init"]);
   translate_flapping_policy(t);
   translate_zone(t, "default", std::string(default_name));
   t.ignore(mqtt, mqtt_without_effect);

@@ -46,6 +46,9 @@ void subscription_rap(Target& t, const Value& v) {
 void subscription_rh(Target& t, const Value& v) {
   subscription(t).retain_handling = static_cast<mqtt::RetainHandling>(v.number);
 }
+void subscription_check_acl(Target& t, const Value& v) {
+  assign(subscription(t).check_acl, v);
+}
 void presence_qos(Target& t, const Value& v) {
   t.config.node.broker.presence_qos = static_cast<mqtt::QoS>(v.number);
 }
@@ -91,6 +94,8 @@ constexpr Key module_table[] = {
      "Retain Handling option of this automatic subscription: send retained messages 0 on every connect, 1 "
      "only for a new subscription, 2 never",
      subscription_rh, qos},
+    {"module.subscription.*.check_acl", Type::flag, at_once, "",
+     "Whether the ACL must allow this automatic subscription; on if unset", subscription_check_acl},
 };
 
 }  // namespace

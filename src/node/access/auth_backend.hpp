@@ -117,7 +117,8 @@ struct AuthAnswer {
 };
 
 /// Computes the attributes that a client has before it is authenticated (client_attrs.*).
-using InitialAttributes = std::function<topic::Attributes(const AuthQuestion&)>;
+using InitialAttributes =
+    std::function<topic::Attributes(const AuthQuestion&, std::string_view user_properties)>;
 
 /// Responds to authentication and ACL requests. Thread rule: the control thread, so no call may block.
 class AuthSource {

@@ -72,8 +72,7 @@ inline std::optional<std::string> placeholder_value(char letter, const AuthQuest
 
 inline std::optional<std::string> placeholder_value(const topic::Token& token, const AuthQuestion& question) {
   if (token.letter != topic::attribute_letter) return placeholder_value(token.letter, question);
-  const std::string_view value = topic::attribute_value(question.attributes, token.attribute());
-  return value.empty() ? std::nullopt : std::optional(std::string(value));
+  return std::optional<std::string>(topic::attribute_value(question.attributes, token.attribute()));
 }
 
 /// The letter if all of `text` is one placeholder of `letters`, in either form.

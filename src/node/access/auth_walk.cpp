@@ -75,8 +75,9 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
   question_.since = context.now.mono;
   question_.zone = zone().configured_zone();
   const AdmissionPurpose purpose = plan_.request.purpose;
-  if (authenticates(purpose) && context.initial_attributes)
-    question_.attributes = context.initial_attributes(question_);
+  if (purpose == AdmissionPurpose::connect && context.initial_attributes)
+    question_.attributes = plan_.request.attributes =
+        context.initial_attributes(question_, plan_.request.user_properties);
   if (purpose == AdmissionPurpose::topics) {
     plan_topics(members(zone().acl_order));
   } else if (plan_.proven || purpose == AdmissionPurpose::rules) {
@@ -103,7 +104,7 @@ std::vector<AuthMember*> AuthWalk::members(const std::vector<std::string>& order
 const AuthQuestion& AuthWalk::question() {
   const Step& step = steps_.front();
   question_.about = step.about;
-  question_.uncached = step.uncached || plan_.trial;
+  question_.uncached = step.uncached || plan_.trial || plan_.request.uncached;
   question_.stored = step.source == hashes_ ? outcome_.answer.password : StoredPassword();
   if (step.about == About::topic) {
     question_.action = rights_.topics[step.index].action;
@@ -292,6 +293,10 @@ void AuthWalk::take_rights(const Step& step, const AuthAnswer& answer) {
     rights_.layers[step.index].rules = answer.rules;
     rights_.layers[step.index].origin = answer.origin;
     if (!rights_.superuser) rights_.fresh_until = std::min(rights_.fresh_until, fresh_until);
+    if (!rights_.superuser && answer.origin && context_.config.auth_cache.refresh_on_subscribe) {
+      rights_.fresh_for_subscribe_until =
+          std::min(rights_.fresh_for_subscribe_until, answer.origin->at + std::chrono::seconds(1));
+    }
   } else {
     broker::TopicVerdict& verdict = rights_.topics[step.index].verdict;
     verdict.fresh_until = std::min(verdict.fresh_until, fresh_until);
@@ -336,6 +341,8 @@ AuthOutcome AuthWalk::finish() {
                                                                   return layer.kind != AclLayer::Kind::tables;
                                                                 });
   rights_.attributes = std::move(question_.attributes);
+  if (rights_.reviewable) rights_.initial_attributes = plan_.request.attributes;
+  rights_.uncached = !context_.config.auth_cache.rules;
   const bool is_wanted = backends_speak || rights_.superuser || !rights_.attributes.empty() ||
                          plan_.request.purpose != AdmissionPurpose::connect;
   if (is_wanted && outcome_.admission.reason == ReasonCode::success)

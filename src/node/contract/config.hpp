@@ -38,6 +38,7 @@ struct AuthCacheSettings {
   std::size_t entries_max = 100'000;                ///< auth.cache.max_entries
   bool rules = true;                                ///< enable_acl_cache
   Duration acl_ttl = std::chrono::minutes(1);       ///< acl_cache_ttl
+  bool refresh_on_subscribe = false;                ///< acl_refresh_on_subscribe
 };
 
 struct AccessSettings {

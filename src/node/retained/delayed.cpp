@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/bytes.hpp"
+#include "broker/contract/publisher_attributes.hpp"
 
 namespace meshmq::node {
 
@@ -132,8 +133,12 @@ void Delayed::clock_stepped(WallMillis by, Now now) {
 }
 
 Cursor<DelayedMessage> Delayed::scan() const {
-  return transformed<DelayedMessage>(
-      rows_.scan(), [](const LwwRows::Entry& row) { return decode(row.first, row.second); }, size());
+  const auto shown = [](const LwwRows::Entry& row) {
+    auto waiting = decode(row.first, row.second);
+    if (waiting) waiting->message = broker::without_publisher_attributes(waiting->message);
+    return waiting;
+  };
+  return transformed<DelayedMessage>(rows_.scan(), shown, size());
 }
 
 bool Delayed::erase(std::string_view id, Now now) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 #include <variant>
+#include "node/tables/deferred_message.hpp"
 
 namespace meshmq::node {
 
@@ -104,7 +105,7 @@ void Wills::write(const std::string& client_id, std::string value) {
 }
 
 void Wills::handle(const WillLeft& m, Now) {
-  std::string value = encode_will({m.message, m.delay_s, m.detached_at});
+  std::string value = encode_will({readable_by_all(cluster_, m.message), m.delay_s, m.detached_at});
   const std::size_t bytes = m.client_id.size() + value.size();
   if (own_bytes_ - bytes_of(m.client_id) + bytes <= config_.wills_bytes) {
     return write(m.client_id, std::move(value));

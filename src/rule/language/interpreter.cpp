@@ -5,34 +5,10 @@
 #include <algorithm>
 #include <string>
 
+#include "rule/runtime/checked_call.hpp"
 #include "rule/runtime/operators.hpp"
 
 namespace meshmq::rule {
-namespace {
-
-/// What the argument should have been; empty if it fits. Decodes the JSON of an object.
-std::string_view check_argument(char type, Value& argument, Workspace& work) {
-  switch (type) {
-    case 's':
-    case 'r':
-      work.spend(argument.text().size() / limits::step_bytes);
-      return argument.is_text() ? "" : "a string";
-    case 'i':
-      return argument.is_integer() ? "" : "an integer";
-    case 'n':
-      work.spend(argument.number_text().size() / limits::step_bytes);
-      return argument.is_number() ? "" : "a number";
-    case 'a':
-      return argument.is_list() ? "" : "an array";
-    case 'm':
-      if (Value opened = work.open(argument); opened.is_object()) argument = std::move(opened);
-      return argument.is_object() ? "" : "an object";
-    default:
-      return "";
-  }
-}
-
-}  // namespace
 
 Value Interpreter::evaluate(const Expression& expression) {
   Value value = work_.spend(1) ? dispatch(expression) : Value();
@@ -149,12 +125,7 @@ Value Interpreter::call(const Expression& expression) {
   const Function& function = *expression.function;
   const Call invocation{function.name, arguments, expression.regex.get(), dialect_, input_,
                         environment_,  work_,     evaluation_.functions};
-  for (std::size_t i = 0; i < arguments.size() && !work_.failed(); ++i) {
-    const std::string_view wanted = check_argument(function.type_of(i), arguments[i], work_);
-    if (!wanted.empty())
-      invocation.stop(fmt::format("argument {} must be {}, not {}", i + 1, wanted, arguments[i].kind_name()));
-  }
-  Value result = work_.failed() ? Value() : work_.keep(function.run(invocation));
+  Value result = checked_call(function, invocation, arguments);
   evaluation_.arguments.resize(first);
   return result;
 }

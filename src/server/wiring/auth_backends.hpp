@@ -6,6 +6,7 @@
 
 #include "access/backends.hpp"
 #include "access/client_attributes.hpp"
+#include "config/contract/config.hpp"
 #include "net/io/clock.hpp"
 #include "node/access/access_admin.hpp"
 #include "server/wiring/control_shell.hpp"
@@ -14,7 +15,7 @@
 namespace meshmq::server {
 
 /// Backends that the options ask for join the chain; the first that cannot be made is the error.
-inline Result<void> add_auth_backends(boost::asio::io_context& io, const config::Access& options,
+inline Result<void> add_auth_backends(boost::asio::io_context& io, const config::Config& config,
                                       ControlShell& shell, WorkPool& pool, Logger log) {
   const auto answer = [&shell](node::AuthQuestionId id, const node::AuthAnswer& said) {
     shell.event([&](node::Control& control) {
@@ -25,14 +26,15 @@ inline Result<void> add_auth_backends(boost::asio::io_context& io, const config:
     const auto said = std::make_shared<node::AuthAnswer>();
     pool.run([said, work = std::move(work)] { *said = work(); }, [said, id, answer] { answer(id, *said); });
   };
-  const auto attributes = access::make_initial_attributes(options.attributes);
+  const auto attributes =
+      access::make_initial_attributes(config.access.attributes, config.node.rules.variables, log);
   if (!attributes) return tl::unexpected<Error>(attributes.error());
   shell.event([&](node::Control& control) {
     control.access().chain().set_offload(offload);
     control.access().chain().set_initial_attributes(*attributes);
   });
   for (const access::BackendKind& kind : access::backend_kinds()) {
-    const access::BackendSettings settings(options, kind.name);
+    const access::BackendSettings settings(config.access, kind.name);
     auto backend = kind.make({io, settings, answer, log});
     if (!backend) return tl::unexpected<Error>(std::move(backend.error()));
     if (!*backend) continue;

@@ -27,6 +27,7 @@
 #include "net/tls/dist_tls.hpp"
 #include "node/control.hpp"
 #include "node/integration/integration.hpp"
+#include "os/resolver_thread.hpp"
 #include "server/disk/backup_directory.hpp"
 #include "server/disk/membership_file.hpp"
 #include "server/disk/node_store.hpp"
@@ -55,7 +56,6 @@
 #include "server/wiring/system_load.hpp"
 #include "server/wiring/ticket_key_exchange.hpp"
 #include "server/wiring/unpredictable.hpp"
-#include "os/resolver_thread.hpp"
 
 namespace meshmq::server {
 
@@ -250,7 +250,7 @@ Result<void> NodeProcess::Impl::start() {
     if (auto started = worker->start(worker_pointers_); !started) return started;
   }
   if (auto started = start_control(); !started) return started;
-  if (auto added = add_auth_backends(io_, config_.access, shell_, pool_, log_); !added) return added;
+  if (auto added = add_auth_backends(io_, config_, shell_, pool_, log_); !added) return added;
   // The API answers from here on, and reports that the node is not ready yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;

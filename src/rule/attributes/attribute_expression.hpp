@@ -1,0 +1,31 @@
+#pragma once
+// The language of client attributes, which EMQX calls Variform: variables, literals, arrays and function
+// calls.
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/result.hpp"
+#include "rule/sql/statement.hpp"
+
+namespace meshmq::rule {
+
+struct AttributeTerm;
+
+/// Immutable and cheap to copy.
+class AttributeExpression {
+ public:
+  /// Fails for unknown variables and functions too, so that no attribute is silently left unset.
+  static Result<AttributeExpression> parse(std::string_view text);
+
+  /// `variables` is an object. Errc::not_found: the expression needs one that the client lacks.
+  Result<std::string> evaluate(const Value& variables, const Environment& environment) const;
+
+ private:
+  explicit AttributeExpression(std::shared_ptr<const AttributeTerm> root) : root_(std::move(root)) {}
+
+  std::shared_ptr<const AttributeTerm> root_;
+};
+
+}  // namespace meshmq::rule
