@@ -9,6 +9,7 @@
 
 #include "mqtt/encoder.hpp"
 #include "mqtt/testing/packet_generator.hpp"
+#include "protobuf/writer.hpp"
 
 namespace meshmq::fuzz {
 
@@ -106,6 +107,28 @@ void add_front(Seeds& seeds) {
   seeds.add("websocket", "\4\x10\3abc\xC0\0\x30\x80\1"s + std::string(130, 'x'));
 }
 
+void add_protobuf(Seeds& seeds) {
+  using protobuf::Writer;
+  const auto pair = [](std::string_view a, std::string_view b) {
+    return Writer().bytes(1, a).bytes(2, b).take();
+  };
+  const std::string message = Writer()
+                                  .varint(3, 1)
+                                  .bytes(5, "$delayed/1/a")
+                                  .bytes(6, "x")
+                                  .bytes(8, pair("allow_publish", "false"))
+                                  .take();
+  seeds.add("exhook", Writer().bytes(1, pair("message.publish", "a/+/#")).take());
+  seeds.add("exhook", Writer().varint(1, 2).varint(3, 1).bytes(4, message).take());
+  const std::string metric =
+      Writer().bytes(1, "heat").varint(2, UINT64_MAX).varint(4, 9).float32(12, 1.5F).take();
+  const std::string table = Writer().bytes(2, "c").bytes(3, "\3\4").bytes(4, "\n\2\b\1").take();
+  for (const std::string& value :
+       {Writer().bytes(17, table).take(), Writer().bytes(18, pair("1", metric)).take(),
+        Writer().bytes(9, pair("k", "\b\1")).bytes(16, "x").take()})
+    seeds.add("sparkplug", Writer().varint(1, 1).bytes(2, metric + value).take());
+}
+
 void add_jwt(Seeds& seeds) {
   seeds.add("jwt", std::string(1, '\0') + "eyJhbGciOiJIUzI1NiJ9.e30.c2ln");
   const std::string issued =
@@ -175,6 +198,7 @@ int main(int argc, char** argv) {
   meshmq::fuzz::add_hocon(seeds);
   meshmq::fuzz::add_config(seeds);
   meshmq::fuzz::add_jwt(seeds);
+  meshmq::fuzz::add_protobuf(seeds);
   meshmq::fuzz::add_rule_sql(seeds);
   meshmq::fuzz::add_durable_seeds(seeds);
   meshmq::fuzz::add_wire_seeds(seeds);

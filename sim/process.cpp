@@ -307,6 +307,10 @@ void Process::drop_clients() {
 
 // ---------------------------------------------------------------- links
 
+void Process::post(std::size_t worker, std::function<void(node::Worker&, Now)> call) {
+  later(last_to_worker_[worker], [this, worker, task = std::move(call)] { shells_[worker]->run(task); });
+}
+
 void Process::to_worker(node::WorkerIndex worker, node::ToWorker message) {
   if (const std::string text = universe_.traces() ? describe(message) : ""; !text.empty())
     universe_.log(name(), LogLevel::debug, text);

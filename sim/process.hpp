@@ -88,6 +88,8 @@ class Process final : public LinkEnd,
   const std::string& name() const { return config_.name; }
   /// Runs a call into the control core and what follows from it.
   void with_control(const std::function<void(node::Control&, Now)>& call);
+  /// Runs a call on a worker later, in order.
+  void post(std::size_t worker, std::function<void(node::Worker&, Now)> call);
   /// True if the control link to this node is up here.
   bool linked(const std::string& node) const { return control_links_.contains(node); }
   /// What operators are told of a split; empty: nothing.

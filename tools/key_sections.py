@@ -13,6 +13,7 @@ SECTIONS = {
     "rule_engine.": "Rules and resources",
     "web.hook.": "Webhook plugin",
     "bridge.": "MQTT bridges",
+    "exhook.": "Hook servers",
     "broker.sys_": "Monitoring and alarms",
     "trace.": "Traces and topic metrics",
     "audit.": "Audit log",

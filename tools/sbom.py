@@ -60,6 +60,7 @@ LICENCES = {
     "openldap": "OLDAP-2.8",
     "openssl": "Apache-2.0",
     "p11-kit": "BSD-3-Clause",
+    "protozero": "BSD-2-Clause",
     "re2": "BSD-3-Clause",
     "rocksdb": "Apache-2.0 AND BSD-3-Clause",
     "rtmpdump": "LGPL-2.1-or-later",

@@ -21,6 +21,48 @@ export const zhSettings: Record<string, string> = {
   "Do not publish the messages, but give them to the rules that select from $bridges/mqtt:<this name>":
     "不发布这些消息，而是交给从 $bridges/mqtt:<此名称> 选择的规则",
   "Another setting of the bridge: see the page MQTT bridges": "桥接的其他设置：参见 MQTT bridges 页面",
+  "Timeout of a call to a hook server":
+    "调用钩子服务器的超时时间",
+  "What happens if a hook server fails to authenticate or authorize. deny: the client is refused; ignore: the server is skipped":
+    "钩子服务器认证或授权失败时的处理。deny：拒绝客户端；ignore：跳过该服务器",
+  "What happens if the hook message.publish fails. ignore: the message is published unchanged; refuse: it is not published or acknowledged":
+    "message.publish 钩子失败时的处理。ignore：原样发布消息；refuse：既不发布也不确认",
+  "Interval between attempts to load a hook server, at most 1s whatever is set; false: a server that is down at the start is given up":
+    "尝试加载钩子服务器的间隔，无论如何设置都不超过 1s；false：放弃启动时不可用的服务器",
+  "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names exhook":
+    "大于 0 时，先于其他后端查询钩子服务器，除非 auth_order 或 acl_order 中列出了 exhook",
+  "Address of the hook server: `http://host:port`, or `https://host:port` for TLS":
+    "钩子服务器的地址：`http://host:port`，使用 TLS 时为 `https://host:port`",
+  "Call this hook server":
+    "调用此钩子服务器",
+  "Hook servers are called by ascending order, then by name":
+    "钩子服务器按 order 升序调用，相同时按名称排序",
+  "Overrides exhook.request_timeout for this server":
+    "为此服务器覆盖 exhook.request_timeout",
+  "Overrides exhook.request_failed_action for this server":
+    "为此服务器覆盖 exhook.request_failed_action",
+  "Overrides exhook.publish_failed_action for this server":
+    "为此服务器覆盖 exhook.publish_failed_action",
+  "Overrides exhook.auto_reconnect for this server":
+    "为此服务器覆盖 exhook.auto_reconnect",
+  "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used":
+    "用于验证钩子服务器的 CA 证书（PEM）；未设置时使用系统信任库",
+  "Client certificate (PEM) that the node presents to the hook server":
+    "节点向钩子服务器出示的客户端证书（PEM）",
+  "Private key (PEM) of the client certificate for the hook server":
+    "用于钩子服务器的客户端证书私钥（PEM）",
+  "Verify the TLS certificate of the hook server":
+    "验证钩子服务器的 TLS 证书",
+  "Host name that the hook server's certificate must match, if it differs from the URL; `disable` accepts any name":
+    "钩子服务器证书须匹配的主机名（与 URL 不同时设置）；`disable` 接受任何名称",
+  "Enable TCP keepalive on the connection to the hook server":
+    "在到钩子服务器的连接上启用 TCP keepalive",
+  "Set TCP_NODELAY on the connection to the hook server":
+    "在到钩子服务器的连接上设置 TCP_NODELAY",
+  "Receive buffer of the connection to the hook server; if unset, the kernel decides":
+    "到钩子服务器的连接的接收缓冲区；未设置时由内核决定",
+  "Send buffer of the connection to the hook server; if unset, the kernel decides":
+    "到钩子服务器的连接的发送缓冲区；未设置时由内核决定",
   "SQL statement of the rule": "规则的 SQL 语句",
   "SQL dialect: that of EMQ X 4.3 (if unset) or of EMQX 5": "SQL 方言：EMQ X 4.3（默认）或 EMQX 5",
   "Whether the remaining actions run after one has failed; continue if unset":
@@ -670,6 +712,8 @@ export const zhSettings: Record<string, string> = {
   text: "文本",
   "on or off": "on 或 off",
   "true or false": "true 或 false",
+  "an integer": "整数",
+  "false or a duration with unit, such as 500ms or 1s": "false 或带单位的时长，例如 500ms 或 1s",
   "an integer from {min} to {max}": "{min} 到 {max} 之间的整数",
   "an integer of at least {min}": "不小于 {min} 的整数",
   "a number from {min} to {max}": "{min} 到 {max} 之间的数",

@@ -66,6 +66,7 @@ constexpr Feature all_features[] = {
     {"expiry", 30, nullptr,
      [](Publication& p, Random& r) { p.expiry_s = r.percent(20) ? 1 + r.percent(50) : p.expiry_s; }},
     {"api", 35, nullptr, [](Publication& p, Random& r) { p.through_api = r.percent(25); }},
+    {"hooks", 15, [](Plan& p, Random&) { p.hooks = true; }, nullptr},
     {"wills", 30, add_wills, nullptr},
     {"clean", 40,
      [](Plan& p, Random& r) {

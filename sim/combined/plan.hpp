@@ -64,6 +64,7 @@ struct Plan {
   node::Config config;  ///< of every node, but for its name and workers
   std::vector<ClientPlan> clients;
   bool wandering = false;  ///< clients reconnect to any node
+  bool hooks = false;      ///< a hook server changes the topic of each message
   bool verifying = false;  ///< `cluster verify` runs all the time
   bool sink = false;       ///< a rule writes every message to a sink
   bool bridge = false;

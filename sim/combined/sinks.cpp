@@ -4,10 +4,13 @@
 
 #include "node/integration/integration.hpp"
 #include "sim/combined/combined.hpp"
+#include "sim/combined/hook_servers.hpp"
 
 namespace meshmq::sim {
 
 void Combined::configure_rules(const std::shared_ptr<Process>& process) {
+  if (plan_.hooks)
+    attach_hook_server(scheduler, random_, process, [this] { return !over_ && outcome_.faults != 0; });
   const rule::Definitions definitions = definitions_of(plan_);
   if (definitions.rules.empty()) return;
   const Destinations::Listener listener{[this](const std::string& resource, std::string_view key,

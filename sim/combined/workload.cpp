@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/combined/combined.hpp"
+#include "sim/combined/hook_servers.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::sim {
@@ -135,6 +136,7 @@ void Combined::publish(Client& client) {
   const Ledger::Subscriptions origin = publication.through_bridge ? bridge_ : 0;
   ledger_.publish(message, existing_subscriptions() & ~origin, scheduler.now_us());
   ++outcome_.published;
+  if (plan_.hooks && !publication.through_bridge) publication.topic.insert(0, unhooked_prefix);
   const std::string topic = publication.delay_s == 0
                                 ? publication.topic
                                 : fmt::format("$delayed/{}/{}", publication.delay_s, publication.topic);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/prefetch.hpp"
+#include "broker/channel/hooking.hpp"
 #include "broker/channel/receiving.hpp"
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
@@ -28,6 +29,7 @@ struct Broker::Parts {
   Presence presence{world, publishing};
   SessionLife life{world, publishing, presence};
   Closing closing{world, life};
+  Hooking hooking{world, publishing, closing};
   Subscribing subscribing{world, closing};
   Authenticating authenticating{world, closing};
   Timekeeping timekeeping{world, closing};
@@ -121,6 +123,9 @@ Access& Broker::access() {
 }
 Authorizing& Broker::authorizing() {
   return parts_->authorizing;
+}
+Hooking& Broker::hooking() {
+  return parts_->hooking;
 }
 Clients& Broker::clients() {
   return parts_->clients;

@@ -30,6 +30,7 @@ class Clients;
 class Connecting;
 class Dispatcher;
 class Explaining;
+class Hooking;
 class Lanes;
 class Observation;
 class Pacing;
@@ -83,6 +84,7 @@ class Broker {
   SessionLife& life();          ///< session life cycle, and actions after a commit
   Access& access();             ///< ACL checks
   Authorizing& authorizing();   ///< backend responses about connected clients
+  Hooking& hooking();           ///< messages and events for hook servers
   Clients& clients();           ///< client lists and operator actions
   Lanes& lanes();               ///< the queues of sinks
   Observation& observation();   ///< traces, topic metrics, latencies

@@ -51,6 +51,10 @@ std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, No
   PublishChecks(world_).locate(
       {channel == nullptr ? world_.config : *channel->zone, {question.publisher, username}, channel},
       {question.topic, question.qos}, now, &listener);
+  if (world_.hooks == nullptr || !steps_.back().ok) return std::move(steps_);
+  // The last step names the topic for the steps that follow.
+  if (auto [ok, text] = world_.hooks->explain(steps_.back().text); !text.empty())
+    steps_.insert(ok ? steps_.end() - 1 : steps_.end(), {"hook", ok, std::move(text)});
   return std::move(steps_);
 }
 

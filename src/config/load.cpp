@@ -81,6 +81,7 @@ class Loader {
     make_listeners();
     make_zones();
     apply_keys();
+    arrange_hook_servers(result_.config);
     make_listener_zones();
     name_zones();
     raise_retained_limit();

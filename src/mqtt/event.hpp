@@ -9,6 +9,7 @@
 
 #include "base/time.hpp"
 #include "mqtt/message.hpp"
+#include "mqtt/packet.hpp"
 #include "mqtt/types.hpp"
 
 namespace meshmq::mqtt {
@@ -33,6 +34,13 @@ enum class EventKind : std::uint8_t {
   alarm_activated,
   alarm_deactivated,
   source_message,  ///< received by an MQTT source, for rules only
+  // For hook servers only.
+  subscribe_packet,
+  unsubscribe_packet,
+  session_created,
+  session_resumed,
+  session_discarded,
+  session_taken_over,
 };
 
 /// A set of event kinds, one bit each.
@@ -56,6 +64,8 @@ struct EventClient {
   bool bridge = false;
   WallMillis connected_at = 0;
   std::span<const std::pair<std::string, std::string>> attributes{};
+  std::string_view cn{};  ///< of its certificate; for hook servers only
+  std::string_view dn{};
 };
 
 struct Event {
@@ -80,6 +90,7 @@ struct Event {
   bool superuser = false;
   /// The MQTT 5 properties of the packet that caused the event, encoded, without their length.
   std::string_view properties{};
+  std::span<const Subscription> subscriptions{};  ///< of subscribe_packet and unsubscribe_packet
 };
 
 }  // namespace meshmq::mqtt

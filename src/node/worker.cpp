@@ -9,6 +9,7 @@
 #include "node/access/worker_access.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/exclusive/worker_exclusive.hpp"
+#include "node/hooks/worker_hooks.hpp"
 #include "node/integration/worker_integration.hpp"
 #include "node/quotas/worker_quotas.hpp"
 #include "node/retained/worker_retained.hpp"
@@ -56,6 +57,7 @@ struct Worker::Parts {
   WorkerIntegration integration;
   WorkerRetained retained{context, [this](Token token) { routing.wait_for_delayed(token); }};
   WorkerAccess access{context};
+  WorkerHooks hooks{context};
   WorkerSessions sessions{context};
   WorkerWills wills{context};
   WorkerExclusive exclusive{context};
@@ -72,6 +74,15 @@ Worker::~Worker() = default;
 
 broker::Broker& Worker::broker() {
   return parts_->broker;
+}
+
+WorkerHooks& Worker::hooks() {
+  return parts_->hooks;
+}
+
+void Worker::hooks_replied(exhook::Reply reply, Now now) {
+  parts_->routing.set_now(now);
+  if (!parts_->sessions.frozen()) parts_->hooks.take(std::move(reply), now);
 }
 
 void Worker::begin_turn(Now now) {
@@ -149,7 +160,9 @@ void Worker::end_of_turn(Now now) {
   parts_->quotas.end_of_turn(now);
   if (!parts_->sessions.frozen()) parts_->integration.end_of_turn(now);
   parts_->sessions.end_of_turn(now);
-  if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled()) parts_->sessions.say_goodbye();
+  parts_->hooks.end_of_turn();
+  if (parts_->sessions.owes_goodbye() && parts_->routing.links().settled() && parts_->hooks.settled())
+    parts_->sessions.say_goodbye();
 }
 
 void Worker::tick(Now now) {

@@ -11,10 +11,13 @@
 #include "base/time.hpp"
 #include "broker/broker.hpp"
 #include "cluster/routing/routes.hpp"
+#include "exhook/job.hpp"
 #include "node/contract/config.hpp"
 #include "node/contract/ports.hpp"
 
 namespace meshmq::node {
+
+class WorkerHooks;
 
 /// Pure. Thread rule: one owner. After each batch of events the owner calls end_of_turn(), which sends the
 /// forwarding frames and acknowledgements of the whole batch together.
@@ -32,6 +35,8 @@ class Worker {
 
   /// Clients' events go straight to the broker.
   broker::Broker& broker();
+  WorkerHooks& hooks();
+  void hooks_replied(exhook::Reply reply, Now now);
 
   void handle(ToWorker message, Now now);
   /// Envelopes from other workers of this node.

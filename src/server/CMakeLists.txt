@@ -1,7 +1,10 @@
+find_library(NGHTTP2_LIBRARY nghttp2 REQUIRED)
+
 meshmq_module(
   NAME server
   LAYER 7
-  DEPS access admin config discovery http mesh net rest sinks store)
+  DEPS access admin config discovery http mesh net rest sinks store
+  LIBS ${NGHTTP2_LIBRARY})
 target_compile_definitions(meshmq_server PUBLIC MESHMQ_VERSION="${PROJECT_VERSION}")
 
 # The commit has a library of its own, so that a new commit recompiles one line.

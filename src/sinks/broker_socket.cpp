@@ -122,11 +122,24 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
     Code error;
     socket_.close(error);
     socket_.open(protocol, error);
-    if (!error) socket_.set_option(Tcp::no_delay(true), error);
+    if (!error) socket_.set_option(Tcp::no_delay(dial_.nodelay), error);
+    if (!error && dial_.keepalive) enable_keepalive(error);
+    if (!error && dial_.receive_buffer != 0)
+      socket_.set_option(Tcp::socket::receive_buffer_size(dial_.receive_buffer), error);
+    if (!error && dial_.send_buffer != 0)
+      socket_.set_option(Tcp::socket::send_buffer_size(dial_.send_buffer), error);
     if (error || dial_.bind_address.empty()) return error;
     const auto local = boost::asio::ip::make_address(dial_.bind_address, error);
     if (!error) socket_.bind({local, 0}, error);
     return error;
+  }
+
+  /// Firewalls forget an idle connection long before the system's default of two hours.
+  void enable_keepalive(Code& error) {
+    constexpr int interval_s = 30;
+    for (const int option : {TCP_KEEPIDLE, TCP_KEEPINTVL})
+      ::setsockopt(socket_.native_handle(), IPPROTO_TCP, option, &interval_s, sizeof interval_s);
+    socket_.set_option(Tcp::socket::keep_alive(true), error);
   }
 
   /// The files are read for each connection, so a renewed certificate needs no restart.
@@ -174,7 +187,7 @@ class BrokerSocket::State : public std::enable_shared_from_this<State> {
   void fail(Code error) {
     const bool closed =
         error == boost::asio::error::eof || error == boost::asio::ssl::error::stream_truncated;
-    fail(closed ? "the remote broker closed the connection" : error.message());
+    fail(closed ? dial_.peer + " closed the connection" : error.message());
   }
 
   void fail(const std::string& error) {

@@ -1,5 +1,5 @@
 #pragma once
-// One connection to a remote broker, plain or under TLS.
+// One connection to a remote broker or a hook server, plain or under TLS.
 
 #include <cstddef>
 #include <functional>
@@ -29,6 +29,11 @@ struct BrokerDial {
   rule::ServerAddress address{};
   std::string bind_address{};  ///< empty: any
   std::optional<BrokerTls> tls{};
+  std::string peer = "the remote broker";  ///< for error messages
+  bool nodelay = true;
+  bool keepalive = false;
+  int receive_buffer = 0;  ///< 0: the system's default
+  int send_buffer = 0;
 };
 
 /// Callbacks come from the loop, and none comes after `failed` or the end of this object.

@@ -216,7 +216,7 @@ class Samples(SampleTest):
         node = self.deploy(11)
         checked = node.check_config()
         self.assertEqual(checked.code, 1)
-        self.assertRegex(checked.err, r"!!!! \S+/emqx.conf:16: exhook.servers.1: ExHook is not supported")
+        self.assertRegex(checked.err, r"!!!! \S+/emqx.conf:16: plugins.states.1: plugins are not supported")
         for word, count in (("QUIC", 1), ("gateway.mqttsn", 1), ("durable_sessions", 0)):
             self.assertEqual(sum(word in line for line in checked.err.splitlines()), count, checked)
         self.assertRegex(checked.err, "force_gc.*node.max_ports.*telemetry")

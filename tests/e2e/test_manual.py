@@ -95,6 +95,7 @@ class Reference(SceneTest):
 
         reference = (ROOT / "docs/reference/metrics.md").read_text().replace("<backend>", "http")
         listed = {name for row in re.findall(r"^\| `(meshmq_\S+)` \|", reference, re.MULTILINE) for name in expand(row)}
+        listed = {name for name in listed if "<hook>" not in name}  # see test_exhook.py
         self.assertEqual(sorted(served - listed), [], "missing in docs/reference/metrics.md")
         self.assertEqual(sorted(listed - served), [], "in docs/reference/metrics.md, but not served")
 

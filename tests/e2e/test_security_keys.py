@@ -48,6 +48,8 @@ NO_EFFECT_ON_RIGHTS = [
     "bridge.mqtt.*.{forward_mountpoint,receive_mountpoint}",
     # Whom the node sends events to, not what a client gets: see test_rules.py.
     "web.hook.ssl.*",
+    # These need a gRPC server, and are tested in test_exhook_faults.py.
+    "exhook.server.*.ssl.*",
     # Only raises an alarm.
     "os_mon.certificate_warning",
 ]

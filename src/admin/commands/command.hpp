@@ -61,6 +61,7 @@ std::span<const Command> access_commands();   // acl, banned
 std::span<const Command> user_commands();     // user, clientid, sasl
 std::span<const Command> account_commands();  // mgmt, admins
 std::span<const Command> auth_commands();
+std::span<const Command> exhook_commands();
 std::span<const Command> alarm_commands();
 std::span<const Command> delayed_commands();
 std::span<const Command> conf_commands();

@@ -15,6 +15,7 @@
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/verify_report.hpp"
+#include "exhook/status.hpp"
 #include "node/control.hpp"
 
 namespace meshmq::admin {
@@ -121,6 +122,8 @@ class Context {
 
   /// The configured accounts of the management API, which stored ones override.
   Defaults defaults{};
+  /// Kept current by the owner.
+  exhook::Status hook_servers{};
 
   /// nullptr if not set.
   Configuration* configuration = nullptr;

@@ -65,7 +65,11 @@ std::string format_field(std::string_view name, std::string_view value, std::siz
 std::string format_counters(Counters counters) {
   std::sort(counters.begin(), counters.end());
   std::string text;
-  for (const auto& [name, value] : counters) text += format_field(name, std::to_string(value), 30);
+  for (const auto& [name, value] : counters) {
+    // Cut as EMQ X cuts its own, the names of a hook's counters would all be alike.
+    const std::size_t width = std::max<std::size_t>(30, name.starts_with("exhook.") ? name.size() : 0);
+    text += format_field(name, std::to_string(value), width);
+  }
   return text;
 }
 

@@ -101,6 +101,13 @@ constexpr MetricHelp packet_counter_texts[] = {
     {"missed", "packets with an unknown packet ID"},
 };
 
+/// The last part of `exhook.<server>.<hook>.*`.
+constexpr MetricHelp hook_counter_texts[] = {
+    {"succeed", "Calls that the hook server answered"},
+    {"failed", "Calls that failed, timed out or had an invalid response"},
+    {"dropped", "Events that were not sent because their buffer was full"},
+};
+
 /// The last part of `auth.<backend>.*`.
 constexpr MetricHelp backend_counter_texts[] = {
     {"allow", "Clients accepted"},
@@ -135,12 +142,13 @@ std::string_view help_in(std::span<const MetricHelp> texts, std::string_view nam
   return found == texts.end() ? std::string_view() : found->text;
 }
 
-/// Describes a counter of the families `packets.<type>.*` and `auth.<backend>.*`. Empty for any other.
+/// Describes a counter of the families `packets.*`, `auth.*` and `exhook.*`. Empty for any other.
 std::string family_help(std::string_view name) {
   const std::size_t first_dot = name.find('.');
   const std::size_t last_dot = name.rfind('.');
   if (first_dot == last_dot) return {};
   std::string member(name.substr(first_dot + 1, last_dot - first_dot - 1));
+  if (name.starts_with("exhook.")) return std::string(help_in(hook_counter_texts, name.substr(last_dot + 1)));
   const std::string_view backend = help_in(backend_counter_texts, name.substr(last_dot + 1));
   if (name.starts_with("auth.") && !backend.empty()) return fmt::format("{} ({} backend)", backend, member);
   const std::string_view packet = help_in(packet_counter_texts, name.substr(last_dot + 1));

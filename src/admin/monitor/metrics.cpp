@@ -4,6 +4,7 @@
 #include <map>
 
 #include "admin/monitor/backend_metrics.hpp"
+#include "admin/monitor/hook_figures.hpp"
 #include "admin/rules/figures.hpp"
 #include "node/access/access_admin.hpp"
 #include "rule/catalog/web_hook_event.hpp"
@@ -154,6 +155,7 @@ Counters metrics_of(Context& context, const std::vector<node::QueryReply>& repli
     for (const auto& [name, value] : counters_of(member))
       counters.emplace_back("auth." + member.name + "." + name, value);
   }
+  for (auto& counter : hook_counters(context.hook_servers)) counters.push_back(std::move(counter));
   add_web_hook_counters(integration_of(context), counters);
   return counters;
 }

@@ -50,6 +50,7 @@ enum class PauseReason : std::uint16_t {
   group = 64,      ///< a PUBLISH is next, and the groups that the client just joined are not yet routed
   pace = 128,      ///< backpressure from slow subscribers or low memory: see Pacing
   access = 256,    ///< its next packet waits for a backend: see Authorizing
+  hook = 512,      ///< its last PUBLISH waits for a hook server: see Hooking
 };
 inline constexpr std::uint16_t pending_subscribes_max = 64;
 

@@ -164,7 +164,7 @@ void Connecting::enter(Channel& channel, const mqtt::Connect& packet, std::strin
   }
   Authenticating::admitted(channel);
   world_.sender.connack(channel, connack);
-  if (world_.observation.watching()) raise_connected(channel);
+  if (world_.observation.watching()) raise_connected(channel, present);
   if (present) world_.delivery.resume(session, now);
   if (!world_.config.auto_subscriptions.empty()) subscribing_.subscribe_automatically(channel);
   if (world_.config.presence) presence_.connected(channel, now);
@@ -306,11 +306,12 @@ void Connecting::raise(mqtt::EventKind kind, const Channel& channel, std::string
 }
 
 /// A CONNECT is handled again after each wait, so all its events are raised with the outcome.
-void Connecting::raise_connected(const Channel& channel) {
+void Connecting::raise_connected(const Channel& channel, bool resumed) {
   const CachedAuthorization* authorization = authorization_of(channel);
   raise(mqtt::EventKind::client_connect, channel, {});
   raise(mqtt::EventKind::client_check_authn_complete, channel, "success",
         authorization != nullptr && authorization->rights.superuser);
+  raise(resumed ? mqtt::EventKind::session_resumed : mqtt::EventKind::session_created, channel, {});
   raise(mqtt::EventKind::client_connack, channel, "success");
   raise(mqtt::EventKind::client_connected, channel, {});
 }

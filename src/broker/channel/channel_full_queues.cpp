@@ -39,7 +39,7 @@ PublishRefusal Publishing::storage_refusal(const PublishTarget& target) const {
 }
 
 Verdict Publishing::refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {
-  ++world_.metrics.session_store_refused;
+  if (why != PublishRefusal::hook_failed) ++world_.metrics.session_store_refused;
   if (channel.version != mqtt::Version::v5)
     return Fatal{mqtt::ReasonCode::quota_exceeded, to_string(why), CloseReason::limit};
   const auto type =

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "base/hash.hpp"
+#include "broker/channel/hooking.hpp"
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/publisher_attributes.hpp"
 #include "mqtt/payload_format.hpp"
@@ -65,32 +66,50 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
       checks_.locate({*channel.zone, {session.client_id, session.username}, &channel},
                      {topic, packet.qos, packet.retain}, now);
   if (is_error(target.refusal)) return refuse(channel, packet, topic, target);
-  if (acknowledged && may_refuse()) [[unlikely]] {
+  if (hooking_ != nullptr && hooking_->holds(channel, packet, target, now)) [[unlikely]]
+    return std::nullopt;
+  return accept(channel, packet, target, nullptr, now);
+}
+
+/// Inlined, so that `hooked` costs nothing where it is null.
+[[gnu::always_inline]] inline Verdict Publishing::accept(Channel& channel, const mqtt::Publish& packet,
+                                                         const PublishTarget& target, const Hooked* hooked,
+                                                         Now now) {
+  Session& session = *channel.session;
+  const std::string_view payload = hooked != nullptr ? hooked->message.payload() : packet.payload;
+  const QoS qos = hooked != nullptr ? hooked->message.qos() : packet.qos;
+  const bool acknowledged = packet.qos != QoS::at_most_once;
+  const bool awaited = acknowledged && qos != QoS::at_most_once;
+  if (awaited && may_refuse()) [[unlikely]] {
     const PublishRefusal why = storage_refusal(target,
-                                               {.payload = packet.payload,
+                                               {.payload = payload,
                                                 .properties = packet.properties,
                                                 .publisher = session.client_id,
-                                                .qos = packet.qos,
+                                                .qos = qos,
                                                 .retain = packet.retain,
                                                 .created_at = now.wall},
                                                &session);
     if (why != PublishRefusal::none) return refuse_for_store(channel, packet, why);
   }
-  const bool qos2_record = packet.qos == QoS::exactly_once && session.journal;
+  const bool qos2_record = packet.qos == QoS::exactly_once && awaited && session.journal;
   if (packet.qos == QoS::exactly_once)
     session.awaiting_rel.insert(packet.packet_id, now.mono, qos2_record ? fingerprint_of(packet) : 0);
-  const std::uint64_t id = qos2_record ? world_.next_qos2_record_id() : world_.next_message_id();
-  const mqtt::MessagePtr message = mqtt::Message::make({.topic = target.topic,
-                                                        .payload = packet.payload,
-                                                        .properties = packet.properties,
-                                                        .publisher = session.client_id,
-                                                        .qos = packet.qos,
-                                                        .retain = packet.retain,
-                                                        .expiry_s = packet.expiry_s,
-                                                        .created_at = now.wall,
-                                                        .id = id,
-                                                        .sequenced = !qos2_record});
-  const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
+  const bool keeps_id = hooked != nullptr && hooked->kept.id != 0 && !qos2_record;
+  const std::uint64_t id = keeps_id      ? hooked->kept.id
+                           : qos2_record ? world_.next_qos2_record_id()
+                                         : world_.next_message_id();
+  const mqtt::MessagePtr message =
+      mqtt::Message::make({.topic = target.topic,
+                           .payload = payload,
+                           .properties = packet.properties,
+                           .publisher = session.client_id,
+                           .qos = qos,
+                           .retain = packet.retain,
+                           .expiry_s = packet.expiry_s,
+                           .created_at = now.wall,
+                           .id = id,
+                           .sequenced = keeps_id ? hooked->kept.sequenced : !qos2_record});
+  const PublishToken token = awaited ? tokens_.next() : PublishToken();
   if (world_.observation.watching()) note_received(session, *message, packet);
   if (world_.allowance.published_bytes != SIZE_MAX) [[unlikely]]
     pacing_.count(channel, message->footprint(), now);
@@ -106,6 +125,31 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
     acknowledge(channel, {packet.packet_id, ack_type(packet.qos), reason, result.settled});
   }
   return std::nullopt;
+}
+
+Verdict Publishing::accept_hooked(Channel& channel, const mqtt::Publish& packet, const PublishTarget& target,
+                                  const Hooked& hooked, Now now) {
+  return accept(channel, packet, target, &hooked, now);
+}
+
+Verdict Publishing::reject_hooked(Channel& channel, const mqtt::Publish& packet, bool failed, Now now) {
+  if (packet.qos == QoS::at_most_once) {
+    if (failed) refuse(channel, packet, ReasonCode::quota_exceeded);
+    return std::nullopt;
+  }
+  if (failed) return refuse_for_store(channel, packet, PublishRefusal::hook_failed);
+  if (packet.qos == QoS::exactly_once)
+    channel.session->awaiting_rel.insert(packet.packet_id, now.mono, fingerprint_of(packet));
+  acknowledge(channel, {packet.packet_id, ack_type(packet.qos), ReasonCode::no_matching_subscribers, true});
+  return std::nullopt;
+}
+
+void Publishing::accept_orphan(const mqtt::Message& message, const PublishTarget& target, Now now) {
+  mqtt::MessageParts parts = message.parts();
+  parts.topic = target.topic;
+  parts.id = world_.next_message_id();
+  parts.sequenced = true;
+  (void)enter(mqtt::Message::make(parts), target.due, {}, {}, now);
 }
 
 Verdict Publishing::handle_over_quota(Channel& channel, const mqtt::Publish& packet, PublishRefusal why) {

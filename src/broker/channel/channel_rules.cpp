@@ -31,6 +31,10 @@ mqtt::EventClient Publishing::Entry::client(const mqtt::Message& message) const 
   mqtt::EventClient result = publisher != nullptr ? event_client(*publisher) : mqtt::EventClient();
   result.client_id = message.publisher();
   if (attributes != nullptr) result.attributes = *attributes;
+  if (former != nullptr) {
+    result.username = former->username;
+    result.peername = former->peername;
+  }
   return result;
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/channel/hooking.hpp"
 #include "broker/channel/publishing.hpp"
 #include "broker/contract/publisher_attributes.hpp"
 #include "broker/contract/running_processes.hpp"
@@ -23,6 +24,12 @@ void identify_submitted(mqtt::MessageParts& parts, Origin origin, std::uint64_t 
 }  // namespace
 
 void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
+  if (hooking_ == nullptr || !hooking_->holds(parts, origin, done, now))
+    submit_now(parts, origin, std::move(done), {}, nullptr, now);
+}
+
+void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
+                            const FormerClient* former, Now now) {
   const bool deferred = origin == Origin::will || origin == Origin::delayed;
   const topic::Attributes attributes = deferred ? take_publisher_attributes(parts) : topic::Attributes();
   PublishTarget target{parts.topic};
@@ -43,10 +50,16 @@ void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done
   // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
   // for a duplicate, although a session that has moved there since may lack it.
   identify_submitted(parts, origin, world_.next_message_id());
+  if (kept.id != 0) {
+    parts.id = kept.id;
+    parts.sequenced = kept.sequenced;
+  }
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;
-  if (enter(message, target.due, token, {.publisher = publisher, .attributes = &attributes}, now).settled)
+  if (enter(message, target.due, token, {.publisher = publisher, .attributes = &attributes, .former = former},
+            now)
+          .settled)
     return done(PublishRefusal::none);
   tokens_.add({});
   submitted_.emplace(token, Submitted{origin, std::move(done)});

@@ -56,11 +56,28 @@ void raise_subscribed(Events& events, const Session& session, mqtt::Subscription
   raise_subscription(events, mqtt::EventKind::session_subscribed, session, wanted, properties);
 }
 
+void raise_packet(Events& events, const Session& session, const mqtt::Subscribe& packet) {
+  if (!events.wants(mqtt::EventKind::subscribe_packet)) return;
+  events.raise(session, {.kind = mqtt::EventKind::subscribe_packet,
+                         .properties = packet.user_properties.encoded(),
+                         .subscriptions = packet.subscriptions});
+}
+
+void raise_packet(Events& events, const Session& session, const mqtt::Unsubscribe& packet) {
+  if (!events.wants(mqtt::EventKind::unsubscribe_packet)) return;
+  std::vector<mqtt::Subscription> all;
+  for (const std::string_view filter : packet.filters) all.push_back({filter});
+  events.raise(session, {.kind = mqtt::EventKind::unsubscribe_packet,
+                         .properties = packet.user_properties.encoded(),
+                         .subscriptions = all});
+}
+
 }  // namespace
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
   Session& session = *channel.session;
   if (const Verdict fatal = check_available(channel, packet)) return fatal;
+  raise_packet(world_.observation.events, session, packet);
   if (channel.zone->acl_deny_disconnect && any_forbidden(channel, packet)) {
     ++world_.metrics.packets_subscribe_error;
     ++world_.metrics.packets_subscribe_auth_error;
@@ -415,6 +432,7 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {
   if (!PacketSender::fits_codes(channel, packet.filters.size())) return too_large_to_answer;
   if (channel.zone->strict && !std::all_of(packet.filters.begin(), packet.filters.end(), is_well_formed))
     return ill_formed_filter;
+  raise_packet(world_.observation.events, *channel.session, packet);
   std::vector<ReasonCode> codes;
   routes_changed_ = false;
   for (const std::string_view filter : packet.filters) {

@@ -74,7 +74,7 @@ class Connecting {
   void refuse(Channel& channel, const Refusal& refusal, mqtt::Version version, Now now);
   /// For rules: an event of a client that has no session yet.
   void raise(mqtt::EventKind kind, const Channel& channel, std::string_view reason, bool superuser = false);
-  void raise_connected(const Channel& channel);
+  void raise_connected(const Channel& channel, bool resumed);
   void trace_connected(const Session& session, const mqtt::Connect& packet, bool present) const;
   WorkerIndex home_of(std::string_view client_id) const;
   /// [MQTT-3.1.3-6] An id whose home worker is this one, so that the session can be resumed here.

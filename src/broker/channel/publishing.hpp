@@ -23,6 +23,8 @@
 
 namespace meshmq::broker {
 
+class Hooking;
+
 /// The receiving half of sessions. Published messages go through enter(); $SYS messages (publish_system())
 /// and records for sinks bypass it. A message is settled when all durable sessions that it matches, or hints
 /// for them, are committed. A client's PUBACK or PUBREC and the completion of submit() both wait for that.
@@ -79,12 +81,41 @@ class Publishing {
   /// [MQTT-3.3.4-7] How many publishes a client may have outstanding without PUBACK or PUBCOMP.
   static std::uint16_t receive_maximum(const Config& config);
 
+  // --- for Hooking
+  struct KeptId {
+    std::uint64_t id = 0;  ///< 0: the message gets a new one
+    bool sequenced = false;
+  };
+  /// The client of a will, whose session may have ended or been replaced while the will was held.
+  struct FormerClient {
+    std::string username{};
+    std::string peername{};
+  };
+  struct Hooked {
+    const mqtt::Message& message;  ///< its payload and QoS replace the packet's
+    KeptId kept;
+  };
+  /// nullptr: no message is intercepted.
+  void set_hooking(Hooking* hooking) { hooking_ = hooking; }
+  /// The rest of handle(). The acknowledgement follows the packet's QoS.
+  Verdict accept_hooked(Channel& channel, const mqtt::Publish& packet, const PublishTarget& target,
+                        const Hooked& hooked, Now now);
+  /// Answers a packet that is not published: with an error if the hook has `failed`, and otherwise as if it
+  /// had no subscribers.
+  Verdict reject_hooked(Channel& channel, const mqtt::Publish& packet, bool failed, Now now);
+  /// Publishes a message whose connection has ended.
+  void accept_orphan(const mqtt::Message& message, const PublishTarget& target, Now now);
+  /// The rest of submit(). `former` may be null.
+  void submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
+                  const FormerClient* former, Now now);
+
  private:
   /// What rules need to know besides the message.
   struct Entry {
     const Session* publisher = nullptr;  ///< nullptr: not a client of this worker
     bool seen_by_rules = false;
     const topic::Attributes* attributes = nullptr;  ///< of a publisher without a session here
+    const FormerClient* former = nullptr;
 
     mqtt::EventClient client(const mqtt::Message& message) const;
   };
@@ -99,6 +130,9 @@ class Publishing {
   RouteResult delay(const mqtt::MessagePtr& message, WallMillis due, PublishToken token, const Entry& entry);
   /// Determines the topic, with or without an alias.
   static Verdict resolve_alias(Channel& channel, const mqtt::Publish& packet, std::string_view& topic);
+  /// Stores, routes and acknowledges a packet that has passed all checks. `hooked` may be null.
+  Verdict accept(Channel& channel, const mqtt::Publish& packet, const PublishTarget& target,
+                 const Hooked* hooked, Now now);
   static Verdict check_quota(const Channel& channel);
   /// True if the packet is a retransmission, which has then been acknowledged.
   bool answer_known(Channel& channel, const mqtt::Publish& packet);
@@ -178,6 +212,7 @@ class Publishing {
 
   World& world_;
   Pacing& pacing_;
+  Hooking* hooking_ = nullptr;
   PublishChecks checks_;
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<int>> full_queues_;

@@ -136,6 +136,8 @@ void SessionLife::detach(Channel& channel, WillAction disposition, SessionEnd if
     end(session, if_over, now);
     return;
   }
+  if (if_over == SessionEnd::discarded && session.interrupted)
+    world_.observation.events.raise(session, {.kind = mqtt::EventKind::session_taken_over});
   update_groups(session);
   if (session.queue) leave_queue(session, now);
   if (session.will && session.will->delay_s == 0) publish_will(session, now);
@@ -158,6 +160,8 @@ void SessionLife::leave_queue(Session& session, Now now) {
 void SessionLife::end(Session& session, SessionEnd how, Now now) {
   world_.node.sessions.remove(session.client_id);
   MESHMQ_ASSERT(!session.online, "a session in use does not end");
+  if (how == SessionEnd::discarded)
+    world_.observation.events.raise(session, {.kind = mqtt::EventKind::session_discarded});
   if (how == SessionEnd::terminated && world_.observation.watching())
     world_.observation.events.raise(session, {.kind = mqtt::EventKind::session_terminated,
                                               .reason = session.expiry_s == 0 ? "normal" : "expired"});

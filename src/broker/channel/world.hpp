@@ -16,6 +16,7 @@
 #include "broker/channel/timer_wheel.hpp"
 #include "broker/contract/config.hpp"
 #include "broker/contract/flapping.hpp"
+#include "broker/contract/hook_port.hpp"
 #include "broker/contract/memory_use.hpp"
 #include "broker/contract/metrics.hpp"
 #include "broker/contract/node_ports.hpp"
@@ -62,6 +63,7 @@ struct World {
   const WorkerIndex self;
   Output& output;
   const NodePorts node;
+  HookPort* hooks = nullptr;  ///< nullptr: there are no hook servers
   const Logger log;
   Random random;
   Metrics metrics;

@@ -17,6 +17,7 @@ enum class PublishRefusal : std::uint8_t {
   hints_full,
   sink_backlog,
   invalid_delay,
+  hook_failed,
   client_quota,
   overall_quota
 };
@@ -44,6 +45,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max";
     case PublishRefusal::invalid_delay:
       return "the topic of a delayed message must be $delayed/<seconds>/<topic>";
+    case PublishRefusal::hook_failed:
+      return "a hook server has failed (exhook.publish_failed_action), or the message is too large for it";
     case PublishRefusal::client_quota:
       return "zone.*.quota.conn_messages_routing is exceeded";
     case PublishRefusal::overall_quota:

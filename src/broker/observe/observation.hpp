@@ -41,6 +41,10 @@ class Observation {
     events.set(rules, wanted);
     update();
   }
+  void set_listener(EventListener* listener, mqtt::EventMask wanted) {
+    events.set_listener(listener, wanted);
+    update();
+  }
   bool watching() const { return watching_; }
   void reconfigure(const SlowSettings& slow_settings) {
     slow.reconfigure(slow_settings);

@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "cluster/discovery/discovery_sources.hpp"
 #include "config/contract/access_options.hpp"
+#include "config/contract/hook_options.hpp"
 #include "node/contract/config.hpp"
 #include "rule/contract/definitions.hpp"
 #include "tls/options.hpp"
@@ -204,6 +205,7 @@ struct Config {
   Mesh mesh;
   cluster::DiscoverySources discovery;
   Access access;
+  Hooks hooks;
   Store store;
   Log log;
   Modules modules;

@@ -125,6 +125,9 @@ std::optional<std::int64_t> parse_number(Type type, std::string_view text) {
       if (const auto number = parse_integer(text)) return number;
       if (text == "0ms" || text == "0s" || text == "0m" || text == "0h") return 0;
       return parse_duration(text, 1);
+    case Type::duration_or_false:
+      if (text == "false") return 0;
+      return parse_duration(text, 1);
     case Type::bytes:
       return parse_bytes(text);
     case Type::percent:
@@ -260,6 +263,8 @@ std::string describe_type(Type type, Range range, std::string_view words) {
       return "a duration with unit, such as 500ms, 30s, 1m30s or 2h" + limits(range, "ms");
     case Type::duration_or_integer:
       return "0 or a duration with unit, such as 30s or 1m30s" + limits(range, "ms");
+    case Type::duration_or_false:
+      return "false or a duration with unit, such as 500ms or 1s";
     case Type::bytes:
       return "a size, such as 512KB or 1MB" + limits(range, " bytes");
     case Type::percent:

@@ -24,6 +24,7 @@ enum class Type : std::uint8_t {
   duration_ms,          ///< `1m30s`, `.5s`, `200ms`; rounded up to milliseconds
   duration_s,           ///< the same, rounded up to seconds
   duration_or_integer,  ///< as duration_ms, or a bare number of milliseconds, 0 included
+  duration_or_false,    ///< as duration_ms, or `false` for 0
   bytes,                ///< `64KB`, `1MB`, `1gb`, `4096`; KB is 1024
   percent,              ///< `80%`
   word,                 ///< one of a list

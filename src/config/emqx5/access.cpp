@@ -124,8 +124,8 @@ void translate_acl_file(Translator& t, const Place& source) {
     return t.set("acl_file", file, source["path"]);
   if (source) t.warn(source["path"], file + " does not exist, so the default rules of EMQX apply");
   // The last rule is left out where it changes nothing, so that MeshMQ's own acl_nomatch keeps its effect.
-  const bool denies = t.text(t.root["authorization.no_match"]) == "deny";
-  const std::string rules = fmt::format("{}{}", default_acl_rules, denies || source ? " {allow, all}." : "");
+  const bool matters = t.text(t.root["authorization.no_match"]) == "deny" || has_hook_servers(t);
+  const std::string rules = fmt::format("{}{}", default_acl_rules, matters || source ? " {allow, all}." : "");
   if (source) return t.set("acl_file", rules, source);
   t.imply("acl_file", rules);
 }

@@ -17,6 +17,8 @@ std::string own_name(const std::string& name);
 void translate_cluster(Translator& t);
 void translate_services(Translator& t);
 void translate_rules(Translator& t);
+void translate_exhook(Translator& t);
+bool has_hook_servers(Translator& t);
 void translate_listeners(Translator& t);
 
 // ---- zones.cpp

@@ -14,7 +14,6 @@ void refuse_enabled(Translator& t, const Place& list, std::string_view why) {
 }
 
 void report_missing_features(Translator& t) {
-  refuse_enabled(t, t.root["exhook.servers"], "ExHook is not supported, and this server may control access");
   refuse_enabled(t, t.root["plugins.states"], "plugins are not supported, and this one may control access");
   refuse_enabled(t, t.root["schema_validation.validations"], "schema validation is not supported");
   refuse_enabled(t, t.root["message_transformation.transformations"], "transformations are not supported");
@@ -49,6 +48,7 @@ Translated translate(const Deployment& deployment, const Host& host) {
   translate_listeners(t);
   translate_services(t);
   translate_rules(t);
+  translate_exhook(t);
   report_missing_features(t);
   t.ignore(
       t.root,

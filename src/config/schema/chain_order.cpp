@@ -34,6 +34,7 @@ std::string chain_order_error(std::string_view key, std::string_view text) {
     const std::string name(name_in("auth.*.on_error", row.key));
     known.insert(known.end(), {name, "-" + name});
   }
+  known.insert(known.end(), {"exhook", "-exhook"});
   for (const std::string& name : parse_chain_order(text)) {
     if (std::find(known.begin(), known.end(), name) == known.end())
       return fmt::format("unknown backend '{}'; expected one of {}", name, fmt::join(known, ", "));

@@ -95,6 +95,9 @@ std::span<const Key> discovery_keys();
 std::span<const Key> module_keys();
 std::span<const Key> rule_keys();
 std::span<const Key> bridge_keys();
+std::span<const Key> hook_keys();
+/// Applies the keys that select and order hook servers, once all keys are read.
+void arrange_hook_servers(Config& config);
 /// The Key::apply of keys that a RuleCollector turns into definitions. It does nothing.
 void rule_setting(Target& t, const Value& v);
 /// Whether the key is below `rule`, `resource` or `action`.

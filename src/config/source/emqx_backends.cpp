@@ -57,8 +57,9 @@ std::vector<std::string> chain_members(std::string list) {
     if (name == "postgres") name = "pgsql";
     if (name == "mongodb") name = "mongo";
     if (name.starts_with("emqx_auth_")) name.erase(0, name.rfind('_') + 1);
-    const bool known =
-        name == "mnesia" || std::count(std::begin(emqx_backends), std::end(emqx_backends), name) > 0;
+    if (name == "emqx_exhook") name = "exhook";
+    const bool known = name == "mnesia" || name == "exhook" ||
+                       std::count(std::begin(emqx_backends), std::end(emqx_backends), name) > 0;
     if (known && std::count(members.begin(), members.end(), name) == 0) members.push_back(name);
   }
   return members;
@@ -120,6 +121,7 @@ std::string_view backend_of_plugin(std::string_view plugin) {
 
 bool sets_up(std::span<const Setting> settings, std::string_view backend) {
   if (backend == "http") return any_set(settings, "auth.http.{auth_req,acl_req}.url");
+  if (backend == "exhook") return any_set(settings, "exhook.server.*.url");
   if (backend == "jwt") return any_set(settings, "auth.jwt.{secret,pubkey,jwks}");
   // A database with any key is asked, or keeps the node from starting.
   return any_set(settings, fmt::format("auth.{}.**", backend));
@@ -132,6 +134,10 @@ std::vector<Setting> implied_backend_settings(std::span<const Setting> settings)
   };
   for (const std::string_view backend : emqx_backends) {
     if (uses_tls(settings, backend)) imply(fmt::format("auth.{}.ssl.verify", backend), "false");
+  }
+  for (const Setting& url : settings) {
+    if (matches("exhook.server.*.url", url.key) && url.value.starts_with("https:"))
+      imply(url.key.substr(0, url.key.rfind('.')) + ".ssl.verify", "false");
   }
   if (any_set(settings, "auth.jwt.verify_claims.*")) imply("auth.jwt.verify_claims", "off");
   return implied;
@@ -194,6 +200,9 @@ void add_plugin_order(std::vector<Setting>& settings, std::span<const std::strin
         fmt::format("{},{}", given == settings.end() ? "" : given->value, fmt::join(plugins, ",")));
     std::erase_if(members,
                   [&](const std::string& name) { return name != "mnesia" && !sets_up(settings, name); });
+    // A priority overrides the order of loading.
+    if (any_set(settings, "exhook.hook_priority") && !any_set(settings, "exhook.hook_priority", "0"))
+      std::erase(members, "exhook");
     const std::string order = members.empty() ? "none" : fmt::format("{}", fmt::join(members, ","));
     if (given != settings.end()) {
       given->value = order;

@@ -20,9 +20,9 @@ namespace {
 
 /// Keys of the plugins that 4.3 ships, by their beginning.
 constexpr std::pair<std::string_view, std::string_view> keys_of_plugins[] = {
-    {"coap.", "emqx_coap"},         {"lwm2m.", "emqx_lwm2m"},       {"mqtt.sn.", "emqx_sn"},
-    {"exhook.", "emqx_exhook"},     {"exproto.", "emqx_exproto"},   {"stomp.", "emqx_stomp"},
-    {"lua_hook.", "emqx_lua_hook"}, {"psk.file.", "emqx_psk_file"},
+    {"coap.", "emqx_coap"},         {"lwm2m.", "emqx_lwm2m"}, {"mqtt.sn.", "emqx_sn"},
+    {"exproto.", "emqx_exproto"},   {"stomp.", "emqx_stomp"}, {"lua_hook.", "emqx_lua_hook"},
+    {"psk.file.", "emqx_psk_file"},
 };
 
 /// Plugins that do not control access, or whose users are imported from an export. Any other plugin may
@@ -77,6 +77,7 @@ auto row_of(const Table& table, std::string_view key) {
 
 /// Keys of plugins that others have made. Users of the plugins named here come with an export.
 bool may_decide(std::string_view key) {
+  if (key.starts_with("exhook.")) return true;
   return key.starts_with("auth") && !key.starts_with("auth.mnesia.") && !key.starts_with("auth.user.") &&
          !key.starts_with("auth.client.");
 }
@@ -99,6 +100,9 @@ class Taking {
     for (const std::string& plugin : plugins) {
       if (const std::string_view backend = backend_of_plugin(plugin); !backend.empty()) {
         backends_.insert(backend);
+      } else if (plugin == "emqx_exhook") {
+        if (!sets_up(result_.taken, "exhook"))
+          deciding_.emplace("emqx_exhook (whose settings were not found)");
       } else if (std::count(std::begin(plugins_without_say), std::end(plugins_without_say), plugin) == 0) {
         deciding_.insert(plugin);
       }
@@ -134,14 +138,14 @@ class Taking {
       return left_out(setting, "is not a known EMQ X 4.3 key");
     }
     if (plugin->second == "emqx_psk_file") return;
-    if (plugin->second == "emqx_exhook") deciding_.emplace(plugin->second);
     left_out(setting, fmt::format("belongs to the plugin {}, which is not supported", plugin->second));
   }
 
   void take(const Key& key, Setting setting) {
     const auto value = parse_value(key.type, setting.value, key.range, key.words);
     if (value) return result_.taken.push_back(std::move(setting));
-    if (!backend_of_key(setting.key).empty()) return keep_wrong(std::move(setting), value.error().message);
+    if (!backend_of_key(setting.key).empty() || setting.key.starts_with("exhook."))
+      return keep_wrong(std::move(setting), value.error().message);
     const auto* const entry_point = row_of(guarding_keys, setting.key);
     if (entry_point == std::end(guarding_keys))
       return left_out(setting, "is omitted: expected " + value.error().message);

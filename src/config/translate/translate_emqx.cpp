@@ -124,7 +124,7 @@ class EmqxTranslator {
     const bool named = last_.contains("plugins.etc_dir");
     const std::string directory = named ? without_places(last_.at("plugins.etc_dir")->value) : "etc/plugins";
     for (const std::string& plugin : plugins) {
-      const bool is_backend = !backend_of_plugin(plugin).empty();
+      const bool is_backend = !backend_of_plugin(plugin).empty() || plugin == "emqx_exhook";
       if (!named && !is_backend && plugin != "emqx_bridge_mqtt") continue;
       const std::filesystem::path name = std::filesystem::path(directory) / (plugin + ".conf");
       const auto place = readable(path, name);

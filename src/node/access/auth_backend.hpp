@@ -78,6 +78,7 @@ struct AuthAnswer {
   bool stays_after = false;           ///< of `until`: the client stays connected, without rights
   std::optional<Duration> keep{};     ///< how long it may be cached; not set: auth.cache.* applies
   topic::Attributes attributes{};     ///< of connect
+  bool forbids_anonymous = false;     ///< of unknown: the client is refused unless a later backend accepts it
   // --- set by the chain
   broker::AnswerOriginPtr origin{};
   TimePoint fresh_until{};
@@ -161,6 +162,8 @@ struct AuthTraits {
 class AuthBackend : public AuthSource {
  public:
   virtual AuthTraits traits() const = 0;
+  /// False while the backend has no use for a kind of request that its traits name.
+  virtual bool serves(AuthQuestion::About) const { return true; }
   /// No I/O may happen before this call, because `check-config` also constructs backends.
   virtual void start() {}
   /// No client waits for this request any more. True: its work had not begun, and is dropped.

@@ -14,6 +14,8 @@ namespace meshmq::node {
 
 /// EMQ X's name for the built-in users and stored ACL rules.
 inline constexpr std::string_view built_in_member = "mnesia";
+/// All hook servers together.
+inline constexpr std::string_view hook_member = "exhook";
 
 /// auth.<backend>.on_error
 enum class OnError : std::uint8_t { deny, ignore };
@@ -34,12 +36,12 @@ struct AuthMember {
   OnError on_error = OnError::deny;
   Verdicts verdicts{};
 
-  bool is_asked(AuthQuestion::About about) const { return gate && gate->traits().questions.contains(about); }
+  bool is_asked(AuthQuestion::About about) const { return gate && gate->serves(about); }
 };
 
 /// Members that `order` names come first; `-name` leaves one out.
 std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::vector<std::string>& order);
-/// Whether `order` names both acl_file and, after it, the member.
+/// Whether `order` names both acl_file and, after it, the member. Unlisted hook servers come last.
 bool is_after_file(const std::vector<std::string>& order, std::string_view member);
 
 }  // namespace meshmq::node

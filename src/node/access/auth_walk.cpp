@@ -63,6 +63,7 @@ std::vector<AuthMember*> in_order(std::deque<AuthMember>& members, const std::ve
 }
 
 bool is_after_file(const std::vector<std::string>& order, std::string_view member) {
+  if (member == hook_member && std::ranges::count(order, member) == 0) return true;
   return std::find(std::find(order.begin(), order.end(), "file"), order.end(), member) != order.end();
 }
 
@@ -88,6 +89,7 @@ AuthWalk::AuthWalk(const GateContext& context, std::deque<AuthMember>& all, Auth
                           .why = "no username, and allow_anonymous is false_quick_deny"};
   } else {
     for (AuthMember* member : zone().bypass_auth ? std::vector<AuthMember*>() : members(zone().auth_order)) {
+      if (member->gate && !member->is_asked(About::connect)) continue;
       for (AuthSource* one : member->sources) steps_.push_back({About::connect, member, one});
     }
     if (steps_.empty()) decide_unknown();
@@ -162,6 +164,7 @@ void AuthWalk::take_verdict(const Step& step, AuthAnswer answer) {
   }
   const Decision decision = answer.decision;
   count(step, is_busy(answer) ? Decision::failed : decision);
+  if (answer.forbids_anonymous) forbids_anonymous_ = step.member;
   outcome_.answer = std::move(answer);
   if (decision == Decision::allow) return accept(*step.member);
   if (decision != Decision::unknown && !is_ignored(*step.member, outcome_.answer))
@@ -198,6 +201,9 @@ void AuthWalk::accept(AuthMember& member) {
 }
 
 void AuthWalk::decide_unknown() {
+  if (forbids_anonymous_ != nullptr && plan_.only.empty())
+    return refuse(*forbids_anonymous_,
+                  AuthAnswer::deny(ReasonCode::not_authorized, "no server has accepted the client"));
   if (!zone().allow_anonymous && plan_.only.empty()) {
     outcome_.admission = {.reason = ReasonCode::not_authorized,
                           .why = "unknown user, and allow_anonymous is false"};

@@ -75,6 +75,7 @@ class AuthWalk {
   std::deque<Step> steps_;
   AuthOutcome outcome_;
   broker::Rights rights_;
+  const AuthMember* forbids_anonymous_ = nullptr;
 };
 
 }  // namespace meshmq::node

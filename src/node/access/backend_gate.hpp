@@ -55,6 +55,9 @@ class BackendGate final : public AuthSource {
   void tick();
 
   const AuthTraits& traits() const { return traits_; }
+  bool serves(AuthQuestion::About about) const {
+    return traits_.questions.contains(about) && backend_->serves(about);
+  }
   const GateStats& stats() const { return stats_; }
   /// Why the backend is down; empty if it is up.
   std::string trouble() const;

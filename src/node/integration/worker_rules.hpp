@@ -17,6 +17,7 @@
 #include "node/contract/config.hpp"
 #include "node/integration/messages.hpp"
 #include "rule/actions/republish.hpp"
+#include "rule/functions/sparkplug_births.hpp"
 #include "rule/sql/statement.hpp"
 #include "topic/topic_table.hpp"
 
@@ -81,6 +82,7 @@ class WorkerRules final : public broker::RulePort {
 
   void index(Active& active, bool add);
   void select(const mqtt::Event& event);
+  void observe_births(const mqtt::Event& event);
   void begin(std::string_view from_resource, broker::RuleOutputs& outputs);
   bool run_rules(const Step& step);
   void run_republished(std::string_view key);
@@ -103,6 +105,9 @@ class WorkerRules final : public broker::RulePort {
   const Logger log_;
   Random random_;
   rule::Evaluator evaluator_;
+  rule::SparkplugBirths births_;
+  int birth_readers_ = 0;  ///< rules
+  TimePoint next_births_warning_{};
   std::map<std::string, Active, std::less<>> rules_;
   topic::TopicTable<Rules> by_topic_;
   std::map<mqtt::EventKind, Rules> by_event_;

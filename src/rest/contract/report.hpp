@@ -63,6 +63,7 @@ std::span<const Reporter> watch_reporters();
 std::span<const Reporter> module_reporters();
 std::span<const Reporter> v5_client_reporters();
 std::span<const Reporter> v5_node_reporters();
+std::span<const Reporter> v5_exhook_reporters();
 std::span<const Reporter> v5_prometheus_reporters();
 const Reporter* find_reporter(std::string_view name);
 

@@ -53,6 +53,25 @@ constexpr Field v5_current_fields[] = {
     {"dropped_msg_rate", "integer", "Per second"},
 };
 constexpr Field v5_error_fields[] = {{"code", "string", "Such as `NOT_FOUND`"}, {"message", "string", ""}};
+constexpr Field v5_hook_fields[] = {
+    {"name", "string", ""},
+    {"params", "object", "`topics`, for the hooks of messages"},
+    {"metrics", "counters", "`succeed`, `failed`, `dropped`, `rate` and `max_rate`, summed over the nodes"},
+    {"node_metrics", "[object]", "`node` and its `metrics`"},
+};
+constexpr Field v5_hook_server_fields[] = {
+    {"name", "string", ""},
+    {"enable", "boolean", "Disabled servers are not listed"},
+    {"url", "string", ""},
+    {"request_timeout", "string", ""},
+    {"failed_action", "string", "`deny` or `ignore`"},
+    {"publish_failed_action", "string", "`ignore` or `refuse`"},
+    {"auto_reconnect", "boolean|string", ""},
+    {"metrics", "counters", "The sums of its hooks"},
+    {"node_metrics", "[object]", "`node` and its `metrics`"},
+    {"node_status", "[object]", "`node` and its `status`: `connected`, `connecting` or `disconnected`"},
+    {"hooks", "[V5Hook]", ""},
+};
 constexpr Field v5_imported_fields[] = {
     {"total", "integer", ""},
     {"success", "integer", "Users that were added"},
@@ -152,6 +171,8 @@ std::span<const Shape> v5_shapes() {
       {"V5ClientAcl", "The ACL list of a client ID", v5_client_acl_fields},
       {"V5Current", "Current figures of the cluster", v5_current_fields},
       {"V5Error", "An error", v5_error_fields},
+      {"V5Hook", "A hook that a server has registered", v5_hook_fields},
+      {"V5HookServer", "A hook server", v5_hook_server_fields},
       {"V5Imported", "The result of a user import", v5_imported_fields},
       {"V5Message", "A message to publish", v5_message_fields},
       {"V5Node", "A node; a stopped one has only the first three fields", v5_node_fields},

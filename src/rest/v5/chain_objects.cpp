@@ -85,6 +85,7 @@ std::vector<std::string> ChainObjects::backends(Chain chain) const {
   if (authenticates ? zone.bypass_auth : !zone.enable_acl) return names;
   for (const node::AuthMember* member :
        in_order(access.chain().members(), authenticates ? zone.auth_order : zone.acl_order)) {
+    if (member->name == node::hook_member) continue;  // see /exhooks
     // A script that found the built-in authenticator would conclude that clients need a password.
     const bool checks_logins = member->gate ? !member->sources.empty() : !zone.allow_anonymous;
     const bool checks_topics =

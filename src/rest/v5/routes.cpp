@@ -33,6 +33,7 @@ constexpr std::pair<std::string_view, std::string_view> v5_alternatives[] = {
     {"/cluster", "/api/v4/cluster"},
     {"/configs", "/api/v4/configs"},
     {"/data", "/api/v4/data/export or /api/v4/data/import"},
+    {"/exhooks", "/api/v4/configs for the keys exhook.*, and a restart"},
     {"/listeners", "/api/v4/listeners"},
     {"/logout", "DELETE /api/v4/auth"},
     {"/metrics", "/api/v4/metrics"},
@@ -61,9 +62,9 @@ Endpoint as_v5(const SharedRoute& route) {
 std::vector<Endpoint> v5_rows() {
   std::vector<Endpoint> rows;
   for (const SharedRoute& route : shared_routes) rows.push_back(as_v5(route));
-  for (const auto table :
-       {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes, v5::ban_routes,
-        v5::chain_routes, v5::user_routes, v5::acl_routes, v5::rule_routes, v5::bridge_routes}) {
+  for (const auto table : {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes,
+                           v5::ban_routes, v5::chain_routes, v5::user_routes, v5::acl_routes, v5::rule_routes,
+                           v5::bridge_routes, v5::exhook_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

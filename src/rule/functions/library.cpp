@@ -36,7 +36,7 @@ Result<const Function*> find_function(std::string_view name, std::size_t argumen
   }
   const std::string shown = printable(shortened(name, 60));
   if (name == "jq") return fail(Errc::unsupported, "the function jq is not supported");
-  if (name.starts_with("schema_") || name.starts_with("spb_") || name.starts_with("sparkplug_")) {
+  if (name.starts_with("schema_")) {
     return fail(Errc::unsupported,
                 fmt::format("the function {} is not supported: there is no schema registry", shown));
   }

@@ -22,13 +22,15 @@ Table collection_functions();
 Table encoding_functions();
 Table time_functions();
 Table context_functions();
+Table sparkplug_functions();
 
 /// Calls `visit(const Function&)` for all of them.
 template <class Visit>
 void for_each_function(Visit&& visit) {
-  for (const Table table : {math_functions(), bit_functions(), type_functions(), string_functions(),
-                            regex_functions(), erlang_functions(), collection_functions(),
-                            encoding_functions(), time_functions(), context_functions()}) {
+  for (const Table table :
+       {math_functions(), bit_functions(), type_functions(), string_functions(), regex_functions(),
+        erlang_functions(), collection_functions(), encoding_functions(), time_functions(),
+        context_functions(), sparkplug_functions()}) {
     for (const Function& function : table) visit(function);
   }
 }

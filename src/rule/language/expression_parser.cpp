@@ -245,6 +245,7 @@ Expression ExpressionParser::call(const Token& name) {
     return result;
   }
   result.function = *found;
+  if (result.function->reads_births) reads_births_ = true;
   for (std::size_t i = 0; i < result.operands.size() && !lexer_.error(); ++i) {
     const Expression& argument = result.operands[i];
     if (result.function->type_of(i) != 'r' || argument.kind != Expression::Kind::constant) continue;

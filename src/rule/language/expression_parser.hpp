@@ -20,6 +20,8 @@ class ExpressionParser {
   Expression condition() { return as_condition(expression()); }
   /// After its first name.
   Path path(std::string_view root);
+  /// Whether a function that was parsed so far needs Environment::births.
+  bool reads_births() const { return reads_births_; }
 
  private:
   using Rule = Expression (ExpressionParser::*)();
@@ -52,6 +54,7 @@ class ExpressionParser {
   Dialect dialect_;
   std::size_t depth_ = 0;
   std::size_t regexes_ = 0;
+  bool reads_births_ = false;
 };
 
 }  // namespace meshmq::rule

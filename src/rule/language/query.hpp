@@ -83,6 +83,7 @@ struct Query {
   bool foreach = false;
   std::vector<Field> do_fields{};
   std::optional<Expression> incase{};
+  bool reads_births = false;
 };
 
 }  // namespace meshmq::rule

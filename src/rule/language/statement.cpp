@@ -123,6 +123,7 @@ void parse_query(Lexer& lexer, Query& query) {
   if (lexer.accept("WHERE")) query.where = parser.condition();
   if (lexer.peek().kind != Token::Kind::end)
     lexer.expected(query.where ? "AND, OR or the end of the statement" : "WHERE or the end of the statement");
+  query.reads_births = parser.reads_births();
 }
 
 }  // namespace
@@ -147,6 +148,10 @@ const From& Statement::from() const {
 
 bool Statement::selects_all() const {
   return query_->fields.size() == 1 && query_->fields[0].all && !query_->where;
+}
+
+bool Statement::reads_births() const {
+  return query_->reads_births;
 }
 
 bool Statement::is_foreach() const {

@@ -59,6 +59,7 @@ struct Function {
   std::string_view signature{};
   /// May return a value that owns its memory.
   Value (*run)(const Call& call) = nullptr;
+  bool reads_births = false;  ///< Environment::births
 
   /// The letter of an argument.
   char type_of(std::size_t index) const {

@@ -7,35 +7,11 @@
 #include <map>
 #include <vector>
 
+#include "mqtt/property_names.hpp"
 #include "rule/sql/events.hpp"
 
 namespace meshmq::rule {
 namespace {
-
-struct PropertyName {
-  mqtt::PropertyId id{};
-  std::string_view name{};
-  bool text = false;
-};
-
-/// Those that clients send, but for Authentication-Data, which is a secret.
-constexpr PropertyName property_names[] = {
-    {mqtt::PropertyId::payload_format_indicator, "Payload-Format-Indicator"},
-    {mqtt::PropertyId::message_expiry_interval, "Message-Expiry-Interval"},
-    {mqtt::PropertyId::content_type, "Content-Type", true},
-    {mqtt::PropertyId::response_topic, "Response-Topic", true},
-    {mqtt::PropertyId::correlation_data, "Correlation-Data", true},
-    {mqtt::PropertyId::subscription_identifier, "Subscription-Identifier"},
-    {mqtt::PropertyId::session_expiry_interval, "Session-Expiry-Interval"},
-    {mqtt::PropertyId::authentication_method, "Authentication-Method", true},
-    {mqtt::PropertyId::request_problem_information, "Request-Problem-Information"},
-    {mqtt::PropertyId::request_response_information, "Request-Response-Information"},
-    {mqtt::PropertyId::server_reference, "Server-Reference", true},
-    {mqtt::PropertyId::reason_string, "Reason-String", true},
-    {mqtt::PropertyId::receive_maximum, "Receive-Maximum"},
-    {mqtt::PropertyId::topic_alias_maximum, "Topic-Alias-Maximum"},
-    {mqtt::PropertyId::maximum_packet_size, "Maximum-Packet-Size"},
-};
 
 Member named(std::string_view name, const Value& value) {
   return {Value::borrow(name), value.view()};
@@ -82,7 +58,7 @@ void add_user_properties(std::string_view encoded, std::vector<Member>& members,
 }  // namespace
 
 std::optional<mqtt::PropertyId> property_named(std::string_view name) {
-  for (const PropertyName& known : property_names) {
+  for (const mqtt::PropertyName& known : mqtt::property_names) {
     if (known.name == name) return known.id;
   }
   return std::nullopt;
@@ -230,7 +206,7 @@ Value Input::properties(std::string_view encoded) {
   std::vector<Member> members;
   for (const mqtt::Property& property : mqtt::PropertyList(encoded)) {
     if (!work_.spend(1)) return {};
-    for (const PropertyName& known : property_names) {
+    for (const mqtt::PropertyName& known : mqtt::property_names) {
       if (known.id != property.id || Value::borrow_object(members).find(known.name) != nullptr) continue;
       members.push_back(
           named(known.name, known.text ? Value::borrow(property.bytes) : Value(property.number)));

@@ -72,6 +72,13 @@ ColumnSet own_columns(mqtt::EventKind kind, bool v5) {
       return column_set(name, message, details, deactivated_at);
     case Kind::source_message:
       return column_set(id, server, topic, payload, qos, dup, retain, pub_props, message_received_at);
+    case Kind::subscribe_packet:
+    case Kind::unsubscribe_packet:
+    case Kind::session_created:
+    case Kind::session_resumed:
+    case Kind::session_discarded:
+    case Kind::session_taken_over:
+      break;  // no rule can select these
   }
   return 0;
 }

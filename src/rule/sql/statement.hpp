@@ -20,6 +20,7 @@ namespace meshmq::rule {
 
 struct Query;
 class Evaluation;
+class SparkplugBirths;
 
 /// What FROM names.
 struct From {
@@ -41,6 +42,8 @@ class Statement {
   /// `SELECT *` without WHERE: it always matches.
   bool selects_all() const;
   bool is_foreach() const;
+  /// Whether it needs Environment::births.
+  bool reads_births() const;
   const Query& query() const { return *query_; }
 
  private:
@@ -80,6 +83,7 @@ struct Environment {
   KvStore* store = nullptr;  ///< nullptr: the evaluator's own
   /// For getenv('X'), which reads `EMQXVAR_X`. The keys include that prefix.
   const Variables* variables = nullptr;
+  const SparkplugBirths* births = nullptr;  ///< nullptr: aliases are not resolved
 };
 
 /// One for each worker; it reuses its memory.

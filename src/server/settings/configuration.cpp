@@ -13,6 +13,7 @@
 #include "config/source/source.hpp"
 #include "net/tls/dist_tls.hpp"
 #include "sasl/digest.hpp"
+#include "server/hooks/hook_targets.hpp"
 #include "server/settings/acl_source.hpp"
 #include "server/settings/bootstrap_files.hpp"
 #include "server/settings/cgroup.hpp"
@@ -22,6 +23,16 @@
 namespace meshmq::server {
 
 namespace {
+
+void check_hook_servers(config::Loaded& loaded, const broker::AclRules& rules) {
+  const config::Config& config = loaded.config;
+  for (const config::HookServer& server : config.hooks.servers) {
+    if (auto target = hook_target(server, config.node.broker); !target)
+      loaded.errors.push_back(std::move(target.error().message));
+  }
+  if (std::string warning = unreachable_hook(config, rules); !warning.empty())
+    loaded.warnings.push_back(std::move(warning));
+}
 
 std::uint16_t usable_cores() {
   cpu_set_t set;
@@ -114,6 +125,7 @@ void check_files(config::Loaded& loaded) {
   loaded.errors.insert(loaded.errors.end(), acl.errors.begin(), acl.errors.end());
   if (!acl.errors.empty()) return;
   warn_of_open_events(loaded, acl.rules);
+  check_hook_servers(loaded, *acl.rules);
   if (std::string warning = unreachable_nomatch(acl_file, *acl.rules, loaded.config.node.broker);
       !warning.empty())
     loaded.warnings.push_back(std::move(warning));

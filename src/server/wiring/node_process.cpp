@@ -44,6 +44,7 @@
 #include "server/wiring/drift_source.hpp"
 #include "server/wiring/former_member.hpp"
 #include "server/wiring/forward_bridge.hpp"
+#include "server/wiring/hook_wiring.hpp"
 #include "server/wiring/management.hpp"
 #include "server/wiring/node_files.hpp"
 #include "server/wiring/original_node.hpp"
@@ -200,6 +201,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   std::unique_ptr<admin::OsMonitor> os_monitor_;
   std::unique_ptr<RemoteCalls> remote_calls_;
   SinkWiring sinks_{io_, shell_, config_.node.name, log_};
+  HookWiring hooks_{io_, shell_, worker_pointers_, log_};
   Management management_{io_, config_, log_};
   ServiceManager service_{io_, [this] { return turns(); }};
   RuntimeConfig conf_;
@@ -251,6 +253,7 @@ Result<void> NodeProcess::Impl::start() {
   }
   if (auto started = start_control(); !started) return started;
   if (auto added = add_auth_backends(io_, config_, shell_, pool_, log_); !added) return added;
+  if (auto started = hooks_.start(config_, *context_); !started) return started;
   // The API answers from here on, and reports that the node is not ready yet.
   if (auto started = management_.start(options_.say, options_.settings.dashboard_named); !started)
     return started;
@@ -261,6 +264,7 @@ Result<void> NodeProcess::Impl::start() {
   shell_.end_turn_soon();
   // Stored sessions and all nodes' routes are loaded before the first client connects.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
+  while (hooks_.is_loading() && !stopping_) io_.run_one();
   if (auto done = bootstrap(io_, config_, *context_, shell_, log_, stopping_); !done) return done;
   if (stopping_) return {};
   if (auto started = start_listeners(); !started) return started;
@@ -577,6 +581,7 @@ void NodeProcess::Impl::stop_threads() {
   management_.stop();
   statsd_.stop();
   sinks_.service().stop();
+  hooks_.stop();
   mesh_.stop();
   pool_.stop();
   for (const auto& worker : workers_) worker->stop();

@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""The CPU time that a publish hook adds to a node, beside a bare nghttp2 call (h2load) at the same rate.
+
+usage: exhook.py [--rounds N] [--seconds N] [--bin DIRECTORY]
+
+100 clients publish QoS 1 messages of 200 bytes, first paced and then each as fast as it is acknowledged. The hook
+server returns every message. Needs h2load, and the npm packages of tests/e2e/js. Prints a table, and exits with 1 if
+the hook adds more than twice the bare call.
+"""
+
+import argparse
+import contextlib
+import os
+import pathlib
+import resource
+import socket
+import statistics
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+
+from brokers import MeshNode, free_port, wait_until
+from restart import ROOT, connect
+from sinks import CLIENTS, RATE, Program, message
+
+PATH = "/emqx.exhook.v2.HookProvider/"
+# The message is the last field of a request. Changing its tag makes it the value of a response.
+SERVER = r"""
+const grpc = require("@grpc/grpc-js"), server = new grpc.Server(), same = (bytes) => bytes;
+const serve = (name, respond) =>
+  server.register(process.argv[2] + name, (call, done) => done(null, respond(call.request)), same, same, "unary");
+serve("OnProviderLoaded", () => Buffer.from("\n\x11\n\x0fmessage.publish"));
+serve("OnMessagePublish", (request) => request.subarray(2 + request[1]).fill(0x22, 0, 1));
+server.bindAsync(process.argv[1], grpc.ServerCredentials.createInsecure(), () => console.log("ready"));
+"""
+REQUEST = b"\x12\x30" + bytes(400)  # as large as the node's
+
+
+def publish(node: MeshNode, links: list[socket.socket], count: int, rate: float) -> tuple[float, float]:
+    """Returns the node's microseconds per message, and the rate that was reached."""
+    packets = [message(number) for number in range(count)]
+    before, began = node.cpu_seconds(), time.monotonic()
+    for number, one in enumerate(packets):
+        if (early := began + number / rate - time.monotonic()) > 0:
+            time.sleep(early)
+        if number >= CLIENTS:
+            links[number % CLIENTS].recv(4)
+        links[number % CLIENTS].sendall(one)
+    for link in links:
+        link.recv(4)
+    return (node.cpu_seconds() - before) / count * 1e6, count / (time.monotonic() - began)
+
+
+def bare_call(url: str, body: pathlib.Path, count: int, rate: float) -> float:
+    """Returns h2load's microseconds per call."""
+    headers = ["-Hcontent-type: application/grpc", "-Hte: trailers", "-Hgrpc-timeout: 5000m"]
+    load = [f"-n{count}", f"-m{CLIENTS}", f"--rps={rate}", f"-d{body}"]
+    before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    shown = subprocess.check_output(["h2load", *load, *headers, f"{url}{PATH}OnMessagePublish"], text=True)
+    if f" {count} succeeded" not in shown:
+        raise SystemExit(shown)
+    return (sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before) / count * 1e6
+
+
+def start(stack: contextlib.ExitStack, root: pathlib.Path, programs: pathlib.Path, address: str) -> list[MeshNode]:
+    """Returns a node without the hook, and one with it."""
+    env = {**os.environ, "NODE_PATH": str(ROOT / "tests/e2e/js/node_modules")}
+    server = stack.enter_context(Program(root / "server", ["node", "-e", SERVER, address, PATH], env))
+    wait_until(lambda: "ready" in server.log_path.read_text(), "the hook server")
+    nodes = [MeshNode(root / name, programs, name, free_port()) for name in ("plain", "hooked")]
+    nodes[1].settings = {"exhook.server.a.url": f"http://{address}"}
+    return [stack.enter_context(node) for node in nodes]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--seconds", type=int, default=5)
+    parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
+    options = parser.parse_args()
+    address, count, ratios = f"127.0.0.1:{free_port()}", RATE * options.seconds, []
+    with contextlib.ExitStack() as stack:
+        root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        (root / "body").write_bytes(struct.pack(">BI", 0, len(REQUEST)) + REQUEST)
+        plain, hooked = nodes = start(stack, root, options.bin, address)
+        links = {node: [connect(node.port, b"device-%d" % number) for number in range(CLIENTS)] for node in nodes}
+        print("| messages/s | no hook, µs | hook, µs | bare call, µs | added / bare |\n|---:|---:|---:|---:|---:|")
+        for wanted in (RATE, float("inf")):
+            rounds = []
+            for _ in range(options.rounds):
+                cost, rate = publish(hooked, links[hooked], count, wanted)
+                bare = bare_call(f"http://{address}", root / "body", count, rate)
+                rounds.append((rate, publish(plain, links[plain], count, rate)[0], cost, bare))
+            rate, without, cost, bare = map(statistics.median, zip(*rounds))
+            ratios.append((cost - without) / bare)
+            print(f"| {rate:.0f} | {without:.1f} | {cost:.1f} | {bare:.1f} | {ratios[-1]:.2f} |")
+        if f"publish.succeed: {2 * count * options.rounds}" not in hooked.ctl("exhook", "stats"):
+            raise SystemExit("not every message has passed the hook")
+    return int(max(ratios) > 2)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

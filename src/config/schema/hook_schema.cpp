@@ -1,0 +1,151 @@
+// Keys of ExHook. Those without a server's name come first, because each server starts as a copy of them.
+
+#include <algorithm>
+#include <tuple>
+
+#include "config/schema/assign.hpp"
+#include "config/schema/schema.hpp"
+
+namespace meshmq::config {
+
+namespace {
+
+HookServer& hook_server_of(Target& t) {
+  Hooks& hooks = t.config.hooks;
+  if (t.name.empty()) return hooks.defaults;
+  const auto known = std::ranges::find(hooks.servers, t.name, &HookServer::name);
+  if (known != hooks.servers.end()) return *known;
+  hooks.servers.emplace_back(hooks.defaults).name = t.name;
+  return hooks.servers.back();
+}
+
+template <auto Field>
+void hook_field(Target& t, const Value& v) {
+  assign(hook_server_of(t).*Field, v);
+}
+template <auto Field>
+void hook_failure_action(Target& t, const Value& v) {
+  hook_server_of(t).*Field = v.text != "ignore";
+}
+void hook_priority(Target& t, const Value& v) {
+  assign(t.config.hooks.priority, v);
+}
+
+constexpr Range hook_time = {1, 3'600'000};
+constexpr Range hook_buffer = {0, 1 << 30};
+
+constexpr Key hook_table[] = {
+    {"exhook.request_timeout", Type::duration_ms, restart, "5s", "Timeout of a call to a hook server",
+     hook_field<&HookServer::timeout>, hook_time},
+    {"exhook.request_failed_action",
+     Type::word,
+     restart,
+     "deny",
+     "What happens if a hook server fails to authenticate or authorize. deny: the client is refused; ignore: "
+     "the server is skipped",
+     hook_failure_action<&HookServer::deny_on_failure>,
+     {},
+     "deny ignore"},
+    {"exhook.publish_failed_action",
+     Type::word,
+     restart,
+     "ignore",
+     "What happens if the hook message.publish fails. ignore: the message is published unchanged; refuse: it "
+     "is not published or acknowledged",
+     hook_failure_action<&HookServer::refuse_on_failure>,
+     {},
+     "ignore refuse"},
+    {"exhook.auto_reconnect", Type::duration_or_false, restart, "1s",
+     "Interval between attempts to load a hook server, at most 1s whatever is set; false: a server that is "
+     "down at the start is given up",
+     hook_field<&HookServer::auto_reconnect>},
+    {"exhook.hook_priority",
+     Type::integer,
+     restart,
+     "0",
+     "Above 0, hook servers are queried before the other backends, unless auth_order or acl_order names "
+     "exhook",
+     hook_priority,
+     {INT32_MIN, INT32_MAX}},
+    {"exhook.server.*.url", Type::text, restart, "",
+     "Address of the hook server: `http://host:port`, or `https://host:port` for TLS",
+     hook_field<&HookServer::url>},
+    {"exhook.server.*.enable", Type::boolean, restart, "true", "Call this hook server",
+     hook_field<&HookServer::enable>},
+    {"exhook.server.*.order", Type::integer, restart, "0",
+     "Hook servers are called by ascending order, then by name", hook_field<&HookServer::order>},
+    {"exhook.server.*.request_timeout", Type::duration_ms, restart, "",
+     "Overrides exhook.request_timeout for this server", hook_field<&HookServer::timeout>, hook_time},
+    {"exhook.server.*.request_failed_action",
+     Type::word,
+     restart,
+     "",
+     "Overrides exhook.request_failed_action for this server",
+     hook_failure_action<&HookServer::deny_on_failure>,
+     {},
+     "deny ignore"},
+    {"exhook.server.*.publish_failed_action",
+     Type::word,
+     restart,
+     "",
+     "Overrides exhook.publish_failed_action for this server",
+     hook_failure_action<&HookServer::refuse_on_failure>,
+     {},
+     "ignore refuse"},
+    {"exhook.server.*.auto_reconnect", Type::duration_or_false, restart, "",
+     "Overrides exhook.auto_reconnect for this server", hook_field<&HookServer::auto_reconnect>},
+    {"exhook.server.*.ssl.cacertfile", Type::text, restart, "",
+     "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used",
+     hook_field<&HookServer::cacertfile>},
+    {"exhook.server.*.ssl.certfile", Type::text, restart, "",
+     "Client certificate (PEM) that the node presents to the hook server", hook_field<&HookServer::certfile>},
+    {"exhook.server.*.ssl.keyfile", Type::text, restart, "",
+     "Private key (PEM) of the client certificate for the hook server", hook_field<&HookServer::keyfile>},
+    {"exhook.server.*.ssl.verify",
+     Type::word,
+     restart,
+     "true",
+     "Verify the TLS certificate of the hook server",
+     hook_field<&HookServer::verify>,
+     {},
+     "true false verify_peer verify_none"},
+    {"exhook.server.*.ssl.server_name_indication", Type::text, restart, "",
+     "Host name that the hook server's certificate must match, if it differs from the URL; `disable` accepts "
+     "any name",
+     hook_field<&HookServer::server_name>},
+    {"exhook.server.*.socket_options.keepalive", Type::boolean, restart, "true",
+     "Enable TCP keepalive on the connection to the hook server", hook_field<&HookServer::keepalive>},
+    {"exhook.server.*.socket_options.nodelay", Type::boolean, restart, "true",
+     "Set TCP_NODELAY on the connection to the hook server", hook_field<&HookServer::nodelay>},
+    {"exhook.server.*.socket_options.recbuf", Type::bytes, restart, "",
+     "Receive buffer of the connection to the hook server; if unset, the kernel decides",
+     hook_field<&HookServer::recbuf>, hook_buffer},
+    {"exhook.server.*.socket_options.sndbuf", Type::bytes, restart, "",
+     "Send buffer of the connection to the hook server; if unset, the kernel decides",
+     hook_field<&HookServer::sndbuf>, hook_buffer},
+};
+
+void put_hooks_first(broker::Config& zone) {
+  for (std::vector<std::string>* order : {&zone.auth_order, &zone.acl_order}) {
+    if (std::ranges::none_of(*order, [](const std::string& name) { return name.ends_with("exhook"); }))
+      order->insert(order->begin(), "exhook");
+  }
+}
+
+}  // namespace
+
+std::span<const Key> hook_keys() {
+  return hook_table;
+}
+
+void arrange_hook_servers(Config& config) {
+  std::vector<HookServer>& servers = config.hooks.servers;
+  std::erase_if(servers, [](const HookServer& server) { return !server.enable; });
+  std::ranges::sort(servers, {},
+                    [](const HookServer& server) { return std::tie(server.order, server.name); });
+  if (servers.empty() || config.hooks.priority <= 0) return;
+  put_hooks_first(config.node.broker);
+  std::ranges::for_each(config.node.broker.more_zones, put_hooks_first);
+}
+
+}  // namespace meshmq::config

@@ -1,0 +1,20 @@
+#pragma once
+// The keys exhook.server.<name>.*, apart from those of the transport.
+
+#include <string>
+
+#include "base/time.hpp"
+
+namespace meshmq::exhook {
+
+struct ServerSettings {
+  std::string name{};
+  std::string url{};
+  Duration timeout = std::chrono::seconds(5);
+  bool deny_on_failure = true;     ///< request_failed_action
+  bool refuse_on_failure = false;  ///< publish_failed_action
+  /// 0: a server whose first load fails is given up.
+  Duration auto_reconnect = std::chrono::seconds(1);
+};
+
+}  // namespace meshmq::exhook

@@ -1,0 +1,122 @@
+#include "server/wiring/hook_wiring.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <functional>
+#include <utility>
+
+#include "net/io/clock.hpp"
+#include "node/access/access_admin.hpp"
+#include "node/hooks/hook_backend.hpp"
+#include "node/hooks/worker_hooks.hpp"
+#include "node/worker.hpp"
+#include "server/hooks/hook_targets.hpp"
+#include "server/settings/acl_source.hpp"
+#include "server/wiring/await_orders.hpp"
+#include "server/wiring/control_shell.hpp"
+
+namespace meshmq::server {
+
+namespace {
+
+/// Workers have their indexes.
+constexpr exhook::Requester control_requester = UINT32_MAX;
+
+}  // namespace
+
+Result<void> HookWiring::start(const config::Config& config, admin::Context& context) {
+  context_ = &context;
+  if (config.hooks.servers.empty()) return {};
+  const exhook::BrokerInfo broker{config.node.name, std::string(context.host.version()),
+                                  config.discovery.cluster, context.started.mono};
+  thread_.emplace(broker,
+                  HookThread::Outputs{std::bind_front(&HookWiring::post_reply, this),
+                                      std::bind_front(&HookWiring::post_status, this)},
+                  log_);
+  for (const config::HookServer& server : config.hooks.servers) {
+    auto target = hook_target(server, config.node.broker);
+    if (!target) return tl::unexpected<Error>(std::move(target.error()));
+    thread_->add(server, *std::move(target));
+    context.hook_servers.push_back({.settings = server});
+  }
+  const access::AclFile acl = read_acl(config.access.acl_file);
+  if (const std::string warning = acl.rules ? unreachable_hook(config, *acl.rules) : ""; !warning.empty())
+    log_.warning("{}", warning);
+  attach_workers(broker);
+  add_backend(broker);
+  return thread_->start();
+}
+
+void HookWiring::attach_workers(const exhook::BrokerInfo& broker) {
+  for (net::WorkerThread* worker : workers_) {
+    worker->post([thread = &*thread_, broker, status = context_->hook_servers](net::WorkerScope& scope) {
+      scope.worker().hooks().attach(broker, std::bind_front(&HookThread::submit, thread));
+      scope.worker().hooks().set_status(status);
+    });
+  }
+  await_orders(workers_);
+}
+
+void HookWiring::add_backend(const exhook::BrokerInfo& broker) {
+  const auto send = [this](exhook::Job job) { thread_->submit({control_requester, {std::move(job)}}); };
+  shell_.event([&](node::Control& control) {
+    node::AccessAdmin& access = control.access();
+    access.chain().add(
+        std::make_unique<node::HookBackend>(broker, context_->hook_servers, access.config().broker, send));
+  });
+}
+
+bool HookWiring::is_loading() const {
+  return !std::ranges::all_of(context_->hook_servers, &exhook::ServerStatus::is_known);
+}
+
+void HookWiring::stop() {
+  if (thread_) thread_->stop();
+}
+
+void HookWiring::post_reply(exhook::Requester to, exhook::Reply reply) {
+  if (to != control_requester) {
+    return workers_[to]->post([taken = std::move(reply)](net::WorkerScope& scope) mutable {
+      scope.worker().hooks_replied(std::move(taken), scope.now());
+    });
+  }
+  boost::asio::post(io_, [this, outcomes = std::move(reply.outcomes)] {
+    shell_.event([&](node::Control& control) {
+      for (const exhook::Outcome& outcome : outcomes) {
+        control.access().chain().backend_answered(node::AuthQuestionId(outcome.token),
+                                                  node::HookBackend::answer_of(outcome), net::read_clock());
+      }
+    });
+  });
+}
+
+void HookWiring::post_status(const exhook::Status& status, bool changed) {
+  for (net::WorkerThread* worker : workers_) {
+    if (changed)
+      worker->post([status](net::WorkerScope& scope) { scope.worker().hooks().set_status(status); });
+  }
+  boost::asio::post(io_, [this, copy = status]() mutable { take_status(std::move(copy)); });
+}
+
+void HookWiring::take_status(exhook::Status status) {
+  constexpr exhook::Hook authorize = exhook::Hook::client_authorize;
+  const bool begins_to_authorize =
+      node::may_have_hook(status, authorize) && !node::may_have_hook(context_->hook_servers, authorize);
+  if (begins_to_authorize)
+    log_.warning(
+        "a hook server has added client.authorize: it applies to connected clients when they reconnect");
+  context_->hook_servers = std::move(status);
+  shell_.routine([&](node::Control& control) {
+    for (const exhook::ServerStatus& server : context_->hook_servers) {
+      const std::string& name = server.settings.name;
+      control.alarms().set(
+          "exhook/" + name,
+          server.trouble.empty() ? "" : fmt::format("hook server {}: {}", name, server.trouble),
+          net::read_clock());
+    }
+  });
+}
+
+}  // namespace meshmq::server
