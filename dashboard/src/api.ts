@@ -38,9 +38,14 @@ export class ApiError extends Error {
 
 export type Query = Record<string, string | number | boolean | undefined>;
 
+/** The browser would resolve `.` and `..`, even if encoded. The API accepts them after a semicolon. */
+function level(name: string): string {
+  return name === "." || name === ".." ? `;${name}` : encodeURIComponent(name);
+}
+
 /** Path segments are encoded: names of nodes, clients and topics hold anything. */
 export function path(...parts: string[]): string {
-  return parts.map(encodeURIComponent).join("/");
+  return parts.map(level).join("/");
 }
 
 function address(target: string, query?: Query): URL {

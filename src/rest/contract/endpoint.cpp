@@ -34,11 +34,16 @@ std::string_view next_level(std::string_view& path) {
   return level;
 }
 
+/// Browsers resolve the levels `.` and `..` even if they are percent-encoded, so these may follow a `;`.
+std::optional<std::string> decode_level(std::string_view level) {
+  return decode(level == ";." || level == ";.." ? level.substr(1) : level, false);
+}
+
 std::optional<Params> match(std::string_view pattern, std::string_view path) {
   Params params;
   while (!pattern.empty() && !path.empty()) {
     const std::string_view wanted = next_level(pattern);
-    const auto level = decode(next_level(path), false);
+    const auto level = decode_level(next_level(path));
     if (!level) return std::nullopt;
     if (wanted.starts_with(':')) {
       if (level->empty()) return std::nullopt;
