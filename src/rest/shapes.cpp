@@ -383,7 +383,7 @@ constexpr Field retained_message[] = {
     {"from_clientid", "string", "Client ID of the publisher"},
     {"payload_size", "integer", "Bytes"},
     {"publish_at", "string", "Local time"},
-    {"payload", "string", "Base64", true},
+    for_viewers(ForViewers::verbatim, {"payload", "string", "Base64", true}),
 };
 constexpr Field route[] = {{"topic", "string", "A topic or filter"}, {"node", "string", ""}};
 constexpr Field stopped_node[] = {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/channel/access.hpp"
+#include "broker/contract/backend_text.hpp"
 
 namespace meshmq::broker {
 
@@ -21,8 +22,7 @@ bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, A
 }
 
 std::string describe_origin(const AnswerOrigin& origin, Now now) {
-  return fmt::format("{}, queried {} s ago: {}", origin.backend, (now.mono - origin.at).count() / 1000,
-                     origin.question);
+  return backend_query_text(origin.backend, now.mono - origin.at, origin.question);
 }
 
 /// The first rule that decides; empty: none does.

@@ -63,6 +63,15 @@ std::string loggable(std::string_view key, std::string_view value, std::string_v
   return std::string(last_level_of(key) == "url" ? mask : value);
 }
 
+std::vector<std::string> backend_names() {
+  constexpr std::string_view of_every_backend = "auth.*.on_error";
+  std::vector<std::string> names;
+  for (const Key& row : keys()) {
+    if (matches(of_every_backend, row.key)) names.emplace_back(name_in(of_every_backend, row.key));
+  }
+  return names;
+}
+
 std::vector<std::string> secret_key_patterns() {
   std::vector<std::string> patterns;
   for (const Key& row : keys()) {

@@ -14,6 +14,8 @@ bool is_sensitive(std::string_view key, std::string_view value);
 /// The value for logs: `mask` if it is sensitive or the key is unknown. A URL keeps its scheme and host.
 std::string loggable(std::string_view key, std::string_view value, std::string_view mask);
 
+/// The kinds of authentication backend. Their queries and errors are sensitive.
+std::vector<std::string> backend_names();
 /// The secret and sensitive keys, for the Helm chart and for tests. `**` is any number of levels, or none.
 std::vector<std::string> secret_key_patterns();
 

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "broker/contract/backend_text.hpp"
 #include "sasl/digest.hpp"
 
 namespace meshmq::node {
@@ -34,7 +35,7 @@ void AccessAdmin::tick(Now now) {
     if (!member.gate) continue;
     const std::string trouble = member.gate->trouble();
     alarms_.set("auth_backend_down/" + member.name,
-                trouble.empty() ? trouble : member.name + " fails: " + trouble, now);
+                trouble.empty() ? trouble : broker::backend_down_text(member.name, trouble), now);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/contract/backend_text.hpp"
 #include "broker/session/topic_view.hpp"
 #include "node/access/revocation.hpp"
 
@@ -322,7 +323,7 @@ void AuthWalk::refuse(const AuthMember& member, const AuthAnswer& answer) {
   if (answer.decision == Decision::failed) {
     admission = {
         .reason = answer.reason == ReasonCode::server_busy ? answer.reason : ReasonCode::server_unavailable,
-        .why = fmt::format("{} failed: {}", member.name, answer.why)};
+        .why = broker::backend_failed_text(member.name, answer.why)};
     return;
   }
   // Workers act on the reason code alone: a denial with a success code would accept the client, and one with

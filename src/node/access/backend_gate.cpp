@@ -196,7 +196,6 @@ std::string BackendGate::describe(const AuthQuestion& question) const {
     if (!value || traits_.secrets.find(letter) != std::string::npos) continue;
     text += fmt::format("{} {} = '{:.100}'", std::exchange(joint, ","), topic::shortest_form(letter), *value);
   }
-  // Redaction for viewers hides only the rest of a line (rest/server/redaction.hpp).
   std::ranges::replace(text, '\n', ' ');
   return text;
 }

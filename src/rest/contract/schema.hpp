@@ -17,6 +17,13 @@ enum class Holds : std::uint8_t {
   file,         ///< only the size of the request is recorded
 };
 
+/// What viewers get of a text in a response. It applies to every member with the field's name, because some objects have no Shape.
+enum class ForViewers : std::uint8_t {
+  filtered,  ///< without configured URLs, and without the queries and errors of backends
+  hidden,
+  verbatim,
+};
+
 /// Types are words: `string`, `integer`, `number`, `boolean`, `object`, `any`, `counters` (an object of
 /// integers), the name of a Shape, `[X]` a list of X, `X|Y` one of both.
 struct Field {
@@ -25,10 +32,16 @@ struct Field {
   std::string_view help;
   bool optional = false;
   Holds holds = Holds::plain;
+  ForViewers for_viewers = ForViewers::filtered;
 };
 
 constexpr Field holding(Holds holds, Field field) {
   field.holds = holds;
+  return field;
+}
+
+constexpr Field for_viewers(ForViewers treatment, Field field) {
+  field.for_viewers = treatment;
   return field;
 }
 

@@ -7,7 +7,7 @@ namespace meshmq::rest {
 
 inline constexpr Field access_backend[] = {
     {"name", "string", "`mnesia` is the built-in database of users and ACL rules"},
-    {"server", "string", "Server address and TLS status"},
+    for_viewers(ForViewers::hidden, {"server", "string", "Server address and TLS status"}),
     {"state", "string", "`up` or `down`"},
     {"on_error", "string", "`deny` or `ignore`"},
     {"questions", "[string]", "Of `connect`, `superuser`, `rules`, `topic`"},
@@ -23,7 +23,7 @@ inline constexpr Field access_backend[] = {
     {"query_ms", "integer", "Total query time in milliseconds"},
     {"pending", "integer", "Queries running or queued"},
     {"cached", "integer", "Results in the cache"},
-    {"last_error", "string", "Empty if there was none"},
+    for_viewers(ForViewers::hidden, {"last_error", "string", "Empty if there was none"}),
     {"last_error_at", "integer", "Unix time in milliseconds; 0 if no query has failed"},
 };
 inline constexpr Field access_chain[] = {{"node", "string", ""},

@@ -47,7 +47,7 @@ inline constexpr Field rule_metrics[] = {
     {"speed", "number", "Matches per second"},
     {"speed_max", "number", ""},
     {"speed_last5m", "number", ""},
-    {"last_error", "string", ""},
+    for_viewers(ForViewers::hidden, {"last_error", "string", ""}),
 };
 inline constexpr Field action[] = {
     {"id", "string", ""},
@@ -119,7 +119,7 @@ inline constexpr Field rejected = {"rejected", "integer",
 inline constexpr Field dropped = {"dropped", "integer",
                                   "Results of QoS 0 messages and events, while the backlog was full"};
 inline constexpr Field received = {"received", "integer", "Messages that a bridge has received"};
-inline constexpr Field last_error = {"last_error", "string", ""};
+inline constexpr Field last_error = for_viewers(ForViewers::hidden, {"last_error", "string", ""});
 inline constexpr Field last_error_at = {"last_error_at", "integer", "Unix time in milliseconds"};
 inline constexpr Field sink[] = {{"id", "string", "ID of the resource"},
                                  {"type", "string", "Empty if the resource no longer exists"},

@@ -1,21 +1,42 @@
 #include "rest/server/redaction.hpp"
 
-#include <re2/re2.h>
-
+#include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "base/text.hpp"
+#include "broker/contract/backend_text.hpp"
 #include "config/schema/secrecy.hpp"
+#include "rest/contract/schema.hpp"
 
 namespace meshmq::rest {
 
 namespace {
 
-/// Explanations, alarms and log lines name a backend and end with its query or error:
-/// `pgsql, asked 3 s ago: select ...`, `http has failed: ...`.
-constexpr const char* backend_lead_in =
-    R"((\b(?:jwt|http|pgsql|mysql|redis|ldap|mongo)(?:, \w+ \d+ s ago|(?: has| is)? fail\w*): ))";
+ForViewers declared_for_viewers(std::string_view name) {
+  static const auto declared = [] {
+    std::map<std::string_view, ForViewers> names;
+    for (const auto table : {shapes(), v5_shapes()}) {
+      for (const Shape& shape : table) {
+        for (const Field& field : shape.fields) {
+          if (field.for_viewers != ForViewers::filtered) names.emplace(field.name, field.for_viewers);
+        }
+      }
+    }
+    return names;
+  }();
+  const auto found = declared.find(name);
+  return found == declared.end() ? ForViewers::filtered : found->second;
+}
+
+/// The position of `wanted` in a JSON string, not within an escape sequence; the size if there is none.
+std::size_t find_in_json_string(std::string_view text, std::string_view wanted) {
+  std::size_t at = 0;
+  while (at < text.size() && !(text[at] == wanted[0] && text.substr(at).starts_with(wanted)))
+    at += text[at] == '\\' ? 2 : 1;
+  return std::min(at, text.size());
+}
 
 class Redactor {
  public:
@@ -31,32 +52,46 @@ class Redactor {
     }
   }
 
-  std::string lines(std::string text) const {
-    static const RE2 detail(std::string(backend_lead_in) + ".*", RE2::Latin1);
-    return without(detail, std::move(text));
+  /// `escaped`: the text is a JSON string.
+  std::string lines(std::string_view text, bool escaped) const {
+    const std::string_view newline = escaped ? "\\n" : "\n";
+    std::string result;
+    while (true) {
+      const std::size_t end = escaped ? find_in_json_string(text, newline) : text.find(newline);
+      result += line(text.substr(0, end));
+      if (end >= text.size()) return result;
+      result += newline;
+      text.remove_prefix(end + newline.size());
+    }
   }
 
   /// Works on the text, so that everything else stays byte for byte.
-  std::string json(const std::string& body) const {
-    static const RE2 next_string(R"re(([^"]*(?:"(\w+)":)?")((?:[^"\\]|\\.)*)")re", RE2::Latin1);
+  std::string json(std::string_view rest) const {
     std::string result;
-    re2::StringPiece rest(body);
-    for (std::string before, name, value; RE2::Consume(&rest, next_string, &before, &name, &value);)
-      result.append(before).append(member(name, value)).append("\"");
-    return result.append(rest.data(), rest.size());
+    std::string_view previous;
+    for (std::size_t quote = 0; (quote = rest.find('"')) != std::string_view::npos;) {
+      const std::string_view before = rest.substr(0, quote + 1);
+      rest.remove_prefix(before.size());
+      const std::string_view value = rest.substr(0, find_in_json_string(rest, "\""));
+      rest.remove_prefix(std::min(value.size() + 1, rest.size()));
+      result.append(before).append(member(before == ":\"" ? previous : "", value)).append("\"");
+      previous = value;
+    }
+    return result.append(rest);
   }
 
  private:
-  /// `value` is still escaped.
-  std::string member(std::string_view name, const std::string& value) const {
-    static const RE2 detail(std::string(backend_lead_in) + R"((?:[^\\]|\\[^n])*)", RE2::Latin1);
-    if (value.empty() || name == "payload") return value;
-    if (name == "server" || name == "last_error") return std::string(redacted);
-    return value.find(':') == std::string::npos ? value : without(detail, value);
+  std::string member(std::string_view name, std::string_view value) const {
+    const ForViewers treatment = value.empty() ? ForViewers::verbatim : declared_for_viewers(name);
+    if (treatment == ForViewers::filtered) return lines(value, /*escaped=*/true);
+    return std::string(treatment == ForViewers::hidden ? redacted : value);
   }
 
-  std::string without(const RE2& detail, std::string text) const {
-    RE2::GlobalReplace(&text, detail, "\\1" + std::string(redacted));
+  std::string line(std::string_view given) const {
+    static const std::vector<std::string> backends = config::backend_names();
+    const std::size_t detail = broker::find_backend_detail(given, backends);
+    std::string text(given.substr(0, detail));
+    if (detail != std::string_view::npos) text += redacted;
     for (const std::string& origin : origins_) {
       for (std::size_t at = 0; (at = text.find(origin, at)) != std::string::npos;)
         text.replace(at, origin.size(), redacted);
@@ -77,7 +112,7 @@ bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view va
 void redact(http::Response& response, const admin::Configuration* configuration) {
   const Redactor redactor(response.body, configuration);
   const bool is_json = response.content_type.starts_with("application/json");
-  response.body = is_json ? redactor.json(response.body) : redactor.lines(std::move(response.body));
+  response.body = is_json ? redactor.json(response.body) : redactor.lines(response.body, /*escaped=*/false);
 }
 
 }  // namespace meshmq::rest
