@@ -150,12 +150,11 @@ bool Clients::kick(std::string_view client_id, Now now) {
   return true;
 }
 
-bool Clients::subscribe(std::string_view client_id, std::string_view filter, mqtt::QoS qos,
+bool Clients::subscribe(std::string_view client_id, const mqtt::Subscription& wanted,
                         Subscribing::Outcome outcome) {
   Channel* channel = connected(client_id);
   if (channel == nullptr) return false;
-  subscribing_.subscribe_for(*channel, {filter, qos, false, false, mqtt::RetainHandling::send},
-                             std::move(outcome));
+  subscribing_.subscribe_for(*channel, wanted, std::move(outcome));
   return true;
 }
 

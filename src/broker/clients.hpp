@@ -37,8 +37,7 @@ class Clients {
   /// Ends the connection and the session. False: there is no such client.
   bool kick(std::string_view client_id, Now now);
   /// Subscribes as if the client had requested it, without SUBACK. False: it is not connected here.
-  bool subscribe(std::string_view client_id, std::string_view filter, mqtt::QoS qos,
-                 Subscribing::Outcome outcome);
+  bool subscribe(std::string_view client_id, const mqtt::Subscription& wanted, Subscribing::Outcome outcome);
   /// Nothing: it is not connected here.
   std::optional<mqtt::ReasonCode> unsubscribe(std::string_view client_id, std::string_view filter);
   /// Disconnects the clients that `judge` rejects; with a client id, only that one is checked. Their sessions

@@ -109,7 +109,9 @@ bool WorkerReports::change_subscriptions(const Query& query, QueryReply& reply) 
     outcome.reason = reason;
     worker_.ports.to_control(std::make_unique<QueryReply>(std::move(outcome)));
   };
-  return !clients.subscribe(query.client_id, query.filter, query.qos, tell);
+  return !clients.subscribe(
+      query.client_id,
+      {query.filter, query.qos, query.no_local, query.retain_as_published, query.retain_handling}, tell);
 }
 
 }  // namespace meshmq::node

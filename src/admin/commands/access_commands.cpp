@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <boost/json/parse.hpp>
+#include <cctype>
 #include <charconv>
 #include <optional>
 
@@ -8,17 +9,15 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
 #include "admin/context/acl_json.hpp"
-#include "admin/context/bans.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
+#include "admin/operations/acl.hpp"
+#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::admin {
 
 namespace {
 
-using broker::AclAction;
 using node::AclKey;
 using node::AclRow;
 using node::BanRow;
@@ -65,6 +64,14 @@ std::optional<SubjectKind> kind_of(std::string_view word) {
 /// Begins with EMQ X's error text, which scripts match.
 void refuse_input(const Call& call, std::string_view why) {
   call.refuse(fmt::format("Error: Input is illegal: {}", why));
+}
+
+/// Calls the field as the usage does: `<Topic> must be ...`.
+void refuse_input(const Call& call, const FieldError& error) {
+  const std::string_view field = error.field;
+  if (field.empty() || !error.message.starts_with(field)) return refuse_input(call, error.message);
+  refuse_input(call, fmt::format("<{}{}>{}", static_cast<char>(std::toupper(field.front())), field.substr(1),
+                                 error.message.substr(field.size())));
 }
 
 // ---------------------------------------------------------------- acl: rules of acl_file
@@ -132,27 +139,14 @@ bool show_rules(Context& context, const Call& call, SubjectKind kind) {
 /// `words`: topic, action, access.
 bool add_rule(Context& context, const Call& call, const Subject& subject,
               std::span<const std::string> words) {
-  const auto refuse = [&](std::string_view why) {
-    refuse_input(call, why);
-    return true;
-  };
-  const auto action = action_of(words[1]);
-  if (subject.name.empty() && subject.kind != SubjectKind::everybody)
-    return refuse("the client ID or username must not be empty");
-  const auto where = broker::AclTopic::from_text(words[0]);
-  if (!topic::is_valid_filter(where.filter)) return refuse("<Topic> must be a valid topic filter");
-  if (!where.unknown_placeholder().empty()) return refuse(unknown_placeholder_error(where));
-  if (!action) return refuse("<Action> must be pub, sub or pubsub");
-  if (words[2] != "allow" && words[2] != "deny") return refuse("<Access> must be allow or deny");
-  context.control.access().tables().put_acl_rule(
-      subject, words[0], {.created_at = call.now.wall, .action = *action, .allow = words[2] == "allow"},
-      call.now);
-  call.answer("ok\n", Json("ok"));
+  const auto added = NewAclRule::of({subject, words[0], words[1], words[2]});
+  if (added) add_acl_rules(context, {&*added, 1}, call.now);
+  added ? call.answer("ok\n", Json("ok")) : refuse_input(call, added.error());
   return true;
 }
 
 bool delete_rule(Context& context, const Call& call, const Subject& subject, const std::string& topic) {
-  context.control.access().tables().remove_acl_rule(subject, topic, call.now);
+  remove_acl_rule(context, subject, topic, call.now);
   call.answer("ok\n", Json("ok"));
   return true;
 }
@@ -195,12 +189,7 @@ void set_acl_list(Context& context, const Call& call, const Subject& subject) {
   if (error) return refuse_input(call, "<Rules> is not valid JSON: " + error.message());
   const auto rules = parse_acl_rules(written);
   if (!rules) return refuse_input(call, rules.error().message);
-  if (rules->empty()) {
-    context.control.access().tables().remove_acl_list(subject, call.now);
-  } else if (const auto stored = put_acl_list(context, subject, *rules, call.now); !stored) {
-    return call.refuse("Error: " + stored.error().message);
-  }
-  call.answer("ok\n", Json("ok"));
+  call.report(put_or_remove_acl_list(context, {subject, *rules}, /*replace=*/true, call.now));
 }
 
 bool run_acl(Context& context, const Call& call) {
@@ -249,14 +238,10 @@ void list_bans(Context& context, const Call& call) {
   answer_listing(context, call, context.control.access().tables().scan_bans(call.now), line, json);
 }
 
-void refuse_ban(const Call& call, const Error& error) {
+void refuse_ban(const Call& call, const FieldError& error) {
   if (error.code == Errc::not_found) return call.refuse("Not Found.");
   if (error.code != Errc::invalid_argument) return call.refuse("Error: " + error.message);
-  // The usage has other names for the two fields than the API.
-  std::string why = error.message;
-  if (why.starts_with("as ")) why.replace(0, 2, "<As>");
-  if (const std::size_t at = why.find("who "); at != std::string::npos) why.replace(at, 3, "<Who>");
-  refuse_input(call, why);
+  refuse_input(call, error);
 }
 
 void create_ban(Context& context, const Call& call) {
@@ -294,8 +279,8 @@ bool run_banned(Context& context, const Call& call) {
 }
 
 constexpr Command access_rows[] = {
-    {"acl", acl_usage, run_acl},
-    {"banned", banned_usage, run_banned},
+    {"acl", acl_usage, run_acl, {}, "list,lists,show"},
+    {"banned", banned_usage, run_banned, {}, "list"},
 };
 
 }  // namespace

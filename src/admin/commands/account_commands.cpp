@@ -7,7 +7,8 @@
 #include "admin/commands/command.hpp"
 #include "admin/context/accounts.hpp"
 #include "admin/context/row.hpp"
-#include "node/access/access_admin.hpp"
+#include "admin/operations/administrators.hpp"
+#include "admin/operations/api_keys.hpp"
 
 namespace meshmq::admin {
 
@@ -81,36 +82,29 @@ void look_up_application(Context& context, const Call& call) {
 }
 
 void insert_application(Context& context, const Call& call, const Result<node::Role>& role) {
-  if (!role) return call.refuse("Error: " + role.error().message);
-  const auto secret =
-      add_application(context, call.words[1], {.name = call.words[2], .role = *role}, call.now);
-  if (!secret) return call.refuse("Error: " + secret.error().message);
-  call.answer("AppSecret: " + *secret + "\n", Json::object({{"secret", *secret}}));
+  if (!role) return call.report(role);
+  const auto key = ShortString::of(call.words[2], "<Name>").and_then([&](const ShortString& name) {
+    return add_api_key(context, call.words[1], {}, {.name = name, .role = *role}, call.now);
+  });
+  if (!key) return call.report(key);
+  call.answer("AppSecret: " + key->secret + "\n", Json::object({{"secret", key->secret}}));
 }
 
 void update_application(Context& context, const Call& call) {
-  auto app = application_of(context, call.words[1]);
-  if (!app) return call.refuse("Error: app not found");
   if (call.words[2] != "true" && call.words[2] != "false")
     return call.refuse("Error: <status> must be true or false");
-  app->enabled = call.words[2] == "true";
-  context.control.access().accounts().put_application(call.words[1], *app, call.now);
-  call.answer("update successfully.\n", Json("ok"));
+  const auto key = update_api_key(context, call.words[1], {.enabled = call.words[2] == "true"}, call.now);
+  key ? call.answer("update successfully.\n", Json("ok")) : call.report(key);
 }
 
 void set_application_role(Context& context, const Call& call) {
-  auto app = application_of(context, call.words[1]);
-  if (!app) return call.refuse("Error: app not found");
-  const auto done = parse_role(call.words[2]).and_then([&](node::Role role) {
-    if (std::exchange(app->role, role) == role) return Result<void>();
-    return store_application(context, call.words[1], *app, call.now);
-  });
-  done ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + done.error().message);
+  call.report(parse_role(call.words[2]).and_then([&](node::Role role) {
+    return update_api_key(context, call.words[1], {.role = role}, call.now);
+  }));
 }
 
 void delete_application(Context& context, const Call& call) {
-  if (!context.control.access().accounts().remove_application(call.words[1], call.now))
-    return call.refuse("Error: app not found");
+  if (!remove_api_key(context, call.words[1], call.now)) return call.refuse("Error: app not found");
   call.answer("ok\n", Json("ok"));
 }
 
@@ -149,22 +143,20 @@ void list_administrators(Context& context, const Call& call) {
   call.answer(text, Json::array(rows));
 }
 
-void answer_user_change(const Call& call, const Result<void>& done) {
+void answer_user_change(const Call& call, const Checked<void>& done) {
   if (done) return call.answer("ok\n", Json("ok"));
   call.refuse(done.error().code == Errc::not_found ? no_such_user : "Error: " + done.error().message);
 }
 
-/// `role` is that of a new user; nothing: a known one gets another password.
-void put(Context& context, const Call& call, std::optional<node::Role> role) {
-  const bool add = role.has_value();
-  const std::string tags = call.words.size() > 3 ? call.words[3] : std::string();
-  put_administrator(
-      context, call.words[1],
-      {.password = call.words[2], .tags = tags, .add = add, .role = role.value_or(node::Role::viewer)},
-      call.now, [call, add](const Result<void>& done) {
-        if (done) return call.answer("ok\n", Json("ok"));
-        call.refuse(add ? "Error: " + done.error().message : no_such_user);
-      });
+void change_administrator(Context& context, const Call& call, const AdministratorChange& change) {
+  put_administrator(context, call.words[1], change, call.now,
+                    [call](const Checked<void>& done) { answer_user_change(call, done); });
+}
+
+void add_administrator(Context& context, const Call& call, node::Role role) {
+  const auto tags = ShortString::of(call.words.size() > 3 ? call.words[3] : "", "<Tags>");
+  if (!tags) return call.report(tags);
+  change_administrator(context, call, {.password = call.words[2], .tags = *tags, .role = role, .add = true});
 }
 
 bool run_admins(Context& context, const Call& call) {
@@ -173,14 +165,14 @@ bool run_admins(Context& context, const Call& call) {
   if (call.is("list", 0)) {
     list_administrators(context, call);
   } else if (adding.is("add", 2) || adding.is("add", 3)) {
-    role ? put(context, adding, *role) : call.refuse("Error: " + role.error().message);
+    role ? add_administrator(context, adding, *role) : call.report(role);
   } else if (call.is("passwd", 2)) {
-    put(context, call, std::nullopt);
+    change_administrator(context, call, {.password = call.words[2]});
   } else if (call.is("role", 2)) {
-    const auto set = [&](node::Role next) { return set_role(context, call.words[1], next, call.now); };
-    answer_user_change(call, parse_role(call.words[2]).and_then(set));
+    const auto next = parse_role(call.words[2]);
+    next ? change_administrator(context, call, {.role = *next}) : call.report(next);
   } else if (call.is("del", 1)) {
-    answer_user_change(call, delete_administrator(context, call.words[1], call.now));
+    answer_user_change(call, remove_administrator(context, call.words[1], /*even_last=*/true, call.now));
   } else {
     return false;
   }
@@ -189,8 +181,8 @@ bool run_admins(Context& context, const Call& call) {
 
 constexpr SecretArguments admins_secrets[] = {{SecretArguments::Kind::hidden, "add", 3},
                                               {SecretArguments::Kind::hidden, "passwd", 3}};
-constexpr Command account_rows[] = {{"mgmt", mgmt_usage, run_mgmt},
-                                    {"admins", admins_usage, run_admins, admins_secrets}};
+constexpr Command account_rows[] = {{"mgmt", mgmt_usage, run_mgmt, {}, "list,lookup"},
+                                    {"admins", admins_usage, run_admins, admins_secrets, "list"}};
 
 }  // namespace
 

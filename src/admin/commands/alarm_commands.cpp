@@ -53,7 +53,7 @@ bool run_alarm(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command alarm_rows[] = {{"alarms", alarm_usage, run_alarm}};
+constexpr Command alarm_rows[] = {{"alarms", alarm_usage, run_alarm, {}, "list"}};
 
 }  // namespace
 

@@ -2,10 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <memory>
-
 #include <fmt/ranges.h>
 #include "admin/monitor/backend_metrics.hpp"
+#include "admin/operations/acl.hpp"
 #include "node/access/access_admin.hpp"
 
 namespace meshmq::admin {
@@ -127,7 +126,7 @@ bool run_auth(Context& context, const Call& call) {
 }
 
 constexpr SecretArguments auth_secrets[] = {{SecretArguments::Kind::password_pair, "try"}};
-constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth, auth_secrets}};
+constexpr Command auth_rows[] = {{"auth", auth_usage, run_auth, auth_secrets, "status"}};
 
 }  // namespace
 
@@ -150,29 +149,9 @@ Json chain_json(Context& context) {
 
 void forget_answers(Context& context, const Call& call, const broker::Forgetting& what,
                     const std::string& only, const std::string& text) {
-  if (only.empty() || only == context.name) context.control.access().forget(what, call.now);
-  std::vector<std::string> peers = context.control.status().running_nodes;
-  std::erase_if(peers, [&](const std::string& peer) {
-    return peer == context.name || (!only.empty() && peer != only);
+  clear_access_cache(context, what, only, call.now, [call, text](const Result<void>& done) {
+    done ? call.answer(text, Json("ok")) : call.refuse(done.error().message);
   });
-  if (peers.empty()) return call.answer(text, Json("ok"));
-  struct Tally {
-    std::size_t missing = 0;
-    std::vector<std::string> silent{};
-  };
-  const auto tally = std::make_shared<Tally>(Tally{peers.size()});
-  const RemoteCommand command{
-      {"auth", "forget-here", what.client_id, what.username, what.acl_only ? "rules" : "all"}};
-  for (const std::string& peer : peers) {
-    // A node too old to know the command has no backends, so any answer will do.
-    context.ask_peer(peer, command, call.now, [tally, peer, call, text](const Result<Answer>& answer) {
-      if (!answer) tally->silent.push_back(peer);
-      if (--tally->missing > 0) return;
-      if (tally->silent.empty()) return call.answer(text, Json("ok"));
-      call.refuse(fmt::format("these nodes did not respond and may still have cached results: {}",
-                              fmt::join(tally->silent, ", ")));
-    });
-  }
 }
 
 std::span<const Command> auth_commands() {

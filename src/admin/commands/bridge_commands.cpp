@@ -172,7 +172,8 @@ bool run_bridges(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command bridge_rows[] = {{"bridges", bridges_usage, run_bridges}};
+constexpr Command bridge_rows[] = {
+    {"bridges", bridges_usage, run_bridges, {}, "list,forwards,subscriptions"}};
 
 }  // namespace
 

@@ -142,10 +142,10 @@ bool run_vm(Context& context, const Call& call) {
 }
 
 constexpr Command broker_rows[] = {
-    {"status", status_usage, run_status},
-    {"broker", broker_usage, run_broker},
+    {"status", status_usage, run_status, {}, "ready"},
+    {"broker", broker_usage, run_broker, {}, "stats,metrics"},
     {"runtime", runtime_usage, run_runtime},
-    {"vm", vm_usage, run_vm},
+    {"vm", vm_usage, run_vm, {}, "all,load,memory,process,io"},
 };
 
 }  // namespace

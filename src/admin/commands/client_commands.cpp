@@ -6,6 +6,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/context/row.hpp"
+#include "admin/operations/clients.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -85,12 +86,8 @@ bool run_clients(Context& context, const Call& call) {
           call.answer(format_client(found.front()), client_json(found.front()));
         });
   } else if (call.is("kick", 1)) {
-    context.query(
-        node::QueryKind::kick, call.words[1], call.now, [call](const std::vector<node::QueryReply>& replies) {
-          const bool kicked =
-              std::any_of(replies.begin(), replies.end(), [](const auto& reply) { return reply.done; });
-          kicked ? call.answer("ok\n", Json("ok")) : call.refuse(not_found);
-        });
+    kick_client(context, call.words[1], call.now,
+                [call](bool found) { found ? call.answer("ok\n", Json("ok")) : call.refuse(not_found); });
   } else {
     return false;
   }
@@ -111,29 +108,18 @@ void answer_matching(const Call& call, const std::string& topic, Subscriptions f
 }
 
 /// For a client that is connected to this node.
-void change_subscription(Context& context, const Call& call) {
+void add_or_delete_subscription(Context& context, const Call& call) {
   const bool add = call.words[0] == "add";
   if (add && call.words[3] != "0" && call.words[3] != "1" && call.words[3] != "2")
     return call.refuse("QoS should be 0, 1, 2");
-  node::Query query;
-  query.kind = add ? node::QueryKind::subscribe : node::QueryKind::unsubscribe;
-  query.client_id = call.words[1];
-  query.filter = call.words[2];
-  if (add) query.qos = static_cast<mqtt::QoS>(call.words[3][0] - '0');
-  context.ask_workers(std::move(query), call.now, [call](const std::vector<node::QueryReply>& replies) {
-    const auto found =
-        std::find_if(replies.begin(), replies.end(), [](const auto& reply) { return reply.done; });
-    if (found == replies.end()) return call.refuse("Error: Channel not found!");
-    const bool gone = found->reason == mqtt::ReasonCode::no_subscription_existed;
-    if (mqtt::is_error(found->reason) && !gone)
-      return call.refuse(fmt::format("Error: {}", to_string(found->reason)));
-    call.answer("ok\n", Json("ok"));
-  });
+  SubscriptionChange change{.subscribe = add, .client_id = call.words[1], .filter = call.words[2]};
+  if (add) change.qos = static_cast<mqtt::QoS>(call.words[3][0] - '0');
+  change_subscription(context, change, call.now, [call](const Checked<void>& done) { call.report(done); });
 }
 
 bool run_subscriptions(Context& context, const Call& call) {
   if (call.is("add", 3) || call.is("del", 2)) {
-    change_subscription(context, call);
+    add_or_delete_subscription(context, call);
     return true;
   }
   if (call.is("match", 1)) {
@@ -160,8 +146,8 @@ bool run_subscriptions(Context& context, const Call& call) {
 }
 
 constexpr Command client_rows[] = {
-    {"clients", clients_usage, run_clients},
-    {"subscriptions", subscriptions_usage, run_subscriptions},
+    {"clients", clients_usage, run_clients, {}, "list,show"},
+    {"subscriptions", subscriptions_usage, run_subscriptions, {}, "list,show,match"},
 };
 
 }  // namespace

@@ -230,7 +230,11 @@ bool run_cluster(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command cluster_rows[] = {{"cluster", cluster_usage, run_cluster}};
+constexpr Command cluster_rows[] = {{"cluster",
+                                     cluster_usage,
+                                     run_cluster,
+                                     {},
+                                     "status,heal-log,verify,discovery,evacuate status,rebalance status"}};
 
 }  // namespace
 

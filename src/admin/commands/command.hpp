@@ -32,6 +32,11 @@ struct Call {
   void refuse(const std::string& line) const {
     done({Outcome::refused, (json ? Json::object({{"error", line}}).text() : line) + "\n"});
   }
+  /// `ok`, or the error of an operation.
+  template <class Value, class Failure>
+  void report(const tl::expected<Value, Failure>& result) const {
+    result ? answer("ok\n", Json("ok")) : refuse("Error: " + result.error().message);
+  }
   /// Reports an invalid argument in one line, followed by the usage. Returns true, for Command::run.
   bool reject_argument(const std::string& line) const {
     done({Outcome::usage, "Error: " + line + "\n" + format_usage(usage)});
@@ -45,6 +50,9 @@ struct Command {
   /// False: the words are no form of this command.
   bool (*run)(Context&, const Call&);
   std::span<const SecretArguments> secrets = {};
+  /// The subcommands that change nothing and are not audited, separated by commas. A final `$` means that no
+  /// argument follows.
+  std::string_view read_only = {};
 };
 
 /// `routes match <Topic>`

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/when_committed.hpp"
+#include "base/text.hpp"
 
 namespace meshmq::admin {
 
@@ -35,6 +37,14 @@ std::string usage_of_all() {
   return text;
 }
 
+/// `form` is an item of Command::read_only.
+bool begins_with_form(std::span<const std::string> words, std::string_view form) {
+  if (form.empty() || form == "$") return form.empty() || words.empty();
+  const std::string_view first = form.substr(0, form.find(' '));
+  return !words.empty() && words.front() == first &&
+         begins_with_form(words.subspan(1), form.substr(std::min(first.size() + 1, form.size())));
+}
+
 Answer unknown_command(const std::string& name) {
   return {Outcome::usage,
           fmt::format("unknown command {}\nRun `meshmq_ctl help` for a list of commands\n", name)};
@@ -53,6 +63,14 @@ std::span<const SecretArguments> secret_arguments_of(std::string_view command) {
   return row == nullptr ? std::span<const SecretArguments>() : row->secrets;
 }
 
+bool only_reads(const std::vector<std::string>& words) {
+  const Command* command = words.size() < 2 ? nullptr : find(words[0]);
+  if (command == nullptr) return true;
+  return std::ranges::any_of(split_list(command->read_only), [&](const std::string& form) {
+    return begins_with_form(std::span(words).subspan(1), form);
+  });
+}
+
 std::vector<CommandUsage> all_commands() {
   std::vector<CommandUsage> result;
   for (const auto group : groups) {
@@ -65,11 +83,10 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
   if (words.empty() || words[0] == "help") return done(help(words));
   const Command* command = find(words[0]);
   if (command == nullptr) return done(unknown_command(words[0]));
-  const std::uint64_t count = context_.control.operator_writes().count();
+  const std::uint64_t count = context_.write_count();
   const bool json = options.json;
-  const bool deletes_messages = words[0] == "retainer" || words[0] == "delayed";
   const auto known = [=, &context = context_, done = std::move(done)](Answer answer) {
-    if (!context.has_written_since(count) && !deletes_messages) return done(std::move(answer));
+    if (!context.has_written_since(count)) return done(std::move(answer));
     when_committed(context, now,
                    [answer = std::move(answer), json, now, done](const Result<void>& committed) {
                      if (committed || answer.outcome != Outcome::done) return done(answer);

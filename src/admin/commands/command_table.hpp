@@ -22,6 +22,8 @@ struct CommandUsage {
 };
 /// In the order in which they are listed.
 std::vector<CommandUsage> all_commands();
+/// Whether the command line changes nothing, as its row declares.
+bool only_reads(const std::vector<std::string>& words);
 /// The answer to `help [COMMAND]`, which needs no running node.
 Answer help(const std::vector<std::string>& words);
 

@@ -118,7 +118,7 @@ bool run_conf(Context& context, const Call& call) {
 }
 
 constexpr SecretArguments conf_secrets[] = {{SecretArguments::Kind::settings}};
-constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf, conf_secrets}};
+constexpr Command conf_rows[] = {{"conf", conf_usage, run_conf, conf_secrets, "show,get"}};
 
 }  // namespace
 

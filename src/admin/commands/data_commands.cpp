@@ -109,7 +109,7 @@ bool run_data(Context& context, const Call& call) {
 }
 
 constexpr SecretArguments data_secrets[] = {{SecretArguments::Kind::omitted, "retain", 3}};
-constexpr Command data_rows[] = {{"data", data_usage, run_data, data_secrets}};
+constexpr Command data_rows[] = {{"data", data_usage, run_data, data_secrets, "list"}};
 
 }  // namespace
 

@@ -3,6 +3,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
 #include "admin/context/row.hpp"
+#include "admin/operations/messages.hpp"
 
 namespace meshmq::admin {
 
@@ -36,7 +37,7 @@ bool run_delayed(Context& context, const Call& call) {
   } else if (call.is("list", 0)) {
     answer_listing(context, call, context.control.messages().delayed().scan(), delayed_line, delayed_json);
   } else if (call.is("delete", 1)) {
-    if (!context.control.messages().delayed().erase(call.words[1], call.now)) {
+    if (!remove_delayed(context, call.words[1], call.now)) {
       call.refuse("There is no delayed message " + call.words[1] + ".");
     } else {
       call.answer("ok\n", Json("ok"));
@@ -47,7 +48,7 @@ bool run_delayed(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command delayed_rows[] = {{"delayed", delayed_usage, run_delayed}};
+constexpr Command delayed_rows[] = {{"delayed", delayed_usage, run_delayed, {}, "info,list"}};
 
 }  // namespace
 

@@ -36,7 +36,7 @@ bool run_exhook(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command exhook_rows[] = {{"exhook", exhook_usage, run_exhook}};
+constexpr Command exhook_rows[] = {{"exhook", exhook_usage, run_exhook, {}, "server list,stats"}};
 
 }  // namespace
 

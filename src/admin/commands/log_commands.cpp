@@ -102,7 +102,7 @@ bool run_log(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command log_rows[] = {{"log", log_usage, run_log}};
+constexpr Command log_rows[] = {{"log", log_usage, run_log, {}, "primary-level $,handlers list"}};
 
 }  // namespace
 

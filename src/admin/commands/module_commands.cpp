@@ -139,8 +139,8 @@ bool run_plugins(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command module_rows[] = {{"modules", modules_usage, run_modules},
-                                   {"plugins", plugins_usage, run_plugins}};
+constexpr Command module_rows[] = {{"modules", modules_usage, run_modules, {}, "list"},
+                                   {"plugins", plugins_usage, run_plugins, {}, "list"}};
 
 const Part* find_module(std::string_view name) {
   const auto* found = std::find_if(std::begin(module_parts), std::end(module_parts),

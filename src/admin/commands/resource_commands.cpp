@@ -156,9 +156,10 @@ bool run_sinks(Context& context, const Call& call) {
 }
 
 constexpr SecretArguments resources_secrets[] = {{SecretArguments::Kind::definitions}};
-constexpr Command resource_command_rows[] = {{"resources", resources_usage, run_resources, resources_secrets},
-                                             {"resource-types", resource_types_usage, run_resource_types},
-                                             {"sinks", sinks_usage, run_sinks}};
+constexpr Command resource_command_rows[] = {
+    {"resources", resources_usage, run_resources, resources_secrets, "list,show"},
+    {"resource-types", resource_types_usage, run_resource_types, {}, "list,show"},
+    {"sinks", sinks_usage, run_sinks, {}, "list,show"}};
 
 }  // namespace
 

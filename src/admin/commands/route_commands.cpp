@@ -4,10 +4,9 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
-#include "admin/context/bulk.hpp"
 #include "admin/context/row.hpp"
+#include "admin/operations/messages.hpp"
 #include "mqtt/message.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::admin {
 
@@ -66,20 +65,11 @@ bool run_trie(Context& context, const Call& call) {
   return true;
 }
 
-void clean_retained(Context& context, const Call& call, const std::string& filter) {
-  // Deletes in the whole cluster: a slip such as `a/#/b` must not be taken for `a/#`.
-  if (!topic::is_valid_filter(filter)) return call.refuse("Invalid topic filter: " + filter);
-  node::RetainedAndDelayed& messages = context.control.messages();
-  const auto count = std::make_shared<std::size_t>();
-  const auto erase = [&messages, count](const mqtt::MessagePtr& message, Now now) {
-    *count += messages.clean_retained(message->topic(), now);
-    return message->topic().size();
-  };
-  run_writes(context, "retainer clean", writing_each(messages.retained_store().scan(filter), erase),
-             [call, count] {
-               call.answer(fmt::format("Cleaned {} retained messages\n", *count),
-                           Json::object({{"cleaned", *count}}));
-             });
+void clean_retainer(Context& context, const Call& call, const std::string& filter) {
+  clean_retained(context, filter, [call](const Result<std::size_t>& count) {
+    if (!count) return call.refuse(count.error().message);
+    call.answer(fmt::format("Cleaned {} retained messages\n", *count), Json::object({{"cleaned", *count}}));
+  });
 }
 
 bool run_retainer(Context& context, const Call& call) {
@@ -90,7 +80,7 @@ bool run_retainer(Context& context, const Call& call) {
     answer_names(context, call, context.control.messages().retained_store().scan("#"),
                  [](const mqtt::MessagePtr& message) { return message->topic(); });
   } else if (call.is("clean", 0) || call.is("clean", 1)) {
-    clean_retained(context, call, call.words.size() == 2 ? call.words[1] : "#");
+    clean_retainer(context, call, call.words.size() == 2 ? call.words[1] : "#");
   } else {
     return false;
   }
@@ -98,10 +88,10 @@ bool run_retainer(Context& context, const Call& call) {
 }
 
 constexpr Command route_rows[] = {
-    {"routes", routes_usage, run_routes},
-    {"topics", topics_usage, run_topics},
-    {"trie", trie_usage, run_trie},
-    {"retainer", retainer_usage, run_retainer},
+    {"routes", routes_usage, run_routes, {}, "list,show,match"},
+    {"topics", topics_usage, run_topics, {}, "list"},
+    {"trie", trie_usage, run_trie, {}, "list"},
+    {"retainer", retainer_usage, run_retainer, {}, "info,topics"},
 };
 
 }  // namespace

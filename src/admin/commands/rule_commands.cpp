@@ -115,8 +115,9 @@ bool run_rule_actions(Context&, const Call& call) {
 }
 
 constexpr SecretArguments rules_secrets[] = {{SecretArguments::Kind::definitions}};
-constexpr Command rule_command_rows[] = {{"rules", rules_usage, run_rules, rules_secrets},
-                                         {"rule-actions", rule_actions_usage, run_rule_actions}};
+constexpr Command rule_command_rows[] = {
+    {"rules", rules_usage, run_rules, rules_secrets, "list,show"},
+    {"rule-actions", rule_actions_usage, run_rule_actions, {}, "list,show"}};
 
 }  // namespace
 

@@ -3,13 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/explain.hpp"
-#include "admin/commands/traces.hpp"
 #include "admin/context/row.hpp"
+#include "admin/operations/traces.hpp"
 
 namespace meshmq::admin {
 
@@ -107,12 +106,7 @@ bool start_trace(Context& context, const Call& call) {
 
 void stop(Context& context, const Call& call, broker::TraceKind kind) {
   const std::string& value = call.words[2];
-  bool stopped = false;
-  for (const auto& [name, row] : context.control.watches().traces()) {
-    if (row.kind == kind && row.value == value && context.control.watches().stop(name, call.now))
-      stopped = true;
-  }
-  if (!stopped) {
+  if (!stop_traces(context, kind, value, call.now)) {
     return call.refuse(
         fmt::format("[error] stop tracing {} {}: there is no such trace", name_of(kind), value));
   }
@@ -176,45 +170,10 @@ bool run_trace(Context& context, const Call& call) {
   return true;
 }
 
-constexpr Command trace_rows[] = {{"trace", trace_usage, run_trace}};
+constexpr Command trace_rows[] = {
+    {"trace", trace_usage, run_trace, {}, "list,log,explain,explain-publish,explain-way,explain-delivery"}};
 
 }  // namespace
-
-std::optional<broker::TraceKind> trace_kind_of(std::string_view word) {
-  if (word == "client" || word == "clientid") return broker::TraceKind::client_id;
-  if (word == "topic") return broker::TraceKind::topic;
-  if (word == "ip" || word == "ip_address") return broker::TraceKind::ip_address;
-  return std::nullopt;
-}
-
-std::string_view name_of(broker::TraceKind kind) {
-  switch (kind) {
-    case broker::TraceKind::client_id:
-      return "clientid";
-    case broker::TraceKind::topic:
-      return "topic";
-    case broker::TraceKind::ip_address:
-      return "ip_address";
-  }
-  return "unknown";
-}
-
-Result<std::string> start_trace(Context& context, std::string name, node::TraceRow row, Duration duration,
-                                Now now) {
-  node::Watches& watches = context.control.watches();
-  if (name.empty()) {
-    constexpr std::size_t value_shown = 40;
-    std::string base(name_of(row.kind));
-    base += '-';
-    for (const char c : row.value.substr(0, value_shown))
-      base += std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
-    name = base;
-    for (int i = 2; watches.find(name); ++i) name = fmt::format("{}-{}", base, i);
-  }
-  const auto started = watches.start(name, std::move(row), duration, now);
-  if (!started) return tl::unexpected<Error>(started.error());
-  return name;
-}
 
 std::span<const Command> trace_commands() {
   return trace_rows;

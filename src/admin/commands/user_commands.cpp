@@ -3,20 +3,18 @@
 #include <fmt/format.h>
 
 #include <charconv>
-#include <memory>
 #include <optional>
 #include <span>
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
 #include "admin/context/bulk.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/context/row.hpp"
 #include "admin/data/backup.hpp"
 #include "admin/data/user_import.hpp"
+#include "admin/operations/users.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
-#include "sasl/saslprep.hpp"
 #include "sasl/scram.hpp"
 
 namespace meshmq::admin {
@@ -53,9 +51,6 @@ constexpr UsageLine sasl_usage[] = {
     {"sasl scram lookup <Username>", "Show a SCRAM user"},
 };
 
-/// Lengths are 16 bits wide in rows, as in MQTT.
-constexpr std::size_t user_name_bytes_max = 65535;
-
 // ---------------------------------------------------------------- user, clientid
 
 void list_users(Context& context, const Call& call, SubjectKind kind, bool only_superusers) {
@@ -67,9 +62,8 @@ void list_users(Context& context, const Call& call, SubjectKind kind, bool only_
 }
 
 void change_user(Context& context, const Call& call, SubjectKind kind, const UserChange& change) {
-  put_user(context, {kind, call.words[1]}, change, call.now, [call](const Result<node::UserRow>& user) {
-    user ? call.answer("ok\n", Json("ok")) : call.refuse("Error: " + user.error().message);
-  });
+  put_user(context, {kind, call.words[1]}, change, call.now,
+           [call](const Result<node::UserRow>& user) { call.report(user); });
 }
 
 void import_users_at(Context& context, const std::string& path, const UserImport& how, Now now,
@@ -118,7 +112,7 @@ bool run_users(Context& context, const Call& call, SubjectKind kind) {
     return import_user_file(context, call, kind);
   } else if (call.is("del", 1)) {
     // Deleting is idempotent, as in EMQ X, but a mistyped name must not look like a revoked login.
-    const bool existed = context.control.access().tables().remove_user({kind, call.words[1]}, call.now);
+    const bool existed = remove_user(context, {kind, call.words[1]}, call.now);
     call.answer(existed ? "ok\n" : format_row("ok: {} does not exist, nothing was deleted\n", call.words[1]),
                 Json("ok"));
   } else {
@@ -136,57 +130,29 @@ bool run_clientid(Context& context, const Call& call) {
 
 // ---------------------------------------------------------------- sasl
 
-constexpr sasl::Digest digests[] = {sasl::Digest::sha256, sasl::Digest::sha512};
-
-std::optional<std::uint32_t> iterations_of(const Call& call, std::uint32_t otherwise) {
-  if (call.words.size() < 5) return otherwise;
-  const std::string& text = call.words[4];
+/// 0 if it is no number.
+std::uint32_t iterations_of(const std::string& text) {
   std::uint32_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-  const bool fits = error == std::errc() && end == text.data() + text.size() &&
-                    count >= sasl::scram_iterations_min && count <= sasl::scram_iterations_max;
-  return fits ? std::optional(count) : std::nullopt;
+  return error == std::errc() && end == text.data() + text.size() ? count : 0;
 }
 
-void put_scram(Context& context, const Call& call, const std::string& username, bool update) {
-  node::AccessAdmin& access = context.control.access();
-  const auto prepared = sasl::saslprep(call.words[3]);
-  if (!prepared) return call.refuse("Error: the password contains characters that SASLprep prohibits");
-  const auto iterations = iterations_of(call, access.config().scram_iterations);
-  if (!iterations) {
-    return call.refuse(fmt::format("Error: <IterationCount> must be between {} and {}",
-                                   sasl::scram_iterations_min, sasl::scram_iterations_max));
-  }
-  const auto made = std::make_shared<std::vector<sasl::ScramVerifier>>();
-  const auto work = [made, password = *prepared, iterations = *iterations, salt = access.salt()] {
-    for (const sasl::Digest digest : digests)
-      made->push_back(sasl::make_scram_verifier(digest, password, salt, iterations));
-  };
-  context.host.offload(work, [&access, call, username, update, made] {
-    const auto known = access.tables().scram_user(digests[0], username);
-    if (known.has_value() != update) {
-      return call.refuse(update ? "Authentication information not found"
-                                : "Authentication information already exists");
-    }
-    for (std::size_t i = 0; i < made->size(); ++i) {
-      const WallMillis created_at = update ? known->created_at : call.now.wall;
-      access.tables().put_scram_user(digests[i], username,
-                                     {.created_at = created_at, .verifier = std::move((*made)[i])}, call.now);
-    }
-    const std::string_view what = update ? "updated" : "added";
-    call.answer(fmt::format("Authentication information {} successfully\n", what), Json("ok"));
+void answer_scram(const Call& call, const Result<void>& done, std::string_view what) {
+  if (done) return call.answer(fmt::format("Authentication information {} successfully\n", what), Json("ok"));
+  call.refuse((done.error().code == Errc::invalid_argument ? "Error: " : "") + done.error().message);
+}
+
+void put_scram(Context& context, const Call& call, bool add) {
+  ScramUserChange change{.username = call.words[2], .password = call.words[3], .add = add};
+  if (call.words.size() > 4) change.iterations = iterations_of(call.words[4]);
+  put_scram_user(context, change, call.now, [call, add](const Result<void>& done) {
+    answer_scram(call, done, add ? "added" : "updated");
   });
-}
-
-void delete_scram(Context& context, const Call& call, const std::string& username) {
-  for (const sasl::Digest digest : digests)
-    context.control.access().tables().remove_scram_user(digest, username, call.now);
-  call.answer("Authentication information deleted successfully\n", Json("ok"));
 }
 
 /// Nothing that a proof could be made from.
 void look_up_scram(Context& context, const Call& call, const std::string& username) {
-  const auto known = context.control.access().tables().scram_user(digests[0], username);
+  const auto known = context.control.access().tables().scram_user(sasl::Digest::sha256, username);
   if (!known) return call.refuse("Authentication information not found");
   const sasl::ScramVerifier& verifier = known->verifier;
   const std::string salt = sasl::to_base64(verifier.salt);
@@ -196,7 +162,7 @@ void look_up_scram(Context& context, const Call& call, const std::string& userna
 }
 
 void list_scram(Context& context, const Call& call) {
-  answer_names(context, call, context.control.access().tables().scan_scram_users(digests[0]),
+  answer_names(context, call, context.control.access().tables().scan_scram_users(sasl::Digest::sha256),
                [](const node::ScramEntry& user) { return user.first; });
 }
 
@@ -209,16 +175,13 @@ bool run_sasl(Context& context, const Call& call) {
   const std::string& verb = call.words[1];
   const bool puts = (verb == "add" || verb == "update") && call.words.size() >= 4;
   if (!puts && (call.words.size() != 3 || (verb != "delete" && verb != "lookup"))) return false;
-  // As it will be looked for.
-  const auto username = sasl::saslprep(call.words[2]);
-  if (!username || username->size() > user_name_bytes_max) {
-    call.refuse("Error: the username contains characters that SASLprep prohibits");
-  } else if (puts) {
-    put_scram(context, call, *username, verb == "update");
+  if (puts) {
+    put_scram(context, call, verb == "add");
   } else if (verb == "delete") {
-    delete_scram(context, call, *username);
+    answer_scram(call, remove_scram_user(context, call.words[2], call.now), "deleted");
   } else {
-    look_up_scram(context, call, *username);
+    const auto username = scram_username(call.words[2]);
+    username ? look_up_scram(context, call, *username) : call.report(username);
   }
   return true;
 }
@@ -227,9 +190,9 @@ constexpr SecretArguments user_secrets[] = {{SecretArguments::Kind::hidden, "add
                                             {SecretArguments::Kind::hidden, "update", 3}};
 constexpr SecretArguments sasl_secrets[] = {{SecretArguments::Kind::hidden, "scram", 4}};
 constexpr Command user_rows[] = {
-    {"user", user_usage, run_user, user_secrets},
-    {"clientid", clientid_usage, run_clientid, user_secrets},
-    {"sasl", sasl_usage, run_sasl, sasl_secrets},
+    {"user", user_usage, run_user, user_secrets, "list"},
+    {"clientid", clientid_usage, run_clientid, user_secrets, "list"},
+    {"sasl", sasl_usage, run_sasl, sasl_secrets, "scram list,scram lookup"},
 };
 
 }  // namespace

@@ -91,9 +91,9 @@ bool run_audit(Context& context, const Call& call) {
 }
 
 constexpr Command watch_rows[] = {
-    {"slow_subs", slow_usage, run_slow},
-    {"topic_metrics", topic_usage, run_topic_metrics},
-    {"audit", audit_usage, run_audit},
+    {"slow_subs", slow_usage, run_slow, {}, "list"},
+    {"topic_metrics", topic_usage, run_topic_metrics, {}, "list"},
+    {"audit", audit_usage, run_audit, {}, "list"},
 };
 
 }  // namespace

@@ -4,14 +4,12 @@
 #include <memory>
 
 #include "node/access/access_admin.hpp"
-#include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"
 
 namespace meshmq::admin {
 
 namespace {
 
-constexpr std::size_t name_bytes_max = 0xFFFF;
 constexpr const char* first_tags = "administrator";
 
 node::Application default_application(const Context& context) {
@@ -24,13 +22,17 @@ bool defaults_hold(const Context& context) {
   return !context.control.alarms().is_active(node::store_damaged_alarm);
 }
 
-/// The configured user has no row until its password is changed.
-bool is_of_configuration(Context& context, const std::string& username) {
+}  // namespace
+
+bool is_configured_user(Context& context, const std::string& username) {
   return !username.empty() && defaults_hold(context) && username == context.defaults.user.id &&
          !context.control.access().accounts().administrator(username);
 }
 
-}  // namespace
+std::optional<node::Administrator> administrator_of(Context& context, const std::string& username) {
+  if (is_configured_user(context, username)) return node::Administrator{.tags = first_tags};
+  return context.control.access().accounts().administrator(username);
+}
 
 Result<node::Role> parse_role(std::string_view word) {
   for (const node::Role role : {node::Role::viewer, node::Role::administrator}) {
@@ -60,7 +62,7 @@ bool well_known_secret_counts(Context& context) {
 std::string default_password_warning(Context& context) {
   const Defaults::Pair& user = context.defaults.user;
   if (!context.defaults.remote_management || user.secret != well_known_password ||
-      !is_of_configuration(context, user.id))
+      !is_configured_user(context, user.id))
     return {};
   return "the dashboard user " + user.id +
          " has the default password, and anyone who can reach the management listener can change it. Set "
@@ -78,30 +80,10 @@ Json application_json(const std::string& id, const node::Application& applicatio
        {"role", to_string(application.role)}});
 }
 
-Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
-                                    Now now) {
-  if (id.empty() || id.size() > name_bytes_max)
-    return fail(Errc::invalid_argument, "the ID must be 1 to 65535 bytes long");
-  if (application_of(context, id)) return fail(Errc::already_exists, "already existed");
-  // Two salts: 256 bits that nobody can guess.
-  if (application.secret.empty())
-    application.secret = sasl::to_base64(context.control.access().salt() + context.control.access().salt());
-  return store_application(context, id, application, now).map([&] { return application.secret; });
-}
-
-Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
-                               Now now) {
-  if (application.role == node::Role::viewer && id == context.defaults.application.id)
-    return fail(Errc::invalid_argument,
-                id + " is management.default_application.id and must remain an administrator");
-  context.control.access().accounts().put_application(id, application, now);
-  return {};
-}
-
 std::vector<std::pair<std::string, node::Administrator>> administrators_of(Context& context) {
   auto all = context.control.access().accounts().administrators();
   const std::string& first = context.defaults.user.id;
-  if (is_of_configuration(context, first))
+  if (is_configured_user(context, first))
     all.emplace(all.begin(), first, node::Administrator{.tags = first_tags});
   return all;
 }
@@ -112,7 +94,7 @@ Json administrator_json(const std::string& username, const node::Administrator& 
 
 node::Role role_of(Context& context, const std::string& username) {
   if (const auto known = context.control.access().accounts().administrator(username)) return known->role;
-  return is_of_configuration(context, username) ? node::Role::administrator : node::Role::viewer;
+  return is_configured_user(context, username) ? node::Role::administrator : node::Role::viewer;
 }
 
 Result<void> may_lose_rights(Context& context, const std::string& username) {
@@ -127,53 +109,11 @@ Result<void> may_lose_rights(Context& context, const std::string& username) {
   return fail(Errc::invalid_argument, username + " is the last administrator: add another one first");
 }
 
-Result<void> set_role(Context& context, const std::string& username, node::Role role, Now now) {
-  if (role == node::Role::viewer) {
-    if (auto allowed = may_lose_rights(context, username); !allowed) return allowed;
-  }
-  if (is_of_configuration(context, username)) return {};
-  auto user = context.control.access().accounts().administrator(username);
-  if (!user) return fail(Errc::not_found, "Username Not Found");
-  user->role = role;
-  context.control.access().accounts().put_administrator(username, *user, now);
-  return {};
-}
-
-Result<void> delete_administrator(Context& context, const std::string& username, Now now) {
-  // Without a row the password of the configuration would count again.
-  if (username == context.defaults.user.id) return fail(Errc::invalid_argument, "Cannot delete " + username);
-  if (context.control.access().accounts().remove_administrator(username, now)) return {};
-  return fail(Errc::not_found, "Username Not Found");
-}
-
-void put_administrator(Context& context, const std::string& username, const NewPassword& wanted, Now now,
-                       std::function<void(const Result<void>&)> done) {
-  if (username.empty() || wanted.password.empty() || username.size() > name_bytes_max)
-    return done(fail(Errc::invalid_argument, "Username or password undefined"));
-  const auto hash = std::make_shared<std::string>();
-  node::AccessAdmin& access = context.control.access();
-  // Always a slow one, whatever is configured for clients.
-  const auto work = [hash, password = wanted.password, salt = access.salt()] {
-    *hash = sasl::hash_password({}, password, salt);
-  };
-  context.host.offload(work, [&context, username, wanted, now, hash, done = std::move(done)] {
-    node::ApiAccounts& accounts = context.control.access().accounts();
-    auto known = accounts.administrator(username);
-    if (is_of_configuration(context, username)) known = {.hash = "", .tags = first_tags};
-    if (known && wanted.add) return done(fail(Errc::already_exists, "Username Already Exist"));
-    if (!known && !wanted.add) return done(fail(Errc::not_found, "Username Not Found"));
-    auto user = known.value_or(node::Administrator{.tags = wanted.tags, .role = wanted.role});
-    user.hash = *hash;
-    accounts.put_administrator(username, user, now);
-    done({});
-  });
-}
-
 void check_administrator(Context& context, const std::string& username, const std::string& password,
                          std::function<void(Login)> done) {
   const auto known = context.control.access().accounts().administrator(username);
   const Defaults::Pair& first = context.defaults.user;
-  if (is_of_configuration(context, username) && password == first.secret)
+  if (is_configured_user(context, username) && password == first.secret)
     return done(first.secret == well_known_password ? Login::change_first : Login::good);
   const auto fits = std::make_shared<bool>(false);
   // Whether the user is known must not show in the time that it takes.

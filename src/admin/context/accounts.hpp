@@ -28,20 +28,10 @@ bool well_known_secret_counts(Context& context);
 std::string default_password_warning(Context& context);
 /// In EMQ X's format.
 Json application_json(const std::string& id, const node::Application& application);
-/// Returns the secret, which is generated if none is given. Fails if the id is empty or exists.
-Result<std::string> add_application(Context& context, const std::string& id, node::Application application,
-                                    Now now);
-/// Fails if the configured application would become a viewer: a version without roles would grant full access
-/// to the configured secret.
-Result<void> store_application(Context& context, const std::string& id, const node::Application& application,
-                               Now now);
 
-struct NewPassword {
-  std::string password;
-  std::string tags{};
-  bool add = false;  ///< false: the user must exist, and keeps its tags and role
-  node::Role role = node::Role::administrator;
-};
+/// Whether this is dashboard.default_user.login, which has no row until its password is changed.
+bool is_configured_user(Context& context, const std::string& username);
+std::optional<node::Administrator> administrator_of(Context& context, const std::string& username);
 /// Includes the configured user (dashboard.default_user.login).
 std::vector<std::pair<std::string, node::Administrator>> administrators_of(Context& context);
 /// Name, tags and role; never the hash.
@@ -50,12 +40,7 @@ Json administrator_json(const std::string& username, const node::Administrator& 
 node::Role role_of(Context& context, const std::string& username);
 /// Fails for the configured user and for the last user with full access, to prevent a lockout.
 Result<void> may_lose_rights(Context& context, const std::string& username);
-/// Takes effect on all nodes with the user's next request.
-Result<void> set_role(Context& context, const std::string& username, node::Role role, Now now);
-Result<void> delete_administrator(Context& context, const std::string& username, Now now);
-/// Hashes the password off the control thread. Fails when adding an existing user or changing an unknown one.
-void put_administrator(Context& context, const std::string& username, const NewPassword& wanted, Now now,
-                       std::function<void(const Result<void>&)> done);
+
 enum class Login : std::uint8_t {
   wrong,
   good,

@@ -76,7 +76,4 @@ class Audit {
   std::deque<AuditEntry> entries_;
 };
 
-/// Whether a command only looks at something: such ones are not recorded.
-bool only_reads(const std::vector<std::string>& words);
-
 }  // namespace meshmq::admin

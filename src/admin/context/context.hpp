@@ -91,8 +91,11 @@ class Context {
   void operation_done(node::OperationId id, Result<void> result) {
     if (auto waiting = operations_.extract(id)) waiting.mapped()(std::move(result));
   }
-  /// Whether this node has made a cluster-wide write since node::OperatorWrites::count() returned `count`.
-  bool has_written_since(std::uint64_t count) const { return control.operator_writes().count() != count; }
+  /// Counts cluster-wide writes. A response waits for the commit if this changed during its request.
+  std::uint64_t write_count() const { return control.operator_writes().count() + message_writes_; }
+  bool has_written_since(std::uint64_t count) const { return write_count() != count; }
+  /// For retained and delayed messages, whose rows node::OperatorWrites does not count.
+  void note_message_write() { ++message_writes_; }
   /// `done` is called when all running nodes have what this node has written.
   void when_known(Now now, std::function<void()> done) {
     control.operator_writes().await(await([done = std::move(done)](const Result<void>&) { done(); }), now);
@@ -129,6 +132,8 @@ class Context {
   Configuration* configuration = nullptr;
   /// nullptr: this node keeps no exported files.
   BackupFiles* backups = nullptr;
+  /// The latest creation time that this node has given to an ACL rule.
+  WallMillis newest_acl_rule = 0;
 
   const std::string name;
   node::Control& control;
@@ -146,6 +151,7 @@ class Context {
   }
 
   std::uint64_t last_ = 0;
+  std::uint64_t message_writes_ = 0;
   std::map<node::OperationId, OperationDone> operations_;
   std::map<node::OperationId, QueryDone> queries_;
   std::map<node::OperationId, Verified> verifications_;

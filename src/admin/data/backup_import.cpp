@@ -9,11 +9,13 @@
 
 #include "admin/context/accounts.hpp"
 #include "admin/context/acl_json.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/import_row.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/operations/acl.hpp"
+#include "admin/operations/api_keys.hpp"
+#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
 #include "sasl/password_hash.hpp"
@@ -27,10 +29,8 @@ namespace json = boost::json;
 using node::Subject;
 using node::SubjectKind;
 
-constexpr std::size_t imported_name_bytes_max = 65535;
-
 bool is_name(const std::string& name) {
-  return !name.empty() && name.size() <= imported_name_bytes_max;
+  return ShortString::is_name(name);
 }
 
 /// As all versions before 4.3 have them: by login, which is a user name or a client id for all alike.
@@ -171,9 +171,12 @@ class Import final : public RowImport {
       return pass_over(id + " was not imported because it has the default secret");
     const auto expires = row.expiry("expired");
     if (!expires) return "expired must be seconds since 1970";
+    const auto name = ShortString::of(row.text("name"), "name");
+    const auto comment = ShortString::of(row.text("desc"), "desc");
+    if (!name || !comment) return (name ? comment : name).error().message;
     const node::Application read{.secret = secret,
-                                 .name = row.text("name"),
-                                 .description = row.text("desc"),
+                                 .name = name->str(),
+                                 .description = comment->str(),
                                  .enabled = row.boolean("status"),
                                  .expires_s = *expires,
                                  .role = role,
@@ -185,14 +188,16 @@ class Import final : public RowImport {
   std::string administrator(const ImportRow& row, node::Role role) {
     const std::string name = row.text("username");
     const std::string hash = row.password_hash();
-    if (!is_name(name) || hash.empty()) return "missing name or invalid password hash";
+    if (!is_name(name) || !is_name(hash)) return "missing name or invalid password hash";
+    const auto tags = ShortString::of(row.text("tags"), "tags");
+    if (!tags) return tags.error().message;
     if (!ours_ && sasl::password_fits(hash, well_known_password))
       return pass_over(name + " was not imported because it has the default password");
     if (role == node::Role::viewer) {
       if (const auto allowed = may_lose_rights(context_, name); !allowed) return allowed.error().message;
     }
     context_.control.access().accounts().put_administrator(
-        name, {.hash = hash, .tags = row.text("tags"), .role = role}, now_);
+        name, {.hash = hash, .tags = tags->str(), .role = role}, now_);
     return {};
   }
 

@@ -8,8 +8,10 @@
 #include <optional>
 
 #include "admin/context/accounts.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/context/rfc3339.hpp"
+#include "admin/operations/api_keys.hpp"
+#include "admin/operations/bans.hpp"
+#include "admin/operations/users.hpp"
 #include "base/csv.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"

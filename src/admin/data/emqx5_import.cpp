@@ -11,10 +11,12 @@
 
 #include "admin/context/accounts.hpp"
 #include "admin/context/bulk.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/data/emqx5_export.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
+#include "admin/operations/acl.hpp"
+#include "admin/operations/api_keys.hpp"
+#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/foreign_hash.hpp"
 #include "sasl/password_hash.hpp"

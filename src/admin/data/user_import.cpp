@@ -11,6 +11,7 @@
 
 #include "admin/context/bulk.hpp"
 #include "base/csv.hpp"
+#include "base/short_string.hpp"
 #include "base/text.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/digest.hpp"
@@ -44,8 +45,8 @@ std::optional<bool> superuser_flag(std::string word) {
 template <class Field>
 Result<ImportedUser> imported_user(const Field& field, const UserImport& how) {
   ImportedUser user{field("user_id"), field(secret_field(how))};
-  if (user.name.empty() || user.name.size() > 0xFFFF)
-    return fail(Errc::malformed, "user_id must be 1 to 65535 bytes long");
+  if (!ShortString::is_name(user.name)) return fail(Errc::malformed, "user_id must be 1 to 65535 bytes long");
+  if (user.name.find('\0') != std::string::npos) return fail(Errc::malformed, "user_id must not contain NUL");
   if (user.secret.empty()) return fail(Errc::malformed, missing_secret(how));
   if (user.secret.size() > 32768) return fail(Errc::malformed, "the password is longer than 32768 bytes");
   const auto superuser = superuser_flag(field("is_superuser"));

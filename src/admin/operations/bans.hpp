@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/operations/field_error.hpp"
 #include "base/result.hpp"
 #include "base/time.hpp"
 #include "node/access/access_rows.hpp"
@@ -30,9 +31,11 @@ struct BanRequest {
   bool replace = true;                    ///< false: an existing ban is Errc::already_exists
 };
 
+/// A pattern is refused unless all members are known to support it.
+Result<void> put_ban(Context& context, const node::Subject& subject, const node::BanRow& row, Now now);
 /// A request that fails changes nothing.
-Result<Ban> add_ban(Context& context, const BanRequest& request, Now now);
+Checked<Ban> add_ban(Context& context, const BanRequest& request, Now now);
 /// Fails with Errc::not_found if there is no such ban.
-Result<void> remove_ban(Context& context, std::string_view as, std::string_view who, Now now);
+Checked<void> remove_ban(Context& context, std::string_view as, std::string_view who, Now now);
 
 }  // namespace meshmq::admin

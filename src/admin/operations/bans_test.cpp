@@ -1,4 +1,4 @@
-#include "admin/context/bans.hpp"
+#include "admin/operations/bans.hpp"
 
 #include <gtest/gtest.h>
 

@@ -225,7 +225,7 @@ class SubscriptionFromOutside : public ::testing::Test {
  protected:
   /// Nothing: there is no answer (yet).
   std::optional<mqtt::ReasonCode> subscribe(std::string_view filter, mqtt::QoS qos) {
-    EXPECT_TRUE(h.broker.clients().subscribe("a", filter, qos, [this](mqtt::ReasonCode code) {
+    EXPECT_TRUE(h.broker.clients().subscribe("a", {filter, qos}, [this](mqtt::ReasonCode code) {
       EXPECT_FALSE(outcome) << "answered twice";
       outcome = code;
     }));
@@ -269,7 +269,7 @@ TEST_F(SubscriptionFromOutside, IsAnsweredWhenItIsKnownWhoHasAnExclusiveOne) {
 
 TEST_F(SubscriptionFromOutside, NeedsAConnection) {
   h.connect(Connect{.clean_start = false, .client_id = "away"}).says_goodbye();
-  EXPECT_FALSE(h.broker.clients().subscribe("away", "t", mqtt::QoS::at_most_once, [](mqtt::ReasonCode) {}));
+  EXPECT_FALSE(h.broker.clients().subscribe("away", {"t"}, [](mqtt::ReasonCode) {}));
   EXPECT_EQ(h.broker.clients().unsubscribe("nobody", "t"), std::nullopt);
 }
 

@@ -35,6 +35,7 @@ enum class SharedTable : std::uint8_t {
   topic_metrics = 15,
   viewer_applications = 16,
   viewers = 17,
+  login_tokens = 21,
   integration = 18,
   acl_lists = 19,
 };
@@ -70,6 +71,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::topic_metrics, "topic metrics"},
     {SharedTable::viewer_applications, "viewer applications", true},
     {SharedTable::viewers, "viewers", true},
+    {SharedTable::login_tokens, "login tokens"},
     {SharedTable::integration, "SQL rules and resources"},
     {SharedTable::acl_lists, "ACL lists", true},
 });

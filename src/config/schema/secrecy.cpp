@@ -65,7 +65,7 @@ std::string loggable(std::string_view key, std::string_view value, std::string_v
 
 std::vector<std::string> backend_names() {
   constexpr std::string_view of_every_backend = "auth.*.on_error";
-  std::vector<std::string> names;
+  std::vector<std::string> names = {"exhook"};  // it has no keys below auth
   for (const Key& row : keys()) {
     if (matches(of_every_backend, row.key)) names.emplace_back(name_in(of_every_backend, row.key));
   }

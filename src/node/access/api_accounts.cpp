@@ -83,7 +83,8 @@ std::optional<Administrator> Administrator::decode(std::string_view bytes) {
   return row;
 }
 
-ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer) : writer_(writer) {
+ApiAccounts::ApiAccounts(SharedTables& shared, SharedWriter& writer)
+    : writer_(writer), tokens_(shared, writer) {
   for (RoleTables* tables : {&applications_, &administrators_}) {
     shared.add(tables->full_table, tables->full);
     shared.add(tables->viewer_table, tables->viewers);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "node/access/login_tokens.hpp"
 #include "node/tables/lww_rows.hpp"
 #include "node/tables/shared_tables.hpp"
 #include "node/tables/shared_writer.hpp"
@@ -68,6 +69,8 @@ class ApiAccounts {
   /// Sorted by name.
   std::vector<std::pair<std::string, Administrator>> administrators() const;
 
+  LoginTokens& tokens() { return tokens_; }
+
  private:
   /// Each role has its own table, instead of a field in the row. A version without roles replicates the
   /// viewers' table without reading it, so it can neither accept a viewer nor rewrite one with all rights. A
@@ -83,6 +86,7 @@ class ApiAccounts {
   bool erase(SharedTable table, LwwRows& rows, std::string_view name, Now now);
 
   SharedWriter& writer_;
+  LoginTokens tokens_;
   RoleTables applications_{SharedTable::applications, SharedTable::viewer_applications};
   RoleTables administrators_{SharedTable::administrators, SharedTable::viewers};
 };

@@ -371,6 +371,9 @@ struct Query {
   std::string client_id;  ///< for kick, subscribe, unsubscribe and explain_delivery
   std::string filter{};   ///< for subscribe and unsubscribe; of explain_*: the topic
   mqtt::QoS qos = mqtt::QoS::at_most_once;
+  bool no_local = false;  ///< for subscribe, as are the next two
+  bool retain_as_published = false;
+  mqtt::RetainHandling retain_handling = mqtt::RetainHandling::send;
   std::string publisher{};  ///< for explain_publish and explain_delivery: a client id
   std::string node{};       ///< for explain_link: the destination
   std::shared_ptr<const broker::RateLimits> limits{};    ///< for set_rates and set_quota

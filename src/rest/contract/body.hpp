@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/result.hpp"
+#include "base/short_string.hpp"
 #include "rest/contract/endpoint.hpp"
 
 namespace meshmq::rest {
@@ -25,12 +26,22 @@ class Body {
 
   /// Empty if it is missing.
   std::string text(std::string_view name);
+  /// The same; a longer one is a failure.
+  ShortString short_text(std::string_view name) { return value_of(ShortString::of(text(name), name)); }
   /// A missing or empty one is a failure.
   std::string needed(std::string_view name);
   std::int64_t integer(std::string_view name, std::int64_t otherwise, std::int64_t min, std::int64_t max);
   bool boolean(std::string_view name, bool otherwise);
   bool has(std::string_view name) const { return find(name) != nullptr; }
   const boost::json::value* find(std::string_view name) const;
+
+  /// Keeps an error as the failure, and then returns a default value.
+  template <class T>
+  T value_of(Result<T> parsed) {
+    if (parsed) return *std::move(parsed);
+    fail(Code::bad_parameter, parsed.error().message);
+    return T();
+  }
 
   bool good() const { return code_ == Code::ok; }
   Code code() const { return code_; }

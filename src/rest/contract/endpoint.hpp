@@ -66,6 +66,11 @@ struct Endpoint {
   bool v5 = false;                                ///< `path` is below /api/v5
   bool streams_body = false;       ///< it reads Call::body_stream, whatever management.max_body_size is
   Holds body_holds = Holds::file;  ///< for a body that has no Shape
+  bool audited = true;             ///< false: not a GET, but it only reads, tests or publishes
+  std::string_view dry_run_parameter = {};  ///< with the value `true`, the call changes nothing
+  bool needs_commit = true;                 ///< false: it succeeds even if its change could not be stored
+  bool changes_password = false;            ///< open to a login with the default password
+  bool is_metrics = false;                  ///< needs credentials if prometheus.auth is on
 
   bool open_to_viewers() const {
     return credentials == Credentials::needed ? method == "GET" : credentials != Credentials::administrator;

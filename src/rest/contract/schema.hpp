@@ -17,7 +17,8 @@ enum class Holds : std::uint8_t {
   file,         ///< only the size of the request is recorded
 };
 
-/// What viewers get of a text in a response. It applies to every member with the field's name, because some objects have no Shape.
+/// What viewers get of a text in a response. It applies to every member with the field's name, because some
+/// objects have no Shape.
 enum class ForViewers : std::uint8_t {
   filtered,  ///< without configured URLs, and without the queries and errors of backends
   hidden,

@@ -8,6 +8,7 @@
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/when_committed.hpp"
 #include "admin/context/accounts.hpp"
+#include "admin/operations/administrators.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/call_audit.hpp"
@@ -93,7 +94,7 @@ void finish(const Call& call, const Result<admin::Answer>& answer) {
 }  // namespace
 
 ApiServer::ApiServer(admin::Context& context, Settings settings, Logger log)
-    : context_(context), settings_(std::move(settings)), log_(log), tokens_(settings_.token_lifetime) {}
+    : context_(context), settings_(std::move(settings)), log_(log) {}
 
 void ApiServer::handle(const http::Request& request, Now now, http::Respond respond) {
   const std::string_view target = request.target;
@@ -131,7 +132,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
 }
 
 void ApiServer::admit(const http::Request& request, Call call) {
-  const bool metrics = settings_.metrics_need_login && call.endpoint->name.ends_with("prometheus_metrics");
+  const bool metrics = settings_.metrics_need_login && call.endpoint->is_metrics;
   if (call.endpoint->credentials == Credentials::none && !metrics) return run(request, std::move(call));
   call.token = bearer_token(request.header("authorization"));
   if (!call.token.empty()) {
@@ -157,15 +158,15 @@ void ApiServer::admit(const http::Request& request, Call call) {
 
 /// False: it has been refused.
 bool ApiServer::admit_token(Call& call) {
-  const Tokens::Session* session = session_of(call.token, call.now);
-  if (session == nullptr && call.v5) {
+  const auto session = admin::find_login(context_, call.token, call.now);
+  if (!session && call.v5) {
     call.refuse(401, "BAD_TOKEN", "The token is invalid or has expired. Log in again.");
-  } else if (session == nullptr) {
+  } else if (!session) {
     // A page that asks with a token has its own way to ask for a password: no dialogue of the browser.
     http::Response response = unauthorized();
     response.headers.clear();
     call.respond(std::move(response));
-  } else if (session->change_first && !call.endpoint->name.ends_with("change_pwd")) {
+  } else if (session->must_change_password && !call.endpoint->changes_password) {
     refuse_default_password(call, session->username);
   } else {
     call.who = session->username;
@@ -175,21 +176,9 @@ bool ApiServer::admit_token(Call& call) {
   return false;
 }
 
-const Tokens::Session* ApiServer::session_of(std::string_view token, Now now) const {
-  const Tokens::Session* session = tokens_.find(token, now);
-  // Deleted, or with another password, perhaps on another node: the login is over.
-  const bool over = session != nullptr && password_hash(session->username) != session->hash;
-  return over ? nullptr : session;
-}
-
 bool ApiServer::logged_in(std::string_view token, Now now) const {
-  const Tokens::Session* session = session_of(token, now);
-  return session != nullptr && !session->change_first;
-}
-
-std::optional<std::string> ApiServer::password_hash(const std::string& username) const {
-  if (const auto known = context_.control.access().accounts().administrator(username)) return known->hash;
-  return username == context_.defaults.user.id ? std::optional(std::string()) : std::nullopt;
+  const auto session = admin::find_login(context_, token, now);
+  return session && !session->must_change_password;
 }
 
 double ApiServer::cpu_use(const admin::SystemLoad& load) {
@@ -243,8 +232,9 @@ bool ApiServer::admit_well_known(const http::Request& request, const Call& call,
 
 void ApiServer::run(const http::Request& request, Call call) {
   const admin::Audit::Acting acting(context_.audit, {call.who, call.peer});
-  const bool tests_sql = call.endpoint->name == "create_rule" && call.get("test") == "true";
-  if (changes_something(*call.endpoint) && !tests_sql) audit_call(context_.audit, request, call);
+  const std::string_view dry_run = call.endpoint->dry_run_parameter;
+  const bool is_dry_run = !dry_run.empty() && call.get(dry_run) == "true";
+  if (changes_something(*call.endpoint) && !is_dry_run) audit_call(context_.audit, request, call);
   if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
   if (!call.all_rights) {
     call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
@@ -263,13 +253,12 @@ void ApiServer::run(const http::Request& request, Call call) {
     call.body = std::move(*body);
     call.body_text = request.body;
   }
-  const std::uint64_t count = context_.control.operator_writes().count();
-  const std::string_view path = call.endpoint->path;
-  const bool deletes =
-      call.endpoint->method == "DELETE" && (path.starts_with("/retained") || path.starts_with("/delayed"));
-  call.respond = [&context = context_, count, deletes, now = call.now, v5 = call.v5,
+  const std::uint64_t count = context_.write_count();
+  const bool needs_commit = call.endpoint->needs_commit;
+  call.respond = [&context = context_, count, needs_commit, now = call.now, v5 = call.v5,
                   respond = std::move(call.respond)](http::Response response) {
-    if (!context.has_written_since(count) && !deletes) return respond(std::move(response));
+    if (!context.has_written_since(count)) return respond(std::move(response));
+    if (!needs_commit) return context.when_known(now, [response, respond] { respond(response); });
     admin::when_committed(context, now,
                           [response = std::move(response), respond, v5](const Result<void>& committed) {
                             if (committed || response.status >= 300) return respond(response);

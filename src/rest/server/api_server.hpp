@@ -20,7 +20,6 @@
 #include "rest/monitor/round_trips.hpp"
 #include "rest/monitor/week_history.hpp"
 #include "rest/server/credentials.hpp"
-#include "rest/server/tokens.hpp"
 
 namespace meshmq::rest {
 
@@ -64,19 +63,13 @@ class ApiServer {
   void ask_all(const Question& question, Now now, AllAnswered done);
 
   /// Applies new settings. Existing logins keep their expiry times.
-  void reconfigure(Settings settings) {
-    tokens_.set_lifetime(settings.token_lifetime);
-    settings_ = std::move(settings);
-  }
+  void reconfigure(Settings settings) { settings_ = std::move(settings); }
 
   admin::Context& context() { return context_; }
   const Settings& settings() const { return settings_; }
-  Tokens& tokens() { return tokens_; }
   RoundTrips& round_trips() { return round_trips_; }
   RateHistory& history() { return history_; }
   WeekHistory& week() { return week_; }
-  /// The latest creation time that this API has given to a stored ACL rule.
-  WallMillis& newest_acl_rule() { return newest_acl_rule_; }
   const admin::Context& context() const { return context_; }
   /// Percent of the machine's processors since the last call; 0 at first.
   double cpu_use(const admin::SystemLoad& load);
@@ -87,8 +80,6 @@ class ApiServer {
   }
   /// Whether the token is of a login that may look, whatever its role.
   bool logged_in(std::string_view token, Now now) const;
-  /// The hash of a user who may log in; empty: the password is in the configuration.
-  std::optional<std::string> password_hash(const std::string& username) const;
 
   // --- guessing of passwords
   /// True: it has to wait, and has been told so.
@@ -103,19 +94,15 @@ class ApiServer {
   /// Checks a request that uses the default secret. False: it has been refused.
   bool admit_well_known(const http::Request& request, const Call& call, const Credential& credential);
   bool admit_token(Call& call);
-  /// nullptr: there is none, or it is over.
-  const Tokens::Session* session_of(std::string_view token, Now now) const;
   void run(const http::Request& request, Call call);
 
   admin::Context& context_;
   Settings settings_;
   const Logger log_;
   LoginThrottle guard_;
-  Tokens tokens_;
   RoundTrips round_trips_;
   RateHistory history_;
   WeekHistory week_;
-  WallMillis newest_acl_rule_ = 0;
   std::optional<admin::SystemLoad> seen_load_;
   TimePoint next_warning_{};  ///< about the default secret
 };

@@ -46,9 +46,7 @@ std::string outcome_of_rows(const boost::json::array& rows) {
 }  // namespace
 
 bool changes_something(const Endpoint& endpoint) {
-  return endpoint.method != "GET" && !endpoint.path.starts_with("/mqtt/publish") &&
-         !endpoint.path.starts_with("/publish") && endpoint.path != "/rule_test" &&
-         endpoint.name != "explain_delivery";
+  return endpoint.method != "GET" && endpoint.audited;
 }
 
 std::string outcome_of(const http::Response& response) {

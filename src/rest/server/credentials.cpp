@@ -50,6 +50,11 @@ std::optional<Credential> basic_credential(std::string_view header) {
   return Credential{text->substr(0, colon), text->substr(colon + 1)};
 }
 
+std::string_view bearer_token(std::string_view header) {
+  constexpr std::string_view scheme = "Bearer ";
+  return header.starts_with(scheme) ? header.substr(scheme.size()) : std::string_view();
+}
+
 bool has_foreign_origin(const http::Request& request) {
   if (request.header("sec-fetch-site") == "cross-site") return true;
   const std::string_view origin = request.header("origin");

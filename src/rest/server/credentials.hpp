@@ -21,6 +21,8 @@ struct Credential {
 
 /// Parses `Authorization: Basic ...`; nullopt for any other header.
 std::optional<Credential> basic_credential(std::string_view header);
+/// Of the header `Authorization: Bearer ...`; empty for any other.
+std::string_view bearer_token(std::string_view header);
 /// Whether the request is cross-origin ([RFC 6454] Origin).
 bool has_foreign_origin(const http::Request& request);
 /// Whether the request comes from a local program, and not through a local proxy.

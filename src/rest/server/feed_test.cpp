@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/context/context_harness.hpp"
+#include "admin/operations/administrators.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rest {
@@ -133,7 +134,7 @@ TEST_F(FeedTest, TheEndOfTheLoginIsTheEndOfTheFeed) {
   const auto socket = listen_as(token);
   tick();
   EXPECT_EQ(socket->closed, 0);
-  api_.tokens().forget("boss");
+  admin::log_out(*context_, token, now_);
   tick();
   EXPECT_EQ(socket->closed, Feed::login_over);
   const auto other = listen_as(log_in());

@@ -1,8 +1,8 @@
 // Bans, and clients that are known: tables that every node has.
 
-#include "admin/context/bans.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/data/user_import.hpp"
+#include "admin/operations/bans.hpp"
+#include "admin/operations/users.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/contract/strict.hpp"
@@ -107,8 +107,7 @@ void update_user(ApiServer& api, const Call& call) {
 
 template <SubjectKind kind>
 void delete_user(ApiServer& api, const Call& call) {
-  api.context().control.access().tables().remove_user({kind, std::string(call.get(to_string(kind)))},
-                                                      call.now);
+  admin::remove_user(api.context(), {kind, std::string(call.get(to_string(kind)))}, call.now);
   call.ok();
 }
 

@@ -1,33 +1,26 @@
 // Login, and the accounts of administrators and applications.
 
 #include "admin/context/accounts.hpp"
-#include "node/access/access_admin.hpp"
+#include "admin/operations/administrators.hpp"
+#include "admin/operations/api_keys.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
+#include "rest/v4/account_fields.hpp"
 
 namespace meshmq::rest {
 
 namespace {
 
-std::string new_token(admin::Context& context) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (const char c : context.control.access().salt() + context.control.access().salt()) {
-    const auto byte = static_cast<unsigned char>(c);
-    text += {digits[byte >> 4], digits[byte & 15]};
-  }
-  return text;
-}
-
-node::Role read_role(Body& body, node::Role otherwise) {
-  if (!body.has("role")) return otherwise;
-  const auto role = admin::parse_role(body.text("role"));
-  if (!role) body.fail(Code::bad_parameter, role.error().message);
-  return role.value_or(node::Role::viewer);
-}
-
-void refuse_user_change(const Call& call, const Error& error) {
-  call.fail(error.code == Errc::not_found ? Code::no_user : Code::admin_stays, error.message);
+void change_admin(ApiServer& api, const Call& call, const std::string& username,
+                  const admin::AdministratorChange& wanted) {
+  admin::put_administrator(
+      api.context(), username, wanted, call.now, [call](const admin::Checked<void>& done) {
+        if (done) return call.ok();
+        const admin::FieldError& error = done.error();
+        if (error.code == Errc::already_exists) return call.fail(Code::user_exists, error.message);
+        if (error.code == Errc::not_found) return call.fail(Code::no_user, error.message);
+        call.fail(error.field == "role" ? Code::admin_stays : Code::empty_password, error.message);
+      });
 }
 
 // ---------------------------------------------------------------- logging in
@@ -40,24 +33,17 @@ void log_in(ApiServer& api, const Call& call) {
   if (username.empty() || password.empty())
     return call.fail(Code::empty_password, "Username or password undefined");
   if (api.slow_down(call, {LoginAccount::Kind::user, username})) return;
-  admin::check_administrator(api.context(), username, password, [&api, call, username](admin::Login login) {
-    if (login == admin::Login::wrong) {
+  const Duration lifetime = api.settings().token_lifetime;
+  admin::log_in(api.context(), username, password, lifetime, call.now, [=, &api](const auto& login) {
+    if (!login) {
       api.failed(call, {LoginAccount::Kind::user, username});
       return call.fail(Code::wrong_password, "Password Error");
     }
     api.succeeded(call, {LoginAccount::Kind::user, username});
-    const std::string token = new_token(api.context());
-    const bool change_first = login == admin::Login::change_first;
-    api.tokens().add(token,
-                     {.username = username,
-                      .hash = api.password_hash(username).value_or(std::string()),
-                      .until = {},
-                      .change_first = change_first},
-                     call.now);
-    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(api.tokens().lifetime());
-    Call::Members members = {{"token", token},
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(lifetime);
+    Call::Members members = {{"token", login->token},
                              {"expires_in", seconds.count()},
-                             {"change_password", change_first},
+                             {"change_password", login->must_change_password},
                              {"role", to_string(admin::role_of(api.context(), username))}};
     if (call.v5) {
       members.emplace_back("version", api.context().host.version());
@@ -68,19 +54,8 @@ void log_in(ApiServer& api, const Call& call) {
 }
 
 void log_out(ApiServer& api, const Call& call) {
-  api.tokens().end(call.token);
+  admin::log_out(api.context(), call.token, call.now);
   call.ok();
-}
-
-/// Ends the user's logins.
-void set_password(ApiServer& api, const Call& call, const std::string& username,
-                  const std::string& password) {
-  admin::put_administrator(api.context(), username, {.password = password}, call.now,
-                           [&api, call, username](const Result<void>& done) {
-                             if (!done) return call.fail(Code::unknown, done.error().message);
-                             api.tokens().forget(username);
-                             call.ok();
-                           });
 }
 
 void change_password(ApiServer& api, const Call& call) {
@@ -103,7 +78,7 @@ void change_password(ApiServer& api, const Call& call) {
                                    return call.refuse(400, "ERROR_PWD_NOT_MATCH", "old_pwd is wrong");
                                  return call.fail(Code::wrong_password, "Password Error");
                                }
-                               set_password(api, call, username, new_password);
+                               change_admin(api, call, username, {.password = new_password});
                              });
 }
 
@@ -119,56 +94,32 @@ void list_admins(ApiServer& api, const Call& call) {
 void add_admin(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string username = body.text("username");
-  const admin::NewPassword wanted{.password = body.text("password"),
-                                  .tags = body.text("tags"),
-                                  .add = true,
-                                  .role = read_role(body, node::Role::administrator)};
+  const admin::AdministratorChange wanted{.password = body.text("password"),
+                                          .tags = optional_text(body, "tags"),
+                                          .role = optional_role(body),
+                                          .add = true};
   if (!body.good()) return call.fail(body.code(), body.problem());
-  admin::put_administrator(api.context(), username, wanted, call.now, [call](const Result<void>& done) {
-    if (done) return call.ok();
-    const bool known = done.error().code == Errc::already_exists;
-    call.fail(known ? Code::user_exists : Code::empty_password, done.error().message);
-  });
+  change_admin(api, call, username, wanted);
 }
 
 void update_admin(ApiServer& api, const Call& call) {
   Body body(call.body.get());
-  const std::string username(call.get("username"));
-  const std::string tags = body.text("tags");
-  const bool another_password = body.has("password");
-  const std::string password = another_password ? body.needed("password") : "";
-  if (password == admin::well_known_password)
+  admin::AdministratorChange wanted{.tags = optional_text(body, "tags")};
+  if (body.has("password")) wanted.password = body.needed("password");
+  if (wanted.password == admin::well_known_password)
     body.fail(Code::bad_parameter, "the new password must differ from the current and the default password");
-  const node::Role role = read_role(body, node::Role::viewer);
-  if (!another_password && !body.has("tags") && !body.has("role"))
+  wanted.role = optional_role(body);
+  if (!wanted.password && !wanted.tags && !wanted.role)
     body.fail(Code::missing_parameter, "tags or password is missing");
   if (!body.good()) return call.fail(body.code(), body.problem());
-  if (body.has("role")) {
-    const auto set = admin::set_role(api.context(), username, role, call.now);
-    if (!set) return refuse_user_change(call, set.error());
-  }
-  node::ApiAccounts& accounts = api.context().control.access().accounts();
-  auto user = accounts.administrator(username);
-  const bool first = (another_password || body.has("role")) && username == api.context().defaults.user.id;
-  if (!user && !first) return call.fail(Code::no_user, "Username Not Found");
-  if (user && body.has("tags")) {
-    user->tags = tags;
-    accounts.put_administrator(username, *user, call.now);
-  }
-  another_password ? set_password(api, call, username, password) : call.ok();
+  change_admin(api, call, std::string(call.get("username")), wanted);
 }
 
 void delete_admin(ApiServer& api, const Call& call) {
-  const std::string username(call.get("username"));
-  // Only meshmq_ctl may delete the last administrator: it can make the next one.
-  if (username != api.context().defaults.user.id) {
-    const auto allowed = admin::may_lose_rights(api.context(), username);
-    if (!allowed) return refuse_user_change(call, allowed.error());
-  }
-  const auto deleted = admin::delete_administrator(api.context(), username, call.now);
-  if (!deleted) return refuse_user_change(call, deleted.error());
-  api.tokens().forget(username);
-  call.ok();
+  const auto done = admin::remove_administrator(api.context(), std::string(call.get("username")),
+                                                /*even_last=*/false, call.now);
+  if (done) return call.ok();
+  call.fail(done.error().code == Errc::not_found ? Code::no_user : Code::admin_stays, done.error().message);
 }
 
 // ---------------------------------------------------------------- applications
@@ -185,42 +136,38 @@ void show_application(ApiServer& api, const Call& call) {
   call.ok(admin::application_json(id, *application));
 }
 
-/// What the body says of one.
-void read_application(Body& body, node::Application& application) {
-  constexpr std::int64_t seconds_max = INT64_MAX / 1000;
-  if (body.has("name")) application.name = body.text("name");
-  if (body.has("desc")) application.description = body.text("desc");
-  application.enabled = body.boolean("status", application.enabled);
-  application.expires_s = body.integer("expired", application.expires_s, 0, seconds_max);
-  application.role = read_role(body, application.role);
+admin::ApiKeyChange read_application(Body& body) {
+  admin::ApiKeyChange wanted{.name = optional_text(body, "name"),
+                             .description = optional_text(body, "desc"),
+                             .enabled = optional_flag(body, "status"),
+                             .role = optional_role(body)};
+  if (body.has("expired")) wanted.expires_s = body.integer("expired", 0, 0, INT64_MAX / 1000);
+  return wanted;
 }
 
 void add_application(ApiServer& api, const Call& call) {
   Body body(call.body.get());
   const std::string id = body.needed("app_id");
-  node::Application application;
-  application.secret = body.text("secret");
-  read_application(body, application);
+  const ShortString secret = body.short_text("secret");
+  const admin::ApiKeyChange wanted = read_application(body);
   if (!body.good()) return call.fail(body.code(), body.problem());
-  const auto secret = admin::add_application(api.context(), id, application, call.now);
-  if (!secret) return call.fail(Code::bad_parameter, secret.error().message);
-  call.ok(Json::object({{"secret", *secret}}));
+  const auto key = admin::add_api_key(api.context(), id, secret, wanted, call.now);
+  if (!key) return call.fail(Code::bad_parameter, key.error().message);
+  call.ok(Json::object({{"secret", key->secret}}));
 }
 
 void update_application(ApiServer& api, const Call& call) {
   Body body(call.body.get());
-  const std::string id(call.get("appid"));
-  auto application = admin::application_of(api.context(), id);
-  if (!application) return call.fail(Code::unknown, "not_found");
-  read_application(body, *application);
+  const admin::ApiKeyChange wanted = read_application(body);
   if (!body.good()) return call.fail(body.code(), body.problem());
-  const auto stored = admin::store_application(api.context(), id, *application, call.now);
-  stored ? call.ok() : call.fail(Code::admin_stays, stored.error().message);
+  const auto key = admin::update_api_key(api.context(), std::string(call.get("appid")), wanted, call.now);
+  if (key) return call.ok();
+  key.error().code == Errc::not_found ? call.fail(Code::unknown, "not_found")
+                                      : call.fail(Code::admin_stays, key.error().message);
 }
 
 void delete_application(ApiServer& api, const Call& call) {
-  const bool found =
-      api.context().control.access().accounts().remove_application(call.get("appid"), call.now);
+  const bool found = admin::remove_api_key(api.context(), call.get("appid"), call.now);
   found ? call.ok() : call.fail(Code::unknown, "not_found");
 }
 
@@ -228,11 +175,12 @@ constexpr Endpoint account_rows[] = {
     {.method = "POST",
      .path = "/auth",
      .name = "auth_user",
-     .help = "Log in; the token is valid on this node, as `Authorization: Bearer`",
+     .help = "Log in; the token is valid on all nodes, as `Authorization: Bearer`",
      .run = log_in,
      .data = "Token",
      .body = "Password",
-     .credentials = Credentials::none},
+     .credentials = Credentials::none,
+     .needs_commit = false},
     {.method = "DELETE",
      .path = "/auth",
      .name = "logout_user",
@@ -245,7 +193,8 @@ constexpr Endpoint account_rows[] = {
      .help = "Change a password and invalidate the user's tokens; viewers can change only their own",
      .run = change_password,
      .body = "PasswordChange",
-     .credentials = Credentials::any_role},
+     .credentials = Credentials::any_role,
+     .changes_password = true},
     {.method = "GET",
      .path = "/users",
      .name = "list_users",
@@ -267,7 +216,7 @@ constexpr Endpoint account_rows[] = {
     {.method = "DELETE",
      .path = "/users/:username",
      .name = "delete_user",
-     .help = "Delete a dashboard user and invalidate the user's tokens on this node",
+     .help = "Delete a dashboard user and invalidate the user's tokens",
      .run = delete_admin},
     {.method = "GET",
      .path = "/apps",

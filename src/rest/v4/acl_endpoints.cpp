@@ -3,16 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "admin/context/acl_json.hpp"
-#include "admin/context/client_access.hpp"
 #include "admin/context/formats.hpp"
+#include "admin/operations/acl.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/strict.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::rest {
 
@@ -33,17 +31,13 @@ std::pair<std::string, Json> acl_subject_member(const Subject& subject) {
   return {std::string(to_string(subject.kind)), subject.name};
 }
 
-/// Without a name, a rule applies to all clients. So a name that is empty or null must be an error.
+/// Without a name, a rule applies to all clients. An empty name is kept, and refused later.
 Subject read_acl_subject(Body& body) {
   if (body.has("clientid") + body.has("username") + body.has("all") > 1)
     body.fail(Code::bad_parameter, "give only one of clientid, username and all");
   if (body.has("all") && body.text("all") != "$all") body.fail(Code::bad_parameter, "all must be $all");
   for (const SubjectKind kind : {SubjectKind::client_id, SubjectKind::username}) {
-    if (!body.has(to_string(kind))) continue;
-    Subject subject{kind, body.text(to_string(kind))};
-    if (subject.name.empty() || subject.name.size() > 0xFFFF)
-      body.fail(Code::bad_parameter, "the name must be 1 to 65535 bytes long");
-    return subject;
+    if (body.has(to_string(kind))) return {kind, body.text(to_string(kind))};
   }
   return {SubjectKind::everybody, {}};
 }
@@ -71,8 +65,8 @@ Json stored_acl_json(const StoredAcl& entry) {
   return Json::object(stored_acl_members(entry));
 }
 
-Json added_acl_json(const StoredAcl& entry) {
-  Call::Members members = stored_acl_members(entry);
+Json added_acl_json(const admin::NewAclRule& added) {
+  Call::Members members = stored_acl_members(added.entry());
   members.emplace_back("result", "ok");
   return Json::object(members);
 }
@@ -88,52 +82,30 @@ void list_stored_acl(ApiServer& api, const Call& call) {
   answer_page(api, call, std::move(found), stored_acl_json);
 }
 
-StoredAcl read_stored_acl(Body& body) {
-  node::AclKey key{read_acl_subject(body), body.needed("topic")};
-  const auto where = broker::AclTopic::from_text(key.topic);
-  if (!topic::is_valid_filter(where.filter))
-    body.fail(Code::bad_parameter, "topic must be a valid topic filter");
-  if (!where.unknown_placeholder().empty()) body.fail(Code::bad_parameter, unknown_placeholder_error(where));
-  const auto action = admin::action_of(body.needed("action"));
-  if (!action) body.fail(Code::bad_parameter, "action must be pub, sub or pubsub");
-  const std::string verdict = body.needed("access");
-  if (verdict != "allow" && verdict != "deny") body.fail(Code::bad_parameter, "access must be allow or deny");
-  return {std::move(key),
-          node::AclRow{.action = action.value_or(broker::AclAction::pubsub), .allow = verdict == "allow"}};
-}
-
-/// The newest rule takes precedence, so rules for one subject need distinct times even within a millisecond.
-void put_stored_acl(ApiServer& api, std::vector<StoredAcl>& entries, Now now) {
-  WallMillis& newest = api.newest_acl_rule();
-  const WallMillis first = std::max(now.wall, newest + 1);
-  std::map<Subject, WallMillis> earlier;
-  for (auto& [key, row] : entries) {
-    row.created_at = first + earlier[key.subject]++;
-    newest = std::max(newest, row.created_at);
-    stored_acl(api).put_acl_rule(key.subject, key.topic, row, now);
-  }
-}
-
 /// A batch is stored entirely or not at all: without one of its deny rules, the rest could allow too much.
 void add_stored_acl(ApiServer& api, const Call& call) {
   const boost::json::array* batch = call.body->if_array();
-  std::vector<StoredAcl> entries;
+  std::vector<admin::NewAclRule> entries;
   for (const auto& item : batch ? std::span(batch->data(), batch->size()) : std::span(call.body.get(), 1)) {
     Body body = strict_body(&item, "AclRule");
-    entries.push_back(read_stored_acl(body));
-    if (body.good()) continue;
-    return call.fail(body.code(),
-                     batch ? fmt::format("rule {}: {}", entries.size(), body.problem()) : body.problem());
+    const auto entry = admin::NewAclRule::of(
+        {read_acl_subject(body), body.needed("topic"), body.needed("action"), body.needed("access")});
+    if (!entry) body.fail(Code::bad_parameter, entry.error().message);
+    if (!body.good()) {
+      return call.fail(body.code(), batch ? fmt::format("rule {}: {}", entries.size() + 1, body.problem())
+                                          : body.problem());
+    }
+    entries.push_back(*entry);
   }
-  put_stored_acl(api, entries, call.now);
+  admin::add_acl_rules(api.context(), entries, call.now);
   std::reverse(entries.begin(), entries.end());
   call.ok(batch ? Json::array(entries, added_acl_json) : added_acl_json(entries.front()));
 }
 
 template <SubjectKind kind>
 void delete_stored_acl(ApiServer& api, const Call& call) {
-  stored_acl(api).remove_acl_rule({kind, std::string(call.get(to_string(kind)))}, call.get("topic"),
-                                  call.now);
+  admin::remove_acl_rule(api.context(), {kind, std::string(call.get(to_string(kind)))}, call.get("topic"),
+                         call.now);
   call.ok();
 }
 
@@ -159,14 +131,11 @@ void put_ordered_acl(ApiServer& api, const Call& call) {
   if (!body.good()) return call.fail(body.code(), body.problem());
   const auto list = admin::parse_acl_rules(*body.find("rules"));
   if (!list) return call.fail(Code::bad_parameter, list.error().message);
-  if (call.endpoint->method == "POST" && stored_acl(api).acl_list(subject))
-    return call.fail(Code::user_exists, "this ACL list already exists");
-  if (list->empty()) {
-    stored_acl(api).remove_acl_list(subject, call.now);
-  } else if (const auto stored = admin::put_acl_list(api.context(), subject, *list, call.now); !stored) {
-    return call.fail(Code::bad_parameter, stored.error().message);
-  }
-  call.ok();
+  const auto stored = admin::put_or_remove_acl_list(api.context(), {subject, *list},
+                                                    call.endpoint->method == "PUT", call.now);
+  if (stored) return call.ok();
+  call.fail(stored.error().code == Errc::already_exists ? Code::user_exists : Code::bad_parameter,
+            stored.error().message);
 }
 
 constexpr Parameter acl_clientid_query[] = {page_parameters[0],

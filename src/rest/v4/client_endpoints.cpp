@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "admin/context/formats.hpp"
+#include "admin/operations/acl.hpp"
+#include "admin/operations/clients.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "rest/v4/client_filter.hpp"
@@ -114,13 +116,8 @@ void look_up_client_on_node(ApiServer& api, const Call& call) {
 // ---------------------------------------------------------------- one client
 
 void kick(ApiServer& api, const Call& call) {
-  // Any node finds the one that has it.
-  api.context().query(node::QueryKind::kick, std::string(call.get("clientid")), call.now,
-                      [call](const std::vector<node::QueryReply>& replies) {
-                        const bool kicked = std::any_of(replies.begin(), replies.end(),
-                                                        [](const auto& reply) { return reply.done; });
-                        kicked ? call.ok() : call.fail(Code::not_online, "not_found");
-                      });
+  admin::kick_client(api.context(), std::string(call.get("clientid")), call.now,
+                     [call](bool found) { found ? call.ok() : call.fail(Code::not_online, "not_found"); });
 }
 
 /// Clients keep rules, not decisions: `trace explain` tells what holds for a topic.
@@ -132,10 +129,11 @@ void show_acl_cache(ApiServer& api, const Call& call) {
   });
 }
 void clean_acl_cache(ApiServer& api, const Call& call) {
-  const std::string client_id(call.get("clientid"));
-  std::vector<std::string> words = {"acl", "cache-clean", client_id.empty() ? "all" : client_id};
-  if (!call.get("node").empty()) words = {"acl", "cache-clean", "node", std::string(call.get("node"))};
-  answer_command(api, call, api.context().name, std::move(words));
+  const broker::Forgetting what{.client_id = std::string(call.get("clientid")), .acl_only = true};
+  admin::clear_access_cache(api.context(), what, std::string(call.get("node")), call.now,
+                            [call](const Result<void>& done) {
+                              done ? call.ok() : call.fail(Code::unknown, done.error().message);
+                            });
 }
 
 constexpr Parameter client_list_parameters[] = {

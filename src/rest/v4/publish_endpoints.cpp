@@ -5,14 +5,11 @@
 #include <utility>
 #include <vector>
 
-#include "broker/contract/topic_check.hpp"
-#include "mqtt/message.hpp"
-#include "node/access/access_admin.hpp"
+#include "admin/operations/messages.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/server/api_server.hpp"
+#include "rest/v4/subscription_changes.hpp"
 #include "sasl/base64.hpp"
-#include "topic/filter.hpp"
-#include "topic/shared_filter.hpp"
 
 namespace meshmq::rest {
 
@@ -93,85 +90,55 @@ node::Submissions::Done answer_when_committed(const std::vector<std::string>& to
   };
 }
 
+void fail_publish(Body& body, const admin::FieldError& error) {
+  if (error.field != "topic") return body.fail(Code::bad_parameter, error.message);
+  body.fail(Code::bad_topic, error.code == Errc::malformed ? "bad_topic" : error.message);
+}
+
 void publish_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
   Body body(value);
   const std::vector<std::string> topics = topics_of(body);
-  const std::string payload = payload_of(body);
-  const std::string client_id = body.text("clientid");
-  const auto qos = body.integer("qos", 0, 0, 2);
-  const bool retain = body.boolean("retain", false);
-  bool valid = !topics.empty();
-  for (const std::string& topic : topics) valid = valid && topic::is_valid_name(topic);
-  if (!valid) body.fail(Code::bad_topic, "bad_topic");
+  admin::MessageRequest request{.payload = payload_of(body),
+                                .publisher = body.short_text("clientid"),
+                                .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
+                                .retain = body.boolean("retain", false)};
+  if (topics.empty()) body.fail(Code::bad_topic, "bad_topic");
+  std::vector<mqtt::MessagePtr> messages;
   for (const std::string& topic : topics) {
-    const std::string_view fault = broker::topic_fault(api.context().control.access().config().broker, topic);
-    if (valid && !fault.empty()) body.fail(Code::bad_topic, std::string(fault));
+    request.topic = topic;
+    const auto message = admin::make_message(api.context().control, request, now);
+    message ? messages.push_back(*message) : fail_publish(body, message.error());
   }
-  if (client_id.size() > 0xFFFF) body.fail(Code::bad_parameter, "clientid must be at most 65535 bytes long");
   if (!body.good()) return finished(outcome_of(body, joined(topics), {}));
   const auto answer = answer_when_committed(topics, finished);
-  for (const std::string& topic : topics) {
-    const mqtt::MessagePtr message = mqtt::Message::make({.topic = topic,
-                                                          .payload = payload,
-                                                          .publisher = client_id,
-                                                          .qos = static_cast<mqtt::QoS>(qos),
-                                                          .retain = retain,
-                                                          .created_at = now.wall});
+  for (const mqtt::MessagePtr& message : messages)
     api.context().control.submissions().submit(message, broker::Origin::api, answer, now);
-  }
 }
 
-/// The node where the client is connected does it.
-void change_one(ApiServer& api, const std::string& verb, Outcome so_far, Params params, Now now,
-                const Finished& finished) {
-  api.ask_all({verb, std::move(params)}, now,
-              [finished, so_far = std::move(so_far)](const Gathered& gathered) mutable {
-                const Report* failed = gathered.failure();
-                bool found = false;
-                for (const auto& [node, report] : gathered.reports) found = found || !report.rows.empty();
-                if (failed != nullptr) {
-                  so_far.code = failed->code;
-                  so_far.message = failed->message;
-                } else if (!found) {
-                  so_far.code = Code::not_online;
-                  so_far.message = "channel_not_found";
-                }
-                finished(std::move(so_far));
-              });
-}
-
-/// One filter behind the other; the first failure ends it.
-void change_next(ApiServer& api, const std::string& verb, std::vector<std::string> topics, Outcome so_far,
-                 const std::string& qos, Now now, const Finished& finished) {
-  if (topics.empty() || so_far.code != Code::ok) return finished(std::move(so_far));
-  Params params = {{"clientid", so_far.client_id}, {"topic", topics.front()}, {"qos", qos}};
-  topics.erase(topics.begin());
-  change_one(api, verb, std::move(so_far), std::move(params), now,
-             [&api, verb, topics, qos, now, finished](Outcome outcome) {
-               change_next(api, verb, topics, std::move(outcome), qos, now, finished);
-             });
-}
-
-void change(ApiServer& api, const std::string& verb, const boost::json::value* value, Now now,
+void change(ApiServer& api, bool subscribes, const boost::json::value* value, Now now,
             const Finished& finished) {
   Body body(value);
   const std::vector<std::string> topics = topics_of(body);
   const std::string client_id = body.needed("clientid");
-  const auto qos = body.integer("qos", 0, 0, 2);
-  bool valid = !topics.empty();
-  for (const std::string& topic : topics)
-    valid = valid && (topic::is_shared(topic) ? topic::parse_shared(topic).has_value()
-                                              : topic::is_valid_filter(topic));
-  if (!valid) body.fail(Code::bad_topic, "bad_topic");
-  change_next(api, verb, topics, outcome_of(body, joined(topics), client_id), std::to_string(qos), now,
-              finished);
+  const auto qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2));
+  if (topics.empty()) body.fail(Code::bad_topic, "bad_topic");
+  std::vector<admin::SubscriptionChange> changes;
+  for (const std::string& topic : topics) {
+    changes.push_back({subscribes, client_id, topic, qos});
+    if (!changes.back().check()) body.fail(Code::bad_topic, "bad_topic");
+  }
+  if (!body.good()) return finished(outcome_of(body, joined(topics), client_id));
+  change_subscriptions(api, std::move(changes), now,
+                       [finished, all = joined(topics), client_id](const Report& report) {
+                         finished({report.code, report.message, all, client_id});
+                       });
 }
 
 void subscribe_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
-  change(api, "subscribe", value, now, finished);
+  change(api, /*subscribes=*/true, value, now, finished);
 }
 void unsubscribe_one(ApiServer& api, const boost::json::value* value, Now now, const Finished& finished) {
-  change(api, "unsubscribe", value, now, finished);
+  change(api, /*subscribes=*/false, value, now, finished);
 }
 
 // ---------------------------------------------------------------- one, many
@@ -207,7 +174,8 @@ constexpr Endpoint publish_rows[] = {
      .name = "mqtt_publish",
      .help = "Publish a message to the cluster",
      .run = one<publish_one>,
-     .body = "Publish"},
+     .body = "Publish",
+     .audited = false},
     {.method = "POST",
      .path = "/mqtt/subscribe",
      .name = "mqtt_subscribe",
@@ -226,7 +194,8 @@ constexpr Endpoint publish_rows[] = {
      .help = "Publish a batch of messages",
      .run = many<publish_one>,
      .data = "[Outcome]",
-     .body = "[Publish]"},
+     .body = "[Publish]",
+     .audited = false},
     {.method = "POST",
      .path = "/mqtt/subscribe_batch",
      .name = "mqtt_subscribe_batch",

@@ -1,6 +1,7 @@
 // Messages that wait: retained ones for subscribers, delayed ones for their time. Every node has all of them.
 
 #include "admin/context/formats.hpp"
+#include "admin/operations/messages.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "sasl/base64.hpp"
@@ -40,11 +41,10 @@ void show_retained(ApiServer& api, const Call& call) {
 }
 
 void delete_retained(ApiServer& api, const Call& call) {
-  const std::string name(call.get("topic"));
-  // A filter would delete more than the path names.
-  if (!topic::is_valid_name(name)) return call.fail(Code::bad_topic, "bad_topic");
-  const std::size_t count = api.context().control.messages().clean_retained(name, call.now);
-  count == 0 ? call.fail(Code::unknown, "not_found") : call.ok();
+  const auto removed = admin::remove_retained(api.context(), std::string(call.get("topic")), call.now);
+  if (removed) return call.ok();
+  removed.error().code == Errc::not_found ? call.fail(Code::unknown, "not_found")
+                                          : call.fail(Code::bad_topic, "bad_topic");
 }
 
 Json delayed_row(const node::DelayedMessage& waiting) {
@@ -60,7 +60,7 @@ void list_delayed(ApiServer& api, const Call& call) {
 }
 
 void delete_delayed(ApiServer& api, const Call& call) {
-  const bool found = api.context().control.messages().delayed().erase(call.get("id"), call.now);
+  const bool found = admin::remove_delayed(api.context(), call.get("id"), call.now);
   found ? call.ok() : call.fail(Code::unknown, "not_found");
 }
 

@@ -8,6 +8,7 @@
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "rest/v4/node_reports.hpp"
+#include "rest/v4/subscription_changes.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -50,31 +51,6 @@ Json row_of(const std::string& node, const broker::SubscriptionInfo& s) {
 
 void report_subscriptions(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
   report_subscriptions_as(row_of, api, question, now, done);
-}
-
-/// For a client that is connected here. `subscribe` and `unsubscribe`: one value if it was.
-void report_change(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  const auto param = [&question](std::string_view name) {
-    const auto found = question.params.find(name);
-    return found == question.params.end() ? std::string() : found->second;
-  };
-  node::Query query;
-  query.kind = question.name == "subscribe" ? node::QueryKind::subscribe : node::QueryKind::unsubscribe;
-  query.client_id = param("clientid");
-  query.filter = param("topic");
-  const std::string qos = param("qos");
-  query.qos = qos == "2"   ? mqtt::QoS::exactly_once
-              : qos == "1" ? mqtt::QoS::at_least_once
-                           : mqtt::QoS::at_most_once;
-  api.context().ask_workers(std::move(query), now, [done](const std::vector<node::QueryReply>& replies) {
-    const auto found =
-        std::find_if(replies.begin(), replies.end(), [](const auto& reply) { return reply.done; });
-    if (found == replies.end()) return done(Report{});
-    const bool gone = found->reason == mqtt::ReasonCode::no_subscription_existed;
-    if (mqtt::is_error(found->reason) && !gone)
-      return done(Report::failure(Code::bad_topic, std::string(to_string(found->reason))));
-    done(Report::one(Json("ok")));
-  });
 }
 
 void list_subscriptions(ApiServer& api, const Call& call) {
@@ -131,8 +107,10 @@ constexpr Endpoint subscription_rows[] = {
      .data = "[Subscription]"},
 };
 
-constexpr Reporter subscription_reports[] = {
-    {"subscriptions", report_subscriptions}, {"subscribe", report_change}, {"unsubscribe", report_change}};
+constexpr Reporter subscription_reports[] = {{"subscriptions", report_subscriptions},
+                                             {"subscribe", report_subscription_change},
+                                             {"subscribe_with_options", report_subscription_change},
+                                             {"unsubscribe", report_subscription_change}};
 
 }  // namespace
 

@@ -6,7 +6,7 @@
 #include <map>
 
 #include "admin/commands/explain.hpp"
-#include "admin/commands/traces.hpp"
+#include "admin/operations/traces.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/contract/number.hpp"
 #include "rest/server/api_server.hpp"
@@ -226,7 +226,8 @@ constexpr Endpoint trace_rows[] = {
      .run = explain_delivery,
      .data = "DeliveryExplanation",
      .body = "ExplainDelivery",
-     .credentials = Credentials::any_role},
+     .credentials = Credentials::any_role,
+     .audited = false},
 };
 
 constexpr Reporter trace_reports[] = {{"trace_sizes", report_sizes}, {"trace_log", report_log}};

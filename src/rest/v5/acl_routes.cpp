@@ -1,8 +1,8 @@
 // The built-in ACL lists, below /api/v5/authorization/sources.
 
-#include <map>
+#include <vector>
 #include "admin/context/acl_json.hpp"
-#include "admin/context/client_access.hpp"
+#include "admin/operations/acl.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v5/answers.hpp"
@@ -32,12 +32,10 @@ void refuse_unknown_list(const Call& call) {
   call.refuse(404, "NOT_FOUND", fmt::format("{} has no ACL list", call.get("name")));
 }
 
-Result<broker::AclRules> read_acl_list(ApiServer& api, const node::Subject& owner, const Body& body) {
+Result<broker::AclRules> read_acl_list(const Body& body) {
   if (!body.good()) return fail(Errc::invalid_argument, body.problem());
   if (!body.has("rules")) return fail(Errc::invalid_argument, "rules is missing");
-  return admin::parse_acl_rules(*body.find("rules")).and_then([&](const broker::AclRules& rules) {
-    return admin::check_acl_list(api.context(), owner, rules).map([&] { return rules; });
-  });
+  return admin::parse_acl_rules(*body.find("rules"));
 }
 
 void get_acl_lists(ApiServer& api, const Call& call) {
@@ -52,21 +50,17 @@ void get_acl_lists(ApiServer& api, const Call& call) {
 
 void post_acl_lists(ApiServer& api, const Call& call) {
   if (!call.body->is_array()) return bad_request(call, "the body must be a list");
-  node::AccessTables& tables = api.context().control.access().tables();
   const node::SubjectKind kind = acl_owner(call).kind;
-  std::map<node::Subject, broker::AclRules> lists;
+  std::vector<node::AclListEntry> lists;
   for (const boost::json::value& item : call.body->get_array()) {
     Body body(&item);
     const node::Subject owner{kind, body.needed(to_string(kind))};
-    const auto rules = read_acl_list(api, owner, body);
+    const auto rules = read_acl_list(body);
     if (!rules)
       return bad_request(call, fmt::format("entry {}: {}", lists.size() + 1, rules.error().message));
-    if (tables.acl_list(owner))
-      return call.refuse(409, "ALREADY_EXISTS", owner.name + " already has an ACL list");
-    if (!lists.emplace(owner, *rules).second) return bad_request(call, owner.name + " appears twice");
+    lists.emplace_back(owner, *rules);
   }
-  for (const auto& [owner, rules] : lists) tables.put_acl_list(owner, rules, call.now);
-  call.ok();
+  answer_result(call, admin::add_acl_lists(api.context(), lists, call.now));
 }
 
 void get_acl_list(ApiServer& api, const Call& call) {
@@ -81,15 +75,14 @@ void set_acl_list(ApiServer& api, const Call& call) {
   const node::Subject owner = acl_owner(call);
   if (const std::string_view key = to_string(owner.kind); body.has(key) && body.text(key) != owner.name)
     return bad_request(call, fmt::format("{} differs from the one in the path", key));
-  const auto rules = read_acl_list(api, owner, body);
+  const auto rules = read_acl_list(body);
   if (!rules) return bad_request(call, rules.error().message);
-  api.context().control.access().tables().put_acl_list(owner, *rules, call.now);
-  call.ok();
+  answer_result(call, admin::put_acl_list(api.context(), owner, *rules, call.now));
 }
 
 void erase_acl_list(ApiServer& api, const Call& call) {
   const node::Subject owner = acl_owner(call);
-  const bool existed = api.context().control.access().tables().remove_acl_list(owner, call.now);
+  const bool existed = admin::remove_acl_list(api.context(), owner, call.now);
   existed || owner.name.empty() ? call.ok() : refuse_unknown_list(call);
 }
 

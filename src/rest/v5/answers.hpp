@@ -14,6 +14,19 @@ inline void bad_request(const Call& call, std::string_view message) {
   call.refuse(400, "BAD_REQUEST", message);
 }
 
+/// The usual status for the error of an operation.
+inline void refuse_with(const Call& call, const Error& error) {
+  if (error.code == Errc::not_found) return call.refuse(404, "NOT_FOUND", error.message);
+  if (error.code == Errc::already_exists) return call.refuse(409, "ALREADY_EXISTS", error.message);
+  bad_request(call, error.message);
+}
+
+/// Status 204, or the error.
+template <class Value, class Failure>
+void answer_result(const Call& call, const tl::expected<Value, Failure>& result) {
+  result ? call.ok() : refuse_with(call, result.error());
+}
+
 /// Whether the text contains the value of a `like_` parameter, if that is given.
 inline bool is_like(const Call& call, std::string_view parameter, std::string_view text) {
   return text.find(call.get(parameter)) != std::string_view::npos;

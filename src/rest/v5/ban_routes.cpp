@@ -1,8 +1,8 @@
 // /api/v5/banned.
 
 #include <algorithm>
-#include "admin/context/bans.hpp"
 #include "admin/context/rfc3339.hpp"
+#include "admin/operations/bans.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v5/answers.hpp"

@@ -103,7 +103,8 @@ constexpr Endpoint prometheus_route_rows[] = {
      .run = get_prometheus_stats,
      .query = mode_parameters,
      .credentials = Credentials::none,
-     .media = exposition_type},
+     .media = exposition_type,
+     .is_metrics = true},
 };
 
 }  // namespace

@@ -2,60 +2,32 @@
 
 #include <algorithm>
 #include <memory>
-#include "broker/contract/topic_check.hpp"
-#include "mqtt/message.hpp"
-#include "mqtt/properties.hpp"
+#include "admin/operations/messages.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v5/answers.hpp"
 #include "rest/v5/routes.hpp"
 #include "sasl/base64.hpp"
-#include "topic/delayed_topic.hpp"
-#include "topic/filter.hpp"
 
 namespace meshmq::rest::v5 {
 
 namespace {
 
-/// Subscribers would close their connections over anything else.
-bool is_mqtt_string(std::string_view text) {
-  return text.size() <= 0xFFFF && topic::is_valid_utf8(text) && text.find('\0') == std::string_view::npos;
-}
-
 void reject(Body& body, std::string_view name, std::string_view expected) {
   body.fail(Code::bad_parameter, fmt::format("{} must be {}", name, expected));
 }
 
-void read_user_properties(Body& properties, std::string& encoded) {
+void read_user_properties(Body& properties, admin::MessageRequest& request) {
   const boost::json::value* pairs = properties.find("user_properties");
   if (pairs == nullptr) return;
   if (!pairs->is_object()) return reject(properties, "user_properties", "an object");
   for (const auto& pair : pairs->get_object()) {
     const boost::json::string* value = pair.value().if_string();
-    if (value == nullptr || !is_mqtt_string(pair.key()) || !is_mqtt_string(*value))
-      return reject(properties, "user_properties", "strings of at most 65535 bytes, without NUL");
-    mqtt::append_user_property(encoded, pair.key(), *value);
+    if (value == nullptr) return reject(properties, "user_properties", "strings");
+    request.user_properties.emplace_back(
+        properties.value_of(ShortString::of(std::string(pair.key()), "a name in user_properties")),
+        properties.value_of(ShortString::of(std::string(*value), "a value in user_properties")));
   }
-}
-
-std::string encoded_properties(Body& properties) {
-  using Id = mqtt::PropertyId;
-  std::string encoded;
-  if (properties.integer("payload_format_indicator", 0, 0, 1) == 1)
-    mqtt::append_byte_property(encoded, Id::payload_format_indicator, 1);
-  for (const auto& [name, id] :
-       {std::pair("content_type", Id::content_type), std::pair("response_topic", Id::response_topic),
-        std::pair("correlation_data", Id::correlation_data)}) {
-    const std::string value = properties.text(name);
-    if (value.empty()) continue;
-    if (id == Id::correlation_data ? value.size() > 0xFFFF : !is_mqtt_string(value))
-      reject(properties, name, "a string of at most 65535 bytes, without NUL");
-    if (id == Id::response_topic && !topic::is_valid_name(value))
-      reject(properties, name, "a topic without wildcards");
-    if (properties.good()) mqtt::append_string_property(encoded, id, value);
-  }
-  read_user_properties(properties, encoded);
-  return encoded;
 }
 
 std::string decoded_payload(Body& body) {
@@ -68,34 +40,28 @@ std::string decoded_payload(Body& body) {
   return bytes.value_or(std::string());
 }
 
-Result<mqtt::MessagePtr> read_message(ApiServer& api, const boost::json::value& value, Now now) {
+admin::Checked<mqtt::MessagePtr> read_message(ApiServer& api, const boost::json::value& value, Now now) {
   Body body(&value);
   const boost::json::value none(boost::json::object_kind);
   if (body.has("properties") && !body.find("properties")->is_object())
     reject(body, "properties", "an object");
   Body properties(body.has("properties") ? body.find("properties") : &none);
-  const std::string name = body.needed("topic");
-  const std::string_view fault = broker::topic_fault(api.context().control.access().config().broker, name);
-  if (!fault.empty()) body.fail(Code::bad_parameter, std::string(fault));
-  if (topic::is_delayed(name) && !topic::parse_delayed(name, now.wall))
-    reject(body, "a delayed topic", "$delayed/<seconds>/<topic>");
-  const std::string publisher = body.text("clientid");
-  if (!is_mqtt_string(publisher)) reject(body, "clientid", "a string of at most 65535 bytes, without NUL");
-  const std::string payload = decoded_payload(body);
-  const std::string encoded = encoded_properties(properties);
   constexpr std::int64_t never = mqtt::Message::no_expiry;
-  const mqtt::MessageParts parts{
-      .topic = name,
-      .payload = payload,
-      .properties = encoded,
-      .publisher = publisher,
+  admin::MessageRequest request{
+      .topic = body.needed("topic"),
+      .payload = decoded_payload(body),
+      .publisher = body.short_text("clientid"),
       .qos = static_cast<mqtt::QoS>(body.integer("qos", 0, 0, 2)),
       .retain = body.boolean("retain", false),
       .expiry_s = static_cast<std::uint32_t>(properties.integer("message_expiry_interval", never, 0, never)),
-      .created_at = now.wall};
+      .payload_is_text = properties.integer("payload_format_indicator", 0, 0, 1) == 1,
+      .content_type = properties.short_text("content_type"),
+      .response_topic = properties.short_text("response_topic"),
+      .correlation_data = properties.short_text("correlation_data")};
+  read_user_properties(properties, request);
   if (!body.good() || !properties.good())
     return fail(Errc::invalid_argument, (body.good() ? properties : body).problem());
-  return mqtt::Message::make(parts);
+  return admin::make_message(api.context().control, request, now);
 }
 
 Json publish_reason(mqtt::ReasonCode reason, std::string_view message) {
@@ -164,7 +130,8 @@ constexpr Endpoint publish_route_rows[] = {
      .run = post_publish,
      .data = "V5Published",
      .body = "V5Message",
-     .other_statuses = publish_statuses},
+     .other_statuses = publish_statuses,
+     .audited = false},
     {.method = "POST",
      .path = "/publish/bulk",
      .name = "v5_publish_bulk",
@@ -172,7 +139,8 @@ constexpr Endpoint publish_route_rows[] = {
      .run = post_publish_bulk,
      .data = "[V5Published]",
      .body = "[V5Message]",
-     .other_statuses = publish_statuses},
+     .other_statuses = publish_statuses,
+     .audited = false},
 };
 
 }  // namespace

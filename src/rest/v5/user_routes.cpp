@@ -1,8 +1,8 @@
 // The built-in users, below /api/v5/authentication.
 
 #include <algorithm>
-#include "admin/context/client_access.hpp"
 #include "admin/data/user_import.hpp"
+#include "admin/operations/users.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/v5/answers.hpp"
@@ -75,7 +75,7 @@ void store_user(ApiServer& api, const Call& call) {
 }
 
 void erase_user(ApiServer& api, const Call& call) {
-  const bool existed = api.context().control.access().tables().remove_user(user_in_path(api, call), call.now);
+  const bool existed = admin::remove_user(api.context(), user_in_path(api, call), call.now);
   existed ? call.ok() : refuse_unknown_user(call);
 }
 

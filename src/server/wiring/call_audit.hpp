@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/commands/command_table.hpp"
 #include "admin/commands/secret_arguments.hpp"
 #include "admin/context/answer.hpp"
 #include "admin/context/audit.hpp"

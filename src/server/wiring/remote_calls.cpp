@@ -6,10 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "broker/contract/topic_check.hpp"
-#include "mqtt/message.hpp"
+#include "admin/operations/messages.hpp"
 #include "net/io/step_meter.hpp"
-#include "node/access/access_admin.hpp"
 #include "server/wiring/call_audit.hpp"
 
 namespace meshmq::server {
@@ -127,19 +125,17 @@ void RemoteCalls::publish(const std::vector<Term>& arguments, Now now, const Don
   const auto topic = erldist::text_of(arguments[0]);
   const auto payload = erldist::text_of(arguments[1]);
   const Term& qos = arguments[2];
-  if (!topic || !broker::topic_fault(control_.access().config().broker, *topic).empty())
-    return answer(error_term("invalid topic name"));
+  if (!topic) return answer(error_term("invalid topic name"));
   if (!payload) return answer(error_term("the payload must be a binary or a string"));
   if (qos.kind != Kind::integer || qos.integer < 0 || qos.integer > 2)
     return answer(error_term("QoS must be 0, 1 or 2"));
-  const mqtt::MessagePtr message = mqtt::Message::make({.topic = *topic,
-                                                        .payload = *payload,
-                                                        .qos = static_cast<mqtt::QoS>(qos.integer),
-                                                        .created_at = now.wall});
+  const auto message = admin::make_message(
+      control_, {.topic = *topic, .payload = *payload, .qos = static_cast<mqtt::QoS>(qos.integer)}, now);
+  if (!message) return answer(error_term("invalid topic name"));
   const auto committed = [answer](broker::PublishRefusal refusal, Now) {
     answer(refusal == broker::PublishRefusal::none ? Term::atom("ok") : error_term(to_string(refusal)));
   };
-  control_.submissions().submit(message, broker::Origin::erlang, committed, now);
+  control_.submissions().submit(*message, broker::Origin::erlang, committed, now);
 }
 
 Term RemoteCalls::status() const {

@@ -20,5 +20,7 @@ std::string_view name_of(broker::TraceKind kind);
 /// told.
 Result<std::string> start_trace(Context& context, std::string name, node::TraceRow row, Duration duration,
                                 Now now);
+/// Stops every running trace of this client, topic or address. False: there is none.
+bool stop_traces(Context& context, broker::TraceKind kind, std::string_view value, Now now);
 
 }  // namespace meshmq::admin

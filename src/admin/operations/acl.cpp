@@ -1,0 +1,134 @@
+#include "admin/operations/acl.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+
+#include "admin/context/formats.hpp"
+#include "base/short_string.hpp"
+#include "node/access/access_admin.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+Result<void> check_acl_subject(const node::Subject& subject) {
+  if (subject.kind == node::SubjectKind::everybody ? subject.name.empty()
+                                                   : ShortString::is_name(subject.name))
+    return {};
+  return fail(Errc::invalid_argument, "the name must be 1 to 65535 bytes long");
+}
+
+}  // namespace
+
+Checked<NewAclRule> NewAclRule::of(const Request& request) {
+  if (const auto checked = check_acl_subject(request.subject); !checked)
+    return tl::unexpected(checked.error());
+  const auto where = broker::AclTopic::from_text(request.topic);
+  if (!topic::is_valid_filter(where.filter)) return must_be("topic", "a valid topic filter");
+  if (!where.unknown_placeholder().empty())
+    return fail(Errc::invalid_argument, unknown_placeholder_error(where));
+  const auto action = action_of(request.action);
+  if (!action) return must_be("action", "pub, sub or pubsub");
+  if (request.access != "allow" && request.access != "deny") return must_be("access", "allow or deny");
+  return NewAclRule({node::AclKey{request.subject, request.topic},
+                     node::AclRow{.action = *action, .allow = request.access == "allow"}});
+}
+
+void add_acl_rules(Context& context, std::span<const NewAclRule> rules, Now now) {
+  const WallMillis first = std::max(now.wall, context.newest_acl_rule + 1);
+  std::map<node::Subject, WallMillis> earlier;
+  for (const NewAclRule& rule : rules) {
+    auto [key, row] = rule.entry();
+    row.created_at = first + earlier[key.subject]++;
+    context.newest_acl_rule = std::max(context.newest_acl_rule, row.created_at);
+    context.control.access().tables().put_acl_rule(key.subject, key.topic, row, now);
+  }
+}
+
+void remove_acl_rule(Context& context, const node::Subject& subject, std::string_view topic, Now now) {
+  if (check_acl_subject(subject)) context.control.access().tables().remove_acl_rule(subject, topic, now);
+}
+
+Result<void> check_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules) {
+  node::AccessAdmin& access = context.control.access();
+  if (auto checked = check_acl_subject(subject); !checked) return checked;
+  std::size_t count = 0;
+  for (const broker::AclRule& rule : rules) count += rule.everywhere ? 1 : rule.topics.size();
+  if (const std::size_t limit = access.config().access.acl_list_rules_max; count > limit)
+    return fail(Errc::limit_exceeded,
+                fmt::format("{} rules are more than acl_list_max_rules ({})", count, limit));
+  if (const std::string member = access.tables().outdated_member(/*or_unknown=*/false); !member.empty())
+    return fail(Errc::unsupported, fmt::format("{} does not support ACL lists: upgrade it first", member));
+  return {};
+}
+
+Result<void> put_acl_list(Context& context, const node::Subject& subject, const broker::AclRules& rules,
+                          Now now) {
+  if (auto checked = check_acl_list(context, subject, rules); !checked) return checked;
+  context.control.access().tables().put_acl_list(subject, rules, now);
+  return {};
+}
+
+Result<void> put_or_remove_acl_list(Context& context, const node::AclListEntry& list, bool replace, Now now) {
+  const auto& [subject, rules] = list;
+  if (auto checked = check_acl_subject(subject); !checked) return checked;
+  if (!replace && context.control.access().tables().acl_list(subject))
+    return fail(Errc::already_exists, "this ACL list already exists");
+  if (!rules.empty()) return put_acl_list(context, subject, rules, now);
+  remove_acl_list(context, subject, now);
+  return {};
+}
+
+Result<void> add_acl_lists(Context& context, std::span<const node::AclListEntry> lists, Now now) {
+  node::AccessTables& tables = context.control.access().tables();
+  std::set<node::Subject> seen;
+  for (const auto& [subject, rules] : lists) {
+    if (const auto checked = check_acl_list(context, subject, rules); !checked)
+      return fail(checked.error().code,
+                  fmt::format("entry {}: {}", seen.size() + 1, checked.error().message));
+    if (tables.acl_list(subject))
+      return fail(Errc::already_exists, subject.name + " already has an ACL list");
+    if (!seen.insert(subject).second) return fail(Errc::invalid_argument, subject.name + " appears twice");
+  }
+  for (const auto& [subject, rules] : lists) tables.put_acl_list(subject, rules, now);
+  return {};
+}
+
+bool remove_acl_list(Context& context, const node::Subject& subject, Now now) {
+  return context.control.access().tables().remove_acl_list(subject, now);
+}
+
+void clear_access_cache(Context& context, const broker::Forgetting& what, const std::string& only, Now now,
+                        const std::function<void(const Result<void>&)>& done) {
+  if (only.empty() || only == context.name) context.control.access().forget(what, now);
+  std::vector<std::string> peers = context.control.status().running_nodes;
+  std::erase_if(peers, [&](const std::string& peer) {
+    return peer == context.name || (!only.empty() && peer != only);
+  });
+  if (peers.empty()) return done({});
+  struct Tally {
+    std::size_t missing = 0;
+    std::vector<std::string> silent{};
+  };
+  const auto tally = std::make_shared<Tally>(Tally{peers.size()});
+  const RemoteCommand command{
+      {"auth", "forget-here", what.client_id, what.username, what.acl_only ? "rules" : "all"}};
+  for (const std::string& peer : peers) {
+    // A node too old to know the command has no backends, so any answer will do.
+    context.ask_peer(peer, command, now, [tally, peer, done](const Result<Answer>& answer) {
+      if (!answer) tally->silent.push_back(peer);
+      if (--tally->missing > 0) return;
+      if (tally->silent.empty()) return done({});
+      done(fail(Errc::unreachable,
+                fmt::format("these nodes did not respond and may still have cached results: {}",
+                            fmt::join(tally->silent, ", "))));
+    });
+  }
+}
+
+}  // namespace meshmq::admin

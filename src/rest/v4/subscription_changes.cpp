@@ -1,0 +1,66 @@
+#include "rest/v4/subscription_changes.hpp"
+
+#include <algorithm>
+#include <memory>
+
+#include "rest/contract/number.hpp"
+
+namespace meshmq::rest {
+
+namespace {
+
+/// Options have a question of their own, which older nodes refuse instead of ignoring them.
+Question subscription_question(const admin::SubscriptionChange& wanted) {
+  const auto digit = [](auto value) { return std::to_string(static_cast<int>(value)); };
+  const bool has_options =
+      wanted.no_local || wanted.retain_as_published || wanted.retain_handling != mqtt::RetainHandling::send;
+  const char* subscribing = has_options ? "subscribe_with_options" : "subscribe";
+  return {wanted.subscribe ? subscribing : "unsubscribe",
+          {{"clientid", wanted.client_id},
+           {"topic", wanted.filter},
+           {"qos", digit(wanted.qos)},
+           {"nl", digit(wanted.no_local)},
+           {"rap", digit(wanted.retain_as_published)},
+           {"rh", digit(wanted.retain_handling)}}};
+}
+
+void change_subscriptions_from(ApiServer& api,
+                               const std::shared_ptr<const std::vector<admin::SubscriptionChange>>& changes,
+                               std::size_t index, Now now, const ReportDone& done) {
+  if (index == changes->size()) return done(Report{});
+  api.ask_all(subscription_question((*changes)[index]), now, [=, &api](const Gathered& gathered) {
+    if (std::ranges::any_of(gathered.reports, [](const auto& node) { return !node.second.rows.empty(); }))
+      return change_subscriptions_from(api, changes, index + 1, now, done);
+    const Report* failed = gathered.failure();
+    done(failed != nullptr ? *failed : Report::failure(Code::not_online, "channel_not_found"));
+  });
+}
+
+}  // namespace
+
+void change_subscriptions(ApiServer& api, std::vector<admin::SubscriptionChange> changes, Now now,
+                          const ReportDone& done) {
+  change_subscriptions_from(
+      api, std::make_shared<const std::vector<admin::SubscriptionChange>>(std::move(changes)), 0, now, done);
+}
+
+void report_subscription_change(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
+  Params params = question.params;
+  const auto digit = [&](const char* name) {
+    return std::min<std::uint64_t>(number_of(params[name]).value_or(0), 2);
+  };
+  const admin::SubscriptionChange wanted{.subscribe = question.name != "unsubscribe",
+                                         .client_id = params["clientid"],
+                                         .filter = params["topic"],
+                                         .qos = static_cast<mqtt::QoS>(digit("qos")),
+                                         .no_local = digit("nl") != 0,
+                                         .retain_as_published = digit("rap") != 0,
+                                         .retain_handling = static_cast<mqtt::RetainHandling>(digit("rh"))};
+  admin::change_subscription(api.context(), wanted, now, [done](const admin::Checked<void>& changed) {
+    if (changed) return done(Report::one(Json("ok")));
+    done(changed.error().code == Errc::not_found ? Report{}
+                                                 : Report::failure(Code::bad_topic, changed.error().message));
+  });
+}
+
+}  // namespace meshmq::rest
