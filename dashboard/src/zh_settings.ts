@@ -219,6 +219,7 @@ export const zhSettings: Record<string, string> = {
   "Interval for publishing version, nodes, statistics and metrics under $SYS":
     "在 $SYS 下发布版本、节点、统计和指标的间隔",
   "Interval for publishing uptime and the current time under $SYS": "在 $SYS 下发布运行时间和当前时间的间隔",
+  "Also publish mosquitto's common topics under $SYS/broker": "同时在 $SYS/broker 下发布 mosquitto 的常用主题",
   "Actions when an alarm is activated or deactivated: log it, publish it under $SYS, both or none":
     "告警开始或结束时执行的动作",
   "Maximum number of deactivated alarms in the history; 0: unlimited": "保留的已结束告警数；0：不限",

@@ -7,6 +7,7 @@
 
 #include "admin/context/formats.hpp"
 #include "admin/monitor/metrics.hpp"
+#include "admin/monitor/mosquitto_topics.hpp"
 #include "broker/contract/system_topic.hpp"
 #include "mqtt/message.hpp"
 
@@ -20,7 +21,10 @@ SysTopics::SysTopics(Context& context, SysIntervals intervals)
 
 void SysTopics::tick(Now now) {
   const bool interval_over = next_interval_ <= now.mono;
-  if (!std::exchange(introduced_, true) || interval_over) say_who_is_there(now);
+  if (!std::exchange(introduced_, true) || interval_over) {
+    say_who_is_there(now);
+    if (intervals_.mosquitto_topics) publish_mosquitto_topics(context_, now);
+  }
   if (interval_over) {
     next_interval_ = now.mono + intervals_.interval;
     say_counters(now);

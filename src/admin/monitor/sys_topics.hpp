@@ -12,6 +12,7 @@ namespace meshmq::admin {
 struct SysIntervals {
   Duration interval = std::chrono::minutes(1);    ///< broker.sys_interval: version, nodes, stats, metrics
   Duration heartbeat = std::chrono::seconds(30);  ///< broker.sys_heartbeat: uptime, time
+  bool mosquitto_topics = false;                  ///< broker.sys_mosquitto_topics
 };
 
 /// Version, description and the list of nodes are retained and said at once; everything else is for who

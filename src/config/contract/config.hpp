@@ -120,6 +120,7 @@ struct Store {
 struct Monitoring {
   Duration sys_interval{};
   Duration sys_heartbeat{};
+  bool sys_mosquitto_topics = false;
   Duration cpu_check_interval{};
   unsigned cpu_high_watermark = 0;  ///< percent
   unsigned cpu_low_watermark = 0;

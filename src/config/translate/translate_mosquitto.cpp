@@ -310,11 +310,12 @@ class MosquittoTranslator {
     set("retainer.max_payload_size", fmt::to_string(std::min(largest, packet_bytes_max)));
     set("mqtt.check_property_text", "true");
     if (const auto* line = all.find("retain_available")) set("mqtt.retain_available", line->value);
-    if (const auto* line = all.find("sys_interval")) {
-      const std::string interval = line->value == "0" ? std::string(no_end) : line->value + "s";
-      set("broker.sys_interval", interval);
-      set("broker.sys_heartbeat", interval);
-    }
+    const auto* sys_line = all.find("sys_interval");
+    const std::string seconds = sys_line == nullptr ? "10" : sys_line->value;
+    const std::string interval = seconds == "0" ? std::string(no_end) : seconds + "s";
+    set("broker.sys_interval", interval);
+    set("broker.sys_heartbeat", interval);
+    if (seconds != "0") set("broker.sys_mosquitto_topics", "on");
   }
 
   void write_log() {

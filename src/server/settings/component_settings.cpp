@@ -49,7 +49,9 @@ mesh::MeshOptions mesh_options(const config::Config& config) {
 }
 
 admin::SysIntervals sys_intervals(const config::Config& config) {
-  return {.interval = config.monitoring.sys_interval, .heartbeat = config.monitoring.sys_heartbeat};
+  return {.interval = config.monitoring.sys_interval,
+          .heartbeat = config.monitoring.sys_heartbeat,
+          .mosquitto_topics = config.monitoring.sys_mosquitto_topics};
 }
 
 admin::OsMonitorSettings os_monitor_settings(const config::Config& config) {
