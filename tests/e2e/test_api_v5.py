@@ -84,7 +84,7 @@ class Cluster(V5Test):
         self.assert_has(subscription, topic="t/#", qos=1, nl=1, rap=0, node=self.there.name)
         self.assertEqual(self.column("list_subscriptions", "rap", share_group="g"), [1])
         self.assertEqual(self.column("list_subscriptions", "clientid", match_topic="t/1"), ["ab1"])
-        for query in ("user=joe", "clientid=a&clientid=b", "conn_state=on", "fields=x", "page=0", "gte_created_at=x"):
+        for query in ("user=joe", "node=a&node=b", "conn_state=on", "fields=x", "page=0", "gte_created_at=x"):
             self.assert_refused(f"GET clients?{query}", query.partition("=")[0])
         self.call("kick_client", 204, clientid="ab1")
         self.far.wait_closed()
@@ -234,7 +234,7 @@ class Access(V5Test):
         self.assertEqual(self.call("list_authenticators"), [])
         built_in = {"mechanism": "password_based", "backend": "built_in_database"}
         self.assert_refused("POST authentication", "allow_anonymous", built_in, 501)
-        self.assert_refused("GET mqtt/retainer/messages", "/api/v4/retained", status=501)
+        self.assert_refused("GET configs", "/api/v4/configs", status=501)
 
     def test_any_host_name_works_except_with_the_default_password(self):
         self.api = Api(self.scene.node(settings={"dashboard.listener.http": "0", "prometheus.auth": "on"}).start())

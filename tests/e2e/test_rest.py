@@ -285,6 +285,7 @@ class RestApi(SceneTest):
         metrics = {row["node"]: row["metrics"] for row in api.data("list_all_metrics")}
         self.assertEqual(metrics[there]["client.connected"], 1)
         self.assertGreaterEqual(api.data("list_node_metrics", node=there)["packets.received"], 2)
+        self.assertEqual(set(api.data("current_metrics")), {"received", "sent"})
 
         text = self.api2.call("prometheus_metrics")
         self.assertIn(f'meshmq_client_connected_total{{node="{there}"}} 1\n', text)

@@ -22,6 +22,8 @@ SETTINGS = {
 # Said once more here, so that a route cannot be opened to viewers unnoticed.
 OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery", "v5_login", "v5_change_pwd"}
 SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "list_audit"}
+OPEN_BESIDES_GET |= {"v5_logout"}
+SHUT_GETS |= {"v5_list_api_keys", "v5_show_api_key", "v5_list_exports"}
 
 
 def admin_of(node):
@@ -76,7 +78,7 @@ class Roles(SceneTest):
         name = operation["operationId"]
         is_open = name not in SHUT_GETS if method == "GET" else name in OPEN_BESIDES_GET
         self.assertEqual(operation.get("x-role") != "administrator", is_open, name)
-        if name == "logout_user":
+        if name in ("logout_user", "v5_logout"):
             return
         answer = viewer.raw(method, target, None if method == "GET" else {}, headers)
         # The password in the path is not the viewer's own.

@@ -45,6 +45,9 @@ constexpr UsageLine acl_usage[] = {
     {"acl cache-clean node <Node>", "Clears acl cache on given node"},
     {"acl cache-clean <ClientId>", "Clears acl cache for given client"},
 };
+constexpr UsageLine authz_usage[] = {
+    {"authz cache-clean all|node <Node>|<ClientId>", "EMQX 5's name for `acl cache-clean`"}};
+
 constexpr UsageLine banned_usage[] = {
     {"banned list", "List banned clients"},
     {"banned add <As> <Who> [<Seconds> [<Reason>]]",
@@ -280,6 +283,7 @@ bool run_banned(Context& context, const Call& call) {
 
 constexpr Command access_rows[] = {
     {"acl", acl_usage, run_acl, {}, "list,lists,show"},
+    {"authz", authz_usage, clean_cache},
     {"banned", banned_usage, run_banned, {}, "list"},
 };
 

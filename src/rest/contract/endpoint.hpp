@@ -28,6 +28,7 @@ struct Parameter {
   std::string_view name;
   std::string_view type;  ///< string, integer, number, boolean
   std::string_view help;
+  bool repeats = false;  ///< below /api/v5; Call::params then has the values separated by NUL
 };
 
 /// Who may ask.

@@ -144,6 +144,117 @@ constexpr Field v5_user_change_fields[] = {
     holding(Holds::secret, {"password", "string", "Required for a new user", true}),
     {"is_superuser", "boolean", "", true},
 };
+constexpr Field v5_alarm_fields[] = {
+    {"node", "string", ""},
+    {"name", "string", ""},
+    {"message", "string", ""},
+    {"details", "any", ""},
+    {"duration", "integer", "Milliseconds"},
+    {"activate_at", "string", "RFC 3339"},
+    {"deactivate_at", "string", "", true},
+};
+constexpr Field v5_api_key_fields[] = {
+    {"name", "string", ""},
+    {"api_key", "string", "The ID, for HTTP Basic authentication"},
+    holding(Holds::secret, {"api_secret", "string", "Only when the key is added", true}),
+    {"desc", "string", ""},
+    {"enable", "boolean", ""},
+    {"expired", "boolean", ""},
+    {"expired_at", "string", "RFC 3339, or `infinity`"},
+    {"role", "string", ""},
+};
+constexpr Field v5_api_key_change_fields[] = {
+    {"name", "string", "Required for a new key, and also its ID. It cannot be changed.", true},
+    {"desc", "string", "", true},
+    {"enable", "boolean", "", true},
+    {"expired_at", "string|integer", "RFC 3339, Unix time or `infinity` (default)", true},
+    {"expired", "boolean", "Has no effect, as in EMQX", true},
+    {"role", "string", "`administrator` (default) or `viewer`", true},
+};
+constexpr Field v5_backend_status_fields[] = {
+    {"status", "string", "`connected`, `disconnected` or `inconsistent`"},
+    {"node_status", "[object]", "`node` and `status`"},
+    {"metrics", "counters", "`total`, `success`, `failed` and `nomatch`, for authenticators only"},
+    {"node_metrics", "[object]", "`node` and `metrics`, for authenticators only"},
+};
+constexpr Field v5_dashboard_user_fields[] = {
+    {"username", "string", "It cannot be changed", true},
+    {"description", "string", "", true},
+    {"role", "string", "`administrator` (default) or `viewer`", true},
+};
+constexpr Field v5_new_dashboard_user_fields[] = {
+    {"username", "string", ""},
+    holding(Holds::secret, {"password", "string", ""}),
+    {"description", "string", "", true},
+    {"role", "string", "`administrator` (default) or `viewer`", true},
+};
+constexpr Field v5_delayed_fields[] = {
+    {"topic", "string", ""},
+    {"qos", "integer", ""},
+    {"publish_at", "string", "RFC 3339"},
+    {"from_clientid", "string", ""},
+    {"msgid", "string", ""},
+    {"node", "string", ""},
+    {"expected_at", "string", ""},
+    {"delayed_interval", "integer", "Seconds"},
+    {"delayed_remaining", "integer", "Seconds"},
+};
+constexpr Field v5_retained_fields[] = {
+    {"topic", "string", ""},
+    {"qos", "integer", ""},
+    {"publish_at", "string", "RFC 3339"},
+    {"from_clientid", "string", ""},
+    {"payload", "string", "Base64", true},
+};
+constexpr Field v5_import_fields[] = {
+    {"filename", "string", ""},
+    {"node", "string", "Must be the node that receives the request", true},
+};
+constexpr Field v5_listener_fields[] = {
+    {"id", "string", "The type and the name, joined by a colon"},
+    {"type", "string", ""},
+    {"name", "string", "`default` for the listener `external`"},
+    {"bind", "string", ""},
+    {"acceptors", "integer", ""},
+    {"enable", "boolean", "Whether it runs on any node"},
+    {"number", "integer", "Of nodes that have it"},
+    {"status", "object", "`running`, `current_connections` and `max_connections`"},
+    {"node_status", "[object]", "`node` and `status`"},
+};
+constexpr Field v5_slow_subscription_fields[] = {
+    {"clientid", "string", ""},
+    {"node", "string", ""},
+    {"topic", "string", ""},
+    {"timespan", "integer", "Milliseconds"},
+    {"last_update_time", "integer", "Unix time in milliseconds"},
+};
+constexpr Field v5_subscribe_fields[] = {
+    {"topic", "string", ""},
+    {"qos", "integer", "", true},
+    {"nl", "integer", "No Local", true},
+    {"rap", "integer", "Retain As Published", true},
+    {"rh", "integer", "Retain Handling", true},
+};
+constexpr Field v5_subscribed_fields[] = {
+    {"node", "string", ""}, {"clientid", "string", ""}, {"topic", "string", ""}, {"qos", "integer", ""},
+    {"nl", "integer", ""},  {"rap", "integer", ""},     {"rh", "integer", ""},
+};
+constexpr Field v5_topic_metrics_fields[] = {
+    {"topic", "string", ""},
+    {"create_time", "string", "RFC 3339"},
+    {"metrics", "object", ""},
+};
+constexpr Field v5_trace_fields[] = {
+    {"name", "string", ""},
+    {"type", "string", "`clientid`, `topic` or `ip_address`, which also names the field with the value"},
+    {"clientid", "string", "", true},
+    {"topic", "string", "", true},
+    {"ip_address", "string", "", true},
+    {"start_at", "string|integer", "RFC 3339, or Unix time in a request", true},
+    {"end_at", "string|integer", "By default after trace.duration", true},
+    {"status", "string", "In responses", true},
+    {"log_size", "counters", "Bytes by node, in responses", true},
+};
 
 /// A client also has the fields of /api/v4.
 std::vector<Field> all_v5_client_fields() {
@@ -166,20 +277,35 @@ std::span<const Shape> v5_shapes() {
       {"V5Acl", "The ACL list for all clients", v5_acl_fields},
       {"V5AclRule", "An ACL rule", v5_acl_rule_fields},
       {"V5AclSettings", "Authorization settings", v5_acl_settings_fields},
+      {"V5Alarm", "An alarm", v5_alarm_fields},
+      {"V5ApiKey", "An API key", v5_api_key_fields},
+      {"V5ApiKeyChange", "An API key to add or change", v5_api_key_change_fields},
+      {"V5BackendStatus", "The state of an authenticator or ACL source", v5_backend_status_fields},
       {"V5Ban", "A ban", v5_ban_fields},
       {"V5Client", "A client; the parameter `fields` selects among its fields", client},
       {"V5ClientAcl", "The ACL list of a client ID", v5_client_acl_fields},
       {"V5Current", "Current figures of the cluster", v5_current_fields},
+      {"V5DashboardUser", "A dashboard user", v5_dashboard_user_fields},
+      {"V5Delayed", "A delayed message", v5_delayed_fields},
       {"V5Error", "An error", v5_error_fields},
       {"V5Hook", "A hook that a server has registered", v5_hook_fields},
       {"V5HookServer", "A hook server", v5_hook_server_fields},
+      {"V5Import", "A file to import", v5_import_fields},
       {"V5Imported", "The result of a user import", v5_imported_fields},
+      {"V5Listener", "An MQTT listener", v5_listener_fields},
       {"V5Message", "A message to publish", v5_message_fields},
+      {"V5NewDashboardUser", "A dashboard user to add", v5_new_dashboard_user_fields},
       {"V5Node", "A node; a stopped one has only the first three fields", v5_node_fields},
       {"V5Properties", "MQTT 5 properties of a message", v5_properties_fields},
       {"V5Published", "The result of publishing", v5_published_fields},
+      {"V5Retained", "A retained message", v5_retained_fields},
+      {"V5SlowSubscription", "A slow subscriber", v5_slow_subscription_fields},
+      {"V5Subscribe", "A subscription to add or remove; options are 0 by default", v5_subscribe_fields},
+      {"V5Subscribed", "A subscription as it was requested", v5_subscribed_fields},
       {"V5Subscription", "A subscription", v5_subscription_fields},
       {"V5Token", "A login token", v5_token_fields},
+      {"V5TopicMetrics", "The metrics of a topic", v5_topic_metrics_fields},
+      {"V5Trace", "A trace", v5_trace_fields},
       {"V5User", "A built-in user", v5_user_fields},
       {"V5UserAcl", "The ACL list of a username", v5_user_acl_fields},
       {"V5UserChange", "A built-in user to add or change", v5_user_change_fields},

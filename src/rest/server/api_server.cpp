@@ -71,6 +71,12 @@ bool comes_from_elsewhere(const http::Request& request) {
   return !reads && has_foreign_origin(request);
 }
 
+/// EMQX's exporter takes any broker that serves /api/v4 for EMQ X 4, and then reads no access figures.
+bool is_misled_by_v4(const admin::Context& context, const http::Request& request) {
+  return request.header("user-agent") == "EMQX-Exporter" && context.configuration != nullptr &&
+         context.configuration->has_emqx5();
+}
+
 std::string trimmed(std::string text) {
   while (text.ends_with('\n')) text.pop_back();
   return text;
@@ -119,6 +125,7 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   // Programs send the filters that they do not use as empty ones.
   if (call.v5) std::erase_if(*query, [](const auto& parameter) { return parameter.second.empty(); });
   call.params.merge(*query);
+  if (!call.v5 && is_misled_by_v4(context_, request)) return call.respond(plain(404, "Use /api/v5."));
   if (comes_from_elsewhere(request))
     return call.respond(plain(403, "Cross-origin requests are not allowed.\n"));
   const bool harmless = call.endpoint->credentials == Credentials::none && request.method == "GET";

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <boost/json/parse.hpp>
-#include <set>
 #include "admin/context/accounts.hpp"
 #include "rest/contract/body.hpp"
 #include "rest/contract/number.hpp"
@@ -31,12 +30,18 @@ Result<void> check_v5_parameter(const Endpoint& endpoint, const std::string& nam
   return {};
 }
 
-Result<void> check_v5_query(const Endpoint& endpoint, std::string_view target) {
-  std::set<std::string> seen;
+Result<void> read_v5_query(Call& call, std::string_view target) {
+  const Endpoint& endpoint = *call.endpoint;
+  Params seen;
   for (std::size_t at = target.find('?'); at != std::string_view::npos; at = target.find('&')) {
     target.remove_prefix(at + 1);
     for (const auto& [name, value] : parse_query(target.substr(0, target.find('&'))).value_or(Params())) {
-      if (!seen.insert(name).second) return fail(Errc::invalid_argument, name + " may be given only once");
+      if (const auto [earlier, is_first] = seen.emplace(name, value); !is_first) {
+        const auto known = std::ranges::find(endpoint.query, name, &Parameter::name);
+        if (known == endpoint.query.end() || !known->repeats)
+          return fail(Errc::invalid_argument, name + " may be given only once");
+        call.params[name] = earlier->second.append(1, '\0').append(value);
+      }
       if (value.empty()) continue;
       if (auto checked = check_v5_parameter(endpoint, name, value); !checked) return checked;
     }
@@ -85,8 +90,7 @@ Result<std::string_view> uploaded_file(const http::Request& request) {
 
 Result<void> read_v5_request(const http::Request& request, Call& call) {
   const Endpoint& endpoint = *call.endpoint;
-  if (auto checked = check_v5_query(endpoint, request.target); !checked || endpoint.body.empty())
-    return checked;
+  if (auto checked = read_v5_query(call, request.target); !checked || endpoint.body.empty()) return checked;
   if (endpoint.body == file_body)
     return uploaded_file(request).map([&](std::string_view file) { call.body_text = file; });
   boost::system::error_code error;

@@ -1,10 +1,12 @@
 // Statistics and metrics: as JSON, and for Prometheus.
 
+#include <cmath>
 #include "admin/monitor/metrics.hpp"
 #include "admin/rules/figures.hpp"
 #include "rest/monitor/prometheus.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/v4/node_reports.hpp"
+#include "rule/sql/json.hpp"
 
 namespace meshmq::rest {
 
@@ -34,6 +36,21 @@ void list_metrics(ApiServer& api, const Call& call) {
 }
 void node_metrics(ApiServer& api, const Call& call) {
   answer_of_node(api, call, {"metrics", {{"_bare", "1"}}});
+}
+
+void current_metrics(ApiServer& api, const Call& call) {
+  api.ask_all({"v5_current"}, call.now, [call](const Gathered& gathered) {
+    const auto sum = [&](std::string_view name) {
+      double total = 0;
+      for (const auto& [node, report] : gathered.reports) {
+        for (const std::string& row : report.rows)
+          total += rule::parse_json(row).value_or(rule::Value())[name].real();
+      }
+      return std::llround(total);
+    };
+    call.ok(Json::object({{"received", sum("received_msg_rate")}, {"sent", sum("sent_msg_rate")}}),
+            gathered.notes());
+  });
 }
 
 node::WorkerTimes times_of(const std::vector<node::QueryReply>& replies) {
@@ -102,6 +119,12 @@ constexpr Endpoint counter_rows[] = {
      .name = "list_node_metrics",
      .help = "Get the counters of one node since it started",
      .run = node_metrics,
+     .data = "counters"},
+    {.method = "GET",
+     .path = "/monitor/current_metrics",
+     .name = "current_metrics",
+     .help = "Get the messages `received` and `sent` per second in the cluster",
+     .run = current_metrics,
      .data = "counters"},
     {.method = "GET",
      .path = "/metrics",

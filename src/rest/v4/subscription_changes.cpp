@@ -27,10 +27,17 @@ Question subscription_question(const admin::SubscriptionChange& wanted) {
 void change_subscriptions_from(ApiServer& api,
                                const std::shared_ptr<const std::vector<admin::SubscriptionChange>>& changes,
                                std::size_t index, Now now, const ReportDone& done) {
-  if (index == changes->size()) return done(Report{});
+  if (changes->empty()) return done(Report{});
   api.ask_all(subscription_question((*changes)[index]), now, [=, &api](const Gathered& gathered) {
-    if (std::ranges::any_of(gathered.reports, [](const auto& node) { return !node.second.rows.empty(); }))
-      return change_subscriptions_from(api, changes, index + 1, now, done);
+    for (const auto& [name, report] : gathered.reports) {
+      if (report.rows.empty()) continue;
+      if (index + 1 == changes->size()) return done({.total = 1, .rows = {name}});
+      // A job is told the time, from which the next timeout counts.
+      return api.context().control.jobs().start("subscriptions", [=, &api](Budget&, Now later) {
+        change_subscriptions_from(api, changes, index + 1, later, done);
+        return true;
+      });
+    }
     const Report* failed = gathered.failure();
     done(failed != nullptr ? *failed : Report::failure(Code::not_online, "channel_not_found"));
   });

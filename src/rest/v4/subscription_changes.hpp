@@ -8,7 +8,7 @@
 
 namespace meshmq::rest {
 
-/// Applies the changes in order, until one fails. `done` gets that failure, or a report without one.
+/// Applies the changes in order, until one fails. `done` gets that failure, or the client's node as a row.
 void change_subscriptions(ApiServer& api, std::vector<admin::SubscriptionChange> changes, Now now,
                           const ReportDone& done);
 /// One node's part. The report has a row if the client is connected here.

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 #include <vector>
+#include "admin/context/rfc3339.hpp"
+#include "rest/contract/body.hpp"
 #include "rest/server/paging.hpp"
 #include "rule/sql/json.hpp"
 
@@ -25,6 +27,22 @@ inline void refuse_with(const Call& call, const Error& error) {
 template <class Value, class Failure>
 void answer_result(const Call& call, const tl::expected<Value, Failure>& result) {
   result ? call.ok() : refuse_with(call, result.error());
+}
+
+/// Unix seconds, from a number or an RFC 3339 time.
+inline std::int64_t read_time(Body& body, const std::string& name, std::int64_t otherwise) {
+  if (!body.has(name) || !body.find(name)->is_string())
+    return body.integer(name, otherwise, 1, INT64_MAX / 2000);
+  const std::int64_t seconds = admin::parse_rfc3339(body.text(name)).value_or(0);
+  if (seconds <= 0)
+    body.fail(Code::bad_parameter, name + " must be Unix time in seconds, or like 2030-01-31T12:00:00Z");
+  return seconds;
+}
+
+/// The same; 0 if it is missing or `infinity`.
+inline std::int64_t read_end_time(Body& body, const std::string& name) {
+  const bool is_text = body.has(name) && body.find(name)->is_string();
+  return is_text && body.text(name) == "infinity" ? 0 : read_time(body, name, 0);
 }
 
 /// Whether the text contains the value of a `like_` parameter, if that is given.

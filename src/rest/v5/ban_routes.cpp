@@ -51,16 +51,6 @@ void get_bans(ApiServer& api, const Call& call) {
   answer_items(api, call, api.context().control.access().tables().scan_bans(call.now), wanted, ban_object);
 }
 
-std::int64_t read_ban_time(Body& body, const std::string& name, std::int64_t otherwise) {
-  if (!body.has(name) || !body.find(name)->is_string())
-    return body.integer(name, otherwise, 1, INT64_MAX / 2000);
-  if (name == "until" && body.text(name) == "infinity") return 0;
-  const std::int64_t seconds = admin::parse_rfc3339(body.text(name)).value_or(0);
-  if (seconds <= 0)
-    body.fail(Code::bad_parameter, name + " must be Unix time in seconds, or like 2030-01-31T12:00:00Z");
-  return seconds;
-}
-
 void refuse_ban(const Call& call, const Error& error) {
   if (error.code == Errc::already_exists) return call.refuse(400, "ALREADY_EXISTS", error.message);
   if (error.code == Errc::not_found) return call.refuse(404, "NOT_FOUND", error.message);
@@ -73,8 +63,8 @@ void post_ban(ApiServer& api, const Call& call) {
                                   .who = body.needed("who"),
                                   .by = body.has("by") ? body.text("by") : call.who,
                                   .reason = body.text("reason"),
-                                  .at_s = read_ban_time(body, "at", call.now.wall / 1000),
-                                  .until_s = read_ban_time(body, "until", admin::BanRequest::permanent),
+                                  .at_s = read_time(body, "at", call.now.wall / 1000),
+                                  .until_s = read_end_time(body, "until"),
                                   .replace = false};
   if (!body.good()) return bad_request(call, body.problem());
   const auto ban = admin::add_ban(api.context(), request, call.now);

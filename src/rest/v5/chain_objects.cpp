@@ -76,6 +76,13 @@ std::string ChainObjects::value(const std::string& key) const {
   return found == entries_.end() ? std::string() : found->second.value;
 }
 
+std::string ChainObjects::backend_of(Chain chain, std::string_view id) const {
+  for (const std::string& backend : backends(chain)) {
+    if (chain_id(chain, object_of(chain, backend)) == id) return backend;
+  }
+  return {};
+}
+
 std::vector<std::string> ChainObjects::backends(Chain chain) const {
   using About = node::AuthQuestion::About;
   node::AccessAdmin& access = context_.control.access();

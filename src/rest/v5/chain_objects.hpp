@@ -19,6 +19,8 @@ class ChainObjects {
 
   /// In the order in which they are queried.
   std::vector<rule::Value> list(Chain chain) const;
+  /// Our name for the object with this ID; empty if there is none.
+  std::string backend_of(Chain chain, std::string_view id) const;
   /// `no_match`, `deny_action` and `cache`.
   rule::Value settings() const;
   /// Empty if the key has neither a value nor a default.

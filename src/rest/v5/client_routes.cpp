@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 #include <algorithm>
+#include <sstream>
 #include "admin/context/rfc3339.hpp"
 #include "base/text.hpp"
 #include "rest/contract/number.hpp"
@@ -56,11 +57,26 @@ void report_subscription_rows(ApiServer& api, const Question& question, Now now,
   report_subscriptions_as(subscription_form, api, question, now, done);
 }
 
+/// A regular expression for exactly the values of a repeated parameter.
+std::string any_value_of(const std::string& values) {
+  std::string pattern;
+  std::istringstream stream(values);
+  for (std::string value; std::getline(stream, value, '\0');) {
+    if (!value.empty()) pattern.append(pattern.empty() ? "" : "|").append(RE2::QuoteMeta(value));
+  }
+  return fmt::format("^(?:{})$", pattern);
+}
+
 /// The filters as /api/v4 spells them.
 Result<Params> v4_filters(const Params& given) {
   Params filters;
   for (const auto& [name, value] : given) {
-    if (name.starts_with("like_")) {
+    if (value.find('\0') != std::string::npos) {
+      if (given.contains("like_" + name))
+        return fail(Errc::invalid_argument,
+                    fmt::format("like_{0} cannot be combined with a repeated {0}", name));
+      filters["_like_" + name] = any_value_of(value);
+    } else if (name.starts_with("like_")) {
       filters["_" + name] = RE2::QuoteMeta(value);
     } else if (name.ends_with("_at") && !number_of(value)) {
       const auto seconds = admin::parse_rfc3339(value);
@@ -125,8 +141,8 @@ constexpr Parameter client_filters[] = {
     page_number,
     page_limit,
     {"node", "string", "Filter by node"},
-    {"clientid", "string", "Filter by client ID"},
-    {"username", "string", "Filter by username"},
+    {"clientid", "string", "Filter by client ID; may be repeated", true},
+    {"username", "string", "Filter by username; may be repeated", true},
     {"ip_address", "string", "Filter by IP address"},
     {"conn_state", "string", "connected or disconnected"},
     {"clean_start", "boolean", "true or false"},

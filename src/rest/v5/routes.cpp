@@ -1,4 +1,5 @@
 #include "rest/v5/routes.hpp"
+#include "rest/v5/v4_data.hpp"
 
 #include <utility>
 
@@ -17,10 +18,17 @@ struct SharedRoute {
 
 constexpr SharedRoute shared_routes[] = {
     {"auth_user", "v5_login", "POST", "/login", "V5Token"},
+    {"logout_user", "v5_logout", "POST", "/logout"},
+    {"delete_user", "v5_delete_dashboard_user", "DELETE", "/users/:username"},
     {"change_pwd", "v5_change_pwd", "POST", "/users/:username/change_pwd"},
     {"status", "v5_status", "GET", "/status"},
     {"kickout_client", "v5_kick_client", "DELETE", "/clients/:clientid"},
     {"clean_acl_cache_all", "v5_clean_acl_cache", "DELETE", "/authorization/cache"},
+    {"clean_client_acl_cache", "v5_clean_client_acl_cache", "DELETE",
+     "/clients/:clientid/authorization/cache"},
+    {"delete_all_deactivated_alarms", "v5_clear_alarms", "DELETE", "/alarms"},
+    {"clear_slow_subscriptions", "v5_clear_slow_subscriptions", "DELETE", "/slow_subscriptions"},
+    {"delete_data", "v5_delete_export", "DELETE", "/data/files/:filename"},
 };
 
 /// By the beginning of the path.
@@ -32,26 +40,19 @@ constexpr std::pair<std::string_view, std::string_view> v5_alternatives[] = {
     {"/clients", "/api/v4/clients, /api/v4/mqtt/subscribe or /api/v4/mqtt/unsubscribe"},
     {"/cluster", "/api/v4/cluster"},
     {"/configs", "/api/v4/configs"},
-    {"/data", "/api/v4/data/export or /api/v4/data/import"},
+    {"/data", "/api/v4/data/file"},
     {"/exhooks", "/api/v4/configs for the keys exhook.*, and a restart"},
     {"/listeners", "/api/v4/listeners"},
-    {"/logout", "DELETE /api/v4/auth"},
-    {"/metrics", "/api/v4/metrics"},
     {"/monitor", "/api/v5/monitor_current"},
     {"/mqtt/delayed", "/api/v4/delayed"},
     {"/mqtt/retainer", "/api/v4/retained"},
     {"/prometheus", "/api/v5/prometheus/stats or /metrics"},
-    {"/stats", "/api/v4/stats"},
-    {"/topics", "/api/v4/routes"},
     {"/trace", "/api/v4/trace"},
     {"/users", "/api/v4/users"},
 };
 
 Endpoint as_v5(const SharedRoute& route) {
-  Endpoint endpoint{};
-  for (const Endpoint* known : all_endpoints()) {
-    if (known->name == route.v4_name) endpoint = *known;
-  }
+  Endpoint endpoint = v5::v4_endpoint(route.v4_name);
   endpoint.name = route.name;
   endpoint.method = route.method;
   endpoint.path = route.path;
@@ -62,9 +63,11 @@ Endpoint as_v5(const SharedRoute& route) {
 std::vector<Endpoint> v5_rows() {
   std::vector<Endpoint> rows;
   for (const SharedRoute& route : shared_routes) rows.push_back(as_v5(route));
-  for (const auto table : {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes,
-                           v5::ban_routes, v5::chain_routes, v5::user_routes, v5::acl_routes, v5::rule_routes,
-                           v5::bridge_routes, v5::exhook_routes}) {
+  for (const auto table :
+       {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes, v5::ban_routes,
+        v5::chain_routes, v5::user_routes, v5::acl_routes, v5::counter_routes, v5::listener_routes,
+        v5::message_routes, v5::session_routes, v5::account_routes, v5::watch_routes, v5::cluster_routes,
+        v5::backend_routes, v5::rule_routes, v5::bridge_routes, v5::exhook_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

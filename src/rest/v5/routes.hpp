@@ -11,6 +11,8 @@ inline constexpr Parameter page_number = {"page", "integer", "Page number, start
 inline constexpr Parameter page_limit = {"limit", "integer",
                                          "Rows per page: 100, or up to management.max_row_limit"};
 
+inline constexpr Parameter page_only[] = {page_number, page_limit};
+
 std::span<const Endpoint> node_routes();
 std::span<const Endpoint> prometheus_routes();
 std::span<const Endpoint> client_routes();
@@ -20,6 +22,14 @@ std::span<const Endpoint> chain_routes();
 std::span<const Endpoint> exhook_routes();
 std::span<const Endpoint> user_routes();
 std::span<const Endpoint> acl_routes();
+std::span<const Endpoint> counter_routes();
+std::span<const Endpoint> listener_routes();
+std::span<const Endpoint> message_routes();
+std::span<const Endpoint> session_routes();
+std::span<const Endpoint> account_routes();
+std::span<const Endpoint> watch_routes();
+std::span<const Endpoint> cluster_routes();
+std::span<const Endpoint> backend_routes();
 std::span<const Endpoint> rule_routes();
 std::span<const Endpoint> bridge_routes();
 
