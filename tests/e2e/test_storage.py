@@ -10,6 +10,7 @@ import time
 
 from harness import SceneTest, eventually, eventually_equal, main, wait_running
 from mqtt_client import PUBCOMP, PUBREC, PUBREL, Message
+from rest_api import Api
 
 
 def resume(node, client_id, **options):
@@ -222,7 +223,7 @@ class FullDisk(SceneTest):
                     pass
 
     def test_a_stop_says_how_many_sessions_it_loses_and_ends_with_status_1(self):
-        node = self.node_on_a_small_disk({"zone.external.session_store": "memory"})
+        node = self.node_on_a_small_disk({"zone.external.session_store": "memory", "dashboard.listener.http": "0"})
         for number in range(3):
             node.client(f"sleeper{number}", clean=False).subscribe("q", qos=1)
         self.fill_up()
@@ -233,6 +234,7 @@ class FullDisk(SceneTest):
         eventually(lambda: "store_failing" in node.ctl("alarms", "list", "activated").out, "an alarm")
         refused = node.ctl("user", "add", "ann", "secret", code=1)
         self.assertIn("was not written to disk", refused.out + refused.err)
+        self.assertIn("token", Api(node).data("auth_user", body={"username": "admin", "password": "public"}))
         node.process.send_signal(15)
         self.assertEqual(node.process.wait(60), 1, node.log())
         node.wait_log("3 sessions are not saved to disk: .*No space")

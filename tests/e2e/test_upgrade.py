@@ -11,6 +11,7 @@ from pki import Authority
 from test_built_in_access import connack, login, publishes, rule
 from test_durable import sleeper, waiting
 from test_failover import wait_for_replica
+from test_operations import SETTINGS, api_of, log_in
 from test_tls_tickets import FULL, MAIN, Ticket, listener
 from workload import UNLIMITED_QUEUES, Workload
 
@@ -71,6 +72,14 @@ class Upgrade(MixedCluster):
         earlier, later, other = self.cluster_of([EARLIER, BIN, BIN], listener(MAIN, certificate))
         Ticket(later).wait_until_resumed(other)
         self.assertEqual((Ticket(later).at(earlier), Ticket(earlier).at(later)), (FULL, FULL))
+
+    def test_an_earlier_node_stores_login_tokens_for_its_upgrade(self):
+        earlier, current = self.cluster_of([EARLIER, BIN], SETTINGS)
+        current.ctl("admins", "add", "vera", "one")
+        bearer = log_in(api_of(current), "one")
+        eventually(lambda: earlier.ctl("cluster", "verify", code=None).code == 0, "the tables are equal")
+        self.switch(earlier, BIN)
+        eventually(lambda: api_of(earlier).raw("GET", "/api/v4/nodes", headers=bearer).status == 200, "it is valid")
 
     def test_sessions_fail_over_between_the_versions(self):
         for programs in ([EARLIER, BIN], [BIN, EARLIER]):
