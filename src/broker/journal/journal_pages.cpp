@@ -100,7 +100,7 @@ void SessionJournal::request(RowNumber session, std::string client_id, PagePurpo
   QueuePage page{session, std::move(client_id), purpose, std::move(rows)};
   for (const RowNumber row : page.rows) {
     const Unwritten* stored = find_unwritten(row);
-    page.values.push_back(stored ? message_value(stored->receivers, *stored->message) : std::string());
+    page.values.push_back(stored ? message_value(stored->receivers, *stored->message) : arrived_.read(row));
   }
   wanted_pages_.push_back(std::move(page));
 }

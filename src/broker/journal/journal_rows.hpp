@@ -58,6 +58,7 @@ struct JournalBatch {
   std::vector<Row> rows;
   std::vector<Head> heads;
   std::vector<std::pair<RowNumber, std::uint32_t>> readers;  ///< of new messages that have more than one
+  std::vector<std::pair<RowNumber, std::uint32_t>> joined;   ///< further readers: see JoinableRows
   std::vector<MessageRow> released;  ///< messages, once for each reader that has finished
   RowNumber dedup_row = 0;           ///< among `rows`; the node erases it later
   std::size_t dedup_count = 0;

@@ -21,6 +21,13 @@ class MessageReaders {
     std::vector<Count>& block = blocks_[message / block_rows];
     block.insert(position(block, message), {offset_of(message), readers});
   }
+  /// For a message that still has a reader.
+  void add(RowNumber message, std::uint32_t readers) {
+    std::vector<Count>& block = blocks_[message / block_rows];
+    const auto it = position(block, message);
+    if (it == block.end() || it->offset != offset_of(message)) return set(message, readers + 1);
+    it->readers += readers;
+  }
   /// Returns true for the last reader.
   [[nodiscard]] bool release(RowNumber message) {
     const auto block = blocks_.find(message / block_rows);

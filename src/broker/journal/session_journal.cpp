@@ -44,15 +44,19 @@ void SessionJournal::open(Session& session) {
   reopen(session, std::move(state));
   add_inflight(session);
   if (!session.queue) return;
-  session.queue->assign_rows(
-      [&](const Outgoing& outgoing) { return add(session, outgoing, Placement::resident); });
+  session.queue->assign_rows([&](Outgoing& outgoing) {
+    outgoing.message = arrived_.intern(outgoing.message);
+    return add(session, outgoing, Placement::resident);
+  });
   if (!session.online) page_out(session);
 }
 
 void SessionJournal::add_inflight(Session& session) {
   change_head(session);
   for (InflightEntry* entry : session.inflight.in_order()) {
-    if (entry->outgoing.message) queue(session, entry->outgoing);
+    if (!entry->outgoing.message) continue;
+    entry->outgoing.message = arrived_.intern(entry->outgoing.message);
+    queue(session, entry->outgoing);
   }
   if (!session.inflight.empty() || session.awaiting_rel.size() != 0) change_window(session, Urgency::urgent);
 }
@@ -151,6 +155,32 @@ RowNumber SessionJournal::add_receiver(JournalState& state, const Outgoing& outg
   return stored.row;
 }
 
+RowNumber SessionJournal::add_arriving(Session& session, const Outgoing& outgoing, Placement placement) {
+  constexpr std::size_t joinable_pages_max = 8;
+  JournalState& state = *session.journal;
+  const mqtt::Message& message = *outgoing.message;
+  // See mark_finished().
+  const bool passes_backlog = placement == Placement::resident && session.has_paged() &&
+                              session.queue->size() >= config_.paging.bulk.messages;
+  if (session.online || placement == Placement::provisional || passes_backlog || outgoing.group ||
+      message.id() == 0)
+    return add_receiver(state, outgoing, placement);
+  // A queue is replayed in the order of its rows, which may precede the session's own number.
+  JoinableRows::Row* row = arrived_.find(message, state.last_row == state.number ? 0 : state.last_row);
+  if (row == nullptr) {
+    if (arrived_.bytes() >= joinable_pages_max * config_.paging.bulk.bytes)
+      return add_receiver(state, outgoing, placement);
+    row = &arrived_.open(next_row(), outgoing.message);
+  }
+  arrived_.join(*row, state.number, outgoing, now_.mono);
+  if (placement != Placement::paged)
+    state.open.push_back({row->number, static_cast<std::uint32_t>(message.footprint())});
+  urgent_ = true;
+  // A publisher waits for the next batch, even if an earlier one has the row.
+  if (outgoing.qos != mqtt::QoS::at_most_once) wait_for_original_commit();
+  return state.last_row = row->number;
+}
+
 RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placement placement) {
   JournalState& state = *session.journal;
   const bool provisional = placement == Placement::provisional;
@@ -158,7 +188,9 @@ RowNumber SessionJournal::add(Session& session, const Outgoing& outgoing, Placem
   const bool unshared =
       provisional && session.has_paged() && session.queue->size() >= config_.paging.bulk.messages;
   if (unshared) joinable_ = 0;
-  const RowNumber row = add_receiver(state, outgoing, placement);
+  const bool arriving = session.moving == Moving::arriving || state.staged;
+  const RowNumber row =
+      arriving ? add_arriving(session, outgoing, placement) : add_receiver(state, outgoing, placement);
   if (unshared) joinable_ = 0;
   urgent_ = urgent_ || state.staged;
   if (outgoing.qos == mqtt::QoS::at_most_once) return row;
@@ -229,7 +261,7 @@ void SessionJournal::release(MessageRow message, bool acknowledged) {
   Unwritten* stored = find_unwritten(message.row);
   if (stored == nullptr || stored->batch != next_.number) next_.released.push_back(message);
   if (acknowledged && next_.released.size() >= released_max) urgent_ = true;
-  if (stored == nullptr) return;
+  if (stored == nullptr) return arrived_.empty() ? void() : arrived_.release(message.row);
   MESHMQ_ASSERT(stored->readers != 0, "a row is released once for each reader");
   // The session may accept the message again in this iteration, under another row number.
   if (!acknowledged && stored->waiter) {
@@ -321,6 +353,7 @@ void SessionJournal::write_messages() {
     next_.message_bytes += stored.message->footprint();
     if (stored.readers > 1) next_.readers.emplace_back(stored.row, stored.readers);
   }
+  arrived_.write(next_);
   if (!next_dedup_ids_.empty())
     next_.dedup_row = write(RowKind::dedup, new_row_value() + std::exchange(next_dedup_ids_, {}));
 }
@@ -360,6 +393,7 @@ void SessionJournal::confirm(BatchNumber batch) {
 void SessionJournal::tick(Now now) {
   now_ = now;
   expire_dedup_ids(now);
+  arrived_.expire(written_, now.mono);
   // A pause of the process does not count against the disk.
   if (now.mono - std::exchange(ticked_at_, now.mono) > disk_timeout / 2) under_way_since_ = now.mono;
   stuck_ = written_ + 1 < next_.number && now.mono - under_way_since_ >= disk_timeout;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "broker/journal/joinable_rows.hpp"
 #include "broker/journal/journal_rows.hpp"
 #include "broker/session/session.hpp"
 
@@ -208,6 +209,7 @@ class SessionJournal {
   void list(JournalState& state, Urgency urgency);
   RowNumber add(Session& session, const Outgoing& outgoing, Placement placement);
   RowNumber add_receiver(JournalState& state, const Outgoing& outgoing, Placement placement);
+  RowNumber add_arriving(Session& session, const Outgoing& outgoing, Placement placement);
   void add_inflight(Session& session);
   bool readers_are_late();
   bool remember(JournalState& state, DedupId entry);
@@ -242,6 +244,7 @@ class SessionJournal {
   std::deque<Unwritten> unwritten_;      ///< by row
   RowNumber joinable_ = 0;               ///< the last of them, as long as more receivers may join it
   JournalState* only_reader_ = nullptr;  ///< of that row, until a second one joins
+  JoinableRows arrived_;
   std::size_t owed_rows_ = 0;
   RowNumber last_owed_ = 0;
   std::string next_dedup_ids_;  ///< ids of the next batch's messages of QoS 2

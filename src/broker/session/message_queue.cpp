@@ -117,7 +117,7 @@ std::vector<Removed> MessageQueue::take_expired(WallMillis now, std::size_t page
 
 // ---------------------------------------------------------------- resident messages
 
-void MessageQueue::assign_rows(const std::function<RowNumber(const Outgoing&)>& row_of) {
+void MessageQueue::assign_rows(const std::function<RowNumber(Outgoing&)>& row_of) {
   for (Level& level : levels_) {
     for (std::size_t i = 0; i < level.resident.size(); ++i) level.resident[i].row = row_of(level.resident[i]);
   }

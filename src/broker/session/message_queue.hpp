@@ -94,8 +94,8 @@ class MessageQueue {
       for (std::size_t i = 0; i < level.resident.size(); ++i) visit(level.resident[i]);
     }
   }
-  /// Sets each Outgoing::row.
-  void assign_rows(const std::function<RowNumber(const Outgoing&)>& row_of);
+  /// Sets each Outgoing::row. `row_of` may replace the message by an equal one.
+  void assign_rows(const std::function<RowNumber(Outgoing&)>& row_of);
   /// Removes the wanted messages; both they and the rest keep their order.
   std::vector<Outgoing> take_if(const std::function<bool(const Outgoing&)>& wanted);
 

@@ -35,6 +35,7 @@ class Journal : public ::testing::Test {
       disk[row_key(RowKind::head, head.session)] =
           head.value + std::string(JournalBatch::Head::stamp_bytes, '\0') + head.attributes;
     for (const auto& [row, count] : batch.readers) readers.set(row, count);
+    for (const auto& [row, count] : batch.joined) readers.add(row, count);
     for (const auto& [row, bytes, exclusive] : batch.released) {
       if (readers.release(row)) disk.erase(row_key(RowKind::message, row));
     }

@@ -173,6 +173,7 @@ void JournalStore::handle(JournalChanges& m, Now now) {
     if (sessions_.shutdown_snapshots().has(head.client_id)) batch.saved.push_back(head.client_id);
   }
   for (const auto& [message, readers] : changes.readers) readers_.set(message, readers);
+  for (const auto& [message, readers] : changes.joined) readers_.add(message, readers);
   message_bytes_ += changes.message_bytes;
   spared_ += changes.spared;
   for (const broker::MessageRow message : changes.released) {
