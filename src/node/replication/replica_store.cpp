@@ -67,14 +67,39 @@ void ReplicaStore::handle(const std::string& node, std::uint64_t incarnation, co
     row.value ? writer.write(row.area, prefix + row.key, std::move(*row.value))
               : writer.erase(row.area, prefix + row.key);
   }
-  if (replica.complete != f.complete) context_.changed = true;
-  replica.complete = f.complete;
+  if (replica.exact != f.complete || (f.complete && !replica.complete)) context_.changed = true;
+  // One that catches up stays usable, but its primary commits without it.
+  replica.complete = replica.complete || f.complete;
+  replica.exact = f.complete;
   replica.position = f.position;
   replica.cluster = context_.cluster.membership().id();
   replica.received = f.number;
   write_head(f.replica, replica);
   unwritten_.emplace_back(replica.last_change, bytes);
   unwritten_bytes_ += bytes;
+}
+
+void ReplicaStore::handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Resume& f) {
+  const auto can_resume = [&](const StoredReplica& replica) {
+    return replica.primary == node && replica.included_by == incarnation &&
+           replica.state == ReplicaInfo::State::detached && replica.complete && !replica.damaged &&
+           replica.cluster == context_.cluster.membership().id();
+  };
+  const auto it = replicas_.find(f.replica);
+  if (it == replicas_.end() || !can_resume(it->second) || context_.journal.reads().found_damage())
+    return context_.send(node, replica_wire::Position{f.replica, f.number});
+  StoredReplica& replica = it->second;
+  replica.state = ReplicaInfo::State::streaming;
+  replica.received = replica.answered = f.number;
+  replica.held_back = replica.left_behind = false;
+  context_.changed = true;
+  context_.send(node, replica_wire::Position{f.replica, f.number, replica.position});
+}
+
+void ReplicaStore::primary_reported(const std::string& node) {
+  for (auto& [id, replica] : replicas_) {
+    if (replica.primary == node) replica.awaits_report = false;
+  }
 }
 
 void ReplicaStore::handle(const std::string& node, replica_wire::Sums sums, Now now) {
@@ -97,6 +122,7 @@ void ReplicaStore::detach(const std::string& node, ReplicaId id) {
     answer(number, replica);
     replica.state = ReplicaInfo::State::detached;
     replica.pieces = {};
+    replica.awaits_report = id != 0;
     context_.changed = true;
     if (!replica.complete) erase(number);
   }

@@ -23,6 +23,8 @@ struct StoredReplica : ReplicaInfo {
   /// back after the restart: promoting it would repeat what the primary has delivered since.
   bool left_behind = false;
   bool held_back = false;
+  /// The primary has released it, and has not reported since whether it has a successor.
+  bool awaits_report = false;
 
   /// It is reported to the other nodes, and may be promoted.
   bool is_usable() const { return complete && !damaged && !held_back; }
@@ -41,9 +43,11 @@ class ReplicaStore {
   /// `damaged`: the store was repaired, so any replica may lack rows.
   void loaded(bool damaged);
   void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Rows& f);
+  void handle(const std::string& node, std::uint64_t incarnation, const replica_wire::Resume& f);
   void handle(const std::string& node, replica_wire::Sums sums, Now now);
   /// The stream from this node has ended, for one replica or (0) for all.
   void detach(const std::string& node, ReplicaId id = 0);
+  void primary_reported(const std::string& node);
   void erase(ReplicaId id);
   void mark_left_behind(ReplicaId id);
   void advance(Now now);

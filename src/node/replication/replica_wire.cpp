@@ -36,6 +36,15 @@ void write_body(ByteWriter& w, const Replicated& f) {
 void write_body(ByteWriter& w, const Released& f) {
   w.u64(f.replica);
 }
+void write_body(ByteWriter& w, const Resume& f) {
+  w.u64(f.replica);
+  w.u64(f.number);
+}
+void write_body(ByteWriter& w, const Position& f) {
+  w.u64(f.replica);
+  w.u64(f.number);
+  write_position(w, f.position);
+}
 void write_body(ByteWriter& w, const Promote& f) {
   w.bytes16(f.primary);
 }
@@ -116,6 +125,10 @@ Result<Frame> read_any(ByteReader& r) {
       return Replicated{r.u64(), r.u64()};
     case Released::kind:
       return Released{r.u64()};
+    case Resume::kind:
+      return Resume{r.u64(), r.u64()};
+    case Position::kind:
+      return Position{r.u64(), r.u64(), read_position(r)};
     case Promote::kind:
       return Promote{std::string(r.bytes16())};
     case Duplicates::kind:

@@ -69,7 +69,7 @@ struct Report {
   std::uint64_t incarnation = 0;
   LogPosition start{};       ///< what this process found on its disk
   bool settled = false;      ///< the node knows which of those sessions it still owns
-  bool syncing = false;      ///< an initial sync of its journal is running
+  bool syncing = false;      ///< its older replicas are still needed
   bool has_room = true;      ///< for replicas
   bool any_durable = false;  ///< some node has had a durable session
   std::vector<ReplicaInfo> replicas{};
@@ -81,7 +81,7 @@ struct Rows {
   static constexpr PeerFrame kind = PeerFrame::replica_rows;
   ReplicaId replica = 0;
   std::uint64_t number = 0;  ///< from 1; 0: more pieces of this batch follow
-  bool complete = false;     ///< the initial sync is complete
+  bool complete = false;     ///< the initial sync, or the catch-up, is complete
   LogPosition position{};
   std::string_view rows{};
 };
@@ -94,6 +94,18 @@ struct Replicated {
 struct Released {
   static constexpr PeerFrame kind = PeerFrame::replica_released;
   ReplicaId replica = 0;
+};
+/// The primary wants to continue a replica that it has released.
+struct Resume {
+  static constexpr PeerFrame kind = PeerFrame::replica_resume;
+  ReplicaId replica = 0;
+  std::uint64_t number = 0;  ///< in the sequence of the replica's Rows, which continues after it
+};
+struct Position {
+  static constexpr PeerFrame kind = PeerFrame::replica_position;
+  ReplicaId replica = 0;
+  std::uint64_t number = 0;
+  LogPosition position{};  ///< all zero: the replica cannot be continued
 };
 /// A client needs a session of this primary.
 struct Promote {
@@ -140,8 +152,8 @@ struct Unequal {
   std::uint64_t page = 0;
   std::uint64_t rows = 0;
 };
-using Frame =
-    std::variant<Report, Rows, Replicated, Released, Promote, Duplicates, Verify, Verified, Sums, Unequal>;
+using Frame = std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, Duplicates, Verify,
+                           Verified, Sums, Unequal>;
 
 std::string encode(const Frame& frame);
 /// Rows borrow from `bytes`.

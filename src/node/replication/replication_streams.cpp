@@ -9,6 +9,7 @@ namespace meshmq::node {
 namespace {
 
 constexpr std::size_t piece_bytes = 256 * 1024;
+constexpr std::size_t tail_bytes_max = 32 * 1024 * 1024;
 constexpr Duration slow_replica_pause = std::chrono::seconds(30);
 
 std::string position_key() {
@@ -57,11 +58,7 @@ void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
   const bool lacks_replicas = replica_nodes().size() < wanted;
   bool all_complete = true;
   for (const std::string& node : candidates) {
-    if (!streams_.contains(node)) {
-      read_page(node, streams_[node] = {
-                          .replica = context_.random.next(), .began = now.mono, .in_sync = lacks_replicas});
-      context_.changed = true;
-    }
+    if (!streams_.contains(node)) begin_stream(node, lacks_replicas, now);
     all_complete = all_complete && streams_[node].stage == Stage::complete;
   }
   for (auto it = streams_.begin(); it != streams_.end();) {
@@ -69,6 +66,35 @@ void ReplicationStreams::choose(std::vector<std::string> candidates, Now now) {
     const bool chosen = std::find(candidates.begin(), candidates.end(), node) != candidates.end();
     if (!chosen && (all_complete || stream.stage == Stage::syncing)) release(node, now);
   }
+}
+
+void ReplicationStreams::begin_stream(const std::string& node, bool in_sync, Now now) {
+  Stream& stream =
+      streams_[node] = {.replica = context_.random.next(), .began = now.mono, .in_sync = in_sync};
+  context_.changed = true;
+  const auto earlier = suspended_.extract(node);
+  if (!earlier || !context_.cluster.has_feature(node, cluster::wire::feature_resume))
+    return read_page(node, stream);
+  // The numbers continue, so that no late answer is taken for a new one.
+  stream.replica = earlier.mapped().replica;
+  stream.last_number = earlier.mapped().last_number + 1;
+  stream.behind.emplace();
+  stream.unanswered.push_back({stream.last_number, 0, now.mono});
+  context_.send(node, replica_wire::Resume{stream.replica, stream.last_number});
+}
+
+void ReplicationStreams::suspend(const std::string& node, Now now) {
+  const auto it = streams_.find(node);
+  if (it != streams_.end() && (it->second.stage != Stage::syncing || it->second.behind))
+    suspended_[node] = {it->second.replica, it->second.last_number, written_, now.mono};
+  release(node, now);
+}
+
+bool ReplicationStreams::expects_resume() const {
+  return std::ranges::any_of(suspended_, [this](const auto& item) {
+    return slow_.contains(item.first) &&
+           context_.cluster.has_feature(item.first, cluster::wire::feature_resume);
+  });
 }
 
 void ReplicationStreams::release(const std::string& node, Now now) {
@@ -79,8 +105,8 @@ void ReplicationStreams::release(const std::string& node, Now now) {
 }
 
 void ReplicationStreams::peer_down(const std::string& node, Now now) {
-  slow_.erase(node);
-  release(node, now);
+  if (slow_.erase(node) != 0) context_.changed = true;
+  suspend(node, now);
 }
 
 /// A new replica of a large journal takes longer than a busy node's pause, and makes further nodes busy.
@@ -96,14 +122,16 @@ void ReplicationStreams::advance(Now now) {
   for (auto it = streams_.begin(); it != streams_.end();) {
     auto& [node, stream] = *it++;
     if (stream.stage == Stage::syncing && stream.began + snapshot_wait <= now.mono) stream.in_sync = false;
+    if (stream.behind && stream.unanswered.empty()) catch_up(node, stream, now);
     if (stream.unanswered.empty()) continue;
     const Duration waited = now.mono - stream.unanswered.front().at;
     lag_ = std::max(lag_, waited);
     if (waited < replica_timeout || is_worth_waiting_for(node, waited)) continue;
     context_.log.warning("Replica node {} is not responding; choosing another replica node", node);
     slow_[node] = now.mono + slow_replica_pause;
-    release(node, now);
+    suspend(node, now);
   }
+  trim_tail(now);
   if (std::erase_if(slow_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     context_.changed = true;
   if (!settled_ && begun() && !context_.changed && first_term_change_ <= committed())
@@ -128,6 +156,48 @@ std::vector<std::string> ReplicationStreams::chosen() const {
 ReplicaId ReplicationStreams::complete_replica(const std::string& node) const {
   const auto it = streams_.find(node);
   return it != streams_.end() && it->second.stage == Stage::complete ? it->second.replica : 0;
+}
+
+// ---------------------------------------------------------------- catching up
+
+void ReplicationStreams::handle(const std::string& node, const replica_wire::Position& f, Now now) {
+  if (slow_.erase(node) != 0) context_.changed = true;
+  const auto it = streams_.find(node);
+  if (it == streams_.end()) return;
+  Stream& stream = it->second;
+  if (!stream.behind || stream.replica != f.replica || stream.last_number != f.number) return;
+  stream.unanswered.clear();
+  stream.behind = f.position;
+  catch_up(node, stream, now);
+}
+
+void ReplicationStreams::catch_up(const std::string& node, Stream& stream, Now now) {
+  const auto span = tail_.after(*stream.behind, context_.config.broker.paging.bulk.bytes / 2);
+  if (!span) {
+    context_.log.info("The replica on {} cannot catch up; sending the whole session store", node);
+    context_.send(node, replica_wire::Released{stream.replica});
+    return begin_stream(node, stream.in_sync, now);
+  }
+  stream.behind = span->end;
+  if (span->end == written_) {
+    stream.behind.reset();
+    stream.stage = Stage::sent;
+    stream.in_sync = true;
+  }
+  send(node, stream, span->rows, now);
+}
+
+void ReplicationStreams::trim_tail(Now now) {
+  const bool awaited = !suspended_.empty() || std::ranges::any_of(streams_, [](const auto& item) {
+    return item.second.behind.has_value();
+  });
+  // Otherwise it covers what a replica node loses in a crash, and the time until that is noticed.
+  awaited ? tail_.trim(tail_bytes_max, TimePoint::min())
+          : tail_.trim(tail_bytes_max / 4, now.mono - 2 * busy_replica_timeout);
+  const auto is_hopeless = [&](const auto& item) {
+    return item.second.since + resume_wait <= now.mono || !tail_.continues(item.second.position);
+  };
+  if (std::erase_if(suspended_, is_hopeless) != 0) context_.changed = true;
 }
 
 // ---------------------------------------------------------------- rows
@@ -162,7 +232,8 @@ void ReplicationStreams::send(const std::string& node, Stream& stream, std::stri
     context_.send(node, replica_wire::Rows{.replica = stream.replica, .rows = rows.substr(0, piece_bytes)});
   // A replica has no position until this process has written one to disk.
   const bool complete = stream.stage != Stage::syncing && written_.term != 0;
-  context_.send(node, replica_wire::Rows{stream.replica, ++stream.last_number, complete, written_, rows});
+  context_.send(node, replica_wire::Rows{stream.replica, ++stream.last_number, complete,
+                                         stream.behind.value_or(written_), rows});
   stream.unanswered.push_back(
       {stream.last_number, complete ? context_.journal.writer().durable() : 0, now.mono});
 }
@@ -189,9 +260,10 @@ void ReplicationStreams::writing(StoreBatch& batch) {
   if (!begun() || (next_ == written_ && std::none_of(batch.begin(), batch.end(), is_replicated))) return;
   ++next_.batch;
   writing_ = next_;
-  rows_.clear();
+  rows_.reset();
+  if (!streams_.empty() || !suspended_.empty()) rows_.emplace();
   for (const StoreChange& change : batch) {
-    if (!streams_.empty() && is_replicated(change)) replica_wire::write_row(rows_, change);
+    if (rows_ && is_replicated(change)) replica_wire::write_row(*rows_, change);
   }
   StoreChange position{StoreArea::journal, position_key(), broker::new_row_value()};
   ByteWriter w(*position.value);
@@ -206,8 +278,11 @@ void ReplicationStreams::written(Now now) {
   MESHMQ_ASSERT(written_.term == 0 || writing_.includes(written_), "a journal's position only advances");
   if (written_.term != writing_.term) context_.changed = true;
   written_ = writing_;
-  const std::string rows = std::exchange(rows_, {});
-  for (auto& [node, stream] : streams_) send(node, stream, rows, now);
+  std::optional<std::string> rows = std::exchange(rows_, std::nullopt);
+  for (auto& [node, stream] : streams_) {
+    if (!stream.behind) send(node, stream, rows ? std::string_view(*rows) : std::string_view(), now);
+  }
+  rows ? tail_.append(written_, std::move(*rows), now.mono) : tail_.reset(written_);
 }
 
 std::uint64_t ReplicationStreams::committed() const {

@@ -3,15 +3,17 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "node/replication/journal_tail.hpp"
 #include "node/replication/replication_context.hpp"
 
 namespace meshmq::node {
 
 /// A replica node gets an initial sync page by page, interleaved with each batch that the disk has confirmed.
-/// A replica is therefore never ahead of an intact disk. Thread rule: one owner.
+/// A replica is therefore never ahead of an intact disk. One whose node was silent or down catches up from the JournalTail instead. Thread rule: one owner.
 class ReplicationStreams final : public JournalReplication {
  public:
   /// A replica node that is silent this long is replaced, before cluster.forward_ack_wait refuses publishers.
@@ -20,6 +22,8 @@ class ReplicationStreams final : public JournalReplication {
   static constexpr Duration busy_replica_timeout = std::chrono::seconds(10);
   /// Commits wait this long for an initial sync, so a small journal is never without a replica.
   static constexpr Duration snapshot_wait = std::chrono::seconds(1);
+  /// The tail is kept this long for a replica whose node is silent or down.
+  static constexpr Duration resume_wait = std::chrono::minutes(10);
 
   explicit ReplicationStreams(ReplicationContext& context) : context_(context) {}
 
@@ -38,6 +42,7 @@ class ReplicationStreams final : public JournalReplication {
   /// `candidates`: nodes that can hold a replica, the preferred first.
   void choose(std::vector<std::string> candidates, Now now);
   void handle(const std::string& node, const replica_wire::Replicated& f);
+  void handle(const std::string& node, const replica_wire::Position& f, Now now);
   void peer_down(const std::string& node, Now now);
   /// Continues without this node's replica. The node may be chosen for a new one.
   void release(const std::string& node, Now now);
@@ -56,6 +61,8 @@ class ReplicationStreams final : public JournalReplication {
   /// Rows with smaller keys are replicated.
   static std::string end_of_replicated();
   bool syncing() const { return replica_nodes().size() < streams_.size(); }
+  /// A replica node that is silent may yet catch up, so it must not erase its replica.
+  bool expects_resume() const;
   /// The age of the oldest unacknowledged batch.
   Duration lag() const { return lag_; }
 
@@ -76,10 +83,24 @@ class ReplicationStreams final : public JournalReplication {
     std::string next_key{};
     std::deque<Sent> unanswered{};
     std::uint64_t replicated = 0;
+    /// While it catches up: the position sent so far, which is zero until its node has reported one.
+    std::optional<LogPosition> behind{};
+  };
+  /// A replica that may be resumed.
+  struct Suspended {
+    ReplicaId replica = 0;
+    std::uint64_t last_number = 0;
+    LogPosition position{};  ///< it cannot be beyond this
+    TimePoint since{};
   };
 
   bool is_worth_waiting_for(const std::string& node, Duration waited) const;
   void begin_term(Now now);
+  void begin_stream(const std::string& node, bool in_sync, Now now);
+  /// As release(), but the replica may be resumed.
+  void suspend(const std::string& node, Now now);
+  void catch_up(const std::string& node, Stream& stream, Now now);
+  void trim_tail(Now now);
   void read_page(const std::string& node, const Stream& stream);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);
   void send(const std::string& node, Stream& stream, std::string_view rows, Now now);
@@ -90,12 +111,14 @@ class ReplicationStreams final : public JournalReplication {
   LogPosition next_;
   LogPosition writing_;
   LogPosition written_;
-  std::string rows_;               ///< of the batch being written
-  std::uint64_t term_change_ = 0;  ///< nothing is committed before this is durable
+  std::optional<std::string> rows_;  ///< of the batch being written, if any replica needs them
+  std::uint64_t term_change_ = 0;    ///< nothing is committed before this is durable
   std::uint64_t first_term_change_ = 0;
   bool settled_ = false;
   std::map<std::string, Stream> streams_;
   std::map<std::string, TimePoint> slow_;  ///< replaced nodes, and when they are eligible again
+  std::map<std::string, Suspended> suspended_;
+  JournalTail tail_;
   Duration lag_{0};
 };
 

@@ -139,6 +139,7 @@ void SessionReplication::receive(const std::string& node, replica_wire::Report& 
     return replica.state == ReplicaInfo::State::routes_published;
   });
   replica_reports_.receive(node, std::move(f));
+  held_.primary_reported(node);
   // At once: a restored session that ended before the decision would publish its will a second time.
   if (replica_reports_.has_survivor()) assign_wills();
   review_due_ = true;
@@ -313,7 +314,7 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
       replica.exact = replica.exact && primary->start == replica.position;
       context_.changed = true;
     }
-    if (primary->settled && !primary->syncing) held_.erase(id);
+    if (primary->settled && !primary->syncing && !replica.awaits_report) held_.erase(id);
     return;
   }
   // If the primary is running, its disk is behind the replica.
@@ -334,6 +335,7 @@ void SessionReplication::report() {
   replica_reports_.note(own_status, context_.journal.size() != 0);
   replica_wire::Report report{incarnation_,       streams_.start(), streams_.settled(),
                               streams_.syncing(), has_room_,        replica_reports_.any_durable()};
+  report.syncing = report.syncing || streams_.expects_resume();
   // A damaged disk may lack rows of any term, so it supersedes no replica.
   if (damaged_) report.start.term = 0;
   for (const auto& [id, replica] : held_.all()) {

@@ -70,6 +70,12 @@ class SessionReplication final : public ControlPart {
   void receive(const std::string& node, const replica_wire::Released& f, Now) {
     held_.detach(node, f.replica);
   }
+  void receive(const std::string& node, const replica_wire::Resume& f, Now) {
+    held_.handle(node, failover_.incarnation_of(node), f);
+  }
+  void receive(const std::string& node, const replica_wire::Position& f, Now now) {
+    streams_.handle(node, f, now);
+  }
   void receive(const std::string& node, const replica_wire::Promote& f, Now now);
   void receive(const std::string& node, const replica_wire::Duplicates& f, Now now);
   void receive(const std::string& node, const replica_wire::Verify& f, Now now);
