@@ -67,6 +67,7 @@ struct Channel {
   SessionToken claim;                ///< of SessionPort::claim(), until it is connected
   bool claimed = false;              ///< no other node has the session
   bool left_behind = false;          ///< an older session of this client is unreachable
+  bool session_busy = false;         ///< see Connecting::claim_failed()
   /// [MQTT-3.1.2-29] Whether reason strings may be sent; false until CONNECT allows it.
   bool problem_information = false;
   std::uint16_t pending_subscribes = 0;  ///< SUBACKs not yet sent

@@ -78,6 +78,8 @@ constexpr Connecting::Refusal Connecting::turned_away{ReasonCode::use_another_se
                                                       "this node is being evacuated", CloseReason::evacuated};
 constexpr Connecting::Refusal Connecting::no_memory{
     ReasonCode::server_busy, "memory limit reached (node.memory_mark): no new sessions", CloseReason::limit};
+constexpr Connecting::Refusal Connecting::session_busy{
+    ReasonCode::server_busy, "the session is still being transferred: try again", CloseReason::limit};
 
 void Connecting::handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now) {
   connect(channel, packet, bytes, now);
@@ -112,6 +114,7 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
     ++world_.metrics.memory_refused;
     return refuse(channel, no_memory, packet.version, now);
   }
+  if (channel.session_busy) return refuse(channel, session_busy, packet.version, now);
   if (!channel.claimed && !packet.client_id.empty() && !claim(channel, packet)) return;
   if (awaits_session_acl(channel, packet, client_id)) return;
   enter(channel, packet, client_id, connack, now);
@@ -434,6 +437,14 @@ void Connecting::claim_done(SessionToken token, bool superseded, bool left_behin
   }
   channel->claimed = true;
   channel->left_behind = left_behind;
+  handle_again(*channel, now);
+}
+
+void Connecting::claim_failed(SessionToken token, Now now) {
+  Channel* channel = take_waiting(token);
+  if (channel == nullptr || channel->state != ChannelState::waiting) return;
+  channel->claim = {};
+  channel->session_busy = true;
   handle_again(*channel, now);
 }
 

@@ -40,6 +40,8 @@ class Connecting {
   void admission_done(AdmissionToken token, Admission admission, Now now);
   /// Response to SessionPort::claim(): continue, or yield to a newer connection elsewhere (`superseded`).
   void claim_done(SessionToken token, bool superseded, bool left_behind, Now now);
+  /// The session exists but is not available yet, so the client is refused.
+  void claim_failed(SessionToken token, Now now);
   /// Response to SessionPort::add(): from now on the session is found wherever the client connects.
   void session_known(SessionToken token);
   /// The first packet could not be decoded.
@@ -54,6 +56,7 @@ class Connecting {
   };
   static const Refusal turned_away;
   static const Refusal no_memory;
+  static const Refusal session_busy;
 
   /// Handles CONNECT again after the control thread has responded.
   void handle_again(Channel& channel, Now now);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 
 namespace meshmq::broker {
 
@@ -91,6 +92,7 @@ bool JournalReplay::load_head(RowNumber number, ByteReader& r) {
   auto loaded = std::make_unique<Loading>();
   ReplayedSession& replayed = loaded->replayed;
   if (sessions_.contains(number) || !read_head(r, *replayed.session, *replayed.state)) return false;
+  if (only_ && !only_(replayed.session->client_id)) return true;
   replayed.state->number = number;
   const std::string_view tail = r.rest();
   replayed.stamp = tail.substr(0, JournalBatch::Head::stamp_bytes);
@@ -196,7 +198,7 @@ void JournalReplay::give_messages() {
 
 bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
   Loading* owner = loading(receiver.session);
-  if (owner == nullptr) return false;
+  if (owner == nullptr || (replica_ && owner->replayed.deferred)) return false;
   const RowNumber row = receiver.outgoing.row;
   if (row <= std::exchange(owner->last_row, row)) return false;
   const JournalWindow& window = owner->window;
@@ -223,13 +225,52 @@ bool JournalReplay::give(JournalReceiver receiver, bool exclusive) {
 void JournalReplay::enqueue(Loading& owner, Outgoing outgoing, bool exclusive) {
   MessageQueue& queue = owner.queue;
   if (replica_) {
-    backlog_bytes_ += MessageQueue::bytes_of(*outgoing.message);
-    backlog_.emplace_back(owner.replayed.state->number, std::move(outgoing));
+    owner.queued_bytes += MessageQueue::bytes_of(*outgoing.message);
+    add_to_backlog(owner.replayed.state->number, std::move(outgoing));
   } else if (front_.reached_by(queue.resident_size(), queue.resident_bytes())) {
     queue.push_paged(QueueEntry::of(outgoing, priorities_.names(outgoing.message->topic())));
   } else {
     owner.open.push_back(MessageRow::of(outgoing, exclusive));
     queue.push(std::move(outgoing));
+  }
+}
+
+void JournalReplay::add_to_backlog(RowNumber session, Outgoing outgoing) {
+  const bool shared = !backlog_.empty() && backlog_.back().second.message.get() == outgoing.message.get();
+  backlog_bytes_ += sizeof(Outgoing) + (shared ? 0 : outgoing.message->footprint());
+  backlog_.emplace_back(session, std::move(outgoing));
+}
+
+std::size_t JournalReplay::unshared_backlog_bytes() {
+  give_messages();
+  std::size_t bytes = 0;
+  for (const auto& [session, outgoing] : backlog_) bytes += MessageQueue::bytes_of(*outgoing.message);
+  return bytes;
+}
+
+void JournalReplay::defer_long_queues(std::size_t bytes, const ClientFilter& awaited) {
+  give_messages();
+  std::vector<std::tuple<bool, std::size_t, RowNumber>> queues;  // the next to go is last
+  for (const auto& [number, loaded] : sessions_) {
+    const std::size_t size = loaded->queued_bytes;
+    if (size != 0)
+      queues.emplace_back(size > bytes || !awaited(loaded->replayed.session->client_id), size, number);
+  }
+  std::ranges::sort(queues);
+  while (backlog_bytes_ > bytes && !queues.empty()) {
+    // Giving up a queue frees less than its size if others share its messages.
+    const std::size_t excess = std::max(backlog_bytes_ - bytes, unshared_backlog_bytes() / 4);
+    for (std::size_t freed = 0; freed < excess && !queues.empty(); queues.pop_back()) {
+      Loading& longest = *loading(std::get<2>(queues.back()));
+      freed += std::exchange(longest.queued_bytes, 0);
+      longest.replayed.deferred = true;
+      ++deferred_;
+    }
+    backlog_bytes_ = 0;
+    for (auto& [session, outgoing] : std::exchange(backlog_, {})) {
+      const Loading* owner = loading(session);
+      if (owner != nullptr && !owner->replayed.deferred) add_to_backlog(session, std::move(outgoing));
+    }
   }
 }
 

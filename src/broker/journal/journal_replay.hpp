@@ -3,6 +3,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +31,7 @@ struct ReplayedSession {
   std::vector<InboundQos2Record> qos2_records;  ///< replicas only: those of its client
   std::string stamp;                            ///< appended to the head by the node
   bool head_changed = false;                    ///< since it was read
+  bool deferred = false;  ///< it lacks its messages: see JournalReplay::defer_long_queues()
 };
 
 /// All that a journal holds.
@@ -65,7 +67,16 @@ class JournalReplay {
   /// `clock_ahead`: of this node, compared with the primary.
   static JournalReplay of_replica(WallMillis clock_ahead);
 
-  /// The size of what take_backlog() would return.
+  using ClientFilter = std::function<bool(std::string_view)>;
+  /// Of a replica, before its first row: all other sessions are skipped.
+  void read_only(ClientFilter wanted) { only_ = std::move(wanted); }
+  /// Of a replica: gives up the longest queues until backlog_bytes() is at most `bytes`. Those of `awaited`
+  /// clients go last, unless they are longer than that.
+  void defer_long_queues(std::size_t bytes, const ClientFilter& awaited);
+  bool all_are_deferred() const { return deferred_ != 0 && deferred_ == sessions_.size(); }
+  /// As backlog_bytes(), if each session had its own copy of a message.
+  std::size_t unshared_backlog_bytes();
+  /// The memory of what take_backlog() would return.
   std::size_t backlog_bytes() {
     give_messages();
     return backlog_bytes_;
@@ -88,6 +99,7 @@ class JournalReplay {
     MessageQueue queue;
     Ring<MessageRow> open;
     RowNumber last_row = 0;
+    std::size_t queued_bytes = 0;        ///< replicas only
     std::map<RowNumber, Outgoing> sent;  ///< the messages of the window, as they are found
     JournalWindow window;
     ReplayedSession replayed;
@@ -115,6 +127,7 @@ class JournalReplay {
   /// False: the session has ended, or has finished with the message.
   bool give(JournalReceiver receiver, bool exclusive);
   void enqueue(Loading& owner, Outgoing outgoing, bool exclusive);
+  void add_to_backlog(RowNumber session, Outgoing outgoing);
   void complete(Loading& loaded, Now now) const;
 
   PageSize front_;
@@ -123,6 +136,8 @@ class JournalReplay {
   WallMillis clock_ahead_ = 0;
   std::vector<std::pair<RowNumber, Outgoing>> backlog_;  ///< with their sessions
   std::size_t backlog_bytes_ = 0;
+  ClientFilter only_;
+  std::size_t deferred_ = 0;
   boost::unordered_flat_map<RowNumber, std::unique_ptr<Loading>> sessions_;
   boost::unordered_flat_map<std::string_view, Loading*, StringHash> by_client_;  ///< keys borrow from them
   std::vector<Ungiven> ungiven_;

@@ -182,6 +182,8 @@ struct SessionPlacement {
   std::vector<std::string> cleaned{};           ///< autocleaned nodes that may return with their sessions
   bool restored_in_doubt = false;               ///< the sessions from this node's disk may have failed over
   bool awaits_promotion = false;  ///< for so long that not every peer still stores hints for them
+  bool promoting = false;         ///< some node is promoting a replica
+  std::vector<std::string> partly_promoted{};  ///< nodes of which a wave of sessions waits for its hints
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

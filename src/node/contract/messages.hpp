@@ -398,6 +398,7 @@ struct ClaimDone {
   Token token = 0;
   bool superseded = false;   ///< a newer CONNECT with this id arrived elsewhere
   bool left_behind = false;  ///< an older session is unreachable
+  bool busy = false;         ///< the session exists but has not arrived in time: the client must try again
 };
 struct SessionKnown {
   Token token = 0;

@@ -116,8 +116,8 @@ void HintReplay::advance(const std::function<bool(const std::string&)>& has_all,
   const bool done = known.complete && all_have_committed();
   for (auto& [node, box] : boxes_) {
     while (done && box.offered != 0) erase_first(box);
-    const bool sessions_run =
-        is_among(node, known.promoted) || (!is_among(node, known.missing) && has_all(node));
+    const bool sessions_run = is_among(node, known.promoted) || is_among(node, known.partly_promoted) ||
+                              (!is_among(node, known.missing) && has_all(node));
     while (sessions_run && box.offered < box.hints.size()) offer(box, now);
   }
   std::erase_if(boxes_, [](const auto& item) { return item.second.hints.empty(); });

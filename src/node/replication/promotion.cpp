@@ -1,9 +1,25 @@
 #include "node/replication/promotion.hpp"
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "broker/contract/home_worker.hpp"
 
 namespace meshmq::node {
+
+Promotion::Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaReports& reports,
+                     SessionMoves& moves, FlushBarriers& flush_barriers)
+    : context_(context),
+      held_(held),
+      replica_reports_(reports),
+      moves_(moves),
+      hints_(flush_barriers),
+      routes_(context.cluster) {
+  reader_.is_awaited = [this](std::string_view client_id) { return wanted_.contains(client_id); };
+  reader_.on_heads_read = [this] { answer_wanted(); };
+  reader_.on_read = [this](broker::Replayed replayed) { take_sessions(std::move(replayed)); };
+  reader_.on_damage = [this](Now now) { abandon(now); };
+}
 
 void Promotion::begin(ReplicaId id, bool owns_wills) {
   MESHMQ_ASSERT(!busy(), "one replica is promoted at a time");
@@ -13,93 +29,115 @@ void Promotion::begin(ReplicaId id, bool owns_wills) {
   owns_wills_ = owns_wills;
   replica().state = ReplicaInfo::State::promoting;
   context_.changed = true;
-  readable_ = true;
   promoted_before_ = sessions_promoted_;
   stage_ = Stage::waiting;
-  replay_ = std::make_unique<broker::JournalReplay>(
-      broker::JournalReplay::of_replica(context_.cluster.clocks().ahead_of(replica().primary)));
-  unread_ = ReplicaStore::rows_of(id_);
-  read_on();
-}
-
-// ---------------------------------------------------------------- from the disk to the workers
-
-/// Reading pauses while one page of messages is being committed and another is ready.
-void Promotion::read_on() {
-  if (context_.config.broker.paging.bulk.bytes <= replay_->backlog_bytes()) {
-    if (staging_workers_ != 0) return;
-    stage_backlog();
-  }
-  if (reading_ || !unread_) return;
-  reading_ = true;
-  context_.journal.reads().read(
-      *std::exchange(unread_, std::nullopt), [this](const StorePage& page, Now now) { take_page(page, now); },
-      [this](Now now) { abandon(now); });
-}
-
-void Promotion::stage_backlog() {
-  using Messages = std::vector<broker::BacklogMessage>;
-  // The ids of moves lack the top bit.
-  if (backlog_ == 0) backlog_ = context_.random.next() | std::uint64_t{1} << 63;
-  std::vector<Messages> by_worker(context_.config.workers);
-  for (broker::BacklogMessage& message : replay_->take_backlog()) {
-    Messages& messages = by_worker[broker::home_worker(message.client_id, context_.config.workers).value];
-    messages.push_back(std::move(message));
-  }
-  for (std::uint16_t i = 0; i < context_.config.workers; ++i) {
-    if (by_worker[i].empty()) continue;
-    ++staging_workers_;
-    context_.ports.to_worker(WorkerIndex(i),
-                             StageBacklog{backlog_, std::make_shared<Messages>(std::move(by_worker[i]))});
-  }
-}
-
-void Promotion::handle(const BacklogStaged& m) {
-  if (m.backlog == backlog_ && --staging_workers_ == 0 && replay_) read_on();
-}
-
-void Promotion::discard_backlog() {
-  if (backlog_ != 0) tell_workers(context_.ports, context_.config.workers, DiscardBacklog{backlog_});
-  backlog_ = 0;
-  staging_workers_ = 0;
+  // An older node replays its hints only at the end, after newer messages have reached an early wave.
+  const cluster::Cluster& cluster = context_.cluster;
+  const bool in_waves = std::ranges::all_of(cluster.membership().others(), [&](const std::string& node) {
+    return !cluster.running(node) || cluster.has_feature(node, cluster::wire::feature_resume);
+  });
+  awaited_go_first_ = in_waves;
+  reader_.begin(id_, cluster.clocks().ahead_of(replica().primary), in_waves);
 }
 
 void Promotion::abandon(Now now) {
   context_.log.critical("The replica of {} is damaged and cannot be promoted", replica().primary);
-  reading_ = false;
-  discard_backlog();
-  replay_.reset();
   moves_.end_promotion(now);
   replica().state = ReplicaInfo::State::detached;
   replica().damaged = true;
   context_.changed = true;
+  reset();
+}
+
+void Promotion::reset() {
+  reader_.discard_backlog();
+  wanted_.clear();
+  pending_.reset();
+  ready_.clear();
   stage_ = Stage::idle;
 }
 
-void Promotion::take_page(const StorePage& page, Now now) {
-  reading_ = false;
-  if (page.more) unread_ = {StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to};
-  // The disk reads the next page meanwhile.
-  read_on();
-  for (const StoreChange& row : page.rows) {
-    if (!replay_->load(std::string_view(row.key).substr(sizeof(ReplicaId)), *row.value)) readable_ = false;
-  }
-  read_on();
-  if (!page.more) end_reading(now);
+// ---------------------------------------------------------------- clients that wait
+
+bool Promotion::lacks(const std::string& client_id) const {
+  return pending_ ? !pending_->contains(client_id) : reader_.lacks(client_id);
 }
 
-void Promotion::end_reading(Now now) {
-  broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+void Promotion::want(const std::string& node, const std::string& client_id) {
+  if (!busy()) return;
+  if (lacks(client_id)) return on_absent(node, {client_id, replica().position});
+  wanted_[client_id].insert(node);
+}
+
+void Promotion::answer_wanted() {
+  for (const auto& [client_id, nodes] : std::exchange(wanted_, {})) {
+    for (const std::string& node : nodes) want(node, client_id);
+  }
+}
+
+// ---------------------------------------------------------------- from the disk to the workers
+
+void Promotion::take_sessions(broker::Replayed replayed) {
+  if (!pending_) inherit_hints(replayed);
+  pending_.emplace();
+  has_deferred_ = false;
   for (broker::ReplayedSession& promoted : replayed.sessions) {
+    pending_->insert(promoted.session->client_id.str());
+    has_deferred_ = has_deferred_ || promoted.deferred;
+    if (promoted.deferred) continue;
     // A client that was connected may still be, to a primary that is only unreachable.
     if (promoted.session->will && (!owns_wills_ || promoted.head_changed))
       promoted.session->will->owner = broker::WillOwner::peers;
     promoted.session->arrival->former_owners.promote_from(replica().primary);
-    unoffered_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
+    ready_.push_back(std::make_shared<broker::ReplayedSession>(std::move(promoted)));
+  }
+  answer_wanted();
+  begin_wave();
+}
+
+void Promotion::begin_wave() {
+  const auto take_if = [this](const auto& chosen) {
+    for (auto& session : std::exchange(ready_, {}))
+      chosen(*session) ? unoffered_.push_back(std::move(session)) : ready_.push_back(std::move(session));
+  };
+  // Unrouted messages wait for all their receivers, and their publishers must not overtake them.
+  const auto may_be_early = [](const broker::ReplayedSession& one) { return one.qos2_records.empty(); };
+  if (std::exchange(awaited_go_first_, false) &&
+      ready_.size() >= context_.config.broker.paging.bulk.messages) {
+    take_if([&](const broker::ReplayedSession& one) {
+      return may_be_early(one) && wanted_.contains(one.session->client_id.view());
+    });
+  }
+  if (unoffered_.empty())
+    take_if([&](const broker::ReplayedSession& one) { return !has_deferred_ || may_be_early(one); });
+  if (unoffered_.empty() && has_deferred_) return read_rest();
+  for (const auto& promoted : unoffered_) {
+    if (!is_last_wave()) wave_.push_back(promoted->session->client_id.str());
   }
   sessions_promoted_ += unoffered_.size();
-  inherit_hints(replayed);
   stage_ = Stage::handing;
+}
+
+/// The sessions that were held back are read again, together with the deferred ones.
+void Promotion::read_rest() {
+  stage_ = Stage::waiting;
+  ready_.clear();
+  reader_.discard_backlog();
+  reader_.read_deferred(
+      [this](std::string_view client_id) { return pending_->contains(std::string(client_id)); });
+}
+
+void Promotion::end_wave(Now now) {
+  if (is_last_wave()) return route_qos2_records(now);
+  moves_.end_promotion(now);
+  replica().state = ReplicaInfo::State::promoting;
+  context_.changed = true;
+  stage_ = Stage::waiting;
+  context_.journal.await_workers([this](Now) {
+    for (const std::string& client_id : std::exchange(wave_, {})) pending_->erase(client_id);
+    answer_wanted();
+    begin_wave();
+  });
 }
 
 void Promotion::inherit_hints(broker::Replayed& replayed) {
@@ -120,12 +158,12 @@ void Promotion::hand_over(Now now) {
     ClientRow row = client_row_of(*promoted);
     row.stamp = promoted_stamp(row.stamp, context_.random.next());
     return moves_.promote(replica().primary, row,
-                          {promoted->session->client_id.str(), promoted, false, backlog_}, now);
+                          {promoted->session->client_id.str(), promoted, false, reader_.backlog()}, now);
   });
   if (!sessions_.empty() || !unoffered_.empty()) return;
   stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now committed_at) {
-    discard_backlog();
+    if (is_last_wave()) reader_.discard_backlog();
     routes_.wait(id_, context_.config.suback_wait, committed_at);
     stage_ = Stage::routes;
   });
@@ -136,18 +174,20 @@ void Promotion::hand_over(Now now) {
 void Promotion::advance(Now now) {
   if (stage_ == Stage::handing) hand_over(now);
   if (stage_ == Stage::routes) routes_.open(now, [&](ReplicaId) { announce_routes(now); });
-  if (stage_ == Stage::late && hints_.is_over(now)) route_qos2_records(now);
+  if (stage_ == Stage::late && hints_.is_over(now)) end_wave(now);
 }
 
 /// The report precedes the flush barrier, so each node's hints arrive before its answer.
 void Promotion::announce_routes(Now now) {
-  replica().state = ReplicaInfo::State::routes_published;
+  replica().state =
+      is_last_wave() ? ReplicaInfo::State::routes_published : ReplicaInfo::State::some_published;
   context_.changed = true;
+  stage_ = Stage::late;
+  if (!is_last_wave()) return;
   replica_wire::Duplicates duplicates;
   for (const broker::InboundQos2Record& qos2_record : qos2_records_)
     duplicates.ids.push_back(qos2_record.message->id());
   if (!duplicates.ids.empty()) on_duplicates(duplicates, now);
-  stage_ = Stage::late;
 }
 
 void Promotion::route_qos2_records(Now now) {
@@ -166,7 +206,7 @@ void Promotion::finish() {
   if (sessions_promoted_ != promoted_before_)
     context_.log.warning("Failover: promoted {} sessions of {} from their replica",
                          sessions_promoted_ - promoted_before_, promoted.primary);
-  if (readable_) {
+  if (reader_.all_rows_were_readable()) {
     replica_reports_.note(
         {{promoted.position.log, {promoted.primary, promoted.position.term, promoted.reach()}}}, false);
   } else {
@@ -174,7 +214,7 @@ void Promotion::finish() {
                           promoted.primary);
   }
   held_.erase(id_);
-  stage_ = Stage::idle;
+  reset();
 }
 
 }  // namespace meshmq::node

@@ -3,38 +3,39 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "node/contract/peer_gate.hpp"
+#include "node/replication/replica_reader.hpp"
 #include "node/replication/replica_reports.hpp"
 #include "node/replication/replica_store.hpp"
 
 namespace meshmq::node {
 
 /// One replica is promoted at a time. It is erased when this node's own journal and replicas have all of it.
-/// It is read once; queued messages beyond one page go to the workers ahead of their sessions, so that they
-/// are never all in memory (see broker::BacklogTransfer). Thread rule: one owner.
+/// Its sessions start in up to three waves: in a large replica those that clients wait for, then those with
+/// short queues, then the rest. Thread rule: one owner.
 ///
-///     read, staging the queues -> the workers commit the sessions -> all nodes have the routes
-///       -> their hints have arrived -> the primary's unrouted messages are routed -> committed -> promoted
+///     each wave:  the workers commit the sessions -> all nodes have the routes -> their hints have arrived
+///     at the end: the primary's unrouted messages are routed -> committed -> promoted
 class Promotion {
  public:
   /// Sessions per iteration of the event loop. One batch is committed while the next is handed over.
   static constexpr std::size_t portion_sessions = 500;
 
   Promotion(ReplicationContext& context, ReplicaStore& held, ReplicaReports& reports, SessionMoves& moves,
-            FlushBarriers& flush_barriers)
-      : context_(context),
-        held_(held),
-        replica_reports_(reports),
-        moves_(moves),
-        hints_(flush_barriers),
-        routes_(context.cluster) {}
+            FlushBarriers& flush_barriers);
 
   /// Called with the ids of messages that are about to be routed a second time.
   std::function<void(const replica_wire::Duplicates&, Now)> on_duplicates;
+  /// Answers want().
+  std::function<void(const std::string& node, const replica_wire::SessionAbsent&)> on_absent;
 
   bool busy() const { return stage_ != Stage::idle; }
   /// The event loop must not sleep.
@@ -42,24 +43,29 @@ class Promotion {
   /// `owns_wills`: no running node holds the wills of the primary's clients.
   void begin(ReplicaId id, bool owns_wills);
   void advance(Now now);
-  void handle(const BacklogStaged& m);
+  void handle(const BacklogStaged& m) { reader_.handle(m); }
+  /// A client of that node waits. The sessions of the last wave need no answer: the replica ends with it.
+  void want(const std::string& node, const std::string& client_id);
   std::uint64_t promoted_sessions() const { return sessions_promoted_; }
 
  private:
   enum class Stage : std::uint8_t { idle, waiting, handing, routes, late };
 
   StoredReplica& replica() { return held_.all().at(id_); }
-  void read_on();
-  void stage_backlog();
-  void discard_backlog();
-  void take_page(const StorePage& page, Now now);
-  void end_reading(Now now);
+  void take_sessions(broker::Replayed replayed);
+  void begin_wave();
+  void read_rest();
+  void end_wave(Now now);
+  bool is_last_wave() const { return ready_.empty() && !has_deferred_; }
+  bool lacks(const std::string& client_id) const;
+  void answer_wanted();
   void inherit_hints(broker::Replayed& replayed);
   void hand_over(Now now);
   void announce_routes(Now now);
   void route_qos2_records(Now now);
   void finish();
   void abandon(Now now);
+  void reset();
 
   ReplicationContext& context_;
   ReplicaStore& held_;
@@ -69,15 +75,17 @@ class Promotion {
   PeerGate<ReplicaId> routes_;
   Stage stage_ = Stage::idle;
   ReplicaId id_ = 0;
-  std::optional<StoreQuery> unread_;
-  bool reading_ = false;
-  broker::BacklogId backlog_ = 0;    ///< 0: nothing has been staged
-  std::size_t staging_workers_ = 0;  ///< that have not committed their part yet
-  std::unique_ptr<broker::JournalReplay> replay_;
+  ReplicaReader reader_{context_};
+  std::map<std::string, std::set<std::string>, std::less<>> wanted_;  ///< client ids, and the nodes that wait
+  /// After the first pass: the client ids whose wave has not ended.
+  std::optional<std::unordered_set<std::string>> pending_;
+  std::vector<std::shared_ptr<broker::ReplayedSession>> ready_;  ///< read, and in no wave yet
+  bool has_deferred_ = false;
+  bool awaited_go_first_ = false;
+  std::vector<std::string> wave_;  ///< client ids
   std::deque<std::shared_ptr<broker::ReplayedSession>> unoffered_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> sessions_;  ///< not yet taken by SessionMoves
   std::vector<broker::InboundQos2Record> qos2_records_;
-  bool readable_ = true;
   bool owns_wills_ = false;
   std::uint64_t promoted_before_ = 0;
   std::uint64_t sessions_promoted_ = 0;

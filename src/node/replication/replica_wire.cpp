@@ -48,6 +48,13 @@ void write_body(ByteWriter& w, const Position& f) {
 void write_body(ByteWriter& w, const Promote& f) {
   w.bytes16(f.primary);
 }
+void write_body(ByteWriter& w, const SessionWanted& f) {
+  w.bytes16(f.client_id);
+}
+void write_body(ByteWriter& w, const SessionAbsent& f) {
+  w.bytes16(f.client_id);
+  write_position(w, f.position);
+}
 void write_body(ByteWriter& w, const Duplicates& f) {
   for (const std::uint64_t id : f.ids) w.u64(id);
 }
@@ -131,6 +138,10 @@ Result<Frame> read_any(ByteReader& r) {
       return Position{r.u64(), r.u64(), read_position(r)};
     case Promote::kind:
       return Promote{std::string(r.bytes16())};
+    case SessionWanted::kind:
+      return SessionWanted{std::string(r.bytes16())};
+    case SessionAbsent::kind:
+      return SessionAbsent{std::string(r.bytes16()), read_position(r)};
     case Duplicates::kind:
       return read_twice(r);
     case Verify::kind:

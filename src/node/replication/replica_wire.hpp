@@ -46,7 +46,8 @@ using JournalStatuses = std::map<LogId, JournalStatus>;
 
 /// A complete replica, as its node reports it.
 struct ReplicaInfo {
-  enum class State : std::uint8_t { streaming, detached, promoting, routes_published };
+  /// Older nodes take `some_published` for `promoting`.
+  enum class State : std::uint8_t { streaming, detached, promoting, routes_published, some_published };
 
   std::string primary{};
   LogPosition position{};
@@ -112,6 +113,17 @@ struct Promote {
   static constexpr PeerFrame kind = PeerFrame::promote;
   std::string primary;
 };
+/// A client waits for the replica that is being promoted.
+struct SessionWanted {
+  static constexpr PeerFrame kind = PeerFrame::session_wanted;
+  std::string client_id;
+};
+/// The replica at this position has no session of that client, or the session is running by now.
+struct SessionAbsent {
+  static constexpr PeerFrame kind = PeerFrame::session_absent;
+  std::string client_id;
+  LogPosition position{};
+};
 /// Messages that the primary of a promoted replica may already have routed.
 struct Duplicates {
   static constexpr PeerFrame kind = PeerFrame::duplicates;
@@ -152,8 +164,8 @@ struct Unequal {
   std::uint64_t page = 0;
   std::uint64_t rows = 0;
 };
-using Frame = std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, Duplicates, Verify,
-                           Verified, Sums, Unequal>;
+using Frame = std::variant<Report, Rows, Replicated, Released, Resume, Position, Promote, SessionWanted,
+                           SessionAbsent, Duplicates, Verify, Verified, Sums, Unequal>;
 
 std::string encode(const Frame& frame);
 /// Rows borrow from `bytes`.

@@ -12,8 +12,10 @@ SessionPlacement SessionReplication::placement(Now now) {
     context_.cluster.running(node) ? locate_running(node, found, now) : locate_absent(node, found);
   for (const auto& [replica_node, report] : replica_reports_.reports()) {
     for (const ReplicaInfo& replica : report.replicas) {
-      if (replica.state >= ReplicaInfo::State::promoting) found.complete = false;
+      if (replica.state >= ReplicaInfo::State::promoting) found.promoting = true;
       if (replica.state == ReplicaInfo::State::routes_published) found.promoted.push_back(replica.primary);
+      if (replica.state == ReplicaInfo::State::some_published)
+        found.partly_promoted.push_back(replica.primary);
       // A node may be removed right after its crash, and its routes go before the workers are told.
       const bool is_lost =
           !context_.cluster.running(replica.primary) && !context_.cluster.said_goodbye(replica.primary);
@@ -23,7 +25,7 @@ SessionPlacement SessionReplication::placement(Now now) {
   }
   found.restored_in_doubt = !ready();
   found.awaits_promotion = awaits_promotion_ && !ready();
-  found.complete = found.complete && found.missing.empty() && found.partitioned.empty();
+  found.complete = !found.promoting && found.missing.empty() && found.partitioned.empty();
   return found;
 }
 

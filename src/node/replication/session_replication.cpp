@@ -17,7 +17,13 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
       promotion_(context_, held_, replica_reports_, moves_, flush_barriers),
       peers_buffers_(flush_barriers) {
   context_.journal.set_replication(streams_);
-  sessions.on_replica_wanted = [this](const std::string& primary) { return promote_replica(primary); };
+  sessions.on_replica_wanted = [this](const std::string& primary, const std::string& client_id) {
+    return promote_replica(primary, client_id);
+  };
+  sessions.is_being_promoted = [this](const std::string& client_id) { return look_up(client_id); };
+  promotion_.on_absent = [this](const std::string& node, const replica_wire::SessionAbsent& absent) {
+    node == context_.config.name ? receive(node, absent, now_) : context_.send(node, absent);
+  };
   sessions.lacks_rows = [this] { return rows_are_missing(); };
   promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
     context_.broadcast(duplicates);
@@ -136,7 +142,7 @@ void SessionReplication::frame(const std::string& node, std::string_view bytes, 
 
 void SessionReplication::receive(const std::string& node, replica_wire::Report& f, Now now) {
   const bool precedes_barrier = std::ranges::any_of(f.replicas, [](const ReplicaInfo& replica) {
-    return replica.state == ReplicaInfo::State::routes_published;
+    return replica.state >= ReplicaInfo::State::routes_published;
   });
   replica_reports_.receive(node, std::move(f));
   held_.primary_reported(node);
@@ -193,6 +199,7 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
       std::ranges::count(last->replicas, context_.config.name, &ReplicaInfo::primary) != 0)
     doubt_.replica_node_lost(event.node, now);
   replica_reports_.peer_down(event.node);
+  lookups_.clear();
   streams_.peer_down(event.node, now);
   held_.detach(event.node);
   // A node that leaves takes its sessions along. One that was removed by another may be dead.
@@ -213,10 +220,29 @@ void SessionReplication::handle(const PromotionWanted&, Now) {
   }
 }
 
-bool SessionReplication::promote_replica(const std::string& primary) {
+bool SessionReplication::look_up(const std::string& client_id) {
+  bool possible = false;
+  for (const auto& [node, report] : replica_reports_.reports()) {
+    for (const ReplicaInfo& replica : report.replicas) {
+      if (replica.state < ReplicaInfo::State::promoting) continue;
+      const bool is_new = lookups_.begin(client_id, replica, now_);
+      if (is_new && node == context_.config.name) {
+        promotion_.want(node, client_id);
+      } else if (is_new && context_.cluster.has_feature(node, cluster::wire::feature_resume)) {
+        context_.send(node, replica_wire::SessionWanted{client_id});
+      }
+      possible = possible || !lookups_.is_absent(client_id, replica);
+    }
+  }
+  return possible;
+}
+
+bool SessionReplication::promote_replica(const std::string& primary, const std::string& client_id) {
   if (!replica_reports_.any_durable() || !told_ || (primary.empty() && told_->complete)) return false;
   const cluster::Cluster& cluster = context_.cluster;
+  if (!client_id.empty()) look_up(client_id);
   return replica_reports_.any_replica([&](const ReplicaInfo& replica) {
+    if (lookups_.is_absent(client_id, replica)) return false;
     const bool meant =
         primary.empty() ? failover_.incarnation_of(replica.primary) == 0 && !cluster.running(replica.primary)
                         : replica.primary == primary;
@@ -361,6 +387,7 @@ void SessionReplication::tick(Now now) {
     receive({}, replica_wire::Duplicates{}, now);
   doubt_.tick(now);
   watch_replicas(now);
+  lookups_.tick(now);
 }
 
 void SessionReplication::watch_replicas(Now now) {

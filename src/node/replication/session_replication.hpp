@@ -10,6 +10,7 @@
 #include "node/replication/promotion.hpp"
 #include "node/replication/replica_comparisons.hpp"
 #include "node/replication/replica_doubt.hpp"
+#include "node/replication/replica_lookups.hpp"
 #include "node/replication/replica_reports.hpp"
 #include "node/replication/replica_store.hpp"
 #include "node/replication/replica_verification.hpp"
@@ -77,6 +78,13 @@ class SessionReplication final : public ControlPart {
     streams_.handle(node, f, now);
   }
   void receive(const std::string& node, const replica_wire::Promote& f, Now now);
+  void receive(const std::string& node, const replica_wire::SessionWanted& f, Now) {
+    promotion_.want(node, f.client_id);
+  }
+  void receive(const std::string&, const replica_wire::SessionAbsent& f, Now) {
+    lookups_.handle(f);
+    review_due_ = true;
+  }
   void receive(const std::string& node, const replica_wire::Duplicates& f, Now now);
   void receive(const std::string& node, const replica_wire::Verify& f, Now now);
   void receive(const std::string& node, const replica_wire::Verified& f, Now now) {
@@ -98,7 +106,9 @@ class SessionReplication final : public ControlPart {
   void end_holding_back(Now now);
   void judge(ReplicaId id, StoredReplica& replica, Now now);
   void report();
-  bool promote_replica(const std::string& primary);
+  bool promote_replica(const std::string& primary, const std::string& client_id = {});
+  /// Asks the nodes that promote replicas. True: one of those may have the session.
+  bool look_up(const std::string& client_id);
   bool rows_are_missing();
   std::vector<std::uint64_t> duplicate_ids() const;
   void watch_replicas(Now now);
@@ -119,6 +129,7 @@ class SessionReplication final : public ControlPart {
   ReplicaDoubt doubt_{context_, failover_};
   PartialPartitions partitions_{context_, replica_reports_, failover_};
   Promotion promotion_;
+  ReplicaLookups lookups_;
   FlushWait peers_buffers_;
   ReplicaVerification verification_{context_, replica_reports_};
   ReplicaComparisons comparisons_{context_, streams_};

@@ -330,7 +330,7 @@ void IncomingMoves::continue_without(const std::string& node, const std::set<std
     Claim& claim = it->second;
     // The node may still have its session, which is merged when the node is back.
     context_.merges.check(client_id);
-    if (claim.wanted() && !claim.clean_start && context_.ports.promote_replica(node))
+    if (claim.wanted() && !claim.clean_start && context_.ports.promote_replica(node, client_id))
       claim.awaits_replica = true;
     advance(it, now);
   }
@@ -348,9 +348,34 @@ void IncomingMoves::tick(Now now) {
   }
 }
 
+bool IncomingMoves::is_within_reach(const std::string& client_id, const Claim& claim) {
+  SessionMovesPorts& ports = context_.ports;
+  if (std::ranges::any_of(claim.asked, [&](const auto& item) { return ports.responds(item.second.node); }))
+    return true;
+  if (!claim.awaits_replica) return false;
+  for (const ClientTable::Holder& holder : context_.directory.holders(client_id)) {
+    const std::string node(ports.node_of(holder.slot));
+    if (!node.empty() && !ports.running(node) && ports.promote_replica(node, client_id)) return true;
+  }
+  return ports.is_in_promotion(client_id);
+}
+
+void IncomingMoves::refuse_waiters(const std::string& client_id, Claim& claim) {
+  for (const Claimant& claimant : std::exchange(claim.waiters, {})) {
+    claimants_.erase(claimant);
+    context_.ports.to_home(client_id, ClaimDone{.token = claimant.second, .busy = true});
+  }
+  claim.for_client = claim.wanted();
+}
+
 void IncomingMoves::time_out(Claims::iterator it, Now now) {
   const std::string& client_id = it->first;
   Claim& claim = it->second;
+  const bool is_here = !claim.received.empty() ||
+                       (context_.directory.has_session(client_id) && !context_.outgoing.has_left(client_id));
+  // [MQTT-3.2.2-5] Session Present 0 would make the client discard its own unacknowledged messages.
+  if (!is_here && !claim.clean_start && claim.wanted() && is_within_reach(client_id, claim))
+    refuse_waiters(client_id, claim);
   if (!claim.asked.empty()) {
     if (claim.for_client)
       context_.log.warning("Client '{}' continues without its session: {} did not respond in time", client_id,
@@ -379,10 +404,10 @@ bool IncomingMoves::needs_replica(const std::string& client_id, const Claim& cla
     const std::string node(ports.node_of(holder.slot));
     if (node.empty() || claim.without.contains({node, holder.row.stamp})) continue;
     if (ports.running(node)) return false;
-    if (ports.promote_replica(node)) return true;
+    if (ports.promote_replica(node, client_id)) return true;
   }
   const bool is_here = directory.has_session(client_id) && !context_.outgoing.has_left(client_id);
-  return !is_here && claim.received.empty() && ports.promote_replica({});
+  return !is_here && claim.received.empty() && ports.promote_replica({}, client_id);
 }
 
 /// A former owner takes a session back when the new owner dies. Imported here, that stale state would become
@@ -416,7 +441,7 @@ bool IncomingMoves::prolong(const std::string& client_id, Claim& claim, Now now)
   if (claim.clean_start || !claim.wanted() || std::exchange(claim.prolonged, true)) return false;
   const bool fails_over =
       claim.awaits_replica ||
-      (!claim.asked.empty() && context_.ports.promote_replica(claim.asked.begin()->second.node));
+      (!claim.asked.empty() && context_.ports.promote_replica(claim.asked.begin()->second.node, client_id));
   // A new session would end the forwarding entry, which may be the only state on any disk.
   if (!fails_over && !context_.outgoing.awaits_commit(client_id)) return false;
   claim.deadline = now.mono + MoveTimeouts::replica_wait;

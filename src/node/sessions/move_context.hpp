@@ -41,7 +41,14 @@ class SessionMovesPorts {
   virtual bool seen_by_all(const std::string&) const { return true; }
   /// Requests a failover for a node that does not answer; without a name, for any node that this process has
   /// never reached. True: a replica will be promoted, and SessionMoves::replicas_changed() follows.
-  virtual bool promote_replica(const std::string&) { return false; }
+  /// A replica that is known to have nothing for the client does not count.
+  virtual bool promote_replica(const std::string& /*node*/, const std::string& /*client_id*/) {
+    return false;
+  }
+  /// A replica that may have the client's session is being promoted.
+  virtual bool is_in_promotion(const std::string& /*client_id*/) { return false; }
+  /// The node has been heard just now.
+  virtual bool responds(const std::string&) const { return false; }
   /// A replica is about to be promoted whose primary has no directory rows, or outdated ones.
   virtual bool rows_are_missing() { return false; }
   /// Durable sessions have left while messages for them may still be in transit to this node, ahead of
@@ -64,7 +71,7 @@ class SessionMovesPorts {
 };
 
 struct MoveTimeouts {
-  /// For the owner's answer; then the client gets a new session.
+  /// For the owner's answer; then the client is refused or, if the owner is silent, gets a new session.
   static constexpr Duration answer_wait = std::chrono::seconds(5);
   /// A client waits this much longer if its session has a replica.
   static constexpr Duration replica_wait = std::chrono::seconds(7);

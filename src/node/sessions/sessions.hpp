@@ -30,7 +30,9 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
            FlushBarriers& flush_barriers, StoreWriter& store, Logger log);
 
   /// See SessionMovesPorts::promote_replica().
-  std::function<bool(const std::string& node)> on_replica_wanted;
+  std::function<bool(const std::string& node, const std::string& client_id)> on_replica_wanted;
+  /// See SessionMovesPorts::is_in_promotion().
+  std::function<bool(const std::string& client_id)> is_being_promoted;
   /// See SessionMovesPorts::rows_are_missing().
   std::function<bool()> lacks_rows;
 
@@ -78,9 +80,13 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
     return cluster_.has_feature(node, cluster::wire::feature_backlog);
   }
   bool seen_by_all(const std::string& node) const override { return cluster_.seen_by_all(node); }
-  bool promote_replica(const std::string& node) override {
-    return on_replica_wanted && on_replica_wanted(node);
+  bool promote_replica(const std::string& node, const std::string& client_id) override {
+    return on_replica_wanted && on_replica_wanted(node, client_id);
   }
+  bool is_in_promotion(const std::string& client_id) override {
+    return is_being_promoted && is_being_promoted(client_id);
+  }
+  bool responds(const std::string& node) const override { return ports_.workers_respond(node); }
   bool rows_are_missing() override { return lacks_rows && lacks_rows(); }
   void expect_stragglers(std::uint64_t round) override {
     tell_workers(ports_, config_.workers, ExpectStragglers{round});

@@ -61,11 +61,20 @@ bool WorkerSessions::is_put_off(Message& m) {
 
 void WorkerSessions::handle(const MembersChanged& m, Now) {
   alone_ = m.alone;
-  worker_.broker.journal().set_all_members_run(m.complete);
+  all_members_run_ = m.complete;
+  worker_.broker.journal().set_all_members_run(all_members_run_ && !promoting_);
+}
+
+/// Each wave of a promotion replays all hints, so their ids are kept even if the primary is no member.
+void WorkerSessions::handle(const PlacementChanged& m, Now) {
+  failover_pending_ = m.now->any_durable && !m.now->complete;
+  promoting_ = m.now->promoting;
+  worker_.broker.journal().set_all_members_run(all_members_run_ && !promoting_);
 }
 
 void WorkerSessions::handle(const ClaimDone& m, Now now) {
-  if (worker_.broker.lanes().claim_done(broker::SessionToken(m.token), m.superseded, now)) return;
+  if (worker_.broker.lanes().claim_done(broker::SessionToken(m.token), m.superseded || m.busy, now)) return;
+  if (m.busy) return worker_.broker.connecting().claim_failed(broker::SessionToken(m.token), now);
   worker_.broker.connecting().claim_done(broker::SessionToken(m.token), m.superseded, m.left_behind, now);
 }
 

@@ -26,7 +26,7 @@ class WorkerSessions final : public broker::SessionPort {
 
   // --- from SessionMoves
   void handle(const MembersChanged& m, Now now);
-  void handle(const PlacementChanged& m, Now) { failover_pending_ = m.now->any_durable && !m.now->complete; }
+  void handle(const PlacementChanged& m, Now now);
   void handle(const ClaimDone& m, Now now);
   void handle(const SessionKnown& m, Now now);
   void handle(SessionExport& m, Now now);
@@ -100,6 +100,8 @@ class WorkerSessions final : public broker::SessionPort {
   broker::RowNumber first_row_ = 0;
   bool alone_ = true;              ///< there are no other nodes: nobody else can have a session
   bool failover_pending_ = false;  ///< then a node that is alone must ask too
+  bool all_members_run_ = true;
+  bool promoting_ = false;
   bool owes_goodbye_ = false;
   bool fenced_ = false;
   bool frozen_ = false;

@@ -1,0 +1,103 @@
+#include "node/replication/replica_reader.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "broker/contract/home_worker.hpp"
+
+namespace meshmq::node {
+
+void ReplicaReader::begin(ReplicaId id, WallMillis clock_ahead, bool may_defer) {
+  id_ = id;
+  clock_ahead_ = clock_ahead;
+  readable_ = true;
+  begin_pass(!may_defer);
+}
+
+void ReplicaReader::read_deferred(ClientFilter deferred) {
+  begin_pass(true);
+  replay_->read_only(std::move(deferred));
+}
+
+void ReplicaReader::begin_pass(bool copying) {
+  copying_ = copying;
+  heads_read_ = false;
+  replay_ = std::make_unique<broker::JournalReplay>(broker::JournalReplay::of_replica(clock_ahead_));
+  unread_ = ReplicaStore::rows_of(id_);
+  read_on();
+}
+
+/// Copying pauses while one page of messages is being committed and another is ready.
+void ReplicaReader::read_on() {
+  if (copying_ && context_.config.broker.paging.bulk.bytes <= replay_->backlog_bytes()) {
+    if (staging_workers_ != 0) return;
+    stage_backlog();
+  }
+  if (reading_ || !unread_) return;
+  reading_ = true;
+  // Every read may have to wait for a write, so there must be few of them.
+  if (!copying_) unread_->bytes_max *= 4;
+  const auto has_failed = [this](Now now) {
+    reading_ = heads_read_ = false;
+    replay_.reset();
+    on_damage(now);
+  };
+  context_.journal.reads().read(
+      *std::exchange(unread_, std::nullopt), [this](const StorePage& page, Now now) { take_page(page, now); },
+      has_failed);
+}
+
+void ReplicaReader::take_page(const StorePage& page, Now now) {
+  reading_ = false;
+  // No session would gain from the rest of this pass.
+  if (replay_->all_are_deferred()) return begin_pass(true);
+  if (page.more) unread_ = {StoreArea::replicas, page.next_key(), ReplicaStore::rows_of(id_).to};
+  // The disk reads the next page meanwhile.
+  read_on();
+  for (const StoreChange& row : page.rows) {
+    const std::string_view key = std::string_view(row.key).substr(sizeof(ReplicaId));
+    if (!replay_->load(key, *row.value)) readable_ = false;
+    const auto kind = static_cast<broker::RowKind>(ByteReader(key).u8());
+    if (kind > broker::RowKind::head && !std::exchange(heads_read_, true)) on_heads_read();
+  }
+  const std::size_t page_bytes = context_.config.broker.paging.bulk.bytes;
+  if (!copying_ && replay_->backlog_bytes() > 4 * page_bytes)
+    replay_->defer_long_queues(2 * page_bytes, is_awaited);
+  page.more ? read_on() : end_pass(now);
+}
+
+void ReplicaReader::end_pass(Now now) {
+  if (replay_->unshared_backlog_bytes() >= context_.config.broker.paging.bulk.bytes) stage_backlog();
+  heads_read_ = false;
+  broker::Replayed replayed = std::exchange(replay_, nullptr)->finish(now);
+  on_read(std::move(replayed));
+}
+
+void ReplicaReader::stage_backlog() {
+  using Messages = std::vector<broker::BacklogMessage>;
+  // The ids of moves lack the top bit.
+  if (backlog_ == 0) backlog_ = context_.random.next() | std::uint64_t{1} << 63;
+  std::vector<Messages> by_worker(context_.config.workers);
+  for (broker::BacklogMessage& message : replay_->take_backlog()) {
+    Messages& messages = by_worker[broker::home_worker(message.client_id, context_.config.workers).value];
+    messages.push_back(std::move(message));
+  }
+  for (std::uint16_t i = 0; i < context_.config.workers; ++i) {
+    if (by_worker[i].empty()) continue;
+    ++staging_workers_;
+    context_.ports.to_worker(WorkerIndex(i),
+                             StageBacklog{backlog_, std::make_shared<Messages>(std::move(by_worker[i]))});
+  }
+}
+
+void ReplicaReader::handle(const BacklogStaged& m) {
+  if (m.backlog == backlog_ && --staging_workers_ == 0 && replay_) read_on();
+}
+
+void ReplicaReader::discard_backlog() {
+  if (backlog_ != 0) tell_workers(context_.ports, context_.config.workers, DiscardBacklog{backlog_});
+  backlog_ = 0;
+  staging_workers_ = 0;
+}
+
+}  // namespace meshmq::node

@@ -1,0 +1,62 @@
+#pragma once
+// Reads the sessions of a replica for its promotion.
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "node/replication/replica_store.hpp"
+
+namespace meshmq::node {
+
+/// The first pass writes nothing while it reads, and defers the sessions whose queues do not fit into a few
+/// pages. The second pass copies those queues to the workers page by page, ahead of their sessions (see
+/// broker::BacklogTransfer). Messages go in the order of their rows, so a shared one stays shared. Thread rule:
+/// one owner.
+class ReplicaReader {
+ public:
+  using ClientFilter = broker::JournalReplay::ClientFilter;
+
+  explicit ReplicaReader(ReplicationContext& context) : context_(context) {}
+
+  /// Whether that client waits for its session.
+  ClientFilter is_awaited;
+  /// From now on, lacks() knows all sessions.
+  std::function<void()> on_heads_read;
+  /// One of these ends each pass.
+  std::function<void(broker::Replayed)> on_read;
+  std::function<void(Now)> on_damage;
+
+  void begin(ReplicaId id, WallMillis clock_ahead, bool may_defer);
+  /// The second pass.
+  void read_deferred(ClientFilter deferred);
+  void handle(const BacklogStaged& m);
+  /// Under which queues have been staged; 0: none has.
+  broker::BacklogId backlog() const { return backlog_; }
+  /// No further session will claim its queue.
+  void discard_backlog();
+  /// Before the first on_read: the replica is known to have no such session.
+  bool lacks(std::string_view client_id) const { return heads_read_ && replay_->find(client_id) == nullptr; }
+  bool all_rows_were_readable() const { return readable_; }
+
+ private:
+  void begin_pass(bool copying);
+  void read_on();
+  void take_page(const StorePage& page, Now now);
+  void end_pass(Now now);
+  void stage_backlog();
+
+  ReplicationContext& context_;
+  ReplicaId id_ = 0;
+  WallMillis clock_ahead_ = 0;
+  std::unique_ptr<broker::JournalReplay> replay_;
+  std::optional<StoreQuery> unread_;
+  bool copying_ = false;
+  bool reading_ = false;
+  bool heads_read_ = false;
+  bool readable_ = true;
+  broker::BacklogId backlog_ = 0;
+  std::size_t staging_workers_ = 0;  ///< that have not committed their part yet
+};
+
+}  // namespace meshmq::node
