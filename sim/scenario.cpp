@@ -36,6 +36,7 @@ node::Config Scenario::next_node(std::uint64_t workers_max) {
 
 std::shared_ptr<Process> Scenario::launch(node::Config config, std::uint64_t incarnation) {
   config.broker.paging = paging_;
+  config.spread_sessions_min = paging_.front.messages;
   auto process =
       std::make_shared<Process>(*this, network_, random_, config, incarnation, images_[config.name]);
   processes_[config.name] = process;

@@ -129,6 +129,15 @@ Stats Clients::stats() const {
           world_.subscriptions.size() - lanes + world_.groups.size(), world_.groups.size()};
 }
 
+std::vector<std::pair<std::string, std::size_t>> Clients::movable_sessions() const {
+  std::vector<std::pair<std::string, std::size_t>> movable;
+  world_.sessions.for_each([&](const Session& session) {
+    if (!session.online && !session.will && session.expiry_s != 0)
+      movable.emplace_back(session.client_id.str(), session.queue ? session.queue->bytes() : 0);
+  });
+  return movable;
+}
+
 bool Clients::has_session(std::string_view client_id) const {
   return world_.sessions.find(client_id) != nullptr;
 }

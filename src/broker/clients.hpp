@@ -33,6 +33,8 @@ class Clients {
                                               std::size_t* omitted = nullptr) const;
   Stats stats() const;
   bool has_session(std::string_view client_id) const;
+  /// The lanes, and the offline sessions without a pending will: their client ids and queued bytes.
+  std::vector<std::pair<std::string, std::size_t>> movable_sessions() const;
 
   /// Ends the connection and the session. False: there is no such client.
   bool kick(std::string_view client_id, Now now);

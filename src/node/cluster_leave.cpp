@@ -16,13 +16,20 @@ void ClusterLeave::begin(OperationId operation, Now now) {
   if (node_.config.handover_wait == Duration(0) || node_.cluster.lasting().empty()) return leave(now);
   node_.succession.announce_leaving(true);
   node_.moves.decline_offers(true);
-  lanes_.emplace(node_.config, node_.cluster, node_.moves, node_.log);
-  lanes_->begin(node_.config.handover_wait, now, SessionHandover::Scope::lanes);
+  promoting_ = true;
+  deadline_ = now.mono + node_.config.handover_wait;
   tick(now);
 }
 
 void ClusterLeave::tick(Now now) {
   if (!operation_) return;
+  if (promoting_) {
+    if (deadline_ <= now.mono) return refuse("the replica of a failed node");
+    if (awaits_promotion()) return;
+    promoting_ = false;
+    lanes_.emplace(node_.config, node_.cluster, node_.moves, node_.log);
+    lanes_->begin(deadline_ - now.mono, now, SessionHandover::Scope::lanes_and_promoted);
+  }
   if (lanes_) {
     if (!lanes_->advance(now)) return;
     if (sink_backlog(now) != 0) return refuse("the backlogs of sinks");

@@ -2,6 +2,7 @@
 // `cluster leave`: the node first hands over what it holds for the rest of the cluster.
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,8 +14,9 @@
 
 namespace meshmq::node {
 
-/// The lanes of sinks go first, then the hints; client sessions stay. If that takes longer than
-/// cluster.handover_wait, the command fails and the node remains a member. Thread rule: one owner.
+/// It promotes the replicas of failed nodes. Promoted sessions and lanes go next, then the hints; the
+/// sessions of its own clients stay. If that takes longer than cluster.handover_wait, the command fails and
+/// the node remains a member. Thread rule: one owner.
 class ClusterLeave final : public ControlPart {
  public:
   struct Node {
@@ -29,6 +31,9 @@ class ClusterLeave final : public ControlPart {
   };
 
   explicit ClusterLeave(const Node& node) : node_(node) {}
+
+  /// See SessionReplication::promote_held_replicas().
+  std::function<bool()> awaits_promotion;
 
   /// Ends in ControlPorts::operation_done().
   void begin(OperationId operation, Now now);
@@ -47,6 +52,7 @@ class ClusterLeave final : public ControlPart {
   const Node node_;
   std::optional<OperationId> operation_;
   std::optional<SessionHandover> lanes_;  ///< while they are being handed over
+  bool promoting_ = false;
   TimePoint deadline_{};
   std::string notice_;
 };

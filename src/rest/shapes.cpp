@@ -374,7 +374,7 @@ constexpr Field shedding[] = {
     {"connections", "integer", "Remaining connections", true},
     {"connections_at_start", "integer", "", true},
     {"sessions", "integer", "Evacuation only: remaining sessions", true},
-    {"sessions_moved", "integer", "Evacuation only: sessions handed over to other nodes", true},
+    {"sessions_moved", "integer", "Sessions handed over to other nodes", true},
     {"loads", "counters", "Connections of the other nodes", true},
 };
 constexpr Field retained_message[] = {

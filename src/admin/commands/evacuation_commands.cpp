@@ -52,6 +52,10 @@ void answer_status(const Context& context, const Call& call, Shedding what) {
     text += fmt::format("sessions     : {} left, {} handed over\n", status.sessions, status.sessions_moved);
     json.insert(json.end(), {{"sessions", status.sessions}, {"sessions_moved", status.sessions_moved}});
   }
+  if (status.what == what && !evacuation) {
+    text += fmt::format("sessions     : {} handed over\n", status.sessions_moved);
+    json.emplace_back("sessions_moved", status.sessions_moved);
+  }
   std::vector<std::pair<std::string, Json>> loads;
   for (const auto& [node, connections] : status.loads) {
     text += fmt::format("at {}: {} connections\n", node, connections);

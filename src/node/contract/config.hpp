@@ -90,6 +90,8 @@ struct Config {
   Duration start_wait = std::chrono::seconds(10);        ///< cluster.start_wait: delays clients at a start
   bool autoheal = true;                                  ///< cluster.autoheal
   Duration autoclean = std::chrono::minutes(5);          ///< cluster.autoclean; 0: never
+  /// Fewer offline sessions than this stay where they were promoted. The simulator lowers it.
+  std::size_t spread_sessions_min = 100;
   /// Extends start_wait while the node's replica is being promoted. A merge takes about as long.
   Duration promotion_wait_per_session{1};
   Duration handover_wait = std::chrono::seconds(20);  ///< cluster.handover_wait: at a shutdown

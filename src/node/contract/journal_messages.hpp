@@ -70,6 +70,11 @@ struct SurplusTrimmed {
 struct LongQueuesListed {
   broker::LongQueues queues;
 };
+/// Answer to ListMovableSessions: see broker::Clients::movable_sessions().
+struct MovableSessions {
+  std::uint64_t round = 0;
+  std::vector<std::pair<std::string, std::size_t>> sessions;
+};
 /// Answer to EnableWorkerAcks.
 struct WorkerAcksEnabled {};
 /// Answer to CommitSession.
@@ -194,6 +199,9 @@ struct PlacementChanged {
 struct TrimSurplus {
   std::uint64_t bytes_max = UINT64_MAX;
   broker::Shortage shortage{};
+};
+struct ListMovableSessions {
+  std::uint64_t round = 0;
 };
 struct ListLongQueues {
   std::size_t bytes_min = 0;

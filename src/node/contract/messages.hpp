@@ -256,7 +256,7 @@ using ToControl =
           SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
           WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
           BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-          HintsHandedOver, QuotaUsed, SubscriberGone, ToControlIntegration>;
+          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, ToControlIntegration>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -472,6 +472,6 @@ using ToWorker =
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
           ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
           StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
-          FenceClients, QuotaUsed, ToWorkerIntegration>;
+          FenceClients, ListMovableSessions, QuotaUsed, ToWorkerIntegration>;
 
 }  // namespace meshmq::node

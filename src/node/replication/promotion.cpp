@@ -53,6 +53,7 @@ void Promotion::reset() {
   reader_.discard_backlog();
   wanted_.clear();
   pending_.reset();
+  offline_.clear();
   ready_.clear();
   stage_ = Stage::idle;
 }
@@ -112,6 +113,7 @@ void Promotion::begin_wave() {
     take_if([&](const broker::ReplayedSession& one) { return !has_deferred_ || may_be_early(one); });
   if (unoffered_.empty() && has_deferred_) return read_rest();
   for (const auto& promoted : unoffered_) {
+    if (!promoted->head_changed) offline_.push_back(promoted->session->client_id.str());
     if (!is_last_wave()) wave_.push_back(promoted->session->client_id.str());
   }
   sessions_promoted_ += unoffered_.size();
@@ -198,10 +200,10 @@ void Promotion::route_qos2_records(Now now) {
   }
   moves_.end_promotion(now);
   stage_ = Stage::waiting;
-  context_.journal.await_workers([this](Now) { finish(); });
+  context_.journal.await_workers([this](Now at) { finish(at); });
 }
 
-void Promotion::finish() {
+void Promotion::finish(Now now) {
   const StoredReplica& promoted = replica();
   if (sessions_promoted_ != promoted_before_)
     context_.log.warning("Failover: promoted {} sessions of {} from their replica",
@@ -213,6 +215,7 @@ void Promotion::finish() {
     context_.log.critical("The replica of {} has unreadable rows; they remain only on that node's disk",
                           promoted.primary);
   }
+  on_promoted(promoted.primary, std::exchange(offline_, {}), now);
   held_.erase(id_);
   reset();
 }

@@ -34,6 +34,8 @@ class Promotion {
 
   /// Called with the ids of messages that are about to be routed a second time.
   std::function<void(const replica_wire::Duplicates&, Now)> on_duplicates;
+  /// Called at the end with the sessions whose clients were offline, and the lanes.
+  std::function<void(const std::string& primary, std::vector<std::string> client_ids, Now)> on_promoted;
   /// Answers want().
   std::function<void(const std::string& node, const replica_wire::SessionAbsent&)> on_absent;
 
@@ -63,7 +65,7 @@ class Promotion {
   void hand_over(Now now);
   void announce_routes(Now now);
   void route_qos2_records(Now now);
-  void finish();
+  void finish(Now now);
   void abandon(Now now);
   void reset();
 
@@ -80,6 +82,7 @@ class Promotion {
   /// After the first pass: the client ids whose wave has not ended.
   std::optional<std::unordered_set<std::string>> pending_;
   std::vector<std::shared_ptr<broker::ReplayedSession>> ready_;  ///< read, and in no wave yet
+  std::vector<std::string> offline_;                             ///< for on_promoted
   bool has_deferred_ = false;
   bool awaited_go_first_ = false;
   std::vector<std::string> wave_;  ///< client ids

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/contract/lane_name.hpp"
 #include "node/replication/rack_order.hpp"
 
 namespace meshmq::node {
@@ -25,6 +26,12 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
     node == context_.config.name ? receive(node, absent, now_) : context_.send(node, absent);
   };
   sessions.lacks_rows = [this] { return rows_are_missing(); };
+  promotion_.on_promoted = [this](const std::string& primary, std::vector<std::string> client_ids, Now now) {
+    // A primary behind a partition still uses its lanes, and takes them back when it heals.
+    if (!failover_.is_dead(primary))
+      std::erase_if(client_ids, [](const std::string& id) { return broker::is_lane(id); });
+    on_movable(client_ids, now);
+  };
   promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
     context_.broadcast(duplicates);
     receive({}, duplicates, now);
@@ -129,6 +136,18 @@ bool SessionReplication::wind_up() {
            return item.second.state == ReplicaInfo::State::streaming &&
                   std::ranges::count(lasting, item.second.primary) != 0;
          });
+}
+
+bool SessionReplication::promote_held_replicas() {
+  const cluster::Cluster& cluster = context_.cluster;
+  bool pending = promotion_.busy();
+  for (const auto& [id, replica] : held_.all()) {
+    const std::string& primary = replica.primary;
+    if (cluster.running(primary) || cluster.seen_by_others(primary) || cluster.said_goodbye(primary))
+      continue;
+    if (replica.is_usable() && promote_replica(primary)) pending = true;
+  }
+  return pending;
 }
 
 // ---------------------------------------------------------------- other nodes

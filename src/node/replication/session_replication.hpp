@@ -28,6 +28,9 @@ class SessionReplication final : public ControlPart {
   SessionReplication(const ReplicationContext& context, std::uint64_t incarnation, Sessions& sessions,
                      FlushBarriers& flush_barriers, Alarms& alarms);
 
+  /// Called after a failover with the sessions that may move on to other nodes.
+  std::function<void(const std::vector<std::string>& client_ids, Now)> on_movable;
+
   // --- start and shutdown
   static bool owns(std::string_view key);
   [[nodiscard]] bool load(std::string_view key, std::string_view value);
@@ -38,6 +41,8 @@ class SessionReplication final : public ControlPart {
   bool ready() const { return stage_ == Stage::off || stage_ == Stage::serving; }
   /// Shutdown: nothing is promoted any more. True while primaries are still moving their replicas away.
   bool wind_up();
+  /// Before this node leaves the cluster; to be polled. True while it holds a replica of a failed node.
+  bool promote_held_replicas();
 
   void handle(const PromotionWanted& m, Now now);
   FrameOwner frames() const override { return FrameOwner::replicas; }

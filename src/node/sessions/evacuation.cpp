@@ -16,7 +16,12 @@ constexpr Duration no_end = std::chrono::hours(24 * 365);
 
 Evacuation::Evacuation(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
                        SessionMoves& moves, Logger log)
-    : config_(config), cluster_(cluster), moves_(moves), log_(log), shedding_(config.workers, ports) {}
+    : config_(config),
+      cluster_(cluster),
+      moves_(moves),
+      log_(log),
+      shedding_(config.workers, ports),
+      spread_(config, ports, cluster, moves) {}
 
 std::vector<std::string> Evacuation::running() const {
   std::vector<std::string> result;
@@ -50,6 +55,7 @@ void Evacuation::begin(Shedding what, std::size_t rate, Now now) {
   budget_.reset();
   next_report_ = busy_ = changed_ = now.mono;
   sent_before_ = 0;
+  if (what == Shedding::rebalancing) spread_.begin_count();
   shedding_.begin(rate == 0 ? config_.evacuation_rate : rate, now);
 }
 
@@ -58,6 +64,7 @@ void Evacuation::end() {
   sheds_ = false;
   moves_.decline_offers(false);
   shedding_.end();
+  spread_.cancel();
 }
 
 Result<void> Evacuation::evacuate(std::size_t rate, Now now) {
@@ -124,6 +131,7 @@ void Evacuation::frame(const std::string& node, std::string_view bytes, Now now)
   if (read_frame(r) == PeerFrame::load) {
     Load load{.connections = r.u64(), .evacuating = r.u8() != 0, .said = now.mono};
     if (r.ok() && !r.at_end()) load.sheds = r.u8() != 0;
+    if (r.ok() && !r.at_end()) load.offline = r.u64();
     if (r.ok() && what_ == Shedding::rebalancing) loads_[node] = load;
     return;
   }
@@ -142,7 +150,8 @@ void Evacuation::report_load(Now now) {
   write(w, PeerFrame::load);
   w.u64(shedding_.connections());
   w.u8(what_ == Shedding::evacuation ? 1 : 0);
-  w.u8(sheds_ ? 1 : 0);
+  w.u8(sheds_ || spread_.busy() ? 1 : 0);
+  if (spread_.count()) w.u64(*spread_.count());
   broadcast(bytes);
 }
 
@@ -162,6 +171,7 @@ std::optional<double> Evacuation::mean_load(Now now) const {
 // ---------------------------------------------------------------- progress
 
 void Evacuation::tick(Now now) {
+  spread_.tick(what_ == Shedding::rebalancing, now);
   if (what_ == Shedding::none) return;
   shedding_.tick(now);
   if (!shedding_.counted()) return;
@@ -189,6 +199,19 @@ void Evacuation::tick_evacuation(Now now) {
                moved_, moves_.client_ids().size());
 }
 
+void Evacuation::rebalance_offline(Now now) {
+  moved_ = spread_.moved();
+  if (spread_.busy()) busy_ = changed_ = now.mono;
+  SessionCounts others;
+  for (const std::string& node : running()) {
+    const Load& load = loads_.at(node);
+    if (load.evacuating || !cluster_.has_feature(node, cluster::wire::feature_resume)) continue;
+    if (!load.offline) return;
+    others[node] = *load.offline;
+  }
+  spread_.rebalance(others);
+}
+
 void Evacuation::tick_rebalancing(Now now) {
   const auto mean = mean_load(now);
   if (!mean) {
@@ -198,6 +221,7 @@ void Evacuation::tick_rebalancing(Now now) {
     if (changed_ + give_up_wait <= now.mono) end();
     return;
   }
+  rebalance_offline(now);
   const double limit = *mean * (1 + static_cast<double>(config_.rebalance_tolerance) / 100) + 1;
   const auto own = static_cast<double>(shedding_.connections());
   const bool too_many = own > limit;

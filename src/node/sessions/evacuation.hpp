@@ -18,6 +18,7 @@
 #include "node/sessions/client_shedding.hpp"
 #include "node/sessions/session_handover.hpp"
 #include "node/sessions/session_moves.hpp"
+#include "node/sessions/session_spread.hpp"
 
 namespace meshmq::node {
 
@@ -43,8 +44,8 @@ struct EvacuationStatus {
 /// Rebalancing starts on one node, which tells all. Each reports its number of clients every second; one that
 /// exceeds the mean by more than cluster.rebalance_tolerance percent disconnects the difference, and refuses
 /// new clients meanwhile. No node disconnects more than its initial excess, so clients that return to the
-/// same node cause no loop. It ends when no node sheds any more, or nothing has changed for a while. Thread
-/// rule: one owner.
+/// same node cause no loop. Offline sessions are evened out likewise, by SessionSpread. It ends when no node
+/// sheds any more, or nothing has changed for a while. Thread rule: one owner.
 class Evacuation final : public ControlPart {
  public:
   static constexpr Duration report_interval = std::chrono::seconds(1);
@@ -66,8 +67,10 @@ class Evacuation final : public ControlPart {
   EvacuationStatus status() const;
   /// While rebalancing: this node has too many clients and takes no new ones.
   bool refuses_clients() const { return sheds_; }
+  SessionSpread& spread() { return spread_; }
 
   void handle(const SentAway& m, Now) { shedding_.handle(m); }
+  void handle(MovableSessions& m, Now) { spread_.handle(m); }
   FrameOwner frames() const override { return FrameOwner::loads; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
   void tick(Now now) override;
@@ -77,7 +80,8 @@ class Evacuation final : public ControlPart {
     std::size_t connections = 0;
     bool evacuating = false;
     TimePoint said{};
-    std::optional<bool> sheds{};  ///< version 0.1 does not say
+    std::optional<bool> sheds{};           ///< version 0.1 does not say
+    std::optional<std::size_t> offline{};  ///< sessions, when the rebalancing began
   };
 
   std::vector<std::string> running() const;
@@ -88,6 +92,7 @@ class Evacuation final : public ControlPart {
   void announce_end();
   void tick_evacuation(Now now);
   void tick_rebalancing(Now now);
+  void rebalance_offline(Now now);
   void report_load(Now now);
   /// Nothing if a node has not reported yet.
   std::optional<double> mean_load(Now now) const;
@@ -98,6 +103,7 @@ class Evacuation final : public ControlPart {
   SessionMoves& moves_;
   Logger log_;
   ClientShedding shedding_;
+  SessionSpread spread_;
   std::optional<SessionHandover> handover_;
   Shedding what_ = Shedding::none;
   bool done_ = false;

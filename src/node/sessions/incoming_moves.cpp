@@ -15,6 +15,12 @@ namespace {
 
 constexpr RowStamp unknown_row{UINT64_MAX, UINT64_MAX};
 
+/// A promoted session stays older than its original, and its row does not count as the client's return.
+RowStamp stamp_after_handover(RowStamp row) {
+  const RowStamp promoted{row.time, row.writer + 1};
+  return is_promoted(promoted) ? promoted : RowStamp{row.time + 1, row.writer};
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- starting a claim
@@ -42,7 +48,7 @@ void IncomingMoves::handle(const std::string& node, const wire::Offer& f, Now no
   Claim claim;
   // The session keeps its age: its client may be connected to a node that the sender cannot reach.
   const auto row = context_.directory.row_at(node, f.client_id);
-  claim.stamp = row ? RowStamp{row->time + 1, row->writer} : context_.ports.next_stamp(now);
+  claim.stamp = row ? stamp_after_handover(*row) : context_.ports.next_stamp(now);
   claim.deadline = now.mono + MoveTimeouts::answer_wait;
   ask(f.client_id, claim, node, false);
   if (claim.pending()) claims_.emplace(f.client_id, std::move(claim));

@@ -23,7 +23,8 @@ std::size_t SessionHandover::refusals(const std::string& client_id) const {
 void SessionHandover::list() {
   const std::size_t tries_max = cluster_.lasting().size() * tries_per_node;
   for (std::string& client_id : moves_.client_ids()) {
-    if (scope_ == Scope::lanes && !broker::is_lane(client_id)) continue;
+    if (scope_ != Scope::all && !broker::is_lane(client_id) && !is_promoted(moves_.row_of(client_id).stamp))
+      continue;
     if (refusals(client_id) < tries_max) waiting_.push_back(std::move(client_id));
   }
   std::reverse(waiting_.begin(), waiting_.end());

@@ -30,7 +30,8 @@ class SessionHandover {
   SessionHandover(const Config& config, const cluster::Cluster& cluster, SessionMoves& moves, Logger log)
       : config_(config), cluster_(cluster), moves_(moves), log_(log) {}
 
-  enum class Scope : std::uint8_t { all, lanes };
+  /// A session counts as promoted until its client connects.
+  enum class Scope : std::uint8_t { all, lanes_and_promoted };
   /// For no longer than `wait`.
   void begin(Duration wait, Now now, Scope scope = Scope::all);
   /// True: finished or timed out. The remaining sessions stay here.

@@ -34,7 +34,7 @@ void SessionMoves::dispatch(const std::string& node, const wire::Frame& frame, N
                   std::is_same_v<Frame, wire::Backlog>) {
       incoming_.handle(node, f, now);
     } else if constexpr (std::is_same_v<Frame, wire::Offer>) {
-      if (!declines_offers_ && !outgoing_.closing() && !outgoing_.suspended()) incoming_.handle(node, f, now);
+      if (accepts_offers()) incoming_.handle(node, f, now);
     } else if constexpr (std::is_same_v<Frame, wire::Relay>) {
       if (!incoming_.buffer_relay(node, f)) arrivals_.handle(node, f);
     } else if constexpr (std::is_same_v<Frame, wire::CaughtUp>) {

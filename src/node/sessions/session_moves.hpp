@@ -88,6 +88,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   /// From now on offers are declined, and forwarding entries end sooner.
   void close() { outgoing_.close(); }
   void decline_offers(bool on) { declines_offers_ = on; }
+  bool accepts_offers() const { return !declines_offers_ && !outgoing_.closing() && !outgoing_.suspended(); }
   /// Asks a running node to take over an offline session.
   void offer(const std::string& client_id, const std::string& node) { outgoing_.offer(client_id, node); }
   /// For when no node can be reached any more: takes back the sessions whose move is unconfirmed, and ends

@@ -186,6 +186,10 @@ void WorkerSessions::handle(const SendAway& m, Now now) {
   worker_.ports.to_control(SentAway{worker_.self, sent, stats.connections, stats.sessions});
 }
 
+void WorkerSessions::handle(const ListMovableSessions& m, Now) {
+  worker_.ports.to_control(MovableSessions{m.round, worker_.broker.clients().movable_sessions()});
+}
+
 void WorkerSessions::handle(const FenceClients& m, Now now) {
   fenced_ = m.on;
   worker_.broker.clients().turn_away(m.on);

@@ -41,6 +41,7 @@ class WorkerSessions final : public broker::SessionPort {
   void handle(const CancelBacklogStream& m, Now now);
   // --- from Evacuation, CleanStop and ShutdownSnapshots
   void handle(const SendAway& m, Now now);
+  void handle(const ListMovableSessions& m, Now now);
   void handle(const FenceClients& m, Now now);
   void handle(const ShutDown& m, Now now);
   void handle(const SnapshotSessions& m, Now now);
