@@ -137,6 +137,8 @@ void Promotion::end_wave(Now now) {
   stage_ = Stage::waiting;
   context_.journal.await_workers([this](Now) {
     for (const std::string& client_id : std::exchange(wave_, {})) pending_->erase(client_id);
+    context_.log.info("Failover: {} sessions of {} have resumed, {} follow",
+                      sessions_promoted_ - promoted_before_, replica().primary, pending_->size());
     answer_wanted();
     begin_wave();
   });

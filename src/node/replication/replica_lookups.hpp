@@ -11,7 +11,8 @@
 
 namespace meshmq::node {
 
-/// Remembers each replica_wire::SessionWanted that this node has sent, and its answer. Thread rule: one owner.
+/// Remembers each replica_wire::SessionWanted that this node has sent, and its answer. Thread rule: one
+/// owner.
 class ReplicaLookups {
  public:
   /// Longer than a CONNECT waits.

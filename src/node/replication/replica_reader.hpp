@@ -11,8 +11,8 @@ namespace meshmq::node {
 
 /// The first pass writes nothing while it reads, and defers the sessions whose queues do not fit into a few
 /// pages. The second pass copies those queues to the workers page by page, ahead of their sessions (see
-/// broker::BacklogTransfer). Messages go in the order of their rows, so a shared one stays shared. Thread rule:
-/// one owner.
+/// broker::BacklogTransfer). Messages go in the order of their rows, so a shared one stays shared. Thread
+/// rule: one owner.
 class ReplicaReader {
  public:
   using ClientFilter = broker::JournalReplay::ClientFilter;

@@ -34,6 +34,8 @@ bool ReplicationStreams::load(ByteReader& r) {
 void ReplicationStreams::begin(Now now) {
   MESHMQ_ASSERT(!begun(), "a process continues its journal once");
   next_ = start_;
+  // What was written before this is in no batch of the tail.
+  suspended_.clear();
   // A directory that was cloned for another node must not share its original's promotion status.
   if (owner_ != context_.config.name) next_.log = context_.random.next();
   begin_term(now);
@@ -180,6 +182,7 @@ void ReplicationStreams::catch_up(const std::string& node, Stream& stream, Now n
   }
   stream.behind = span->end;
   if (span->end == written_) {
+    context_.log.info("The replica on {} has caught up", node);
     stream.behind.reset();
     stream.stage = Stage::sent;
     stream.in_sync = true;

@@ -13,7 +13,8 @@
 namespace meshmq::node {
 
 /// A replica node gets an initial sync page by page, interleaved with each batch that the disk has confirmed.
-/// A replica is therefore never ahead of an intact disk. One whose node was silent or down catches up from the JournalTail instead. Thread rule: one owner.
+/// A replica is therefore never ahead of an intact disk. One whose node was silent or down catches up from
+/// the JournalTail instead. Thread rule: one owner.
 class ReplicationStreams final : public JournalReplication {
  public:
   /// A replica node that is silent this long is replaced, before cluster.forward_ack_wait refuses publishers.

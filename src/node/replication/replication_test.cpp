@@ -322,7 +322,7 @@ TEST_F(ReplicationStreamsTest, ALargeJournalWaitsLongerForABusyReplica) {
 TEST_F(ReplicationStreamsTest, NothingIsCommittedBelowTheMinimumOfReplicas) {
   parts.config.session_copies_min = 1;
   replicate_to({"a@h"});
-  streams.peer_down("a@h", now);
+  streams.release("a@h", now);
   const std::uint64_t number = change();
   write();
   EXPECT_EQ(streams.committed(), 0U);
@@ -344,6 +344,69 @@ TEST_F(ReplicationStreamsTest, CommitsWaitOnlyBrieflyForAnInitialSync) {
   streams.advance(after(1));
   EXPECT_EQ(streams.committed(), number);
   EXPECT_TRUE(streams.replica_nodes().empty());
+}
+
+class CatchUpTest : public ReplicationStreamsTest {
+ protected:
+  /// The replica's node is down for two batches.
+  void SetUp() override {
+    parts.config.broker.paging.bulk.bytes = 2;
+    parts.config.session_copies_min = 1;
+    replicate_to({"a@h"});
+    replica = streams.complete_replica("a@h");
+    reached = streams.position();
+    streams.peer_down("a@h", now);
+    for (int i = 0; i < 2; ++i) {
+      missed = change();
+      write();
+    }
+  }
+  void returns_at(const LogPosition& position) {
+    streams.choose({"a@h"}, now);
+    const replica_wire::Resume resume = received<replica_wire::Resume>("a@h").at(0);
+    streams.handle("a@h", {resume.replica, resume.number, position}, now);
+  }
+
+  ReplicaId replica = 0;
+  LogPosition reached;
+  std::uint64_t missed = 0;
+};
+
+TEST_F(CatchUpTest, AReplicaGetsWhatItHasMissedAndCountsOnlyAtTheEnd) {
+  returns_at(reached);
+  const replica_wire::Rows first = received<replica_wire::Rows>("a@h").at(0);
+  EXPECT_FALSE(first.complete);
+  EXPECT_EQ(first.position.batch, reached.batch + 1);
+  streams.handle("a@h", {first.replica, first.number});
+  missed = change();
+  write();
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_LT(streams.committed(), missed);
+    streams.advance(now);
+    acknowledge("a@h");
+  }
+  EXPECT_GE(streams.committed(), missed);
+  EXPECT_EQ(streams.complete_replica("a@h"), replica);
+  EXPECT_TRUE(outside.disk.reads.empty());
+}
+
+TEST_F(CatchUpTest, AnUnknownPositionGetsANewReplica) {
+  returns_at({reached.log, reached.term - 1, reached.batch});
+  EXPECT_EQ(received<replica_wire::Released>("a@h").at(0).replica, replica);
+  read();
+  acknowledge("a@h");
+  EXPECT_GE(streams.committed(), missed);
+  EXPECT_NE(streams.complete_replica("a@h"), replica);
+}
+
+TEST_F(CatchUpTest, TheTailIsBounded) {
+  parts.journal.writer().write(StoreArea::journal, broker::row_key(broker::RowKind::message, 2),
+                               std::string(std::size_t{33} << 20, 'x'));
+  write();
+  streams.advance(now);
+  streams.choose({"a@h"}, now);
+  EXPECT_TRUE(received<replica_wire::Resume>("a@h").empty());
+  EXPECT_EQ(outside.disk.reads.size(), 1U);
 }
 
 // ---------------------------------------------------------------- ReplicaStore
@@ -395,6 +458,21 @@ TEST_F(ReplicaStoreTest, AGapDetachesACompleteReplicaAndErasesAnIncompleteOne) {
   EXPECT_FALSE(store.all().contains(8));
   erase_a_page(false);
   EXPECT_EQ(rows_on_disk(), 1U);
+}
+
+TEST_F(ReplicaStoreTest, AReplicaThatCatchesUpIsUsableButInexact) {
+  join("p@h");
+  rows(7, 1, true);
+  store.detach("p@h");
+  store.handle("p@h", 10, replica_wire::Resume{7, 4});
+  EXPECT_EQ(received<replica_wire::Position>("p@h").at(0).position, LogPosition()) << "another process";
+  store.handle("p@h", 9, replica_wire::Resume{7, 5});
+  EXPECT_EQ(received<replica_wire::Position>("p@h").at(0).position, (LogPosition{1, 5, 1}));
+  rows(7, 6, false);
+  EXPECT_TRUE(store.all().at(7).is_usable());
+  EXPECT_EQ(store.all().at(7).reach(), (LogPosition{1, 5, 6}));
+  rows(7, 7, true);
+  EXPECT_TRUE(store.all().at(7).exact);
 }
 
 TEST_F(ReplicaStoreTest, AReplicaThatCannotBeErasedBlocksNoOther) {
