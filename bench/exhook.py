@@ -93,7 +93,7 @@ def main() -> int:
                 cost, rate = publish(hooked, links[hooked], count, wanted)
                 bare = bare_call(f"http://{address}", root / "body", count, rate)
                 rounds.append((rate, publish(plain, links[plain], count, rate)[0], cost, bare))
-            rate, without, cost, bare = map(statistics.median, zip(*rounds))
+            rate, without, cost, bare = (statistics.median(column) for column in zip(*rounds))
             ratios.append((cost - without) / bare)
             print(f"| {rate:.0f} | {without:.1f} | {cost:.1f} | {bare:.1f} | {ratios[-1]:.2f} |")
         if f"publish.succeed: {2 * count * options.rounds}" not in hooked.ctl("exhook", "stats"):

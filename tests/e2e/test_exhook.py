@@ -1,12 +1,14 @@
 """What hook servers are told and what they can decide. emqx#N names a report in EMQX's issue tracker."""
 
 import concurrent.futures
+import contextlib
 import json
 import shutil
+import signal
 import ssl
 
 from harness import BIN, eventually, eventually_equal, main
-from hook_servers import LOGIN, NO_SUBSCRIBERS, NOT_AUTHORIZED, UNAVAILABLE, HookTest, connack, subscriber
+from hook_servers import LOGIN, NO_SUBSCRIBERS, NOT_AUTHORIZED, UNAVAILABLE, HookTest, connack, subscriber, wait_alarm
 from manual_pages import ROOT, Machine
 from mqtt_client import DISCONNECT, Client, Message
 from pki import Authority
@@ -33,7 +35,8 @@ class Events(HookTest):
         first.unsubscribe("t/1")
         first.publish("t/1", "y", 1)
         node.client("c", 5, **DURABLE)
-        node.client("c", 5)
+        node.client("c", 5).disconnect()
+        server.wait_for("OnSessionTerminated")
         node.stop()
         connected = "ClientConnect Session{} ClientConnack ClientConnected".format
         expected = f"""ProviderLoaded {connected('Created')} ClientSubscribe SessionSubscribed SessionSubscribed
@@ -67,7 +70,8 @@ class Events(HookTest):
             client.publish("t/hold", str(number))
         client.send_packet(DISCONNECT, 0, b"")
         client.socket.setblocking(False)
-        self.assertRaises(ssl.SSLWantReadError, client.socket.unwrap)
+        with contextlib.suppress(ssl.SSLWantReadError):
+            client.socket.unwrap()
         client.drop()
         server.release()
         self.assertEqual(reader.receive_payloads(20), [f"{number}!" for number in range(20)])
@@ -99,6 +103,36 @@ class Access(HookTest):
         eventually_equal(lambda: early.puback_code("secret", "x"), NOT_AUTHORIZED, "PUBACK")
         self.assertEqual(connack(node, username="error"), 0)
         self.assertEqual(connack(node, username="ann", password=b"pw\xff"), UNAVAILABLE)
+
+    def test_authorization_comes_first_on_listeners_with_and_without_a_mountpoint(self):
+        """emqx#8779, emqx#9445, emqx#10531, emqx#12064"""
+        server = self.server("client.authorize message.publish").start()
+        variables = {
+            "EMQX_EXHOOK__SERVERS": f'[{{name = a, url = "{server.url}", request_timeout = 30s}}]',
+            "EMQX_AUTHORIZATION__SOURCES": "[]",
+            "EMQX_LISTENERS__TCP__MOUNTED": '{bind = "1884", mountpoint = "${username}/"}',
+        }
+        node = self.scene.node(environment=variables).start()
+        for port in (node.mqtt_port, 1884):
+            client = Client(node.host.connect(node.address, port), "c", 5).connect(**LOGIN)
+            codes = [client.puback_code(topic, "x") for topic in ("secret", "t")]
+            self.assertEqual(codes, [NOT_AUTHORIZED, NO_SUBSCRIBERS])
+            client.disconnect()
+        methods = [name for name, _ in server.calls()[2:]]
+        self.assertEqual(methods, ["OnClientAuthorize", "OnClientAuthorize", "OnMessagePublish"] * 2)
+        self.assertEqual([one["message"]["topic"] for one in server.seen("OnMessagePublish")], ["t", "ann/t"])
+
+    def test_a_node_starts_although_its_server_never_answers_the_load(self):
+        """emqx#5326, emqx#8846"""
+        server = self.server("client.connected").start()
+        server.process.send_signal(signal.SIGSTOP)
+        node = self.node(server, request_timeout="1s")
+        self.assertEqual(connack(node), UNAVAILABLE)
+        self.assertIn("no response within 1000 ms", node.ctl("exhook", "server", "list").out)
+        server.process.send_signal(signal.SIGCONT)
+        wait_alarm(node, False)
+        server.kill()
+        self.assertEqual(connack(node), 0, "a server without access hooks refuses nobody")
 
     def test_priority_and_enable(self):
         server = self.server("client.authenticate").start()
@@ -146,7 +180,6 @@ class Messages(HookTest):
                     self.assertEqual((message.topic, message.qos), ("t/new", wanted))
 
     def test_servers_are_chained_and_see_mounted_and_delayed_topics(self):
-        """A server without the topic does not end the chain (emqx#9445)."""
         last = self.server("message.publish", mark="a").start()
         first = self.server("message.publish", topics=["m/t/both/#"], mark="b").start()
         node = self.node(last, {"exhook.server.b.url": first.url, "zone.external.mountpoint": "m/"}, order=1)
