@@ -5,10 +5,8 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
-#include <csignal>
 #include <cstdlib>
 #include <utility>
 #include <vector>
@@ -48,7 +46,9 @@
 #include "server/wiring/management.hpp"
 #include "server/wiring/node_files.hpp"
 #include "server/wiring/original_node.hpp"
+#include "server/wiring/periodic_timer.hpp"
 #include "server/wiring/process_host.hpp"
+#include "server/wiring/process_signals.hpp"
 #include "server/wiring/remote_calls.hpp"
 #include "server/wiring/service_manager.hpp"
 #include "server/wiring/sink_wiring.hpp"
@@ -155,13 +155,11 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   admin::Author author_of(const SettingChange& change) const;
   void handle(std::vector<node::ToControl>& batch);
   void tick(std::chrono::microseconds late);
-  void arm_sample();
-  void arm_certificates();
+  void sample();
   std::vector<std::uint64_t> turns() const;
   std::size_t connections() const;
   std::string service_status() const { return status_line(*context_, connections()); }
-  void await_signal();
-  void await_hangup();
+  void reload();
   void shut_down();
   void stop_when_quiet(std::chrono::steady_clock::time_point deadline);
   void stop_threads();
@@ -174,12 +172,11 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
   const std::uint64_t incarnation_ = new_incarnation();
   const MembershipFile membership_{data_, config_.node.name, log_};
   asio::io_context io_{1};
-  asio::signal_set signals_{io_, SIGTERM, SIGINT};
-  asio::signal_set hangups_{io_, SIGHUP};
-  const bool at_terminal_ = ::isatty(STDIN_FILENO) == 1;
-  asio::steady_timer sample_timer_{io_};
+  bool stopping_ = false;
+  ProcessSignals signals_{io_, stopping_};
+  PeriodicTimer sample_timer_{io_};
   asio::steady_timer drain_timer_{io_};
-  asio::steady_timer certificate_timer_{io_};
+  PeriodicTimer certificate_timer_{io_};
   net::SharedRouteTable routes_;
   net::ControlMailbox mailbox_;
   mesh::Mesh mesh_;
@@ -211,8 +208,7 @@ class NodeProcess::Impl final : public mesh::MeshHandler {
       [this](std::string_view text) { return exported_settings(text, conf_.sources(), conf_.running()); }};
   StatsdPush statsd_{io_, config_, log_};
   TicketKeyExchange tickets_{config_, net::read_clock()};
-  std::ptrdiff_t links_ = 0;  ///< open control links
-  bool stopping_ = false;
+  std::ptrdiff_t links_ = 0;   ///< open control links
   bool clients_wait_ = false;  ///< for the end of a quarantine
   MemoryMeter memory_;
 };
@@ -260,7 +256,7 @@ Result<void> NodeProcess::Impl::start() {
   if (auto written = write_run_file(data_, config_, mesh_); !written) return written;
   shell_.on_event = [this] { ticker_.note_activity(); };
   ticker_.arm();
-  await_signal();
+  signals_.on_stop([this] { shut_down(); });
   shell_.end_turn_soon();
   // Stored sessions and all nodes' routes are loaded before the first client connects.
   while (!control_->ready() && !is_damaged() && !stopping_) io_.run_one();
@@ -269,10 +265,10 @@ Result<void> NodeProcess::Impl::start() {
   if (stopping_) return {};
   if (auto started = start_listeners(); !started) return started;
   if (auto written = write_ports(); !written) return written;
-  arm_sample();
-  arm_certificates();
+  sample_timer_.start(sample_interval, [this] { sample(); });
+  certificate_timer_.start(certificate_interval, [this] { host_.reload_changed_certificates(); });
   statsd_.start(*context_);
-  await_hangup();
+  signals_.on_reload([this] { reload(); });
   options_.say(fmt::format("MeshMQ Broker {} is running now!", host_.version()));
   service_.ready(service_status());
   return {};
@@ -483,45 +479,22 @@ void NodeProcess::Impl::tick(std::chrono::microseconds late) {
   former_.tick(*context_);
 }
 
-void NodeProcess::Impl::arm_sample() {
-  sample_timer_.expires_after(sample_interval);
-  sample_timer_.async_wait([this](error_code error) {
-    if (error) return;
-    shell_.routine([this](node::Control&) { admin::sample(*context_, net::read_clock()); });
-    log_output_.tell_repeats();
-    if (!stopping_) service_.status(service_status());
-    arm_sample();
-  });
+void NodeProcess::Impl::sample() {
+  shell_.routine([this](node::Control&) { admin::sample(*context_, net::read_clock()); });
+  log_output_.tell_repeats();
+  if (!stopping_) service_.status(service_status());
 }
 
-void NodeProcess::Impl::arm_certificates() {
-  certificate_timer_.expires_after(certificate_interval);
-  certificate_timer_.async_wait([this](error_code error) {
-    if (error) return;
-    host_.reload_changed_certificates();
-    arm_certificates();
-  });
-}
-
-void NodeProcess::Impl::await_hangup() {
-  hangups_.async_wait([this](error_code error, int) {
-    if (error) return;
-    // Not meant for the configuration: its terminal was closed.
-    if (at_terminal_ && ::isatty(STDIN_FILENO) == 0) {
-      if (!stopping_) shut_down();
-      return;
-    }
-    service_.reloading();
-    {
-      const admin::Audit::Acting acting(context_->audit, {"signal", "SIGHUP"});
-      conf_.reload();
-    }
-    host_.reload_certificates();
-    if (const auto loaded = host_.reload_acl())
-      log_.log(LogLevel::notice, "Loaded {} ACL rules from acl_file", *loaded);
-    service_.ready(service_status());
-    await_hangup();
-  });
+void NodeProcess::Impl::reload() {
+  service_.reloading();
+  {
+    const admin::Audit::Acting acting(context_->audit, {"signal", "SIGHUP"});
+    conf_.reload();
+  }
+  host_.reload_certificates();
+  if (const auto loaded = host_.reload_acl())
+    log_.log(LogLevel::notice, "Loaded {} ACL rules from acl_file", *loaded);
+  service_.ready(service_status());
 }
 
 std::vector<std::uint64_t> NodeProcess::Impl::turns() const {
@@ -537,15 +510,6 @@ std::size_t NodeProcess::Impl::connections() const {
 }
 
 // ---------------------------------------------------------------- stop
-
-void NodeProcess::Impl::await_signal() {
-  signals_.async_wait([this](error_code error, int) {
-    if (error) return;
-    if (stopping_) std::_Exit(EXIT_FAILURE);
-    shut_down();
-    await_signal();
-  });
-}
 
 void NodeProcess::Impl::shut_down() {
   stopping_ = true;
