@@ -84,6 +84,25 @@ void drop_options_of_closed_listeners(Merged& merged, const std::vector<Setting>
   }
 }
 
+/// Version 0.2 started without EMQX's hook servers if told to ignore what it lacks. They may be long gone,
+/// and would then lock all clients out.
+void disable_ignored_hook_servers(Merged& merged, const std::vector<Setting>& translated) {
+  const auto policy = merged.settings.find("migration.unsupported_emqx_settings");
+  if (policy == merged.settings.end() || policy->second.value != "ignore") return;
+  for (const auto& [key, url] : merged.settings) {
+    if (!matches("exhook.server.*.url", key)) continue;
+    if (!url.origin.starts_with("environment EMQX_") &&
+        std::ranges::count(translated, key, &Setting::key) == 0)
+      continue;
+    const std::string enable = key.substr(0, key.rfind('.')) + ".enable";
+    if (!merged.settings.try_emplace(enable, Setting{enable, "false", policy->second.origin}).second)
+      continue;
+    merged.warnings.push_back(
+        fmt::format("{}: this hook server is not called, because {} is ignore; set {} = true", url.origin,
+                    policy->first, enable));
+  }
+}
+
 Source source_of(const Values& values, std::string_view origin) {
   Source source;
   for (const auto& [key, value] : values) source.settings.push_back({key, value, std::string(origin)});
@@ -205,6 +224,7 @@ Merged merge(const Layers& layers) {
   merged.files = layers.file.files;
   drop_options_of_closed_listeners(merged, layers.emqx5.defaults);
   drop_options_of_closed_listeners(merged, layers.emqx5.settings);
+  disable_ignored_hook_servers(merged, layers.emqx5.settings);
   merged.has_emqx5 = layers.emqx5.found;
   merged.unsupported = layers.emqx5.unsupported;
   return merged;

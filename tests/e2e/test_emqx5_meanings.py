@@ -61,6 +61,13 @@ class Meanings(DeploymentTest):
         time.sleep(1.1)  # the minimum time between two queries
         self.assert_rights(client, cannot_publish=["t"])
 
+    def test_a_hook_server_that_was_ignored_stays_off_until_it_is_enabled(self):
+        for more, code in (({}, 0), ({"exhook.server.old.enable": "true"}, 0x88)):
+            node = self.configured('exhook.servers = [{name = old, url = "http://127.0.0.1:1"}]')
+            node.settings |= more | {"migration.unsupported_emqx_settings": "ignore"}
+            self.assertEqual(node.start().connack(), code)
+            self.assertEqual("this hook server is not called" in node.log(), not more)
+
     def test_an_mqtt_action_forwards_the_properties(self):
         node = self.configured(
             """connectors.mqtt.self {server = "127.0.0.1:1883", proto_ver = v5}
