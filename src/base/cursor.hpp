@@ -15,6 +15,8 @@ namespace meshmq {
 /// unit is about one visit of a row.
 class Budget {
  public:
+  /// A slice of a pass that only compares or copies its rows.
+  static constexpr std::size_t scan_slice = 8000;
   static constexpr std::size_t bytes_per_unit = 256;
   /// The cost of formatting or writing a row.
   static constexpr std::size_t heavy_row = 8;
@@ -32,7 +34,7 @@ class Budget {
   std::size_t left_;
 };
 
-/// A position in an ordered table, which must outlive it. The position is a key, so the table may change
+/// A position in a table, which must outlive it. The position is a key or a hash, so the table may change
 /// between slices: a key that exists throughout is visited exactly once.
 template <class Row>
 struct Cursor {
@@ -86,6 +88,18 @@ Cursor<Row> cursor_over(std::vector<Row> rows) {
             return next == rows.size();
           },
           size};
+}
+
+/// One slice of a pass over an ordered map, from the key `next` on. Calls visit(key, value).
+template <class Map, class Visit>
+bool scan_map(const Map& map, typename Map::key_type& next, Budget& budget, Visit visit) {
+  auto it = map.lower_bound(next);
+  for (; it != map.end() && !budget.exhausted(); ++it) {
+    budget.spend(1, it->first.size());
+    visit(it->first, it->second);
+  }
+  if (it != map.end()) next = it->first;
+  return it == map.end();
 }
 
 /// Reads everything in one step. An event loop may do so only for a table that is known to be small.

@@ -131,6 +131,24 @@ void PackedMap::for_each(const std::function<void(std::string_view, std::string_
   }
 }
 
+bool PackedMap::scan(Position& at, Budget& budget, const Visit& visit) const {
+  if (at.modulus == 0) at.modulus = std::bit_floor(buckets_.size());
+  const bool has_shrunk = buckets_.size() < at.modulus;
+  for (; at.next < at.modulus && !budget.exhausted(); ++at.next) {
+    budget.spend(1);
+    for (std::size_t bucket = bucket_of(at.next); bucket < buckets_.size(); bucket += at.modulus) {
+      if (const std::size_t ahead = bucket + buckets_prefetched; ahead < buckets_.size())
+        prefetch_block(buckets_[ahead].get());
+      for (std::string_view rows = rows_of(bucket); !rows.empty();) {
+        const PackedRow row = take_row(rows);
+        budget.spend(1, row.whole.size());
+        if (!has_shrunk || hash_bytes(row.key, seed_) % at.modulus == at.next) visit(row.key, row.value);
+      }
+    }
+  }
+  return at.next == at.modulus;
+}
+
 void PackedMap::set(std::string_view key, std::string_view value) {
   MESHMQ_ASSERT(key.size() <= key_bytes_max && value.size() <= value_bytes_max, "a row is too long to pack");
   const std::uint64_t hash = hash_bytes(key, seed_);

@@ -11,6 +11,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "base/cursor.hpp"
 #include "base/intrusive_ptr.hpp"
 
 namespace meshmq {
@@ -54,6 +55,14 @@ class PackedMap {
   void set(std::string_view key, std::string_view value);
   /// The order is the same for the same seed and history.
   void for_each(const std::function<void(std::string_view key, std::string_view value)>& visit) const;
+  /// Rows whose hash modulo `modulus` is below `next` have been visited, in whichever bucket they are now.
+  struct Position {
+    std::size_t next = 0;
+    std::size_t modulus = 0;
+  };
+  using Visit = std::function<void(std::string_view key, std::string_view value)>;
+  /// One slice of a Cursor, in no order. `visit` must not change the map.
+  bool scan(Position& at, Budget& budget, const Visit& visit) const;
   std::size_t size() const { return size_; }
 
  private:

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "base/cursor.hpp"
 #include "broker/channel/world.hpp"
 
 namespace meshmq::broker {
@@ -51,35 +52,40 @@ class SmallestRows {
   using Row = std::pair<Key, Value>;
   explicit SmallestRows(std::size_t limit) : limit_(limit) {}
 
-  void offer(Key key, Value value) {
-    ++offered_;
-    if (heap_.size() == limit_) {
-      if (heap_.empty() || heap_.front().first < key) return;
-      std::ranges::pop_heap(heap_, {}, &Row::first);
-      heap_.pop_back();
+  void offer(Key key, Value value) { rows_.emplace_back(key, value); }
+  std::vector<Row> take(ListingProgress* progress) {
+    if (rows_.size() > limit_) {
+      if (progress != nullptr) progress->omitted += rows_.size() - limit_;
+      std::ranges::nth_element(rows_, rows_.begin() + static_cast<std::ptrdiff_t>(limit_), {}, &Row::first);
+      rows_.resize(limit_);
     }
-    heap_.emplace_back(key, value);
-    std::ranges::push_heap(heap_, {}, &Row::first);
-  }
-  std::vector<Row> take(std::size_t* omitted) {
-    if (omitted != nullptr) *omitted = offered_ - heap_.size();
-    std::ranges::sort(heap_, {}, &Row::first);
-    return std::move(heap_);
+    if (progress == nullptr) std::ranges::sort(rows_, {}, &Row::first);
+    return std::move(rows_);
   }
 
  private:
   const std::size_t limit_;
-  std::size_t offered_ = 0;
-  std::vector<Row> heap_;
+  std::vector<Row> rows_;
 };
 
+/// Calls visit(session, budget).
 template <class Visit>
-void for_each_listed(const World& world, std::string_view client_id, Visit visit) {
+void for_each_listed(const World& world, std::string_view client_id, ListingProgress* progress, Visit visit) {
+  ListingProgress whole;
+  ListingProgress& at = progress == nullptr ? whole : *progress;
+  if (at.complete) return;
+  Budget budget(progress == nullptr ? SIZE_MAX : Budget::scan_slice);
   const auto unless_lane = [&](const Session& session) {
-    if (session.kind == SessionKind::client) visit(session);
+    budget.spend(2, session.client_id.view().size());
+    if (session.kind == SessionKind::client) visit(session, budget);
   };
-  if (client_id.empty()) return world.sessions.for_each(unless_lane);
-  if (const Session* session = world.sessions.find(client_id)) unless_lane(*session);
+  if (client_id.empty()) {
+    while (at.next_shard < SessionRegistry::shards && !budget.exhausted())
+      world.sessions.for_each_in(at.next_shard++, unless_lane);
+  } else if (const Session* session = world.sessions.find(client_id)) {
+    unless_lane(*session);
+  }
+  at.complete = !client_id.empty() || at.next_shard == SessionRegistry::shards;
 }
 
 using ClientAndFilter = std::pair<std::string_view, std::string_view>;
@@ -92,22 +98,23 @@ SubscriptionInfo describe(ClientAndFilter key, const SubscriptionOptions& option
 }  // namespace
 
 std::vector<ClientInfo> Clients::list(std::string_view client_id, const Selection& selection,
-                                      std::size_t* omitted) const {
+                                      ListingProgress* progress) const {
   SmallestRows<std::string_view, const Session*> first(selection.rows_max);
-  for_each_listed(world_, client_id, [&](const Session& session) {
+  for_each_listed(world_, client_id, progress, [&](const Session& session, Budget&) {
     if (!selection.wants_client || selection.wants_client(describe(world_, session)))
       first.offer(session.client_id.view(), &session);
   });
   std::vector<ClientInfo> result;
-  for (const auto& [id, session] : first.take(omitted)) result.push_back(describe(world_, *session));
+  for (const auto& [id, session] : first.take(progress)) result.push_back(describe(world_, *session));
   return result;
 }
 
 std::vector<SubscriptionInfo> Clients::subscriptions(std::string_view client_id, const Selection& selection,
-                                                     std::size_t* omitted) const {
+                                                     ListingProgress* progress) const {
   SmallestRows<ClientAndFilter, SubscriptionOptions> first(selection.rows_max);
-  for_each_listed(world_, client_id, [&](const Session& session) {
+  for_each_listed(world_, client_id, progress, [&](const Session& session, Budget& budget) {
     const auto add = [&](std::string_view filter, const SubscriptionOptions& options) {
+      budget.spend(1, filter.size());
       const ClientAndFilter key{session.client_id.view(), filter};
       if (!selection.wants_subscription || selection.wants_subscription(describe(key, options)))
         first.offer(key, options);
@@ -119,7 +126,7 @@ std::vector<SubscriptionInfo> Clients::subscriptions(std::string_view client_id,
       add(ref.group->name->text(), ref.group->members[ref.index].options);
   });
   std::vector<SubscriptionInfo> result;
-  for (const auto& [key, options] : first.take(omitted)) result.push_back(describe(key, options));
+  for (const auto& [key, options] : first.take(progress)) result.push_back(describe(key, options));
   return result;
 }
 

@@ -24,13 +24,13 @@ class Clients {
   Clients(World& world, SessionLife& life, Closing& closing, Subscribing& subscribing)
       : world_(world), life_(life), closing_(closing), subscribing_(subscribing) {}
 
-  /// Ordered by client id; with a client id, only that client or nothing. `omitted` receives the number of
-  /// wanted rows beyond the selection's limit.
+  /// Ordered by client id; with a client id, only that client or nothing. With `progress`, only the next
+  /// slice, in no order.
   std::vector<ClientInfo> list(std::string_view client_id = {}, const Selection& selection = {},
-                               std::size_t* omitted = nullptr) const;
+                               ListingProgress* progress = nullptr) const;
   std::vector<SubscriptionInfo> subscriptions(std::string_view client_id = {},
                                               const Selection& selection = {},
-                                              std::size_t* omitted = nullptr) const;
+                                              ListingProgress* progress = nullptr) const;
   Stats stats() const;
   bool has_session(std::string_view client_id) const;
   /// The lanes, and the offline sessions without a pending will: their client ids and queued bytes.

@@ -84,7 +84,9 @@ void Cluster::tick(Now now) {
 }
 
 bool Cluster::end_of_turn(Now now) {
-  const bool again = world_.replicator.end_of_turn();
+  bool again = world_.replicator.end_of_turn();
+  again |= world_.shared_sync.end_of_turn();
+  again |= verification_.end_of_turn(now);
   joining_.check_join(now);
   healing_.end_of_turn();
   return again;

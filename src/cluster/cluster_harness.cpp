@@ -174,6 +174,7 @@ void TestCluster::settle(Duration time) {
     do {
       while (step()) {
       }
+      if (on_turn) on_turn();
       again = false;
       for (auto& [name, node] : nodes_) {
         if (node->machine && node->machine->end_of_turn(now)) again = true;

@@ -34,12 +34,11 @@ class TestRows final : public SharedRows {
     }
   }
   std::uint64_t sum() const override { return 0; }
-  void for_each(
-      const BucketSet& buckets,
-      const std::function<void(std::string_view, RowStamp, std::string_view)>& visit) const override {
-    for (const auto& [key, row] : rows) {
+  bool scan_buckets(const BucketSet& buckets, std::string& next, Budget& budget,
+                    const Visit& visit) const override {
+    return scan_map(rows, next, budget, [&](const std::string& key, const auto& row) {
       if (buckets[bucket_of(key)]) visit(key, row.first, row.second);
-    }
+    });
   }
   bool holds(std::string_view key) const override { return rows.contains(std::string(key)); }
   void expire(WallMillis, Deletions& deletions, const Forgotten&) override {
@@ -77,8 +76,10 @@ class TestClients final : public ClientRows {
       if (key.first == slot) visit(key.second, row);
     }
   }
-  void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const override {
-    for (const auto& [key, row] : rows) visit(key.second, key.first, row);
+  Cursor<Entry> scan() const override {
+    std::vector<Entry> all;
+    for (const auto& [key, row] : rows) all.push_back({key.second, key.first, row});
+    return cursor_over(std::move(all));
   }
   std::map<std::pair<Slot, ClientKey>, ClientRow> rows;
 };
@@ -97,6 +98,7 @@ class TestNode final : public ClusterPorts {
   void hang_up(const std::string& node) override;
   void call_back(const std::string& node) override;
   void send(const std::string& node, std::string frame) override;
+  bool is_congested(const std::string&) override { return congested; }
   void save(std::string new_image) override { image = std::move(new_image); }
   void operation_done(OperationId operation, Result<void> result) override {
     results[operation.value] = result ? "ok" : result.error().message;
@@ -164,6 +166,7 @@ class TestNode final : public ClusterPorts {
   std::uint64_t incarnation = 0;
   std::string alarm;
   VerifyReport report;
+  bool congested = false;
   // Settings of the next start.
   Duration autoclean{0};
   bool autoheal = true;
@@ -194,6 +197,8 @@ class TestCluster {
   std::string force_leave(const std::string& node, const std::string& target);
 
   Now now{TimePoint(Duration(1'000'000)), 1'700'000'000'000};
+  /// Called before each round of end_of_turn().
+  std::function<void()> on_turn;
   std::uint64_t frames = 0;
   std::uint64_t bytes = 0;
 

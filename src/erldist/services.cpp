@@ -152,6 +152,13 @@ void Services::answer(std::uint64_t id, const Term& value, std::string& out) {
   out += encode_frame(Term::tuple({op(Operation::monitor_p_exit), p.process, p.caller, p.reference, reason}));
 }
 
+Services Services::detach(std::uint64_t id) {
+  Services detached(node_, creation_);
+  detached.last_pid_ = last_pid_++;
+  detached.pending_.insert(pending_.extract(id));
+  return detached;
+}
+
 void Services::refuse(std::uint64_t id, std::string_view reason, std::string& out) {
   const auto it = pending_.find(id);
   if (it == pending_.end()) return;

@@ -35,6 +35,8 @@ class Services {
   /// Prints on the caller's terminal (its group leader), if the call has one. Before answer().
   void print(std::uint64_t id, std::string_view text, std::string& out);
   void answer(std::uint64_t id, const Term& value, std::string& out);
+  /// Moves a call into an object of its own, with which another thread can encode the answer.
+  Services detach(std::uint64_t id);
   /// {badrpc, ...} at the caller.
   void refuse(std::uint64_t id, std::string_view reason, std::string& out);
 

@@ -1,6 +1,6 @@
 meshmq_module(
   NAME http
   LAYER 5
-  DEPS base tls url
+  DEPS base os tls url
   LIBS Boost::headers CURL::libcurl OpenSSL::SSL Threads::Threads fmt::fmt
   TEST_HELPERS ../tls/testing/test_authority.cpp)

@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include <poll.h>
+#include <boost/asio/steady_timer.hpp>
 #include "http/answer.hpp"
 #include "http/stream.hpp"
 #include "http/stream_socket.hpp"
@@ -45,6 +47,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   void read_piece(BodyPiece done);
   Request current_request();
   void hand_over(Request request, bool keep_alive);
+  void watch_client(std::shared_ptr<std::atomic<bool>> abandoned);
   bool upgrade(const Request& request);
   void refuse(const error_code& error);
   void answer(Response response, bool keep_alive);
@@ -53,6 +56,7 @@ class StreamConnection final : public Connection, public std::enable_shared_from
   void finish();
 
   Stream stream_;
+  boost::asio::steady_timer watch_{stream_.get_executor()};
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
   /// Takes over from parser_ for a streamed body.
@@ -158,7 +162,22 @@ void StreamConnection::read_piece(BodyPiece done) {
       });
 }
 
+/// Polls, so that a client which only shuts down its sending side still gets a quick response.
+void StreamConnection::watch_client(std::shared_ptr<std::atomic<bool>> abandoned) {
+  watch_.expires_after(std::chrono::seconds(1));
+  watch_.async_wait([weak = weak_from_this(), abandoned = std::move(abandoned)](error_code error) {
+    const auto self = weak.lock();
+    if (error || !self) return;
+    pollfd state{self->tcp().socket().native_handle(), POLLRDHUP, 0};
+    *abandoned = state.fd < 0 || ::poll(&state, 1, 0) > 0;
+    if (!*abandoned) self->watch_client(abandoned);
+  });
+}
+
 void StreamConnection::hand_over(Request request, bool keep_alive) {
+  const auto abandoned = std::make_shared<std::atomic<bool>>(false);
+  request.abandoned = abandoned;
+  watch_client(abandoned);
   setup_.handler(std::move(request), [self = shared_from_this(), keep_alive](Response response) mutable {
     // The first answer counts; the connection lives until it has come.
     if (const auto connection = std::exchange(self, nullptr))
@@ -176,6 +195,7 @@ bool StreamConnection::upgrade(const Request& request) {
 }
 
 void StreamConnection::answer(Response response, bool keep_alive) {
+  watch_.cancel();
   const BodyStream rest = head_ ? nullptr : response.stream;
   message_.emplace(make_answer(std::move(response), keep_alive, head_));
   message_->set(boost::beast::http::field::date, date_of(std::time(nullptr)));

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include <atomic>
+#include <memory>
 #include "base/result.hpp"
 
 namespace meshmq::http {
@@ -28,6 +30,9 @@ struct Request {
   bool secure = false;  ///< it came by TLS
   /// Replaces `body`; see ServerOptions::streams_body. It must not be used after the response.
   BodyStream stream{};
+  /// Becomes true within a second if the client closes the connection before the response. Any thread may
+  /// read it.
+  std::shared_ptr<const std::atomic<bool>> abandoned{};
 
   /// The value of a header; empty if there is none.
   std::string_view header(std::string_view name) const {

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include <atomic>
 #include "base/fair_slots.hpp"
 #include "http/connection.hpp"
 
@@ -50,10 +51,11 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
     acceptor_.close(ignored);
     pause_.cancel();
     for (Connection* connection : std::exchange(connections_, {})) connection->close();
+    count_ = 0;
   }
 
   std::uint16_t port() const { return port_; }
-  std::size_t connections() const { return connections_.size(); }
+  std::size_t connections() const { return count_; }
   const ServerOptions& options() const { return options_; }
 
  private:
@@ -89,11 +91,13 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
     if (verdict.leaves) (*verdict.leaves)->close();
     if (!verdict.admitted) return;
     connections_.insert(connection.get());
+    count_ = connections_.size();
     connection->start();
   }
   void forget(Connection* gone) {
     slots_.leave(gone);
     connections_.erase(gone);
+    count_ = connections_.size();
   }
   static std::string unknown_peer(const asio::ip::address& address) {
     const auto raw = [](const auto& bytes) {
@@ -110,6 +114,7 @@ class Server::Impl : public std::enable_shared_from_this<Server::Impl> {
   asio::steady_timer pause_;
   std::uint16_t port_ = 0;
   std::set<Connection*> connections_;
+  std::atomic<std::size_t> count_{0};
   FairSlots<Connection*> slots_;
   bool told_ = false;  ///< accept failure has been logged
 };

@@ -37,7 +37,7 @@ struct ServerOptions {
 
 /// HTTP/1.1 with keep-alive, one request of a connection at a time, with TLS or without; WebSockets. Every
 /// answer carries headers that keep browsers from storing, framing or guessing it. Thread rule: one owner,
-/// the loop of `io`.
+/// the loop of `io`; const members from any thread.
 class Server {
  public:
   /// Starts listening. The error says why that is impossible.

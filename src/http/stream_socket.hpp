@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include <atomic>
 #include "http/answer.hpp"
 #include "http/connection.hpp"
 #include "http/stream.hpp"
@@ -42,9 +43,9 @@ class StreamSocket final : public WebSocket, public std::enable_shared_from_this
   void send(std::string text) override {
     if (closing_) return;
     outgoing_.push_back(std::move(text));
-    if (outgoing_.size() == 1) write();
+    if (++waiting_ == 1) write();
   }
-  std::size_t waiting() const override { return outgoing_.size(); }
+  std::size_t waiting() const override { return waiting_; }
   void close(std::uint16_t code, std::string_view reason) override {
     if (std::exchange(closing_, true)) return;
     const boost::beast::websocket::close_reason why(static_cast<boost::beast::websocket::close_code>(code),
@@ -70,6 +71,7 @@ class StreamSocket final : public WebSocket, public std::enable_shared_from_this
     socket_.async_write(boost::asio::buffer(outgoing_.front()),
                         [this, self = shared_from_this()](error_code error, std::size_t) {
                           outgoing_.pop_front();
+                          --waiting_;
                           if (!error && !outgoing_.empty() && !closing_) write();
                         });
   }
@@ -84,7 +86,8 @@ class StreamSocket final : public WebSocket, public std::enable_shared_from_this
   boost::beast::websocket::stream<Stream&> socket_;
   boost::beast::flat_buffer incoming_;
   std::deque<std::string> outgoing_;
-  std::string peer_;
+  std::atomic<std::size_t> waiting_{0};
+  const std::string peer_;
   WebSocketEvents events_;
   bool closing_ = false;
 };

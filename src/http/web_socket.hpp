@@ -18,7 +18,7 @@ struct WebSocketEvents {
   std::function<void()> closed;
 };
 
-/// Text messages only. Thread rule: one owner, the loop of the server.
+/// Text messages only. Thread rule: one owner, the loop of the server; const members from any thread.
 class WebSocket {
  public:
   virtual ~WebSocket() = default;

@@ -28,14 +28,30 @@ Link::Link(std::shared_ptr<Wire> wire, erldist::RemoteIdentity peer, const MeshO
 
 void Link::start(Events events, std::string rest) {
   events_ = std::move(events);
-  asio::post(wire_->socket().get_executor(), [self = shared_from_this(), rest = std::move(rest)] {
-    if (self->closed_) return;
-    const auto result = self->reader_.feed(rest, [&](std::string_view body) {
-      if (!body.empty()) self->events_.frame(body);
-      return !self->closed_;
-    });
-    if (!result) return self->close(LinkError::malformed, result.error().message);
-    if (!self->closed_) self->read();
+  asio::post(wire_->socket().get_executor(),
+             [self = shared_from_this(), rest = std::move(rest)] { self->consume(rest); });
+}
+
+void Link::consume(std::string_view bytes) {
+  if (closed_) return;
+  constexpr Duration step_max = std::chrono::milliseconds(5);
+  const TimePoint until = read_now().mono + step_max;
+  std::string rest;
+  const auto result = reader_.feed(bytes, [&](std::string_view body) {
+    if (!body.empty()) events_.frame(body);
+    // A frame that began in an earlier read lies in the reader's buffer.
+    const char* next = body.data() + body.size();
+    const char* end = bytes.data() + bytes.size();
+    const bool more_follow = std::less()(bytes.data(), next) && std::less()(next, end);
+    if (more_follow && read_now().mono >= until) rest.assign(next, end);
+    return !closed_ && rest.empty();
+  });
+  if (!result) return close(LinkError::malformed, result.error().message);
+  if (closed_) return;
+  if (rest.empty()) return read();
+  asio::post(wire_->socket().get_executor(), [self = shared_from_this(), unread = std::move(rest)] {
+    self->timer_.received(read_now());
+    self->consume(unread);
   });
 }
 
@@ -51,18 +67,26 @@ void Link::read() {
       return self->close(LinkError::closed, eof ? "the peer closed the connection" : error.message());
     }
     self->timer_.received(read_now());
-    const auto result = self->reader_.feed(bytes, [&](std::string_view body) {
-      if (!body.empty()) self->events_.frame(body);
-      return !self->closed_;
-    });
-    if (!result) return self->close(LinkError::malformed, result.error().message);
-    if (!self->closed_) self->read();
+    self->consume(bytes);
   });
 }
 
 void Link::send(std::string_view frames) {
   queued_ += frames;
   sent();
+}
+
+void Link::send_large(std::string frames) {
+  if (!queued_.empty()) return send(frames);
+  queued_ = std::move(frames);
+  sent();
+}
+
+bool Link::is_congested(std::function<void()> relieved) {
+  constexpr std::size_t congested_bytes = 512 * 1024;
+  if (queued_.size() < congested_bytes) return false;
+  relieved_ = std::move(relieved);
+  return true;
 }
 
 void Link::sent() {
@@ -87,11 +111,20 @@ void Link::write() {
   }
   writing_.swap(queued_);
   timer_.sent(read_now());
-  wire_->write(writing_, [self = shared_from_this()](error_code error) {
-    self->writing_.clear();
+  write_from(0);
+  if (relieved_) std::exchange(relieved_, nullptr)();
+}
+
+void Link::write_from(std::size_t offset) {
+  // Bounds the time of encryption and of the system call.
+  constexpr std::size_t write_bytes_max = 4 << 20;
+  const std::string_view bytes = std::string_view(writing_).substr(offset, write_bytes_max);
+  wire_->write(bytes, [self = shared_from_this(), end = offset + bytes.size()](error_code error) {
     if (self->closed_) return;
     if (error) return self->close(LinkError::closed, error.message());
     self->timer_.sent(read_now());
+    if (end < self->writing_.size()) return self->write_from(end);
+    self->writing_.clear();
     self->write();
   });
 }

@@ -32,6 +32,10 @@ class Link : public std::enable_shared_from_this<Link> {
   /// The queue itself, for encoders that append; call sent() afterwards.
   std::string& output() { return queued_; }
   void sent();
+  /// As send(), but takes the buffer over if nothing is queued.
+  void send_large(std::string frames);
+  /// Whether much is waiting to be written. If so, `relieved` is called once when that has ended.
+  bool is_congested(std::function<void()> relieved);
   /// Ends after what is queued has been written.
   void hang_up();
   void close(cluster::LinkError error, std::string detail);
@@ -46,7 +50,10 @@ class Link : public std::enable_shared_from_this<Link> {
  private:
   bool peer_has_failed(Now now) const;
   void read();
+  /// Handles the frames, then reads on. Other events get a turn when that takes long.
+  void consume(std::string_view bytes);
   void write();
+  void write_from(std::size_t offset);
 
   std::shared_ptr<Wire> wire_;
   erldist::RemoteIdentity peer_;
@@ -55,6 +62,7 @@ class Link : public std::enable_shared_from_this<Link> {
   erldist::TickTimer timer_;
   std::shared_ptr<LastHeard> heard_by_workers_ = std::make_shared<LastHeard>();
   Events events_;
+  std::function<void()> relieved_;
   std::string queued_;
   std::string writing_;
   bool write_posted_ = false;

@@ -202,6 +202,11 @@ void Mesh::Impl::hang_up(const std::string& node) {
   if (it != links_.end()) it->second->hang_up();
 }
 
+bool Mesh::Impl::is_congested(const std::string& node, std::function<void()> relieved) {
+  const auto it = links_.find(node);
+  return it != links_.end() && it->second->is_congested(std::move(relieved));
+}
+
 void Mesh::Impl::send(const std::string& node, std::string_view frame) {
   const auto it = links_.find(node);
   if (it == links_.end()) return;
@@ -294,6 +299,20 @@ void Mesh::Impl::rpc_answer(MeshHandler::RpcId id, std::string_view output, cons
   it->second.link->sent();
 }
 
+bool Mesh::Impl::rpc_is_awaited(MeshHandler::RpcId id) const {
+  return foreign_.contains(id.link);
+}
+
+std::optional<erldist::Services> Mesh::Impl::rpc_detach(MeshHandler::RpcId id) {
+  const auto it = foreign_.find(id.link);
+  return it == foreign_.end() ? std::nullopt : std::optional(it->second.services.detach(id.call));
+}
+
+void Mesh::Impl::rpc_send(MeshHandler::RpcId id, std::string frames) {
+  if (const auto it = foreign_.find(id.link); it != foreign_.end())
+    it->second.link->send_large(std::move(frames));
+}
+
 void Mesh::Impl::rpc_refuse(MeshHandler::RpcId id, std::string_view reason) {
   const auto it = foreign_.find(id.link);
   if (it == foreign_.end()) return;
@@ -335,6 +354,9 @@ bool Mesh::workers_respond(const std::string& node) const {
 void Mesh::hang_up(const std::string& node) {
   impl_->hang_up(node);
 }
+bool Mesh::is_congested(const std::string& node, std::function<void()> relieved) {
+  return impl_->is_congested(node, std::move(relieved));
+}
 void Mesh::send(const std::string& node, std::string_view frame) {
   impl_->send(node, frame);
 }
@@ -346,6 +368,15 @@ void Mesh::call_back(const std::string& node, CalledBack done) {
 }
 void Mesh::rpc_answer(MeshHandler::RpcId id, std::string_view output, const erldist::Term& value) {
   impl_->rpc_answer(id, output, value);
+}
+bool Mesh::rpc_is_awaited(MeshHandler::RpcId id) const {
+  return impl_->rpc_is_awaited(id);
+}
+std::optional<erldist::Services> Mesh::rpc_detach(MeshHandler::RpcId id) {
+  return impl_->rpc_detach(id);
+}
+void Mesh::rpc_send(MeshHandler::RpcId id, std::string frames) {
+  impl_->rpc_send(id, std::move(frames));
 }
 void Mesh::rpc_refuse(MeshHandler::RpcId id, std::string_view reason) {
   impl_->rpc_refuse(id, reason);

@@ -123,6 +123,8 @@ class Mesh {
   bool workers_respond(const std::string& node) const;
   void hang_up(const std::string& node);
   void send(const std::string& node, std::string_view frame);
+  /// Whether much is queued for this node. If so, `relieved` is called once when that has ended.
+  bool is_congested(const std::string& node, std::function<void()> relieved);
 
   // --- forwarding links
   using ForwardDone = std::function<void(tl::expected<AdoptedSocket, DialError>)>;
@@ -134,6 +136,12 @@ class Mesh {
   // --- foreign nodes
   /// Prints `output` at the caller's terminal, if there is any, then returns `value`.
   void rpc_answer(MeshHandler::RpcId id, std::string_view output, const erldist::Term& value);
+  /// Whether the caller is still connected.
+  bool rpc_is_awaited(MeshHandler::RpcId id) const;
+  /// For a large answer: encode it with the result on any thread, then call rpc_send(). Nothing: the caller
+  /// has gone.
+  std::optional<erldist::Services> rpc_detach(MeshHandler::RpcId id);
+  void rpc_send(MeshHandler::RpcId id, std::string frames);
   void rpc_refuse(MeshHandler::RpcId id, std::string_view reason);
 
  private:

@@ -41,9 +41,13 @@ class Mesh::Impl : public std::enable_shared_from_this<Impl> {
   bool workers_respond(const std::string& node) const;
   void hang_up(const std::string& node);
   void send(const std::string& node, std::string_view frame);
+  bool is_congested(const std::string& node, std::function<void()> relieved);
   void dial_forward(std::uint16_t worker, const std::string& node, ForwardDone done);
   void call_back(const std::string& node, CalledBack done);
   void rpc_answer(MeshHandler::RpcId id, std::string_view output, const erldist::Term& value);
+  bool rpc_is_awaited(MeshHandler::RpcId id) const;
+  std::optional<erldist::Services> rpc_detach(MeshHandler::RpcId id);
+  void rpc_send(MeshHandler::RpcId id, std::string frames);
   void rpc_refuse(MeshHandler::RpcId id, std::string_view reason);
 
  private:

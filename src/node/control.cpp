@@ -165,6 +165,9 @@ const std::deque<cluster::HealRecord>& Control::heal_log() const {
 ControlStats Control::stats() const {
   return parts_->stats();
 }
+bool Control::lacks_memory() const {
+  return parts_->memory.use() != broker::MemoryUse::normal;
+}
 const Histogram& Control::route_lag() const {
   return parts_->subscribes.lag();
 }

@@ -114,6 +114,8 @@ class Control {
   /// Oldest first.
   const std::deque<cluster::HealRecord>& heal_log() const;
   ControlStats stats() const;
+  /// Whether node.memory_mark is reached.
+  bool lacks_memory() const;
   /// The time from SUBSCRIBE until every running node had the routes.
   const Histogram& route_lag() const;
 

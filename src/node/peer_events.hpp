@@ -55,6 +55,7 @@ class PeerEvents final : public ControlPart, public cluster::ClusterPorts {
   void hang_up(const std::string& node) override { node_.ports.hang_up(node); }
   void call_back(const std::string& node) override { node_.ports.call_back(node); }
   void send(const std::string& node, std::string frame) override { node_.ports.send(node, std::move(frame)); }
+  bool is_congested(const std::string& node) override { return node_.ports.is_congested(node); }
   void message(const std::string& node, std::string bytes) override {
     events_.push_back({node, PeerMessage{std::move(bytes)}});
   }

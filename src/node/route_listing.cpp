@@ -20,15 +20,6 @@ std::string_view filter_of(std::string_view key) {
   return shared ? shared->filter : key;
 }
 
-/// Filter and node, borrowed from the table.
-using RouteView = std::pair<std::string_view, std::string_view>;
-
-void keep_first(std::vector<RouteView>& routes, std::size_t count) {
-  if (routes.size() <= count) return;
-  std::ranges::nth_element(routes, routes.begin() + static_cast<std::ptrdiff_t>(count));
-  routes.resize(count);
-}
-
 }  // namespace
 
 template <class Visit>
@@ -64,37 +55,43 @@ std::string_view RouteListing::live_node(cluster::Slot slot) const {
   return cluster_.running(std::string(node)) ? node : std::string_view();
 }
 
-FirstRoutes RouteListing::first_routes(std::size_t count, std::string_view part) const {
-  FirstRoutes result;
-  std::vector<RouteView> first;
-  const auto take = [&](const RouteView& route) {
-    if (route.first.find(part) == std::string_view::npos || broker::is_lane(route.first)) return;
-    ++result.total;
-    first.push_back(route);
-    if (first.size() / 2 > count) keep_first(first, count);
-  };
-  std::set<RouteView> shared;
-  for_each_group(
-      [&](std::string_view group, std::string_view node) { shared.emplace(filter_of(group), node); });
-  std::ranges::for_each(shared, take);
-  routes_.for_each([&](std::string_view filter, const cluster::SlotSet& slots) {
-    for_each_node(slots, [&](std::string_view node) {
-      if (!shared.contains({filter, node})) take({filter, node});
+void RouteListing::find_nodes(const cluster::RouteRow& row, std::vector<std::string_view>& nodes) const {
+  nodes.clear();
+  for_each_node(row.slots, [&](std::string_view node) { nodes.push_back(node); });
+  for (const auto& group : row.groups) {
+    for (const cluster::GroupSlot& member : group.slots) {
+      if (const std::string_view node = live_node(member.slot); !node.empty()) nodes.push_back(node);
+    }
+  }
+  std::ranges::sort(nodes);
+  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
+}
+
+Cursor<Route> RouteListing::scan(Wanted wanted) const {
+  return {[this, wanted = std::move(wanted), rows = routes_.rows()](Budget& budget, const auto& visit) {
+    std::vector<std::string_view> nodes;
+    Route route;
+    return rows.advance(budget, [&](const cluster::RouteRow& row) {
+      if (broker::is_lane(row.filter) || (wanted && !wanted(row.filter))) return;
+      find_nodes(row, nodes);
+      route.filter = row.filter;
+      for (const std::string_view node : nodes) {
+        route.node = node;
+        visit(route);
+      }
     });
-  });
-  keep_first(first, count);
-  std::ranges::sort(first);
-  result.routes.reserve(first.size());
-  for (const auto& [filter, node] : first) result.routes.push_back({std::string(filter), std::string(node)});
-  return result;
+  }};
+}
+
+std::vector<Route> RouteListing::routes() const {
+  std::vector<Route> all = all_rows(scan());
+  std::ranges::sort(all);
+  return all;
 }
 
 std::vector<Route> RouteListing::routes_of(std::string_view filter) const {
-  std::set<std::string_view> nodes;
-  for_each_node(routes_.slots_of(filter), [&](std::string_view node) { nodes.insert(node); });
-  for_each_group([&](std::string_view group, std::string_view node) {
-    if (filter_of(group) == filter) nodes.insert(node);
-  });
+  std::vector<std::string_view> nodes;
+  find_nodes(routes_.find(filter), nodes);
   std::vector<Route> result;
   result.reserve(nodes.size());
   for (const std::string_view node : nodes) result.push_back({std::string(filter), std::string(node)});
@@ -112,31 +109,34 @@ std::vector<Route> RouteListing::away() const {
   return result;
 }
 
-MatchedRoutes RouteListing::match(std::string_view topic) const {
-  const auto by_filter = [](const Route& a, const Route& b) {
-    return std::tie(a.filter, a.node) < std::tie(b.filter, b.node);
-  };
+MatchedRoutes RouteListing::destinations(const cluster::RouteRow& row) const {
   MatchedRoutes result;
-  for_each([&](std::string_view key, std::string_view node) {
-    if (!topic::is_shared(key) && topic::matches(key, topic))
-      result.routes.push_back({std::string(key), std::string(node)});
+  const std::string filter(row.filter);
+  for_each_node(row.slots, [&](std::string_view node) {
+    result.routes.push_back({filter, std::string(node)});
   });
-  std::sort(result.routes.begin(), result.routes.end(), by_filter);
-  std::map<std::pair<std::string_view, std::string_view>, topic::GroupWeight> weights;
-  routes_.for_each_group([&](std::string_view group, const cluster::GroupSlot& member) {
-    const std::string_view node = live_node(member.slot);
-    if (node.empty() || !topic::matches(filter_of(group), topic)) return;
-    topic::GroupWeight& sum = weights[{group, node}];
-    sum.online += member.weight.online;
-    sum.total += member.weight.total;
+  row.slots.for_each([&](cluster::Slot slot) {
+    if (live_node(slot).empty()) result.away.push_back({filter, std::string(cluster_.node_of(slot))});
   });
-  for (const auto& [key, sum] : weights) {
-    result.groups.push_back({std::string(key.first), std::string(key.second), sum.online, sum.total});
+  for (const auto& group : row.groups) {
+    std::map<std::string_view, topic::GroupWeight> weights;
+    for (const cluster::GroupSlot& member : group.slots) {
+      topic::GroupWeight& sum = weights[live_node(member.slot)];
+      sum.online += member.weight.online;
+      sum.total += member.weight.total;
+    }
+    for (const auto& [node, sum] : weights) {
+      if (!node.empty()) result.groups.push_back({group.name, std::string(node), sum.online, sum.total});
+    }
   }
-  result.away = away();
-  std::erase_if(result.away, [&](const Route& route) { return !topic::matches(route.filter, topic); });
-  std::sort(result.away.begin(), result.away.end(), by_filter);
   return result;
+}
+
+Cursor<MatchedRoutes> RouteListing::match(std::string topic) const {
+  return transformed<MatchedRoutes>(
+      routes_.rows(), [this, name = std::move(topic)](const cluster::RouteRow& row) {
+        return topic::matches(row.filter, name) ? std::optional(destinations(row)) : std::nullopt;
+      });
 }
 
 bool RouteListing::has_route(std::string_view topic) const {
@@ -160,11 +160,6 @@ RouteCounts RouteListing::counts() const {
     for_each_node(slots, [&](std::string_view) { ++nodes; });
     result.routes += nodes * filters;
     if (nodes != 0) result.topics += filters;
-  });
-  std::string_view last;
-  for_each_group([&](std::string_view group, std::string_view) {
-    ++result.routes;
-    if (std::exchange(last, group) != group) ++result.topics;
   });
   return result;
 }

@@ -15,11 +15,7 @@ namespace meshmq::node {
 struct Route {
   std::string filter;
   std::string node;
-};
-
-struct FirstRoutes {
-  std::vector<Route> routes;
-  std::size_t total = 0;  ///< including the omitted routes
+  friend auto operator<=>(const Route&, const Route&) = default;
 };
 
 /// A node's share of a shared group.
@@ -28,9 +24,10 @@ struct GroupRoute {
   std::string node;
   std::uint32_t online = 0;
   std::uint32_t members = 0;
+  friend auto operator<=>(const GroupRoute&, const GroupRoute&) = default;
 };
 
-/// Where a message would be routed. All lists are sorted.
+/// Where a message would be routed.
 struct MatchedRoutes {
   std::vector<Route> routes;       ///< each node gets it once
   std::vector<GroupRoute> groups;  ///< one member of each gets it
@@ -42,29 +39,32 @@ struct RouteCounts {
   std::size_t topics = 0;  ///< distinct filters
 };
 
-/// Each call reads the whole table, unless noted otherwise. Thread rule: one owner.
+///  Thread rule: one owner.
 class RouteListing {
  public:
   RouteListing(const Config& config, const cluster::RouteWriter& routes, const cluster::Cluster& cluster)
       : config_(config), routes_(routes), cluster_(cluster) {}
 
-  /// Sorted by filter, then node. Several groups of a filter on one node, or a group and ordinary
-  /// subscribers, are one route.
-  std::vector<Route> routes() const { return first_routes(SIZE_MAX, {}).routes; }
-  /// Routes whose filter contains `part`, in the form of routes(); only the first `count` are returned.
-  FirstRoutes first_routes(std::size_t count, std::string_view part) const;
-  /// Routes of one filter, sorted by node. Only the groups are walked.
+  using Wanted = std::function<bool(std::string_view filter)>;
+  /// The routes of the wanted filters, in no order. Several groups of a filter on one node, or a group and
+  /// ordinary subscribers, are one route.
+  Cursor<Route> scan(Wanted wanted = {}) const;
+  /// Routes of one filter, sorted by node.
   std::vector<Route> routes_of(std::string_view filter) const;
-  /// Routes of unreachable members, for which hints are stored.
-  std::vector<Route> away() const;
-  /// Where a message to this topic would go.
-  MatchedRoutes match(std::string_view topic) const;
+  /// Where a message to this topic would go, for each matching filter.
+  Cursor<MatchedRoutes> match(std::string topic) const;
   /// Whether it would go anywhere. Costs one lookup.
   bool has_route(std::string_view topic) const;
+  /// Reads no rows, because it is called every few seconds.
+  RouteCounts counts() const;
+
+  // --- for tests and the simulator: each reads the whole table in one step
+  /// Sorted by filter, then node.
+  std::vector<Route> routes() const;
+  /// Routes of unreachable members, for which hints are stored.
+  std::vector<Route> away() const;
   /// The wildcard filters, sorted.
   std::vector<std::string> trie() const;
-  /// Walks only the groups, because it is called every few seconds.
-  RouteCounts counts() const;
   /// Equal on nodes that have the same routes.
   std::uint64_t digest() const;
 
@@ -77,6 +77,9 @@ class RouteListing {
   /// Calls visit(node) once for each running node behind the slots.
   template <class Visit>
   void for_each_node(const cluster::SlotSet& slots, Visit&& visit) const;
+  /// Replaces `nodes` with the running nodes behind the slots and groups, sorted.
+  void find_nodes(const cluster::RouteRow& row, std::vector<std::string_view>& nodes) const;
+  MatchedRoutes destinations(const cluster::RouteRow& row) const;
   std::string_view live_node(cluster::Slot slot) const;
 
   const Config& config_;

@@ -21,6 +21,7 @@ void WorkerReports::handle(const Query& query, Now now) {
   broker::Observation& observation = worker_.broker.observation();
   const broker::Selection all;
   const broker::Selection& selection = query.selection ? *query.selection : all;
+  if (worker_.self.value < selection.progress.size()) reply.progress = selection.progress[worker_.self.value];
   switch (query.kind) {
     case QueryKind::slow_subscribers:
       reply.slow = observation.slow.list();
@@ -37,13 +38,13 @@ void WorkerReports::handle(const Query& query, Now now) {
       explain(query, reply, now);
       break;
     case QueryKind::clients:
-      reply.clients = clients.list(query.client_id, selection, &reply.omitted);
+      reply.clients = clients.list(query.client_id, selection, &reply.progress);
       for (broker::ClientInfo& client : reply.clients) {
         if (client.durable) client.copies_at = fmt::format("{}", fmt::join(replica_nodes_, ", "));
       }
       break;
     case QueryKind::subscriptions:
-      reply.subscriptions = clients.subscriptions(query.client_id, selection, &reply.omitted);
+      reply.subscriptions = clients.subscriptions(query.client_id, selection, &reply.progress);
       break;
     case QueryKind::kick:
       reply.done = clients.kick(query.client_id, now);

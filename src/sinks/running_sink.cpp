@@ -107,11 +107,15 @@ void RunningSink::retained(const std::string& filter, Retained found) {
   if (!reports_ || !destination_) return;
   fetching_.emplace(++last_call_, std::move(found));
   runtime_.to_control.post([&runtime = runtime_, weak = weak_from_this(), call = last_call_, filter] {
-    runtime.to_sinks.post([weak, call, messages = runtime.side.retained(filter)]() mutable {
-      const auto self = weak.lock();
-      if (!self) return;
-      if (const auto waiting = self->fetching_.extract(call)) waiting.mapped()(std::move(messages));
-    });
+    const auto done = [&runtime, weak, call](std::vector<mqtt::MessagePtr> all) {
+      runtime.to_sinks.post([weak, call, messages = std::move(all)]() mutable {
+        const auto self = weak.lock();
+        if (!self) return;
+        if (const auto waiting = self->fetching_.extract(call)) waiting.mapped()(std::move(messages));
+      });
+    };
+    const auto is_wanted = [weak] { return !weak.expired(); };
+    runtime.side.retained(filter, is_wanted, done);
   });
 }
 

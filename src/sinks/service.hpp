@@ -26,7 +26,9 @@ class NodeSide {
   virtual void receive(const std::string& resource, const std::string& source,
                        const mqtt::MessagePtr& message, std::function<void(bool)> done) = 0;
   virtual void publish(const std::string& resource, const mqtt::MessagePtr& message) = 0;
-  virtual std::vector<mqtt::MessagePtr> retained(const std::string& filter) = 0;
+  using Found = std::function<void(std::vector<mqtt::MessagePtr>)>;
+  /// Searches in slices. It ends without calling `done` once `is_wanted` returns false.
+  virtual void retained(const std::string& filter, std::function<bool()> is_wanted, Found done) = 0;
 };
 
 /// The thread starts with the first call that needs it. Thread rule: the control thread, whose loop is `io`

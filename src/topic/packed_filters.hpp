@@ -47,6 +47,9 @@ class PackedFilters {
   void for_each(const std::function<void(std::string_view filter, std::string_view value)>& visit) const {
     rows_.for_each(visit);
   }
+  bool scan(PackedMap::Position& at, Budget& budget, const PackedMap::Visit& visit) const {
+    return rows_.scan(at, budget, visit);
+  }
   std::size_t size() const { return rows_.size(); }
 
  private:

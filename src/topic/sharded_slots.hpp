@@ -88,13 +88,18 @@ class ShardedSlots {
   /// Visits every slot. The order is unspecified, but the same for the same history.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const Shard& shard : shards_) {
-      if (shard.slots == nullptr) continue;
-      for (std::size_t i = 0; i <= shard.mask; ++i) {
-        if (shard.slots[i].key != 0) visit(shard.slots[i].payload);
-      }
+    for (std::size_t shard = 0; shard < shards(); ++shard) for_each_in(shard, visit);
+  }
+  /// A key never changes its shard.
+  template <class Visit>
+  void for_each_in(std::size_t number, Visit&& visit) const {
+    const Shard& shard = shards_[number];
+    if (shard.slots == nullptr) return;
+    for (std::size_t i = 0; i <= shard.mask; ++i) {
+      if (shard.slots[i].key != 0) visit(shard.slots[i].payload);
     }
   }
+  std::size_t shards() const { return shards_.size(); }
 
   void clear() {
     for (Shard& shard : shards_) shard = Shard{};

@@ -68,12 +68,16 @@ class LeafTable {
 
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const auto& chunk : chunks_) {
-      for (std::size_t i = 0; i < chunk_size; ++i) {
-        if ((chunk[i] & 1) == 0) visit(reinterpret_cast<Entry*>(chunk[i]));
-      }
+    for (std::size_t chunk = 0; chunk < chunks(); ++chunk) for_each_in(chunk, visit);
+  }
+  template <class Visit>
+  void for_each_in(std::size_t number, Visit&& visit) const {
+    const auto& chunk = chunks_[number];
+    for (std::size_t i = 0; i < chunk_size; ++i) {
+      if ((chunk[i] & 1) == 0) visit(reinterpret_cast<Entry*>(chunk[i]));
     }
   }
+  std::size_t chunks() const { return chunks_.size(); }
 
   void clear() {
     chunks_ = std::vector<std::unique_ptr<Cell[]>>();

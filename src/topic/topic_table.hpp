@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/cursor.hpp"
 #include "base/hash.hpp"
 #include "topic/filter.hpp"
 #include "topic/sharded_slots.hpp"
@@ -100,6 +101,22 @@ class TopicTable {
   template <class Visit>
   void for_each_wildcard(Visit&& visit) const {
     leaves_.for_each([&](const Entry* entry) { visit(entry->filter(), entry->value); });
+  }
+
+  /// for_each() as one slice of a Cursor. `next` starts at 0.
+  template <class Visit>
+  bool scan(std::size_t& next, Budget& budget, Visit&& visit) const {
+    const auto take = [&](const Entry* entry) {
+      budget.spend(1, entry->bytes());
+      visit(entry->filter(), entry->value);
+    };
+    const std::size_t shards = exact_.shards();
+    if (exact_.size() == 0 && next < shards) next = shards;
+    for (; next < shards + leaves_.chunks(); ++next) {
+      if (budget.exhausted()) return false;
+      next < shards ? exact_.for_each_in(next, take) : leaves_.for_each_in(next - shards, take);
+    }
+    return true;
   }
 
   /// Filters, exact and wildcard.

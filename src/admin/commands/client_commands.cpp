@@ -5,6 +5,8 @@
 #include <tuple>
 
 #include "admin/commands/command.hpp"
+#include "admin/commands/listing.hpp"
+#include "admin/context/node_listings.hpp"
 #include "admin/context/row.hpp"
 #include "admin/operations/clients.hpp"
 #include "topic/filter.hpp"
@@ -33,58 +35,35 @@ constexpr const char* not_found = "Not Found.";
 using Clients = std::vector<broker::ClientInfo>;
 using Subscriptions = std::vector<broker::SubscriptionInfo>;
 
-Clients clients_of(std::vector<node::QueryReply>& replies) {
-  Clients all;
-  for (node::QueryReply& reply : replies)
-    std::move(reply.clients.begin(), reply.clients.end(), std::back_inserter(all));
-  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.client_id < b.client_id; });
-  return all;
-}
-
-Subscriptions subscriptions_of(std::vector<node::QueryReply>& replies) {
-  Subscriptions all;
-  for (node::QueryReply& reply : replies) {
-    std::move(reply.subscriptions.begin(), reply.subscriptions.end(), std::back_inserter(all));
-  }
-  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
-    return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
-  });
-  return all;
-}
-
-void answer_clients(const Call& call, const Clients& clients) {
-  std::string text;
-  for (const broker::ClientInfo& client : clients) text += format_client(client);
-  call.answer(text, Json::array(clients, client_json));
+Result<std::string> format_one_client(const Clients& found, bool json) {
+  if (found.empty()) return fail(Errc::not_found, not_found);
+  return json ? client_json(found.front()).text() + "\n" : format_client(found.front());
 }
 
 Json subscription_json(const broker::SubscriptionInfo& s) {
   return Json::object({{"clientid", s.client_id}, {"topic", s.filter}, {"qos", static_cast<int>(s.qos)}});
 }
 
-void answer_subscriptions(const Call& call, const Subscriptions& subscriptions) {
-  std::string text;
-  for (const auto& s : subscriptions) {
-    // As EMQ X prints it: without the group. JSON has it.
-    const auto shared = topic::parse_shared(s.filter);
-    text += format_row("{} -> {}\n", s.client_id, shared ? shared->filter : std::string_view(s.filter));
-  }
-  call.answer(text, Json::array(subscriptions, subscription_json));
+std::string_view without_group(const broker::SubscriptionInfo& s) {
+  const auto shared = topic::parse_shared(s.filter);
+  return shared ? shared->filter : std::string_view(s.filter);
+}
+
+/// As EMQ X prints it: without the group. JSON has it.
+std::string subscription_line(const broker::SubscriptionInfo& s) {
+  return format_row("{} -> {}\n", s.client_id, without_group(s));
+}
+
+Result<std::string> format_client_subscriptions(const Subscriptions& found, bool json) {
+  if (found.empty()) return fail(Errc::not_found, not_found);
+  return format_rows(found, json, subscription_line, subscription_json);
 }
 
 bool run_clients(Context& context, const Call& call) {
   if (call.is("list", 0)) {
-    context.query(node::QueryKind::clients, {}, call.now, [call](std::vector<node::QueryReply> replies) {
-      answer_clients(call, clients_of(replies));
-    });
+    answer_listing(context, call, client_listing(context), format_client, client_json);
   } else if (call.is("show", 1)) {
-    context.query(
-        node::QueryKind::clients, call.words[1], call.now, [call](std::vector<node::QueryReply> replies) {
-          Clients found = clients_of(replies);
-          std::erase_if(found, [&](const auto& client) { return client.client_id != call.words[1]; });
-          if (found.empty()) return call.refuse(not_found);
-          call.answer(format_client(found.front()), client_json(found.front()));
-        });
+    answer_formatted(context, call, client_listing(context, call.words[1]), format_one_client);
   } else if (call.is("kick", 1)) {
     kick_client(context, call.words[1], call.now,
                 [call](bool found) { found ? call.answer("ok\n", Json("ok")) : call.refuse(not_found); });
@@ -95,16 +74,14 @@ bool run_clients(Context& context, const Call& call) {
 }
 
 /// Clients, each with its filters as subscribed.
-void answer_matching(const Call& call, const std::string& topic, Subscriptions found) {
-  std::erase_if(found, [&](const broker::SubscriptionInfo& s) {
-    const auto shared = topic::parse_shared(s.filter);
-    return !topic::matches(shared ? shared->filter : s.filter, topic);
-  });
-  std::string text;
-  for (const auto& s : found) {
-    text += format_row("{} -> {} qos={}\n", s.client_id, s.filter, static_cast<int>(s.qos));
-  }
-  call.answer(text, Json::array(found, subscription_json));
+void answer_matching(Context& context, const Call& call, const std::string& topic) {
+  const auto matches = [topic](const broker::SubscriptionInfo& s) {
+    return topic::matches(without_group(s), topic);
+  };
+  const auto line = [](const broker::SubscriptionInfo& s) {
+    return format_row("{} -> {} qos={}\n", s.client_id, s.filter, static_cast<int>(s.qos));
+  };
+  answer_listing(context, call, subscription_listing(context, {}, matches), line, subscription_json);
 }
 
 /// For a client that is connected to this node.
@@ -127,21 +104,15 @@ bool run_subscriptions(Context& context, const Call& call) {
       call.refuse("Invalid topic name: " + call.words[1]);
       return true;
     }
-    context.query(node::QueryKind::subscriptions, {}, call.now,
-                  [call](std::vector<node::QueryReply> replies) {
-                    answer_matching(call, call.words[1], subscriptions_of(replies));
-                  });
-    return true;
+    answer_matching(context, call, call.words[1]);
+  } else if (call.is("show", 1)) {
+    answer_formatted(context, call, subscription_listing(context, call.words[1]),
+                     format_client_subscriptions);
+  } else if (call.is("list", 0)) {
+    answer_listing(context, call, subscription_listing(context), subscription_line, subscription_json);
+  } else {
+    return false;
   }
-  const bool show = call.is("show", 1);
-  if (!show && !call.is("list", 0)) return false;
-  context.query(node::QueryKind::subscriptions, show ? call.words[1] : std::string(), call.now,
-                [call, show](std::vector<node::QueryReply> replies) {
-                  Subscriptions found = subscriptions_of(replies);
-                  if (show) std::erase_if(found, [&](const auto& s) { return s.client_id != call.words[1]; });
-                  if (show && found.empty()) return call.refuse(not_found);
-                  answer_subscriptions(call, found);
-                });
   return true;
 }
 

@@ -21,6 +21,7 @@ struct Call {
   Now now;
   CommandTable::Done done;
   std::span<const UsageLine> usage{};
+  CallerGone caller_gone{};
 
   bool is(std::string_view sub, std::size_t arguments) const {
     return words.size() == arguments + 1 && words[0] == sub;

@@ -7,6 +7,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/when_committed.hpp"
+#include "admin/context/listing.hpp"
 #include "base/text.hpp"
 
 namespace meshmq::admin {
@@ -88,19 +89,19 @@ void CommandTable::run(const std::vector<std::string>& words, RunOptions options
   const auto known = [=, &context = context_, done = std::move(done)](Answer answer) {
     if (!context.has_written_since(count)) return done(std::move(answer));
     when_committed(context, now,
-                   [answer = std::move(answer), json, now, done](const Result<void>& committed) {
-                     if (committed || answer.outcome != Outcome::done) return done(answer);
+                   [answer = std::move(answer), json, now, done](const Result<void>& committed) mutable {
+                     if (committed || answer.outcome != Outcome::done) return done(std::move(answer));
                      Call{{}, json, now, done}.refuse(committed.error().message);
                    });
   };
-  const Call call{{words.begin() + 1, words.end()}, json, now, known, command->usage};
+  const Call call{{words.begin() + 1, words.end()}, json, now, known, command->usage, options.caller_gone};
   if (!command->run(context_, call)) call.done({Outcome::usage, format_usage(command->usage)});
 }
 
 void CommandTable::serve(std::string_view question, Now now, std::function<void(const std::string&)> done) {
   const auto command = decode_command(question);
   if (!command) return done(encode(Answer{Outcome::refused, command.error().message + "\n"}));
-  run(command->words, command->options, now,
+  run(command->words, {command->options.json, peer_timeout(now)}, now,
       [done = std::move(done)](const Answer& answer) { done(encode(answer)); });
 }
 

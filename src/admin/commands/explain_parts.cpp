@@ -7,6 +7,7 @@
 #include "admin/commands/command.hpp"
 #include "admin/commands/explain.hpp"
 #include "admin/commands/explain_steps.hpp"
+#include "admin/context/node_listings.hpp"
 
 namespace meshmq::admin {
 
@@ -46,8 +47,8 @@ void explain_publish(Context& context, const Call& call, node::Query query) {
   });
 }
 
-Steps routes_to(const Context& context, const std::string& topic, const std::string& to, mqtt::QoS qos) {
-  const node::MatchedRoutes matched = context.control.listing().match(topic);
+Steps routes_to(const node::MatchedRoutes& matched, const std::string& topic, const std::string& to,
+                mqtt::QoS qos) {
   Steps steps;
   for (const node::Route& route : matched.routes) {
     if (route.node == to)
@@ -76,10 +77,7 @@ Steps routes_to(const Context& context, const std::string& topic, const std::str
   return steps;
 }
 
-/// `explain-way <Node> <Topic> <QoS>`: the route from this node to the client's node.
-void explain_way(Context& context, const Call& call, const std::string& to, const std::string& topic,
-                 mqtt::QoS qos) {
-  Steps steps = routes_to(context, topic, to, qos);
+void explain_link(Context& context, const Call& call, const std::string& to, Steps steps, Now now) {
   const node::ClusterStatus status = context.control.status();
   if (!status.partitions.empty())
     steps.push_back({"cluster", true, "the cluster is partitioned: see `cluster status` (cluster.autoheal)"});
@@ -87,12 +85,22 @@ void explain_way(Context& context, const Call& call, const std::string& to, cons
   node::Query query;
   query.kind = node::QueryKind::explain_link;
   query.node = to;
-  context.ask_workers(std::move(query), call.now,
+  context.ask_workers(std::move(query), now,
                       [call, steps = std::move(steps)](const std::vector<node::QueryReply>& replies) mutable {
                         if (const Steps* link = worst(replies))
                           steps.insert(steps.end(), link->begin(), link->end());
                         answer(call, steps);
                       });
+}
+
+/// `explain-way <Node> <Topic> <QoS>`: the route from this node to the client's node.
+void explain_way(Context& context, const Call& call, const std::string& to, const std::string& topic,
+                 mqtt::QoS qos) {
+  find_routes(context, topic, call.caller_gone,
+              [=, &context](const Result<node::MatchedRoutes>& routes, Now now) {
+                if (!routes) return call.refuse(routes.error().message);
+                explain_link(context, call, to, routes_to(*routes, topic, to, qos), now);
+              });
 }
 
 /// `explain-delivery <ClientId> <Topic> <QoS> <Publisher>`: nothing if there is no session here.

@@ -4,6 +4,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
+#include "admin/context/node_listings.hpp"
 #include "admin/context/row.hpp"
 #include "admin/operations/messages.hpp"
 #include "mqtt/message.hpp"
@@ -26,42 +27,45 @@ constexpr UsageLine retainer_usage[] = {
     {"retainer clean <Topic>", "Clean retained messages by the specified topic filter"},
 };
 
-void answer_lines(const Call& call, const std::vector<std::string>& lines) {
-  std::string text;
-  for (const std::string& line : lines) text += printable(line) + "\n";
-  call.answer(text, Json::strings(lines));
+std::string format_routes(const std::vector<node::Route>& routes, bool json) {
+  return format_rows(
+      routes, json,
+      [](const node::Route& route) { return format_row("{} -> {}\n", route.filter, route.node); },
+      [](const node::Route& route) {
+        return Json::object({{"topic", route.filter}, {"node", route.node}});
+      });
+}
+
+std::string format_filters(std::vector<node::Route> routes, bool json) {
+  const auto same = [](const node::Route& a, const node::Route& b) { return a.filter == b.filter; };
+  routes.erase(std::unique(routes.begin(), routes.end(), same), routes.end());
+  return format_rows(
+      routes, json, [](const node::Route& route) { return printable(route.filter) + "\n"; },
+      [](const node::Route& route) { return Json(route.filter); });
 }
 
 bool run_routes(Context& context, const Call& call) {
   if (call.is("match", 1)) {
     match_routes(context, call);
-    return true;
+  } else if (call.is("show", 1)) {
+    call.done({Outcome::done, format_routes(context.control.listing().routes_of(call.words[1]), call.json)});
+  } else if (call.is("list", 0)) {
+    answer_formatted(context, call, route_listing(context), format_routes);
+  } else {
+    return false;
   }
-  const bool show = call.is("show", 1);
-  if (!show && !call.is("list", 0)) return false;
-  const node::RouteListing& listing = context.control.listing();
-  const std::vector<node::Route> routes = show ? listing.routes_of(call.words[1]) : listing.routes();
-  std::string text;
-  for (const auto& route : routes) text += format_row("{} -> {}\n", route.filter, route.node);
-  call.answer(text, Json::array(routes, [](const node::Route& route) {
-                return Json::object({{"topic", route.filter}, {"node", route.node}});
-              }));
   return true;
 }
 
 bool run_topics(Context& context, const Call& call) {
   if (!call.is("list", 0)) return false;
-  std::vector<std::string> topics;
-  for (node::Route& route : context.control.listing().routes()) {
-    if (topics.empty() || topics.back() != route.filter) topics.push_back(std::move(route.filter));
-  }
-  answer_lines(call, topics);
+  answer_formatted(context, call, route_listing(context), format_filters);
   return true;
 }
 
 bool run_trie(Context& context, const Call& call) {
   if (!call.is("list", 0)) return false;
-  answer_lines(call, context.control.listing().trie());
+  answer_formatted(context, call, route_listing(context, topic::has_wildcard), format_filters);
   return true;
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "admin/commands/command.hpp"
+#include "admin/context/node_listings.hpp"
 #include "admin/context/row.hpp"
 #include "topic/filter.hpp"
 
@@ -84,27 +85,35 @@ void take(const std::shared_ptr<Match>& match, const std::string& node, const Re
   if (--match->missing == 0) match->call.answer(describe(*match), to_json(*match));
 }
 
-}  // namespace
-
-void match_routes(Context& context, const Call& call) {
-  const std::string& topic = call.words[1];
-  if (!topic::is_valid_name(topic)) return call.refuse("Invalid topic name: " + topic);
-  auto match = std::make_shared<Match>(Match{call, topic, context.control.listing().match(topic)});
+void ask_for_subscribers(Context& context, const std::shared_ptr<Match>& match, Now now) {
+  const Call& call = match->call;
   std::set<std::string> nodes;
   for (const auto& route : match->routes.routes) nodes.insert(route.node);
   for (const auto& group : match->routes.groups) nodes.insert(group.node);
   match->missing = nodes.size();
   if (nodes.empty()) return call.answer(describe(*match), to_json(*match));
-  const RemoteCommand question{{"subscriptions", "match", topic}, {call.json}};
+  const RemoteCommand question{{"subscriptions", "match", match->topic}, {call.json, call.caller_gone}};
   for (const std::string& node : nodes) {
     const auto done = [match, node](const Result<Answer>& answer) { take(match, node, answer); };
     if (node == context.name) {
-      CommandTable(context).run(question.words, question.options, call.now,
+      CommandTable(context).run(question.words, question.options, now,
                                 [done](const Answer& answer) { done(answer); });
     } else {
-      context.ask_peer(node, question, call.now, done);
+      context.ask_peer(node, question, now, done);
     }
   }
+}
+
+}  // namespace
+
+void match_routes(Context& context, const Call& call) {
+  const std::string& topic = call.words[1];
+  if (!topic::is_valid_name(topic)) return call.refuse("Invalid topic name: " + topic);
+  find_routes(
+      context, topic, call.caller_gone, [&context, call](const Result<node::MatchedRoutes>& routes, Now now) {
+        if (!routes) return call.refuse(routes.error().message);
+        ask_for_subscribers(context, std::make_shared<Match>(Match{call, call.words[1], *routes}), now);
+      });
 }
 
 }  // namespace meshmq::admin

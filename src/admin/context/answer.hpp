@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/context/caller.hpp"
 #include "base/result.hpp"
 
 namespace meshmq::admin {
@@ -23,7 +24,8 @@ struct Answer {
 };
 
 struct RunOptions {
-  bool json = false;  ///< answer for a machine: one JSON value
+  bool json = false;         ///< answer for a machine: one JSON value
+  CallerGone caller_gone{};  ///< not sent between nodes
 };
 
 /// A command for another node.

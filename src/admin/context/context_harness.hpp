@@ -100,6 +100,17 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
   std::optional<Context> context_;
 
  private:
+  static void select(const node::Query& query, node::QueryReply& reply) {
+    const auto keep = [&](auto& rows, const auto& wants) {
+      std::erase_if(rows, [&](const auto& row) {
+        return (!query.client_id.empty() && row.client_id != query.client_id) || (wants && !wants(row));
+      });
+    };
+    keep(reply.clients, query.selection->wants_client);
+    keep(reply.subscriptions, query.selection->wants_subscription);
+    reply.progress.complete = true;
+  }
+
   // --- node::ControlPorts
   void to_worker(node::WorkerIndex worker, node::ToWorker message) override {
     if (const auto* publish = get_if<node::PublishRequest>(&message)) {
@@ -113,6 +124,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
       node::QueryReply reply = worker_replies_[worker.value];
       reply.query = query.query;
       reply.worker = worker;
+      if (query.selection) select(query, reply);
       const bool changes =
           query.kind == node::QueryKind::subscribe || query.kind == node::QueryKind::unsubscribe;
       if (changes) changes_.push_back(query);

@@ -93,6 +93,10 @@ class Host {
   virtual Result<std::size_t> reload_acl() = 0;
   /// Runs `work` on a background thread, then `done` on the control thread.
   virtual void offload(std::function<void()> work, std::function<void()> done) = 0;
+  /// The same for sorting and formatting a large response, which must not delay password checks.
+  virtual void offload_response(std::function<void()> work, std::function<void()> done) {
+    offload(std::move(work), std::move(done));
+  }
   /// Connects to the destination and writes nothing. `done` is called once, on the control thread.
   virtual void test_resource(const rule::Resource&, std::function<void(Result<void>)> done) {
     std::exchange(done, {})(fail(Errc::unsupported, "this node cannot connect to sinks"));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <array>
 #include "broker/channel/session_acl.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "topic/filter.hpp"
@@ -72,6 +73,35 @@ void raise_packet(Events& events, const Session& session, const mqtt::Unsubscrib
                          .subscriptions = all});
 }
 
+/// How one subscription receives stored messages. It does not refer to the session, so it may be kept.
+class RetainedForm {
+ public:
+  RetainedForm(const Delivery& delivery, const Session& session, SubscriptionOptions options,
+               std::uint64_t since)
+      : subscription_id_(options.subscription_id), since_(since) {
+    if (options.no_local) ignored_publisher_ = session.client_id.str();
+    for (std::size_t qos = 0; qos < qos_.size(); ++qos)
+      qos_[qos] = delivery.qos_for(session, static_cast<mqtt::QoS>(qos), options.qos());
+  }
+
+  std::optional<Outgoing> operator()(const FreshValues& fresh, const mqtt::MessagePtr& stored) const {
+    const FreshValues::Value* newer = fresh.newer_than(*stored);
+    if (newer != nullptr && (newer->number > since_ || newer->message->payload().empty()))
+      return std::nullopt;
+    const mqtt::MessagePtr& message = newer == nullptr ? stored : newer->message;
+    if (!ignored_publisher_.empty() && message->publisher() == ignored_publisher_) return std::nullopt;
+    // [MQTT-3.3.1-8]
+    return Outgoing{message, SubscriptionIds(subscription_id_),
+                    qos_[static_cast<std::size_t>(message->qos())], true};
+  }
+
+ private:
+  std::uint32_t subscription_id_;
+  std::uint64_t since_;
+  std::string ignored_publisher_;
+  std::array<mqtt::QoS, 3> qos_{};  ///< by the message's QoS
+};
+
 }  // namespace
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
@@ -87,6 +117,8 @@ Verdict Subscribing::handle(Channel& channel, const mqtt::Subscribe& packet) {
   const SubscribeToken token = world_.next_subscribe_token();
   Pending pending{channel.conn, channel.generation, packet.packet_id, {}, {}};
   std::vector<SubscribeFilter> filters;
+  filters.reserve(packet.subscriptions.size());
+  pending.accepted.reserve(packet.subscriptions.size());
   for (const mqtt::Subscription& wanted : packet.subscriptions) {
     pending.codes.push_back(subscribe(session, wanted, packet.subscription_id, token, pending, filters));
     if (world_.observation.watching())
@@ -371,12 +403,11 @@ void Subscribing::done(SubscribeToken token, std::vector<std::vector<mqtt::Messa
   for (const Accepted& accepted : pending.accepted) {
     if (SubscriberList* list = world_.subscriptions.find(accepted.filter)) list->route_known(token);
   }
-  finish(pending, retained, now);
+  finish(pending, std::move(retained), now);
   if (world_.subscribes_pending == 0) world_.dispatcher.fresh().watch(false);
 }
 
-void Subscribing::finish(Pending& pending, const std::vector<std::vector<mqtt::MessagePtr>>& retained,
-                         Now now) {
+void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now) {
   Channel* channel = world_.channels.find(pending.conn, pending.generation);
   if (channel == nullptr || channel->state != ChannelState::connected) return answer_operator(pending);
   if (--channel->pending_subscribes < pending_subscribes_max) {
@@ -392,7 +423,7 @@ void Subscribing::finish(Pending& pending, const std::vector<std::vector<mqtt::M
   answer_operator(pending);
   for (std::size_t i = 0; i < pending.accepted.size() && i < retained.size(); ++i) {
     if (!pending.accepted[i].retained) continue;
-    send_retained(*channel->session, pending.accepted[i].filter, retained[i], pending.since, now);
+    send_retained(*channel->session, pending.accepted[i].filter, std::move(retained[i]), pending.since, now);
   }
 }
 
@@ -408,24 +439,26 @@ const SubscriptionOptions* Subscribing::options_of(Session& session, const std::
 }
 
 void Subscribing::send_retained(Session& session, const std::string& filter,
-                                const std::vector<mqtt::MessagePtr>& messages, std::uint64_t since, Now now) {
+                                std::vector<mqtt::MessagePtr> messages, std::uint64_t since, Now now) {
   if (messages.empty()) return;
   const SubscriptionOptions* found = options_of(session, filter);
   // Unsubscribed in the meantime.
   if (found == nullptr) return;
   if (!world_.delivery.takes_retained(session, messages.size())) return;
-  const SubscriptionOptions options = *found;
-  for (const mqtt::MessagePtr& stored : messages) {
-    const FreshValues::Value* newer = world_.dispatcher.fresh().newer_than(*stored);
-    if (newer != nullptr && (newer->number > since || newer->message->payload().empty())) continue;
-    const mqtt::MessagePtr& message = newer == nullptr ? stored : newer->message;
-    if (options.no_local && message->publisher() == session.client_id) continue;
-    // [MQTT-3.3.1-8]
-    world_.delivery.deliver_retained(session,
-                                     {message, SubscriptionIds(options.subscription_id),
-                                      world_.delivery.qos_for(session, message->qos(), options.qos()), true},
-                                     now);
+  const RetainedForm form(world_.delivery, session, *found, since);
+  const FreshValues& fresh = world_.dispatcher.fresh();
+  // A batch copies the fresh values, which must cost less than it saves.
+  constexpr std::size_t batch_min = 64;
+  if (messages.size() < batch_min + fresh.size()) {
+    for (const mqtt::MessagePtr& stored : messages) {
+      if (auto outgoing = form(fresh, stored))
+        world_.delivery.deliver_retained(session, *std::move(outgoing), now);
+    }
+    return;
   }
+  if (!session.retained_backlog) session.retained_backlog = std::make_unique<RetainedBacklog>();
+  session.retained_backlog->push_batch(std::move(messages), std::bind_front(form, fresh));
+  world_.delivery.pump(session, now);
 }
 
 Verdict Subscribing::handle(Channel& channel, const mqtt::Unsubscribe& packet) {

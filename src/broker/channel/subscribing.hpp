@@ -111,7 +111,7 @@ class Subscribing {
   static void deny(Pending& pending, Accepted& accepted, mqtt::ReasonCode code, std::string_view text);
   /// A granted subscription may be lost or given up before SUBACK is sent.
   void check_memberships(Pending& pending, const Session& session);
-  void finish(Pending& pending, const std::vector<std::vector<mqtt::MessagePtr>>& retained, Now now);
+  void finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now);
   void answer_operator(const Pending& pending);
   void index_claims(const Pending& pending, SubscribeToken token);
   void forget_claims(const Pending& pending, SubscribeToken token);
@@ -129,8 +129,8 @@ class Subscribing {
   mqtt::ReasonCode unsubscribe(Session& session, std::string_view filter);
   mqtt::ReasonCode leave(Session& session, std::string_view filter);
   /// `since`: the session has already received what FreshValues recorded after that.
-  void send_retained(Session& session, const std::string& filter,
-                     const std::vector<mqtt::MessagePtr>& messages, std::uint64_t since, Now now);
+  void send_retained(Session& session, const std::string& filter, std::vector<mqtt::MessagePtr> messages,
+                     std::uint64_t since, Now now);
 
   World& world_;
   Closing& closing_;

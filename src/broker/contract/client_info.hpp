@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include <vector>
 #include "base/time.hpp"
 #include "broker/contract/traffic.hpp"
 #include "mqtt/types.hpp"
@@ -61,12 +62,20 @@ struct SubscriptionInfo {
   bool retain_as_published = false;
 };
 
+/// How far a listing has got in one worker's sessions.
+struct ListingProgress {
+  std::size_t next_shard = 0;
+  std::size_t omitted = 0;  ///< wanted rows that were beyond Selection::rows_max in their slice
+  bool complete = false;
+};
+
 /// The clients or subscriptions that a listing needs, so that workers copy no others. All workers call the
 /// predicates concurrently; an empty one accepts everything.
 struct Selection {
   std::size_t rows_max = SIZE_MAX;  ///< the first ones, by client ID and filter
   std::function<bool(const ClientInfo&)> wants_client{};
   std::function<bool(const SubscriptionInfo&)> wants_subscription{};
+  std::vector<ListingProgress> progress{};  ///< by worker; empty: at the start
 };
 
 /// Current sizes, for `broker stats`.

@@ -99,8 +99,8 @@ bool Delivery::keep_last_value(Session& session, Outgoing outgoing) {
     session.retained_backlog = std::make_unique<RetainedBacklog>();
   }
   session.retained_backlog->outdate(outgoing.message->topic());
-  if (limit != 0 && session.retained_backlog->size() >= limit) session.retained_backlog->compact();
-  if (limit != 0 && session.retained_backlog->size() >= limit) return false;
+  if (limit != 0 && session.retained_backlog->prepared() >= limit) session.retained_backlog->compact();
+  if (limit != 0 && session.retained_backlog->prepared() >= limit) return false;
   session.retained_backlog->push_back(std::move(outgoing));
   return true;
 }

@@ -33,6 +33,7 @@ class FreshValues {
     if (values_.size() >= topics_max) values_.clear();
     values_.insert_or_assign(hash_bytes(message->topic()), Value{++last_, message});
   }
+  std::size_t size() const { return values_.size(); }
   /// What is noted from now on has greater numbers.
   std::uint64_t last() const { return last_; }
   /// The value that was dispatched after `message` was accepted; nullptr: there is none.

@@ -7,6 +7,11 @@
 #include <unordered_map>
 #include <utility>
 
+#include <functional>
+#include <list>
+#include <optional>
+#include <vector>
+#include "base/assert.hpp"
 #include "base/hash.hpp"
 #include "base/time.hpp"
 #include "broker/contract/outgoing.hpp"
@@ -18,42 +23,80 @@ namespace meshmq::broker {
 /// same topic. Costs a live message one look-up. Owned by one session.
 class RetainedBacklog {
  public:
-  /// Includes outdated messages that have not been skipped yet.
-  std::size_t size() const { return waiting_.size(); }
-  bool empty() const { return waiting_.empty(); }
+  /// Returns nothing for a message that is not to be sent.
+  using Prepare = std::function<std::optional<Outgoing>(const mqtt::MessagePtr&)>;
 
-  void push_back(Outgoing outgoing) { waiting_.push_back(std::move(outgoing)); }
+  /// Includes outdated messages that have not been skipped yet.
+  std::size_t size() const { return size_; }
+  /// Without those that are still in a batch.
+  std::size_t prepared() const { return size_ - unprepared_; }
+  bool empty() const { return size_ == 0; }
+  void push_back(Outgoing outgoing) {
+    ++size_;
+    (batches_.empty() ? waiting_ : batches_.back().followers).push_back(std::move(outgoing));
+  }
+  /// Takes constant time: each message is prepared when its turn comes.
+  void push_batch(std::vector<mqtt::MessagePtr> messages, Prepare prepare) {
+    size_ += messages.size();
+    unprepared_ += messages.size();
+    batches_.push_back({std::move(messages), std::move(prepare)});
+  }
   /// Another message of this topic is being sent, so waiting ones accepted up to `until` are outdated.
   void outdate(std::string_view topic, WallMillis until = INT64_MAX) {
-    if (outdated_.size() >= 2 * waiting_.size() + 64) compact();
-    outdated_[hash_bytes(topic)] = {first_ + waiting_.size(), until};
+    if (outdated_.size() >= 2 * size_ + 64) compact();
+    outdated_[hash_bytes(topic)] = {first_ + size_, until};
   }
   /// What is to be sent next; nullptr: nothing.
   const Outgoing* next() {
-    while (!waiting_.empty() && is_outdated(waiting_.front(), first_)) (void)pop_front();
-    return waiting_.empty() ? nullptr : &waiting_.front();
+    while (!empty()) {
+      if (waiting_.empty()) {
+        prepare_next();
+      } else if (is_outdated(waiting_.front(), first_)) {
+        (void)pop_front();
+      } else {
+        return &waiting_.front();
+      }
+    }
+    return nullptr;
   }
+  /// What next() has returned.
   Outgoing pop_front() {
     ++first_;
+    --size_;
     return waiting_.pop_front();
   }
-  /// Drops what is out of date.
+  /// Prepares all messages, and drops what is out of date.
   void compact() {
-    Ring<Outgoing> rest;
-    for (std::uint64_t number = first_; !waiting_.empty(); ++number) {
-      Outgoing outgoing = waiting_.pop_front();
-      if (!is_outdated(outgoing, number)) rest.push_back(std::move(outgoing));
-    }
-    waiting_ = std::move(rest);
-    outdated_.clear();
-    first_ = 0;
+    RetainedBacklog rest;
+    while (next() != nullptr) rest.push_back(pop_front());
+    *this = std::move(rest);
   }
   template <class Visit>
   void for_each(Visit&& visit) const {
+    MESHMQ_ASSERT(batches_.empty(), "a backlog is compacted before it is read whole");
     waiting_.for_each(std::forward<Visit>(visit));
   }
 
  private:
+  struct Batch {
+    std::vector<mqtt::MessagePtr> messages;
+    Prepare prepare;
+    std::size_t next = 0;
+    Ring<Outgoing> followers{};
+  };
+
+  void prepare_next() {
+    Batch& batch = batches_.front();
+    if (batch.next == batch.messages.size()) {
+      waiting_ = std::move(batch.followers);
+      return batches_.pop_front();
+    }
+    --unprepared_;
+    if (auto outgoing = batch.prepare(std::exchange(batch.messages[batch.next++], {})))
+      return waiting_.push_back(*std::move(outgoing));
+    ++first_;
+    --size_;
+  }
   bool is_outdated(const Outgoing& outgoing, std::uint64_t number) const {
     if (outdated_.empty()) return false;
     const auto it = outdated_.find(hash_bytes(outgoing.message->topic()));
@@ -67,6 +110,9 @@ class RetainedBacklog {
   };
 
   Ring<Outgoing> waiting_;
+  std::list<Batch> batches_;  ///< after waiting_
+  std::size_t size_ = 0;
+  std::size_t unprepared_ = 0;
   std::uint64_t first_ = 0;                                 ///< number of the front
   std::unordered_map<std::uint64_t, Outdated> outdated_{};  ///< by the topic's hash
 };

@@ -6,15 +6,18 @@
 
 namespace meshmq::broker {
 
-SessionRegistry::SessionRegistry(std::uint64_t seed) : by_id_(0, IdHash{seed}) {}
+SessionRegistry::SessionRegistry(std::uint64_t seed) : hash_{seed} {}
 
 SessionRegistry::~SessionRegistry() {
-  for (Session* session : by_id_) delete session;
+  for_each([](const Session& session) { delete &session; });
 }
 
 Session* SessionRegistry::find(std::string_view client_id) const {
-  const auto it = by_id_.find(client_id);
-  return it == by_id_.end() ? nullptr : *it;
+  const HashedId id{client_id, hash_bytes(client_id, hash_.seed)};
+  const Shard* shard = by_id_[id.hash % shards].get();
+  if (shard == nullptr) return nullptr;
+  const auto it = shard->find(id);
+  return it == shard->end() ? nullptr : *it;
 }
 
 Session& SessionRegistry::create(std::string_view client_id, WallMillis now, SessionKind kind) {
@@ -31,14 +34,17 @@ void SessionRegistry::destroy(Session& session) {
 
 std::unique_ptr<Session> SessionRegistry::extract(Session& session) {
   unschedule(session);
-  by_id_.erase(&session);
+  size_ -= by_id_[hash_(&session) % shards]->erase(&session);
   if (session.kind == SessionKind::lane) lanes_.erase(session.client_id.str());
   return std::unique_ptr<Session>(&session);
 }
 
 Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
   session->serial = next_serial_++;
-  const bool is_new = by_id_.insert(session.get()).second;
+  std::unique_ptr<Shard>& shard = by_id_[hash_(session.get()) % shards];
+  if (!shard) shard = std::make_unique<Shard>(0, hash_);
+  ++size_;
+  const bool is_new = shard->insert(session.get()).second;
   MESHMQ_ASSERT(is_new, "one session per client id");
   if (session->kind == SessionKind::lane) {
     lanes_.insert(session->client_id.str());
@@ -75,7 +81,9 @@ Session* SessionRegistry::due(TimePoint now) const {
 }
 
 std::vector<const Session*> SessionRegistry::sorted() const {
-  std::vector<const Session*> sessions(by_id_.begin(), by_id_.end());
+  std::vector<const Session*> sessions;
+  sessions.reserve(size_);
+  for_each([&](const Session& session) { sessions.push_back(&session); });
   std::sort(sessions.begin(), sessions.end(),
             [](const Session* a, const Session* b) { return a->client_id.view() < b->client_id.view(); });
   return sessions;

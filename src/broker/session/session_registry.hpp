@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include <array>
 #include "base/hash.hpp"
 #include "base/time.hpp"
 #include "broker/contract/lane_name.hpp"
@@ -23,6 +24,9 @@ namespace meshmq::broker {
 /// Owns the sessions. Deadlines exist for sessions without a connection only. Thread rule: one owner.
 class SessionRegistry {
  public:
+  /// The table is split by hash, so that growth rehashes a small part of it, and a pass can pause.
+  static constexpr std::size_t shards = 256;
+
   /// `seed` keys the hash: clients choose their ids.
   explicit SessionRegistry(std::uint64_t seed);
   ~SessionRegistry();
@@ -36,7 +40,7 @@ class SessionRegistry {
   /// Passes ownership out of the registry, and back in.
   std::unique_ptr<Session> extract(Session& session);
   Session& adopt(std::unique_ptr<Session> session);
-  std::size_t size() const { return by_id_.size(); }
+  std::size_t size() const { return size_; }
 
   /// Schedules an offline session's next event, if any: its will, its expiry, or a sweep of its queue.
   void schedule(Session& session);
@@ -48,7 +52,12 @@ class SessionRegistry {
   /// In no order.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const Session* session : by_id_) visit(*session);
+    for (std::size_t shard = 0; shard < shards; ++shard) for_each_in(shard, visit);
+  }
+  template <class Visit>
+  void for_each_in(std::size_t shard, Visit&& visit) const {
+    if (!by_id_[shard]) return;
+    for (const Session* session : *by_id_[shard]) visit(*session);
   }
   /// In the order of client ids.
   std::vector<const Session*> sorted() const;
@@ -62,15 +71,19 @@ class SessionRegistry {
   bool take_lanes_changed() { return std::exchange(lanes_changed_, false); }
 
  private:
+  struct HashedId {
+    std::string_view id;
+    std::size_t hash;
+  };
   struct IdHash {
     using is_transparent = void;
     std::uint64_t seed;
-    std::size_t operator()(std::string_view id) const { return hash_bytes(id, seed); }
+    std::size_t operator()(const HashedId& id) const { return id.hash; }
     std::size_t operator()(const Session* session) const { return hash_bytes(session->client_id, seed); }
   };
   struct IdEqual {
     using is_transparent = void;
-    static std::string_view id(std::string_view id) { return id; }
+    static std::string_view id(const HashedId& hashed) { return hashed.id; }
     static std::string_view id(const Session* session) { return session->client_id; }
     template <class A, class B>
     bool operator()(const A& a, const B& b) const {
@@ -78,7 +91,11 @@ class SessionRegistry {
     }
   };
 
-  boost::unordered_flat_set<Session*, IdHash, IdEqual> by_id_;
+  using Shard = boost::unordered_flat_set<Session*, IdHash, IdEqual>;
+
+  const IdHash hash_;
+  std::array<std::unique_ptr<Shard>, shards> by_id_;
+  std::size_t size_ = 0;
   std::map<std::pair<TimePoint, std::uint64_t>, Session*> deadlines_;
   std::uint32_t next_serial_ = 1;
   std::set<std::string, std::less<>> lanes_;

@@ -39,6 +39,8 @@ class ClusterPorts {
   virtual void call_back(const std::string& /*node*/) {}
   /// One frame, in order; dropped silently if the link is gone.
   virtual void send(const std::string& node, std::string frame) = 0;
+  /// Whether bulk transfers to this node should wait. If so, end_of_turn() is called when they may go on.
+  virtual bool is_congested(const std::string& /*node*/) { return false; }
   /// Replaces the saved membership. It is durable when this returns.
   virtual void save(std::string image) = 0;
   virtual void operation_done(OperationId operation, Result<void> result) = 0;

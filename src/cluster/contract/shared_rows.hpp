@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/cursor.hpp"
 #include "base/hash.hpp"
 #include "base/time.hpp"
 
@@ -66,8 +67,15 @@ class SharedRows {
   /// XOR of the digests of all rows and tombstones.
   virtual std::uint64_t sum() const = 0;
   using Visit = std::function<void(std::string_view key, RowStamp stamp, std::string_view value)>;
-  /// Calls visit for every row in these buckets, including tombstones.
-  virtual void for_each(const BucketSet& buckets, const Visit& visit) const = 0;
+  /// One slice of a Cursor over the rows in these buckets, including tombstones. `next` starts empty.
+  virtual bool scan_buckets(const BucketSet& buckets, std::string& next, Budget& budget,
+                            const Visit& visit) const = 0;
+  /// All of them in one step.
+  void for_each(const BucketSet& buckets, const Visit& visit) const {
+    std::string next;
+    Budget unlimited(SIZE_MAX);
+    scan_buckets(buckets, next, unlimited, visit);
+  }
   /// Whether a row or a tombstone exists.
   virtual bool holds(std::string_view key) const = 0;
   virtual RowLife life_of(std::string_view, std::string_view) const { return RowLife::lasting; }

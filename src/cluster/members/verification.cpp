@@ -158,7 +158,7 @@ class Comparison {
 void Verification::verify(OperationId operation, Now now) {
   running_.push_back({.operation = operation, .id = ++last_id_});
   ask(running_.back(), now);
-  if (running_.back().asked.size() == 1) compare(running_.back(), now);
+  if (running_.back().replies.size() == running_.back().asked.size()) compare(running_.back(), now);
 }
 
 void Verification::ask(Running& running, Now now) {
@@ -167,27 +167,39 @@ void Verification::ask(Running& running, Now now) {
   running.again.reset();
   running.deadline = now.mono + answer_wait;
   world_.broadcast(wire::VerifyRequest{running.id});
-  running.replies[world_.settings.self] = count(running.id);
+  if (auto reply = count(world_.settings.self, running.id))
+    running.replies[world_.settings.self] = *std::move(reply);
 }
 
-wire::VerifyReply Verification::count(std::uint64_t id) const {
-  wire::VerifyReply reply{.id = id, .records = world_.membership.records()};
-  world_.shared_sync.count(reply);
-  const Replicator& replicator = world_.replicator;
-  reply.owners[world_.settings.self] = {.incarnation = world_.settings.incarnation, .seq = replicator.last()};
-  for (const auto& [node, p] : world_.peers) {
-    if (p.is_up()) reply.owners[node] = replicator.position_of(node);
-  }
-  for (auto& [slot, sums] : replicator.count_rows()) {
-    const std::string node = slot.value == 0 ? world_.settings.self : world_.names_by_slot.at(slot.value);
-    const auto owner = reply.owners.find(node);
-    if (owner != reply.owners.end()) owner->second.sums = sums;
+std::optional<wire::VerifyReply> Verification::count(const std::string& node, std::uint64_t id) {
+  Recount recount(world_);
+  auto reply = recount.advance();
+  if (reply) {
+    reply->id = id;
+  } else {
+    requests_.push_back({node, id, std::move(recount)});
   }
   return reply;
 }
 
+bool Verification::end_of_turn(Now now) {
+  if (requests_.empty()) return false;
+  auto reply = requests_.front().recount.advance();
+  if (!reply) return true;
+  const std::string node = std::move(requests_.front().node);
+  reply->id = requests_.front().id;
+  requests_.pop_front();
+  if (node == world_.settings.self) {
+    handle(node, *reply, now);
+  } else if (world_.running(node)) {
+    world_.send(node, *reply);
+  }
+  return !requests_.empty();
+}
+
 void Verification::handle(const std::string& node, const wire::VerifyRequest& frame) {
-  if (world_.running(node)) world_.send(node, count(frame.id));
+  if (!world_.running(node)) return;
+  if (const auto reply = count(node, frame.id)) world_.send(node, *reply);
 }
 
 void Verification::handle(const std::string& node, const wire::VerifyReply& frame, Now now) {
@@ -245,6 +257,8 @@ void Verification::tick(Now now) {
                                  [id](const Running& running) { return running.id == id; });
     if (it->again) {
       if (*it->again <= now.mono) ask(*it, now);
+    } else if (!it->replies.contains(world_.settings.self)) {
+      it->deadline = now.mono + answer_wait;  // the others have as many rows to count
     } else if (it->deadline <= now.mono || it->asked.size() == 1) {
       compare(*it, now);
     }

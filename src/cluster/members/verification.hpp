@@ -8,8 +8,10 @@
 #include <string>
 #include <vector>
 
+#include <list>
 #include "cluster/contract/ports.hpp"
 #include "cluster/contract/wire.hpp"
+#include "cluster/members/recount.hpp"
 #include "cluster/members/world.hpp"
 
 namespace meshmq::cluster {
@@ -17,7 +19,7 @@ namespace meshmq::cluster {
 /// Every node recomputes its checksums, and the requesting node compares them with the owners'. Rows may be
 /// in flight, so a difference is checked again up to `tries` times, and a table that keeps changing is only
 /// reported as busy. A replica that really differs is reported and told to fetch everything from its owner.
-/// Thread rule: one owner. Computing the checksums visits every row.
+/// Thread rule: one owner.
 class Verification {
  public:
   static constexpr int tries = 5;
@@ -32,6 +34,8 @@ class Verification {
   void handle(const std::string& node, const wire::VerifyReply& frame, Now now);
   void handle(const std::string& node, const wire::Resync& frame);
   void tick(Now now);
+  /// Continues counting. True: call again without waiting for an event.
+  [[nodiscard]] bool end_of_turn(Now now);
 
  private:
   struct Running {
@@ -45,12 +49,20 @@ class Verification {
     std::optional<TimePoint> again{};
   };
 
+  struct Request {
+    std::string node;
+    std::uint64_t id = 0;
+    Recount recount;
+  };
+
   void ask(Running& running, Now now);
   void compare(Running& running, Now now);
-  wire::VerifyReply count(std::uint64_t id) const;
+  /// Returns the reply if one slice is enough; otherwise end_of_turn() delivers it to `node`.
+  std::optional<wire::VerifyReply> count(const std::string& node, std::uint64_t id);
 
   World& world_;
   std::vector<Running> running_;
+  std::list<Request> requests_;
   std::uint64_t last_id_ = 0;
 };
 

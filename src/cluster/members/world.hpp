@@ -126,8 +126,7 @@ struct World {
   }
   /// `node` has requested our log.
   void begin_log(const std::string& node, const wire::SyncRequest& frame) {
-    replicator.handle(node, frame);
-    shared_sync.log_begins(node);
+    replicator.handle(node, frame, [this, node] { shared_sync.log_begins(node); });
   }
   wire::View view() const { return {membership.id(), membership.records()}; }
   Stamp stamp(Now now) { return clock.next(now.wall); }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <optional>
 
+#include "base/cursor.hpp"
 #include "base/hash.hpp"
 #include "cluster/contract/shared_rows.hpp"
 #include "cluster/routing/slot.hpp"
@@ -37,8 +38,13 @@ class ClientRows {
   /// Returns the row that was erased.
   virtual std::optional<ClientRow> erase(ClientKey key, Slot slot) = 0;
   using Visit = std::function<void(ClientKey key, const ClientRow& row)>;
-  virtual void for_each_row(
-      const std::function<void(ClientKey key, Slot slot, const ClientRow& row)>& visit) const = 0;
+  struct Entry {
+    ClientKey key = 0;
+    Slot slot;
+    ClientRow row;
+  };
+  /// The rows of all nodes, in no order.
+  virtual Cursor<Entry> scan() const = 0;
   /// No order is promised; visit() must not change the rows.
   virtual void for_each(Slot slot, const Visit& visit) const = 0;
 };

@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include <optional>
+#include "base/cursor.hpp"
 #include "cluster/routing/slot.hpp"
 
 namespace meshmq::cluster {
@@ -28,6 +30,14 @@ struct RowOwner {
   std::string_view node;
 };
 
+/// Valid during a visit.
+struct OwnedRow {
+  Slot owner;
+  std::string_view key;
+  std::string_view value;
+  std::uint64_t digest = 0;
+};
+
 /// Only the owner writes a row. Other nodes hold replicas, which they drop when the owner is no longer a
 /// member. Keys and values are bytes that only the table interprets. Thread rule: the control thread.
 class OwnedRows {
@@ -36,8 +46,8 @@ class OwnedRows {
   /// Sets a row, or erases it (`add` false, `value` empty). Invalid and redundant changes have no effect.
   virtual RowChange apply(RowOwner owner, bool add, std::string_view key, std::string_view value) = 0;
   using Visit = std::function<void(std::string_view key, std::string_view value, std::uint64_t digest)>;
-  /// Visits every row with its owner.
-  virtual void for_each_owner(const std::function<void(Slot owner, std::uint64_t digest)>& visit) const = 0;
+  /// The rows of one owner or of all, in no order.
+  virtual Cursor<OwnedRow> scan(std::optional<Slot> owner) const = 0;
   /// All rows of one owner. No order is promised; visit() must not change the table.
   virtual void for_each(Slot owner, const Visit& visit) const = 0;
 };

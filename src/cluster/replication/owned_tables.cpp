@@ -54,15 +54,19 @@ void RouteRows::for_each(Slot owner, const Visit& visit) const {
   });
 }
 
-void RouteRows::for_each_owner(const std::function<void(Slot, std::uint64_t)>& visit) const {
-  routes_.for_each([&](std::string_view filter, const SlotSet& slots) {
-    const std::uint64_t digest = hash_bytes(filter);
-    bool own = false;
-    slots.for_each([&](Slot slot) {
-      if (slot.value >= own_slots_) return visit(slot, digest);
-      if (!std::exchange(own, true)) visit(own_slot, digest);
+Cursor<OwnedRow> RouteRows::scan(std::optional<Slot> owner) const {
+  return {[this, owner, rows = routes_.rows()](Budget& budget, const Cursor<OwnedRow>::Visit& visit) {
+    return rows.advance(budget, [&](const RouteRow& row) {
+      bool own = false;
+      row.slots.for_each([&](Slot slot) {
+        if (slot.value < own_slots_) {
+          if (std::exchange(own, true)) return;
+          slot = own_slot;
+        }
+        if (!owner || slot == *owner) visit({slot, row.filter, {}, hash_bytes(row.filter)});
+      });
     });
-  });
+  }};
 }
 
 // ---------------------------------------------------------------- shared groups
@@ -101,15 +105,28 @@ void GroupRows::for_each(Slot owner, const Visit& visit) const {
   for (const auto& [group, weight] : groups) visit(group, value_of(weight), group_digest(group, weight));
 }
 
-void GroupRows::for_each_owner(const std::function<void(Slot, std::uint64_t)>& visit) const {
-  std::map<std::string, topic::GroupWeight, std::less<>> own;
-  routes_.for_each_group([&](std::string_view group, const GroupSlot& member) {
-    if (member.slot.value >= own_slots_) return visit(member.slot, group_digest(group, member.weight));
-    topic::GroupWeight& sum = own.try_emplace(std::string(group)).first->second;
-    sum.online += member.weight.online;
-    sum.total += member.weight.total;
-  });
-  for (const auto& [group, weight] : own) visit(own_slot, group_digest(group, weight));
+Cursor<OwnedRow> GroupRows::scan(std::optional<Slot> owner) const {
+  return {[this, owner, rows = routes_.rows()](Budget& budget, const Cursor<OwnedRow>::Visit& visit) {
+    const auto take = [&](Slot slot, std::string_view group, topic::GroupWeight weight) {
+      if (weight.total != 0 && (!owner || slot == *owner))
+        visit({slot, group, value_of(weight), group_digest(group, weight)});
+    };
+    return rows.advance(budget, [&](const RouteRow& row) {
+      for (const GroupTable::Group& group : row.groups) {
+        budget.spend(group.slots.size(), group.name.size());
+        topic::GroupWeight own;
+        for (const GroupSlot& member : group.slots) {
+          if (member.slot.value >= own_slots_) {
+            take(member.slot, group.name, member.weight);
+          } else {
+            own.online += member.weight.online;
+            own.total += member.weight.total;
+          }
+        }
+        take(own_slot, group.name, own);
+      }
+    });
+  }};
 }
 
 // ---------------------------------------------------------------- sessions
@@ -149,9 +166,13 @@ RowChange SessionRows::apply(RowOwner owner, bool add, std::string_view key, std
   return r.ok() ? set(owner.slot, client, row) : RowChange{};
 }
 
-void SessionRows::for_each_owner(const std::function<void(Slot, std::uint64_t)>& visit) const {
-  clients_.for_each_row(
-      [&](ClientKey key, Slot slot, const ClientRow& row) { visit(slot, client_row_digest(key, row)); });
+Cursor<OwnedRow> SessionRows::scan(std::optional<Slot> owner) const {
+  return {[owner, rows = clients_.scan()](Budget& budget, const Cursor<OwnedRow>::Visit& visit) {
+    return rows.advance(budget, [&](const ClientRows::Entry& entry) {
+      if (!owner || entry.slot == *owner)
+        visit({entry.slot, key_of(entry.key), value_of(entry.row), client_row_digest(entry.key, entry.row)});
+    });
+  }};
 }
 
 void SessionRows::for_each(Slot owner, const Visit& visit) const {

@@ -41,44 +41,6 @@ class SnapshotKeys {
   std::vector<std::uint64_t> slots_;
 };
 
-/// Encodes a snapshot part by part. The control thread sends no heartbeats meanwhile, so the entries of one
-/// part are reused for the next instead of allocating millions.
-class SnapshotEncoder {
- public:
-  SnapshotEncoder(std::uint64_t incarnation, std::uint64_t seq)
-      : frame_(wire::SnapshotPart{
-            .incarnation = incarnation, .seq = seq, .first = true, .last = false, .rows = {}}) {}
-
-  void add(LogEntry::Table table, std::string_view key, std::string_view value) {
-    if (rows_ == part().rows.size()) part().rows.emplace_back();
-    LogEntry& row = part().rows[rows_++];
-    row.table = table;
-    row.key = key;
-    row.value = value;
-    bytes_ += OriginLog::size_of(row);
-    if (rows_ == Replicator::rows_per_part_max || bytes_ >= append_bytes_max) end_part();
-  }
-  std::vector<std::string> finish() {
-    part().last = true;
-    end_part();
-    return std::move(encoded_);
-  }
-
- private:
-  wire::SnapshotPart& part() { return *get_if<wire::SnapshotPart>(&frame_); }
-  void end_part() {
-    part().rows.resize(std::exchange(rows_, 0));
-    encoded_.push_back(wire::encode(frame_));
-    part().first = false;
-    bytes_ = 0;
-  }
-
-  wire::Frame frame_;
-  std::size_t rows_ = 0;
-  std::size_t bytes_ = 0;
-  std::vector<std::string> encoded_;
-};
-
 }  // namespace
 
 Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::size_t log_entries_max,
@@ -99,10 +61,7 @@ Replicator::Replicator(std::uint64_t incarnation, std::uint32_t own_slots, std::
       logger_(log) {}
 
 void Replicator::send(const std::string& node, const wire::Frame& frame) {
-  send_encoded(node, wire::encode(frame));
-}
-
-void Replicator::send_encoded(const std::string& node, std::string bytes) {
+  std::string bytes = wire::encode(frame);
   bytes_sent_ += bytes.size();
   ports_.send(node, std::move(bytes));
 }
@@ -124,6 +83,7 @@ void Replicator::count(wire::TableSums& sums, LogEntry::Table table, RowChange c
 
 std::uint64_t Replicator::append(const LogEntry& entry, RowChange change) {
   count(own_sums_, entry.table, change);
+  if (next_snapshot_) next_snapshot_->note(entry);
   return log_.append(entry);
 }
 
@@ -361,58 +321,75 @@ void Replicator::handle(const std::string& node, const wire::Digest& frame) {
 
 // ---------------------------------------------------------------- sending our log
 
-void Replicator::handle(const std::string& node, const wire::SyncRequest& frame) {
+void Replicator::handle(const std::string& node, const wire::SyncRequest& frame,
+                        std::function<void()> log_begins) {
   Peer* peer = find_up(node);
   if (peer == nullptr) return;
   Outgoing& out = peer->out;
-  const auto reusable = std::exchange(out.parts, nullptr);  // by start_snapshot()
+  const auto reusable = std::exchange(out.snapshot, nullptr);  // by start_snapshot()
   out.parts_in_flight = 0;
   out.goal = log_.last();
-  if (frame.incarnation == incarnation_ && log_.holds_after(frame.seq)) {
+  // A repeated request does not say that the replica is damaged, as the first one may have.
+  if (!out.awaits_snapshot && frame.incarnation == incarnation_ && log_.holds_after(frame.seq)) {
     out.streaming = true;
     out.sent = frame.seq;
     out.acknowledged = frame.seq;
     // Even with nothing to send, the peer needs confirmation that it is up to date.
     if (out.sent == log_.last()) send(node, wire::Append{incarnation_, out.sent + 1, {}});
-    return;
+    return log_begins();
   }
+  out.log_begins = std::move(log_begins);
   start_snapshot(node, *peer);
 }
 
-/// A node that starts is asked by all peers at once, and each encoding scans the tables.
-Replicator::SnapshotParts Replicator::current_snapshot() {
-  if (SnapshotParts shared = last_snapshot_.lock(); shared && last_snapshot_seq_ == log_.last())
-    return shared;
-  SnapshotEncoder encoder(incarnation_, log_.last());
+/// A node that starts is asked by all peers at once, so they share a snapshot.
+void Replicator::start_snapshot(const std::string& node, Peer& peer) {
+  peer.out.streaming = false;
+  if (auto recent = last_snapshot_.lock(); recent && last_snapshot_seq_ == log_.last())
+    return send_snapshot(node, peer, std::move(recent));
+  peer.out.awaits_snapshot = true;
+  if (next_snapshot_) return;
+  next_snapshot_ = std::make_shared<Snapshot>();
   for (const auto& [id, table] : tables_) {
-    // A scan visits the rows of all owners.
-    if (wire::sum_of(own_sums_, id).rows == 0) continue;
-    table->for_each(own_slot, [&, id = id](std::string_view key, std::string_view value, std::uint64_t) {
-      encoder.add(id, key, value);
-    });
+    // A scan passes the rows of all owners.
+    if (wire::sum_of(own_sums_, id).rows != 0) next_snapshot_->add_table(id, *table);
   }
-  SnapshotParts parts = std::make_shared<const std::vector<std::string>>(encoder.finish());
-  last_snapshot_ = parts;
-  last_snapshot_seq_ = log_.last();
-  return parts;
+  continue_snapshot();
 }
 
-void Replicator::start_snapshot(const std::string& node, Peer& peer) {
+void Replicator::continue_snapshot() {
+  if (std::ranges::none_of(peers_, [](const auto& item) { return item.second.out.awaits_snapshot; }))
+    return next_snapshot_.reset();
+  if (Budget budget(Budget::scan_slice); !next_snapshot_->advance(budget)) return;
+  const std::shared_ptr<const Snapshot> snapshot = std::exchange(next_snapshot_, nullptr);
+  last_snapshot_ = snapshot;
+  last_snapshot_seq_ = log_.last();
+  for (auto& [node, peer] : peers_) {
+    if (peer.out.awaits_snapshot) send_snapshot(node, peer, snapshot);
+  }
+}
+
+void Replicator::send_snapshot(const std::string& node, Peer& peer,
+                               std::shared_ptr<const Snapshot> snapshot) {
   Outgoing& out = peer.out;
-  out.streaming = false;
+  out.awaits_snapshot = false;
   out.snapshot_seq = log_.last();
-  out.parts = current_snapshot();
+  out.snapshot = std::move(snapshot);
   out.parts_sent = 0;
   send_parts(node, peer);
+  if (out.log_begins) std::exchange(out.log_begins, nullptr)();
 }
 
 void Replicator::send_parts(const std::string& node, Peer& peer) {
   Outgoing& out = peer.out;
-  while (out.parts && out.parts_in_flight < parts_in_flight_max) {
-    send_encoded(node, (*out.parts)[out.parts_sent++]);
+  while (out.snapshot && out.parts_in_flight < parts_in_flight_max) {
+    const std::size_t index = out.parts_sent++;
+    const bool is_last = out.parts_sent == out.snapshot->parts();
+    send(node,
+         wire::SnapshotPart{incarnation_, out.snapshot_seq, index == 0, is_last, out.snapshot->part(index)});
     ++out.parts_in_flight;
-    if (out.parts_sent < out.parts->size()) continue;
-    out.parts.reset();
+    if (!is_last) continue;
+    out.snapshot.reset();
     // Entries that came while the snapshot streamed follow it, if the log still has them.
     out.parts_in_flight = 0;
     if (!log_.holds_after(out.snapshot_seq)) return start_snapshot(node, peer);
@@ -463,16 +440,18 @@ wire::OwnerState Replicator::position_of(const std::string& node) const {
   return {.incarnation = it->second.in.incarnation, .seq = it->second.in.applied};
 }
 
-std::map<Slot, wire::TableSums> Replicator::count_rows() const {
-  std::map<Slot, wire::TableSums> result;
+Cursor<Replicator::TableRow> Replicator::scan() const {
+  std::vector<Cursor<TableRow>> parts;
   for (const auto& [table_id, table] : tables_) {
-    table->for_each_owner([&, id = table_id](Slot owner, std::uint64_t digest) {
-      wire::TableSum& sum = result[owner][id];
-      ++sum.rows;
-      sum.digest ^= digest;
-    });
+    parts.push_back(transformed<TableRow>(
+        table->scan({}), [id = table_id](const OwnedRow& row) { return TableRow(id, row); }));
   }
-  return result;
+  return chained(std::move(parts));
+}
+
+wire::TableSums Replicator::sums_of(const std::string& node) const {
+  const auto it = peers_.find(node);
+  return it == peers_.end() ? wire::TableSums() : it->second.in.sums;
 }
 
 void Replicator::fetch_anew(const std::string& node) {
@@ -490,8 +469,9 @@ bool Replicator::end_of_turn() {
     routes_changed_ = false;
     routes_.commit();
   }
+  if (next_snapshot_) continue_snapshot();
   send_entries();
-  bool again = false;
+  bool again = next_snapshot_ != nullptr;
   for (auto& [node, peer] : peers_) {
     if (!peer.up) continue;
     Incoming& in = peer.in;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include <functional>
 #include "base/log.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/clocks.hpp"
@@ -19,6 +20,7 @@
 #include "cluster/replication/client_rows.hpp"
 #include "cluster/replication/owned_rows.hpp"
 #include "cluster/replication/owned_tables.hpp"
+#include "cluster/replication/snapshot.hpp"
 #include "cluster/routing/routes.hpp"
 
 namespace meshmq::cluster {
@@ -29,7 +31,7 @@ namespace meshmq::cluster {
 /// `parts_in_flight_max` parts per snapshot.
 class Replicator {
  public:
-  static constexpr std::size_t rows_per_part_max = 2000;
+  static constexpr std::size_t rows_per_part_max = Snapshot::part_rows_max;
   static constexpr unsigned parts_in_flight_max = 4;
   static constexpr Duration digest_interval = std::chrono::seconds(10);
   static constexpr Duration sync_wait = std::chrono::seconds(5);
@@ -76,7 +78,8 @@ class Replicator {
   /// True if this node has all rows of `node`, and `node` has all that were ours when it last came up.
   bool in_sync_with(const std::string& node) const;
 
-  void handle(const std::string& node, const wire::SyncRequest& frame);
+  /// Calls `log_begins` at the point from which the peer gets every entry: later, if a snapshot takes time.
+  void handle(const std::string& node, const wire::SyncRequest& frame, std::function<void()> log_begins);
   void handle(const std::string& node, const wire::Append& frame);
   void handle(const std::string& node, const wire::SnapshotPart& frame);
   void handle(const std::string& node, const wire::SnapshotAck& frame);
@@ -84,16 +87,20 @@ class Replicator {
   void handle(const std::string& node, const wire::Digest& frame);
 
   /// Commits the routes if any changed, then sends new entries. An acknowledgement is sent one turn after its
-  /// commit, so that rows written without knowledge of the routes precede it. Returns true if one is pending:
-  /// call again after the pending events are handled.
+  /// commit, so that rows written without knowledge of the routes precede it. Returns true if one is pending,
+  /// or a snapshot is being made: call again after the pending events are handled.
   [[nodiscard]] bool end_of_turn();
   void tick(Now now);
 
   // --- verification
   /// This node's position in a peer's log, without checksums.
   wire::OwnerState position_of(const std::string& node) const;
-  /// Counts all rows, by owner.
-  std::map<Slot, wire::TableSums> count_rows() const;
+  /// The rows of all tables and owners.
+  using TableRow = std::pair<LogEntry::Table, OwnedRow>;
+  Cursor<TableRow> scan() const;
+  /// The checksums that are updated with each change.
+  const wire::TableSums& own_sums() const { return own_sums_; }
+  wire::TableSums sums_of(const std::string& node) const;
   /// Distrusts the local replica of this peer's rows, and fetches them again.
   void fetch_anew(const std::string& node);
 
@@ -107,7 +114,6 @@ class Replicator {
   std::uint64_t shared_rows_changed() const { return shared_rows_changed_; }
 
  private:
-  using SnapshotParts = std::shared_ptr<const std::vector<std::string>>;
   /// Our position in a peer's log.
   struct Incoming {
     std::uint64_t incarnation = 0;
@@ -129,7 +135,9 @@ class Replicator {
     std::uint64_t given_up = 0;  ///< the entry for which a wait timed out
     std::uint64_t goal = 0;      ///< last() at the time of its request
     std::uint64_t snapshot_seq = 0;
-    SnapshotParts parts;  ///< encoded; set while a snapshot streams out
+    bool awaits_snapshot = false;
+    std::function<void()> log_begins{};
+    std::shared_ptr<const Snapshot> snapshot;  ///< set while it streams out
     std::size_t parts_sent = 0;
     unsigned parts_in_flight = 0;
   };
@@ -141,12 +149,13 @@ class Replicator {
   };
 
   void send(const std::string& node, const wire::Frame& frame);
-  void send_encoded(const std::string& node, std::string bytes);
+
   void prefetch_routes(std::span<const LogEntry> rows) const;
   void request_sync(const std::string& node, Peer& peer, std::uint64_t incarnation);
   void apply(Peer& peer, const std::string& node, const LogEntry& entry);
   void count(wire::TableSums& sums, LogEntry::Table table, RowChange change);
-  SnapshotParts current_snapshot();
+  void continue_snapshot();
+  void send_snapshot(const std::string& node, Peer& peer, std::shared_ptr<const Snapshot> snapshot);
   void start_snapshot(const std::string& node, Peer& peer);
   void send_parts(const std::string& node, Peer& peer);
   void finish_snapshot(const std::string& node, Peer& peer);
@@ -168,7 +177,8 @@ class Replicator {
   ClusterPorts& ports_;
   Logger logger_;
   std::map<std::string, Peer> peers_;
-  SnapshotParts::weak_type last_snapshot_;
+  std::shared_ptr<Snapshot> next_snapshot_;  ///< set while it is being made
+  std::weak_ptr<const Snapshot> last_snapshot_;
   std::uint64_t last_snapshot_seq_ = 0;
   bool routes_changed_ = false;
   wire::TableSums own_sums_;

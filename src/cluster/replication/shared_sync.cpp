@@ -47,6 +47,7 @@ void SharedSync::peer_up(const std::string& node, bool hears, ClusterId cluster)
 
 void SharedSync::peer_down(const std::string& node) {
   peers_.erase(node);
+  cancel_pull(node);
   if (pulling_from_ == node) pulling_from_.clear();
 }
 
@@ -264,18 +265,38 @@ void SharedSync::pull_next(Now now) {
 
 void SharedSync::handle(const std::string& node, const wire::SharedRequest& frame) {
   if (!peers_.contains(node)) return;
+  cancel_pull(node);
+  send_part({node, frame.buckets});
+}
+
+void SharedSync::cancel_pull(const std::string& node) {
+  std::erase_if(pulls_, [&](const Pull& pull) { return pull.node == node; });
+}
+
+/// A row that changes behind the scan reaches the peer through its writer's log. Empty parts are sent too,
+/// because they extend the peer's timeout.
+void SharedSync::send_part(Pull pull) {
   wire::SharedPart part;
   std::size_t bytes = 0;
-  rows_.for_each(frame.buckets, [&](std::string_view key, RowStamp stamp, std::string_view value) {
+  Budget budget(Budget::scan_slice);
+  const auto take = [&](std::string_view key, RowStamp stamp, std::string_view value) {
     part.rows.push_back({std::string(key), stamp, std::string(value)});
     bytes += key.size() + value.size();
-    if (bytes < part_bytes_max) return;
-    ports_.send(node, wire::encode(part));
-    part.rows.clear();
-    bytes = 0;
-  });
-  part.last = true;
-  ports_.send(node, wire::encode(part));
+    bytes < part_bytes_max ? budget.spend(Budget::heavy_row) : budget.exhaust();
+  };
+  part.last = rows_.scan_buckets(pull.buckets, pull.next, budget, take);
+  ports_.send(pull.node, wire::encode(part));
+  if (!part.last) pulls_.push_back(std::move(pull));
+}
+
+bool SharedSync::end_of_turn() {
+  const auto ready =
+      std::ranges::find_if(pulls_, [this](const Pull& pull) { return !ports_.is_congested(pull.node); });
+  if (ready == pulls_.end()) return false;
+  Pull pull = std::move(*ready);
+  pulls_.erase(ready);
+  send_part(std::move(pull));
+  return !pulls_.empty();
 }
 
 void SharedSync::handle(const std::string& node, const wire::SharedPart& frame, Now now) {
@@ -312,20 +333,22 @@ void SharedSync::compare_anew() {
   }
 }
 
-void SharedSync::count(wire::VerifyReply& reply) const {
+bool SharedSync::count(wire::VerifyReply& reply, std::string& next, Budget& budget) const {
   const std::uint64_t early_tombstones = early_tombstones_since();
-  auto& rows = reply.rows.emplace();
+  auto& rows = reply.rows ? *reply.rows : reply.rows.emplace();
   const auto add = [](wire::TableSum& sum, std::uint64_t digest) {
     ++sum.rows;
     sum.digest ^= digest;
   };
-  rows_.for_each(BucketSet().set(), [&](std::string_view key, RowStamp stamp, std::string_view value) {
+  const auto take = [&](std::string_view key, RowStamp stamp, std::string_view value) {
+    budget.spend(1, value.size());
     if (key.empty()) return;
     const auto table = static_cast<std::uint8_t>(key[0]);
     const std::uint64_t digest = row_digest(key, stamp);
     if (!value.empty()) add(rows[table], digest);
     if (!value.empty() || stamp.time > early_tombstones) add(reply.shared[table], digest);
-  });
+  };
+  return rows_.scan_buckets(BucketSet().set(), next, budget, take);
 }
 
 void SharedSync::tick(Now now) {

@@ -68,10 +68,13 @@ class SharedSync final : public Deletions {
   void handle(const std::string& node, const wire::SharedRequest& frame);
   void handle(const std::string& node, const wire::SharedPart& frame, Now now);
   void tick(Now now);
+  /// Sends one more part to a peer that pulls. True: call again without waiting for an event.
+  [[nodiscard]] bool end_of_turn();
   /// Sends the checksums, together with this node's time.
   void announce_to_all();
   /// Fills in the row counts and checksums of a VerifyReply, by the first byte of the keys.
-  void count(wire::VerifyReply& reply) const;
+  /// One slice, as SharedRows::scan_buckets().
+  bool count(wire::VerifyReply& reply, std::string& next, Budget& budget) const;
   /// The number of newer rows received from peers.
   std::uint64_t rows_changed() const { return rows_changed_; }
 
@@ -87,6 +90,12 @@ class SharedSync final : public Deletions {
   void restore(std::string_view image);
 
  private:
+  /// A peer's request that is being answered.
+  struct Pull {
+    std::string node;
+    BucketSet buckets;
+    std::string next{};
+  };
   struct Peer {
     bool hears = false;
     std::optional<BucketDigests> theirs;  ///< the peer's last checksums
@@ -110,6 +119,8 @@ class SharedSync final : public Deletions {
   BucketDigests sums_for(const Peer& peer) const;
   void request(const std::string& node, const BucketSet& wanted, Now now);
   void pull_next(Now now);
+  void send_part(Pull pull);
+  void cancel_pull(const std::string& node);
   void listen(const std::string& node, Peer& peer, const wire::SharedDigest& frame,
               const BucketDigests& ours);
   void agree(Peer& peer, const BucketSet& buckets);
@@ -132,6 +143,7 @@ class SharedSync final : public Deletions {
   std::optional<VersionVector> common_;         ///< what all members have seen; nullopt: there are no others
   bool settling_early_ = false;
   bool early_settled_ = false;
+  std::vector<Pull> pulls_;  ///< in the order of their turns
   std::string pulling_from_;
   BucketSet pulling_;
   TimePoint pull_deadline_{};

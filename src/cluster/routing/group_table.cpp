@@ -5,6 +5,18 @@
 
 namespace meshmq::cluster {
 
+void GroupTable::count(const Group& group, bool add) {
+  if (group.slots.empty()) return;
+  std::vector<Slot> slots;
+  slots.reserve(group.slots.size());
+  for (const GroupSlot& member : group.slots) slots.push_back(member.slot);
+  if (add) {
+    ++counts_[slots];
+  } else if (--counts_[slots] == 0) {
+    counts_.erase(slots);
+  }
+}
+
 void GroupTable::set_slot(Group& group, const GroupSlot& slot) {
   std::erase_if(group.slots, [&](const GroupSlot& s) { return s.slot == slot.slot; });
   if (slot.weight.total == 0) return;
@@ -27,7 +39,9 @@ GroupListId GroupTable::set(GroupListId id, std::string_view name, const GroupSl
   List& list = lists_[id];
   auto it = std::find_if(list.begin(), list.end(), [&](const Group& g) { return g.name == name; });
   if (it == list.end()) it = list.insert(list.end(), Group{std::string(name), {}});
+  count(*it, /*add=*/false);
   set_slot(*it, slot);
+  count(*it, /*add=*/true);
   if (it->slots.empty()) list.erase(it);
   if (!list.empty()) return id;
   free_.push_back(id);

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include <map>
 #include "cluster/routing/route_match.hpp"
 
 namespace meshmq::cluster {
@@ -18,6 +19,12 @@ using GroupListId = std::uint32_t;
 /// has a group, and a group while it has a destination. Thread rule: as the route table that owns it.
 class GroupTable {
  public:
+  struct Group {
+    std::string name;
+    std::vector<GroupSlot> slots;  ///< by rank, then slot
+  };
+
+  const std::vector<Group>& groups_of(GroupListId list) const { return lists_[list]; }
   /// Sets the group's member counts for `slot.slot`; a total of 0 removes them. Returns the list's new id.
   GroupListId set(GroupListId list, std::string_view name, const GroupSlot& slot);
   /// The group's entry for a slot; nullptr if there is none.
@@ -28,6 +35,8 @@ class GroupTable {
   /// Appends one named group, with its live destinations. Returns whether it exists.
   bool match(GroupListId list, std::string_view name, const SlotSet& live, RouteMatch& out) const;
 
+  /// The number of groups for each distinct list of destinations.
+  const std::map<std::vector<Slot>, std::size_t>& counts() const { return counts_; }
   /// visit(name, GroupSlot) for every destination of every group.
   template <class Visit>
   void for_each(Visit&& visit) const {
@@ -39,17 +48,15 @@ class GroupTable {
   }
 
  private:
-  struct Group {
-    std::string name;
-    std::vector<GroupSlot> slots;  ///< by rank, then slot
-  };
   using List = std::vector<Group>;
 
+  void count(const Group& group, bool add);
   static void set_slot(Group& group, const GroupSlot& slot);
   static void append(const Group& group, const SlotSet& live, RouteMatch& out);
 
   std::vector<List> lists_{1};
   std::vector<GroupListId> free_;
+  std::map<std::vector<Slot>, std::size_t> counts_;
 };
 
 }  // namespace meshmq::cluster

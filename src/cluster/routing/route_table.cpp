@@ -116,6 +116,20 @@ void RouteTable::for_each(const std::function<void(std::string_view, const SlotS
   filters_.for_each(take);
 }
 
+bool RouteTable::scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>::Visit& visit) const {
+  const auto take = [&](std::string_view filter, const Row& row) {
+    visit({filter, sets_.get(row.slots), groups_.groups_of(row.groups)});
+  };
+  const auto packed = [&](std::string_view filter, std::string_view value) { take(filter, unpack(value)); };
+  return topics_.scan(at.topics, budget, packed) && common_filters_.scan(at.common_filters, budget, packed) &&
+         filters_.scan(at.filters, budget, take);
+}
+
+RouteRow RouteTable::find(std::string_view filter) const {
+  const Row row = row_of(filter);
+  return {filter, sets_.get(row.slots), groups_.groups_of(row.groups)};
+}
+
 void RouteTable::for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const {
   std::vector<SlotSet> internal;
   internal.reserve(internal_.size());
@@ -123,6 +137,11 @@ void RouteTable::for_each_set(const std::function<void(const SlotSet&, std::size
   sets_.for_each([&](const SlotSet& slots, std::size_t filters) {
     visit(slots, filters - static_cast<std::size_t>(std::ranges::count(internal, slots)));
   });
+  for (const auto& [destinations, groups] : groups_.counts()) {
+    SlotSet slots;
+    for (const Slot slot : destinations) slots.insert(slot);
+    visit(slots, groups);
+  }
 }
 
 SlotSet RouteTable::slots_of(std::string_view filter) const {

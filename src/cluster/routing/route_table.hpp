@@ -32,6 +32,8 @@ class RouteTable final : public RouteReader, public RouteWriter {
   bool add(std::string_view filter, Slot slot) override;
   bool remove(std::string_view filter, Slot slot) override;
   void for_each(const std::function<void(std::string_view, const SlotSet&)>& visit) const override;
+  bool scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>::Visit& visit) const override;
+  RouteRow find(std::string_view filter) const override;
   void for_each_set(const std::function<void(const SlotSet&, std::size_t)>& visit) const override;
   SlotSet slots_of(std::string_view filter) const override;
   bool set_group(std::string_view group, const GroupSlot& slot) override;

@@ -6,6 +6,9 @@
 #include <span>
 #include <string_view>
 
+#include "base/cursor.hpp"
+#include "base/packed_map.hpp"
+#include "cluster/routing/group_table.hpp"
 #include "cluster/routing/route_match.hpp"
 #include "cluster/routing/slot.hpp"
 
@@ -26,6 +29,20 @@ class RouteReader {
   virtual bool match_group(std::string_view group, RouteMatch& out) const = 0;
 };
 
+/// A filter with its destinations, live or not. Valid until the table changes.
+struct RouteRow {
+  std::string_view filter;
+  const SlotSet& slots;
+  std::span<const GroupTable::Group> groups;
+};
+
+/// Where a scan continues. It is valid in every table with the same seed and history.
+struct RoutePosition {
+  PackedMap::Position topics;
+  PackedMap::Position common_filters;
+  std::size_t filters = 0;
+};
+
 /// Write side, used by the control thread only. Changes are seen by readers after commit(), all at once.
 class RouteWriter {
  public:
@@ -36,7 +53,16 @@ class RouteWriter {
   /// Every filter with all its slots, live or not, uncommitted changes included. No order is promised.
   virtual void for_each(
       const std::function<void(std::string_view filter, const SlotSet& slots)>& visit) const = 0;
+  /// Every filter that has slots or groups, in slices and in no order.
+  Cursor<RouteRow> rows() const {
+    return {[this, at = RoutePosition()](Budget& budget, const Cursor<RouteRow>::Visit& visit) mutable {
+      return scan(at, budget, visit);
+    }};
+  }
+  virtual bool scan(RoutePosition& at, Budget& budget, const Cursor<RouteRow>::Visit& visit) const = 0;
+  virtual RouteRow find(std::string_view filter) const = 0;
   /// Every distinct set of slots with the number of filters that have it: a handful for millions of routes.
+  /// The same follows for groups.
   /// The broker's internal topics, which begin with `$` and NUL, are not counted.
   virtual void for_each_set(
       const std::function<void(const SlotSet& slots, std::size_t filters)>& visit) const = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <map>
 #include "config/schema/assign.hpp"
 #include "config/schema/expanded_table.hpp"
 
@@ -434,9 +435,22 @@ std::span<const Key> keys() {
 }
 
 const Key* find_key(std::string_view key) {
-  const auto it =
-      std::find_if(keys().begin(), keys().end(), [&](const Key& row) { return matches(row.key, key); });
-  return it == keys().end() ? nullptr : &*it;
+  const auto last_level = [](std::string_view name) { return name.substr(name.rfind('.') + 1); };
+  // Listing the settings looks every key up several times.
+  static const auto by_last_level = [&] {
+    std::map<std::string_view, std::vector<const Key*>> index;
+    for (const Key& row : keys()) index[row.key.ends_with('*') ? "*" : last_level(row.key)].push_back(&row);
+    return index;
+  }();
+  const Key* first = nullptr;
+  for (const std::string_view level : {last_level(key), std::string_view("*")}) {
+    const auto rows = by_last_level.find(level);
+    if (rows == by_last_level.end()) continue;
+    for (const Key* row : rows->second) {
+      if ((first == nullptr || row < first) && matches(row->key, key)) first = row;
+    }
+  }
+  return first;
 }
 
 std::vector<std::string> expand(std::string_view pattern) {

@@ -73,6 +73,11 @@ class SharedRouteTable final : public cluster::RouteWriter {
   bool add(std::string_view filter, cluster::Slot slot) override;
   bool remove(std::string_view filter, cluster::Slot slot) override;
   void for_each(const std::function<void(std::string_view, const cluster::SlotSet&)>& visit) const override;
+  bool scan(cluster::RoutePosition& at, Budget& budget,
+            const Cursor<cluster::RouteRow>::Visit& visit) const override {
+    return unread().scan(at, budget, visit);
+  }
+  cluster::RouteRow find(std::string_view filter) const override { return unread().find(filter); }
   void for_each_set(const std::function<void(const cluster::SlotSet&, std::size_t)>& visit) const override;
   cluster::SlotSet slots_of(std::string_view filter) const override;
   void match(std::string_view topic, cluster::RouteMatch& out) const override;

@@ -55,9 +55,9 @@ AccessTables::AccessTables(SharedTables& shared, SharedWriter& writer) : writer_
       lost_users_.insert({SubjectKind::username, std::string(key.substr(1))});
   };
   // Each node drops expired bans by itself, without a tombstone.
-  bans_.is_over = [](std::string_view value, WallMillis now) {
+  bans_.expires_at = [](std::string_view value) {
     const auto row = BanRow::decode(value);
-    return row && row->over(now);
+    return row && row->until_s != 0 ? std::optional<WallMillis>(row->until_s * 1000) : std::nullopt;
   };
   bans_.put_forward = [](std::string_view value, WallMillis by) {
     return put_seconds_forward(put_seconds_forward(value, 0, by), 8, by);

@@ -124,7 +124,7 @@ struct QueryReply {
   WorkerIndex worker;
   std::vector<broker::ClientInfo> clients{};
   std::vector<broker::SubscriptionInfo> subscriptions{};
-  std::size_t omitted = 0;  ///< clients or subscriptions beyond Selection::rows_max
+  broker::ListingProgress progress{};  ///< with clients and subscriptions, which come in slices
   broker::Stats stats{};
   broker::Metrics metrics{};
   std::shared_ptr<const WorkerTimes> times{};  ///< with stats

@@ -65,6 +65,8 @@ class ControlPorts : public StorePort {
   virtual void hang_up(const std::string& node) = 0;
   /// Sends one frame, in order. It is dropped silently if the link is gone, which link_down() reports.
   virtual void send(const std::string& node, std::string frame) = 0;
+  /// Whether bulk transfers to this node should wait. If so, end_of_turn() is called when they may go on.
+  virtual bool is_congested(const std::string& /*node*/) { return false; }
   /// That node's workers were heard just now, however silent its control link is.
   virtual bool workers_respond(const std::string& /*node*/) const { return false; }
   /// Tests whether this node can open a link to that one, and closes it. Answered by Control::called_back().

@@ -125,14 +125,15 @@ std::string RetainedStore::in_our_time(std::string_view, std::string_view value,
   return result;
 }
 
-void RetainedStore::for_each(const cluster::BucketSet& buckets, const Visit& visit) const {
+bool RetainedStore::scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                                 const Visit& visit) const {
   std::string value;
-  for (const auto& [topic, row] : messages_) {
-    if (!buckets[cluster::bucket_of(topic)]) continue;
+  return scan_map(messages_, next, budget, [&](const std::string& topic, const Row& row) {
+    if (!buckets[cluster::bucket_of(topic)]) return;
     value.clear();
     if (row.message) row.message->encode(value);
     visit(topic, row.stamp, value);
-  }
+  });
 }
 
 mqtt::MessagePtr RetainedStore::find(std::string_view topic) const {

@@ -66,7 +66,8 @@ class RetainedStore final : public cluster::SharedRows {
     tombstones_.add_to(sums, since);
   }
   std::uint64_t sum() const override { return sum_; }
-  void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
+  bool scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                    const Visit& visit) const override;
   bool holds(std::string_view key) const override { return messages_.find(key) != messages_.end(); }
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;

@@ -56,14 +56,21 @@ std::vector<ClientTable::Holder> ClientTable::holders(ClientKey key) const {
   return result;
 }
 
+Cursor<cluster::ClientRows::Entry> ClientTable::scan() const {
+  return {[this, at = PackedMap::Position()](Budget& budget, const auto& visit) mutable {
+    return holders_.scan(at, budget, [&](std::string_view packed_key, std::string_view rest) {
+      const auto key = take_packed<ClientKey>(packed_key);
+      while (!rest.empty()) {
+        const Holder holder = take_holder(rest);
+        visit({key, holder.slot, holder.row});
+      }
+    });
+  }};
+}
+
 void ClientTable::for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const {
-  holders_.for_each([&](std::string_view packed_key, std::string_view rest) {
-    const auto key = take_packed<ClientKey>(packed_key);
-    while (!rest.empty()) {
-      const Holder holder = take_holder(rest);
-      visit(key, holder.slot, holder.row);
-    }
-  });
+  Budget unlimited(SIZE_MAX);
+  scan().advance(unlimited, [&](const auto& entry) { visit(entry.key, entry.slot, entry.row); });
 }
 
 void ClientTable::for_each(Slot slot, const cluster::ClientRows::Visit& visit) const {

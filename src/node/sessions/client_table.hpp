@@ -41,6 +41,7 @@ class ClientTable {
   std::vector<Holder> holders(ClientKey key) const;
   void for_each(Slot slot, const cluster::ClientRows::Visit& visit) const;
   void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const;
+  Cursor<cluster::ClientRows::Entry> scan() const;
   bool contains(ClientKey key) const { return holder_count(key) > 0; }
   bool is_contested(ClientKey key) const { return holder_count(key) > 1; }
   std::size_t size() const { return size_; }

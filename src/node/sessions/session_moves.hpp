@@ -103,9 +103,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   }
   std::optional<ClientRow> erase(ClientKey key, Slot slot) override { return directory_.erase(key, slot); }
   void for_each(Slot slot, const Visit& visit) const override { directory_.table().for_each(slot, visit); }
-  void for_each_row(const std::function<void(ClientKey, Slot, const ClientRow&)>& visit) const override {
-    directory_.table().for_each_row(visit);
-  }
+  Cursor<Entry> scan() const override { return directory_.table().scan(); }
 
   // --- inspection
   /// For its callbacks.

@@ -4,18 +4,14 @@
 
 namespace meshmq::node {
 
-namespace {
-
-/// Later than the expiry of any row.
-constexpr WallMillis end_of_time = INT64_MAX / 2;
-
-}  // namespace
-
 void LwwRows::count(const Rows::value_type& item) {
   const auto& [key, row] = item;
   const std::uint64_t digest = cluster::row_digest(key, row.stamp);
   sum_ ^= digest;
-  if (!row.value.empty()) digests_[cluster::bucket_of(key)] ^= digest;
+  if (row.value.empty()) return;
+  digests_[cluster::bucket_of(key)] ^= digest;
+  const auto end = expires_at ? expires_at(row.value) : std::nullopt;
+  if (end && expiring_.erase({*end, key}) == 0) expiring_.emplace(*end, key);
 }
 
 bool LwwRows::apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) {
@@ -38,10 +34,11 @@ bool LwwRows::apply(std::string_view key, cluster::RowStamp stamp, std::string_v
   return true;
 }
 
-void LwwRows::for_each(const cluster::BucketSet& buckets, const Visit& visit) const {
-  for (const auto& [key, row] : rows_) {
+bool LwwRows::scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                           const Visit& visit) const {
+  return scan_map(rows_, next, budget, [&](const std::string& key, const Row& row) {
     if (buckets[cluster::bucket_of(key)]) visit(key, row.stamp, row.value);
-  }
+  });
 }
 
 const std::string* LwwRows::find(std::string_view key) const {
@@ -74,14 +71,17 @@ Cursor<LwwRows::Entry> LwwRows::scan(std::string prefix) const {
 }
 
 cluster::RowLife LwwRows::life_of(std::string_view, std::string_view value) const {
-  return is_over && is_over(value, end_of_time) ? cluster::RowLife::ending : cluster::RowLife::lasting;
+  return expires_at && expires_at(value) ? cluster::RowLife::ending : cluster::RowLife::lasting;
 }
 
 void LwwRows::clock_stepped(WallMillis by, const Visit& changed) {
   if (!put_forward) return;
-  for (auto& [key, row] : rows_) {
+  for (auto& item : rows_) {
+    auto& [key, row] = item;
     if (row.value.empty()) continue;
+    count(item);
     row.value = put_forward(row.value, by);
+    count(item);
     if (on_change) on_change(key, row.value);
     changed(key, row.stamp, row.value);
   }
@@ -94,15 +94,15 @@ void LwwRows::expire(WallMillis now, cluster::Deletions& deletions, const Forgot
     forgotten(key);
     rows_.erase(it);
   });
-  if (!is_over) return;
-  std::erase_if(rows_, [&](const auto& item) {
-    if (item.second.value.empty() || !is_over(item.second.value, now)) return false;
-    count(item);
-    --live_[first_byte(item.first)];
-    if (on_change) on_change(item.first, {});
-    forgotten(item.first);
-    return true;
-  });
+  for (std::size_t n = 0; n < Tombstones::sweep_max && !expiring_.empty() && expiring_.begin()->first <= now;
+       ++n) {
+    const auto it = rows_.find(expiring_.begin()->second);
+    count(*it);
+    --live_[first_byte(it->first)];
+    if (on_change) on_change(it->first, {});
+    forgotten(it->first);
+    rows_.erase(it);
+  }
 }
 
 std::string put_seconds_forward(std::string_view value, std::size_t place, WallMillis by) {

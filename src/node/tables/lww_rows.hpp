@@ -10,6 +10,8 @@
 #include <string_view>
 #include <utility>
 
+#include <optional>
+#include <set>
 #include "base/cursor.hpp"
 #include "base/time.hpp"
 #include "cluster/contract/shared_rows.hpp"
@@ -27,9 +29,8 @@ class LwwRows final : public cluster::SharedRows {
   /// Called before one value is replaced with another; neither is empty.
   std::function<void(std::string_view key, std::string_view before, std::string_view after)> on_replace;
 
-  /// Whether a row has expired. Every node then drops it, without a tombstone.
-  std::function<bool(std::string_view value, WallMillis now)> is_over;
-
+  /// When a row expires, if ever. Every node then drops it, without a tombstone. Set it before the first row.
+  std::function<std::optional<WallMillis>(std::string_view value)> expires_at;
   /// Returns the value with its times moved forward; for tables whose rows contain times.
   std::function<std::string(std::string_view value, WallMillis by)> put_forward;
 
@@ -39,7 +40,8 @@ class LwwRows final : public cluster::SharedRows {
     tombstones_.add_to(sums, since);
   }
   std::uint64_t sum() const override { return sum_; }
-  void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
+  bool scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                    const Visit& visit) const override;
   bool holds(std::string_view key) const override { return rows_.find(key) != rows_.end(); }
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view, std::string_view value, WallMillis ahead) const override {
@@ -66,7 +68,7 @@ class LwwRows final : public cluster::SharedRows {
     std::string value;
   };
   using Rows = std::map<std::string, Row, std::less<>>;
-  /// Toggles the row in the digests.
+  /// Toggles the row in the digests and in `expiring_`.
   void count(const Rows::value_type& item);
   static std::size_t first_byte(std::string_view key) {
     return key.empty() ? 0 : static_cast<unsigned char>(key[0]);
@@ -75,6 +77,7 @@ class LwwRows final : public cluster::SharedRows {
   Rows rows_;
   std::array<std::uint32_t, 256> live_{};  ///< by the first byte of the key
   Tombstones tombstones_;
+  std::set<std::pair<WallMillis, std::string_view>> expiring_;  ///< the keys are those of rows_
   cluster::BucketDigests digests_{};
   std::uint64_t sum_ = 0;
 };

@@ -89,7 +89,9 @@ TEST(LwwRows, MomentsArePutForward) {
 
 TEST(LwwRows, RowsThatHaveOutlivedThemselvesAreForgotten) {
   LwwRows rows;
-  rows.is_over = [](std::string_view value, WallMillis now) { return value == "short" && now >= 50; };
+  rows.expires_at = [](std::string_view value) {
+    return value == "short" ? std::optional<WallMillis>(50) : std::nullopt;
+  };
   std::string told;
   rows.apply("a", {1, 1}, "short");
   rows.apply("b", {1, 1}, "long");

@@ -34,10 +34,21 @@ cluster::RowChange PlainRows::apply(cluster::RowOwner owner, bool add, std::stri
   return {.rows = is_new ? 1 : 0, .digest = before ^ digest_of(key, value)};
 }
 
-void PlainRows::for_each_owner(const std::function<void(Slot, std::uint64_t)>& visit) const {
-  for (const auto& [owner, rows] : rows_) {
-    for (const auto& [key, value] : rows) visit(owner, digest_of(key, value));
+Cursor<cluster::OwnedRow> PlainRows::scan(std::optional<Slot> owner) const {
+  std::vector<Cursor<cluster::OwnedRow>> parts;
+  for (const auto& item : rows_) {
+    if (owner && item.first != *owner) continue;
+    parts.push_back(
+        {[this, slot = item.first, next = std::string()](Budget& budget, const auto& visit) mutable {
+          const auto take = [&](const std::string& key, const std::string& value) {
+            budget.spend(1, value.size());
+            visit({slot, key, value, digest_of(key, value)});
+          };
+          const Rows* rows = of(slot);
+          return rows == nullptr || scan_map(*rows, next, budget, take);
+        }});
   }
+  return chained(std::move(parts));
 }
 
 void PlainRows::for_each(Slot owner, const Visit& visit) const {

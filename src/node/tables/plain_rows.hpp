@@ -6,7 +6,6 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "base/hash.hpp"
 #include "cluster/replication/owned_rows.hpp"
@@ -18,7 +17,8 @@ using cluster::Slot;
 /// Keys and values are stored as received. Thread rule: the control thread.
 class PlainRows final : public cluster::OwnedRows {
  public:
-  using Rows = std::unordered_map<std::string, std::string, StringHash, std::equal_to<>>;
+  /// Ordered, so that a scan can resume and growth never rehashes.
+  using Rows = std::map<std::string, std::string, std::less<>>;
 
   /// Called after a row has been added or its value has changed.
   std::function<void(Slot owner, std::string_view key, std::string_view value)> on_set;
@@ -27,7 +27,7 @@ class PlainRows final : public cluster::OwnedRows {
 
   cluster::RowChange apply(cluster::RowOwner owner, bool add, std::string_view key,
                            std::string_view value) override;
-  void for_each_owner(const std::function<void(Slot owner, std::uint64_t digest)>& visit) const override;
+  Cursor<cluster::OwnedRow> scan(std::optional<Slot> owner) const override;
   void for_each(Slot owner, const Visit& visit) const override;
 
   /// nullptr if there are none.

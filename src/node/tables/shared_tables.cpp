@@ -70,16 +70,22 @@ std::string SharedTables::in_our_time(std::string_view key, std::string_view val
   return rows == nullptr ? std::string(value) : rows->in_our_time(key.substr(1), value, ahead);
 }
 
-void SharedTables::for_each(const cluster::BucketSet& buckets, const Visit& visit) const {
+bool SharedTables::scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                                const Visit& visit) const {
+  std::map<std::uint8_t, const cluster::SharedRows*> all(tables_.begin(), tables_.end());
+  for (const auto& [id, rows] : unknown_) all.emplace(id, &rows);
+  std::string inner = next.empty() ? std::string() : next.substr(1);
   std::string prefixed;
-  const auto visit_table = [&](std::uint8_t id, const cluster::SharedRows& rows) {
-    rows.for_each(buckets, [&](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
-      prefixed.assign(1, static_cast<char>(id)).append(key);
-      visit(prefixed, stamp, value);
-    });
-  };
-  for (const auto& [id, rows] : tables_) visit_table(id, *rows);
-  for (const auto& [id, rows] : unknown_) visit_table(id, rows);
+  for (auto it = all.lower_bound(next.empty() ? 0 : static_cast<std::uint8_t>(next[0])); it != all.end();
+       ++it, inner.clear()) {
+    const auto take = [&](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
+      visit(prefixed.assign(1, static_cast<char>(it->first)).append(key), stamp, value);
+    };
+    if (it->second->scan_buckets(buckets, inner, budget, take)) continue;
+    next = key_of(static_cast<SharedTable>(it->first), inner);
+    return false;
+  }
+  return true;
 }
 
 void SharedTables::clock_stepped(WallMillis by, const Visit& changed) {

@@ -35,7 +35,8 @@ class SharedTables final : public cluster::SharedRows {
   const cluster::BucketDigests& digests() const override;
   void add_tombstones(cluster::BucketDigests& sums, std::uint64_t since) const override;
   std::uint64_t sum() const override;
-  void for_each(const cluster::BucketSet& buckets, const Visit& visit) const override;
+  bool scan_buckets(const cluster::BucketSet& buckets, std::string& next, Budget& budget,
+                    const Visit& visit) const override;
   bool holds(std::string_view key) const override;
   cluster::RowLife life_of(std::string_view key, std::string_view value) const override;
   std::string in_our_time(std::string_view key, std::string_view value, WallMillis ahead) const override;

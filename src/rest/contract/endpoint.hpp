@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/context/caller.hpp"
 #include "base/json.hpp"
 #include "base/time.hpp"
 #include "http/message.hpp"
@@ -116,6 +117,7 @@ struct Call {
   bool v5 = false;
   std::string_view body_text{};    ///< valid only until the handler returns
   http::BodyStream body_stream{};  ///< replaces a large body; see Endpoint::streams_body
+  admin::CallerGone caller_gone{};
 
   /// Empty if it is not given.
   std::string_view get(std::string_view name) const {

@@ -54,6 +54,7 @@ std::string encode(const Report& report) {
   w.varint(report.total);
   w.varint(report.rows.size());
   for (const std::string& row : report.rows) w.bytes32(row);
+  if (report.skipped != 0) w.varint(report.skipped);
   return bytes;
 }
 
@@ -81,6 +82,7 @@ Result<Report> decode_report(std::string_view bytes) {
   report.total = r.varint();
   const std::uint64_t count = r.varint();
   for (std::uint64_t i = 0; i < count && r.ok(); ++i) report.rows.emplace_back(r.bytes32());
+  if (r.ok() && !r.at_end()) report.skipped = r.varint();
   if (!r.ok()) return fail(Errc::malformed, "malformed response");
   return report;
 }

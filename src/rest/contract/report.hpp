@@ -19,6 +19,7 @@ namespace meshmq::rest {
 struct Question {
   std::string name;
   Params params{};
+  admin::CallerGone caller_gone{};  ///< not sent between nodes
 };
 
 /// Its answer: JSON values. A single value is a list of one.
@@ -27,6 +28,7 @@ struct Report {
   std::string message{};    ///< of a failure
   std::uint64_t total = 0;  ///< values that there are; `rows` may be fewer
   std::vector<std::string> rows{};
+  std::uint64_t skipped = 0;  ///< values before the first of `rows`
 
   static Report one(const Json& value) { return {.total = 1, .rows = {value.text()}}; }
   static Report failure(Code code, std::string message) {

@@ -8,6 +8,7 @@
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/when_committed.hpp"
 #include "admin/context/accounts.hpp"
+#include "admin/context/listing.hpp"
 #include "admin/operations/administrators.hpp"
 #include "node/access/access_admin.hpp"
 #include "rest/contract/body.hpp"
@@ -102,7 +103,18 @@ void finish(const Call& call, const Result<admin::Answer>& answer) {
 ApiServer::ApiServer(admin::Context& context, Settings settings, Logger log)
     : context_(context), settings_(std::move(settings)), log_(log) {}
 
-void ApiServer::handle(const http::Request& request, Now now, http::Respond respond) {
+std::shared_ptr<boost::json::value> ApiServer::parse(const http::Request& request) {
+  if (request.body.empty()) return nullptr;
+  const Found found = find_endpoint(request.method, request.target.substr(0, request.target.find('?')));
+  if (found.endpoint == nullptr || found.endpoint->body.empty() || found.endpoint->body == file_body)
+    return nullptr;
+  boost::system::error_code error;
+  auto value = std::make_shared<boost::json::value>(boost::json::parse(request.body, error));
+  return error ? nullptr : value;
+}
+
+void ApiServer::handle(const http::Request& request, Now now, http::Respond respond,
+                       std::shared_ptr<boost::json::value> parsed) {
   const std::string_view target = request.target;
   const std::size_t mark = std::min(target.find('?'), target.size());
   const std::string_view path = target.substr(0, mark);
@@ -114,11 +126,12 @@ void ApiServer::handle(const http::Request& request, Now now, http::Respond resp
   }
   Call call{.endpoint = found.endpoint,
             .params = found.params,
-            .body = nullptr,
+            .body = std::move(parsed),
             .peer = request.peer,
             .now = now,
             .respond = std::move(respond),
             .v5 = is_v5_path(path)};
+  if (request.abandoned) call.caller_gone = [flag = request.abandoned](Now) { return flag->load(); };
   auto query = parse_query(target.substr(std::min(mark + 1, target.size())));
   if (!query && call.v5) return call.refuse(400, "BAD_REQUEST", "malformed query string");
   if (!query) return call.respond(plain(400, "Bad Request"));
@@ -245,8 +258,10 @@ void ApiServer::run(const http::Request& request, Call call) {
   if (!call.all_rights && !call.endpoint->open_to_viewers()) return call.forbid();
   if (!call.all_rights) {
     call.respond = [&context = context_, respond = std::move(call.respond)](http::Response response) {
-      redact(response, context.configuration);
-      respond(std::move(response));
+      const auto held = std::make_shared<http::Response>(std::move(response));
+      admin::process_rows(context, held->body.size() / Budget::bytes_per_unit,
+                          redaction_of(*held, context.configuration),
+                          [held, respond] { respond(std::move(*held)); });
     };
   }
   if (call.v5) {
@@ -255,7 +270,7 @@ void ApiServer::run(const http::Request& request, Call call) {
   } else if (request.stream) {
     call.body_stream = request.stream;
   } else if (!call.endpoint->body.empty()) {
-    auto body = parse_body(request.body);
+    auto body = call.body ? call.body : parse_body(request.body);
     if (!body) return call.fail(Code::not_json, "Bad Request: " + body.error().message, 400);
     call.body = std::move(*body);
     call.body_text = request.body;
@@ -266,30 +281,31 @@ void ApiServer::run(const http::Request& request, Call call) {
                   respond = std::move(call.respond)](http::Response response) {
     if (!context.has_written_since(count)) return respond(std::move(response));
     if (!needs_commit) return context.when_known(now, [response, respond] { respond(response); });
-    admin::when_committed(context, now,
-                          [response = std::move(response), respond, v5](const Result<void>& committed) {
-                            if (committed || response.status >= 300) return respond(response);
-                            Call refusal{};
-                            refusal.respond = respond;
-                            refusal.v5 = v5;
-                            refusal.fail(Code::unknown, committed.error().message, 503);
-                          });
+    admin::when_committed(
+        context, now, [response = std::move(response), respond, v5](const Result<void>& committed) mutable {
+          if (committed || response.status >= 300) return respond(std::move(response));
+          Call refusal{};
+          refusal.respond = respond;
+          refusal.v5 = v5;
+          refusal.fail(Code::unknown, committed.error().message, 503);
+        });
   };
   call.endpoint->run(*this, call);
 }
 
 void ApiServer::serve(std::string_view question, Now now,
                       const std::function<void(const std::string&)>& done) {
-  const auto decoded = decode_question(question);
+  auto decoded = decode_question(question);
   const Reporter* reporter = decoded ? find_reporter(decoded->name) : nullptr;
   if (reporter == nullptr)
     return done(encode(Report::failure(Code::unknown, "this node does not support the request")));
+  decoded->caller_gone = admin::peer_timeout(now);
   reporter->run(*this, *decoded, now, [done](const Report& report) { done(encode(report)); });
 }
 
 void answer_command(ApiServer& api, const Call& call, const std::string& node,
                     std::vector<std::string> words) {
-  const admin::RemoteCommand command{std::move(words), {.json = true}};
+  const admin::RemoteCommand command{std::move(words), {.json = true, .caller_gone = call.caller_gone}};
   admin::Context& context = api.context();
   if (node != context.name)
     return context.ask_peer(node, command, call.now,

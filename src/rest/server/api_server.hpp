@@ -52,14 +52,17 @@ class ApiServer {
   ApiServer(admin::Context& context, Settings settings, Logger log);
 
   /// `respond` is called once, perhaps before this returns.
-  void handle(const http::Request& request, Now now, http::Respond respond);
+  void handle(const http::Request& request, Now now, http::Respond respond,
+              std::shared_ptr<boost::json::value> parsed = nullptr);
+  /// Parses a JSON body ahead of handle(), on any thread. nullptr: the route takes none, or it is invalid.
+  static std::shared_ptr<boost::json::value> parse(const http::Request& request);
   /// A question of another node; `done` gets the encoded Report.
   void serve(std::string_view question, Now now, const std::function<void(const std::string&)>& done);
 
   /// This node or another one. Fails with what a caller is to be told.
-  using Answered = std::function<void(const Result<Report>&)>;
+  using Answered = std::function<void(Result<Report>)>;
   void ask(const std::string& node, const Question& question, Now now, Answered done);
-  using AllAnswered = std::function<void(const Gathered&)>;
+  using AllAnswered = std::function<void(Gathered)>;
   void ask_all(const Question& question, Now now, AllAnswered done);
 
   /// Applies new settings. Existing logins keep their expiry times.
@@ -74,9 +77,10 @@ class ApiServer {
   /// Percent of the machine's processors since the last call; 0 at first.
   double cpu_use(const admin::SystemLoad& load);
   /// False: a page of a name that is not the node's may have made the browser ask.
-  bool is_meant(const http::Request& request) const {
+  bool is_meant(const http::Request& request) const { return is_meant(request, settings_.hosts); }
+  static bool is_meant(const http::Request& request, const std::vector<std::string>& hosts) {
     // Over TLS, the certificate already protects against DNS rebinding.
-    return request.secure || may_mean_this_node(request.header("host"), settings_.hosts);
+    return request.secure || may_mean_this_node(request.header("host"), hosts);
   }
   /// Whether the token is of a login that may look, whatever its role.
   bool logged_in(std::string_view token, Now now) const;
@@ -109,6 +113,10 @@ class ApiServer {
 
 // --- how routes are written
 
+/// Lets `answer` build a response from this many rows, on another thread unless they are few. It must use
+/// only values of its own and the Call that it is given.
+void answer_in_background(ApiServer& api, const Call& call, std::size_t rows,
+                          std::function<void(const Call&)> answer);
 /// The one node that the path names: its only value is `data`. `silence`: the code if it does not answer.
 void answer_of_node(ApiServer& api, const Call& call, const Question& question, Code silence = Code::badrpc);
 /// Values of the one node that the path names, as a list.

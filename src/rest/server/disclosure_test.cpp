@@ -20,7 +20,7 @@ std::string recorded_user(const std::string& body) {
 
 std::string for_a_viewer(const std::string& body, const std::string& type = "application/json") {
   http::Response response{.content_type = type, .body = body};
-  redact(response, nullptr);
+  redaction_of(response, nullptr)();
   return response.body;
 }
 

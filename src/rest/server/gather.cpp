@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "admin/context/listing.hpp"
 #include "rest/server/api_server.hpp"
 
 namespace meshmq::rest {
@@ -16,28 +17,44 @@ struct Gathering {
   std::vector<std::pair<std::string, Result<Report>>> answers{};
   std::size_t missing = 0;
 
-  void finish() const {
+  void finish() {
     Gathered gathered;
-    for (const auto& [node, report] : answers) {
+    for (auto& [node, report] : answers) {
       if (report) {
-        gathered.reports.emplace_back(node, *report);
+        gathered.reports.emplace_back(node, *std::move(report));
       } else {
         gathered.unanswered.push_back(node);
       }
     }
-    done(gathered);
+    done(std::move(gathered));
   }
 };
 
+void answer_gathered_rows(ApiServer& api, const Call& call, Gathered gathered) {
+  if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
+  std::size_t count = 0;
+  for (const auto& [node, report] : gathered.reports) count += report.rows.size();
+  answer_in_background(api, call, count, [gathered = std::move(gathered)](const Call& detached) {
+    std::vector<Json> rows;
+    for (const auto& [node, report] : gathered.reports) {
+      for (const std::string& row : report.rows) rows.push_back(Json::raw(row));
+    }
+    detached.ok(Json::array(rows), gathered.notes());
+  });
+}
+
 /// `data` is one value, or all of them.
 void answer_node(ApiServer& api, const Call& call, const Question& question, bool list, Code silence) {
-  api.ask(std::string(call.get("node")), question, call.now,
-          [call, list, silence](const Result<Report>& report) {
-            if (!report) return call.fail(silence, report.error().message);
-            if (report->code != Code::ok) return call.fail(report->code, report->message);
-            if (list) return call.ok(Json::array(report->rows, Json::raw));
-            report->rows.empty() ? call.ok() : call.ok(Json::raw(report->rows.front()));
-          });
+  const auto answered = [&api, call, list, silence](Result<Report> report) {
+    if (!report) return call.fail(silence, report.error().message);
+    if (report->code != Code::ok) return call.fail(report->code, report->message);
+    if (!list) return report->rows.empty() ? call.ok() : call.ok(Json::raw(report->rows.front()));
+    Gathered one;
+    one.reports.emplace_back(call.get("node"), *std::move(report));
+    answer_gathered_rows(api, call, std::move(one));
+  };
+  api.ask(std::string(call.get("node")), {question.name, question.params, call.caller_gone}, call.now,
+          answered);
 }
 
 }  // namespace
@@ -76,8 +93,8 @@ void ApiServer::ask_all(const Question& question, Now now, AllAnswered done) {
     gathering->answers.emplace_back(node, meshmq::fail(Errc::timed_out, "no response"));
   gathering->missing = nodes.size();
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    ask(nodes[i], question, now, [gathering, i](const Result<Report>& report) {
-      gathering->answers[i].second = report;
+    ask(nodes[i], question, now, [gathering, i](Result<Report> report) {
+      gathering->answers[i].second = std::move(report);
       if (--gathering->missing == 0) gathering->finish();
     });
   }
@@ -92,14 +109,19 @@ void answer_rows_of_node(ApiServer& api, const Call& call, const Question& quest
 }
 
 void answer_rows_of_all(ApiServer& api, const Call& call, const Question& question) {
-  api.ask_all(question, call.now, [call](const Gathered& gathered) {
-    if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
-    std::vector<Json> rows;
-    for (const auto& [node, report] : gathered.reports) {
-      for (const std::string& row : report.rows) rows.push_back(Json::raw(row));
-    }
-    call.ok(Json::array(rows), gathered.notes());
-  });
+  api.ask_all({question.name, question.params, call.caller_gone}, call.now,
+              [&api, call](Gathered gathered) { answer_gathered_rows(api, call, std::move(gathered)); });
+}
+
+void answer_in_background(ApiServer& api, const Call& call, std::size_t rows,
+                          std::function<void(const Call&)> answer) {
+  const auto response = std::make_shared<http::Response>();
+  Call detached{};
+  detached.endpoint = call.endpoint;
+  detached.v5 = call.v5;
+  detached.respond = [response](http::Response built) { *response = std::move(built); };
+  admin::process_rows(api.context(), rows, std::bind_front(std::move(answer), std::move(detached)),
+                      [call, response] { call.respond(std::move(*response)); });
 }
 
 }  // namespace meshmq::rest

@@ -29,7 +29,7 @@ class Cutter {
   explicit Cutter(const Page& page) : page_(page) {}
   void add(const Report& report) {
     for (std::size_t i = 0; i < report.rows.size(); ++i) {
-      const std::size_t at = rows_.total + i;
+      const std::size_t at = rows_.total + report.skipped + i;
       if (at >= page_.first() && at < page_.end()) rows_.page.push_back(Json::raw(report.rows[i]));
     }
     rows_.total += std::max<std::size_t>(report.total, report.rows.size());
@@ -48,6 +48,73 @@ void answer(const Call& call, const Page& page, const Rows& rows, bool filtered,
   meta.insert(meta.end(), notes.begin(), notes.end());
   call.ok(Json::array(rows.page), meta);
 }
+
+constexpr std::string_view rows_skipped = "_skip";
+
+void set_window(Question& question, std::size_t first, std::size_t end) {
+  const auto text = [](std::size_t rows) { return std::to_string(std::min<std::size_t>(rows, UINT32_MAX)); };
+  question.params[std::string(rows_skipped)] = text(first);
+  question.params[std::string(rows_wanted)] = text(end);
+}
+
+/// A page of the rows of several nodes, one node after the other.
+struct PageOfNodes : std::enable_shared_from_this<PageOfNodes> {
+  PageOfNodes(ApiServer& server, Call request, Question asked, Page wanted, bool is_filtered)
+      : api(server),
+        call(std::move(request)),
+        question(std::move(asked)),
+        page(wanted),
+        filtered(is_filtered) {
+    question.caller_gone = call.caller_gone;
+  }
+
+  /// `gathered` has the counts. Asks the nodes that the page touches for their part of it.
+  void fetch_parts(Now now) {
+    std::size_t before = 0;
+    for (std::size_t i = 0; i < gathered.reports.size() && before < page.end(); ++i) {
+      const std::size_t total = gathered.reports[i].second.total;
+      if (total != 0 && before + total > page.first()) {
+        set_window(question, page.first() - std::min(before, page.first()), page.end() - before);
+        ++missing;
+        api.ask(gathered.reports[i].first, question, now,
+                std::bind_front(&PageOfNodes::take_part, shared_from_this(), i));
+      }
+      before += total;
+    }
+    finish();
+  }
+  void take_part(std::size_t index, Result<Report> part) {
+    auto& [node, report] = gathered.reports[index];
+    if (!part) gathered.unanswered.push_back(node);
+    // The other parts were placed by the first count.
+    const std::uint64_t total = report.total;
+    report = part ? *std::move(part) : Report();
+    report.total = total;
+    report.rows.resize(std::min<std::size_t>(report.rows.size(), total - std::min(total, report.skipped)));
+    finish();
+  }
+  void finish() {
+    if (--missing != 0) return;
+    if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
+    std::size_t rows = 0;
+    for (const auto& [node, report] : gathered.reports) rows += report.rows.size();
+    answer_in_background(
+        api, call, rows,
+        [all = std::move(gathered), wanted = page, is_filtered = filtered](const Call& detached) {
+          Cutter cutter(wanted);
+          for (const auto& [node, report] : all.reports) cutter.add(report);
+          answer(detached, wanted, cutter.rows(), is_filtered, all.notes());
+        });
+  }
+
+  ApiServer& api;
+  const Call call;
+  Question question;
+  const Page page;
+  const bool filtered;
+  Gathered gathered;
+  std::size_t missing = 1;
+};
 
 }  // namespace
 
@@ -80,38 +147,54 @@ std::size_t rows_for(const Question& question, std::size_t total) {
 void answer_page_of_all(ApiServer& api, const Call& call, Question question, bool filtered) {
   const auto page = Page::of(call, api.settings());
   if (!page) return call.fail(Code::bad_parameter, page.error().message);
-  question.params[std::string(rows_wanted)] = std::to_string(page->end());
-  api.ask_all(question, call.now, [call, page = *page, filtered](const Gathered& gathered) {
-    if (const Report* failed = gathered.failure()) return call.fail(failed->code, failed->message);
-    Cutter cutter(page);
-    for (const auto& [node, report] : gathered.reports) cutter.add(report);
-    answer(call, page, cutter.rows(), filtered, gathered.notes());
+  const auto pending = std::make_shared<PageOfNodes>(api, call, std::move(question), *page, filtered);
+  // Where a page begins on a node depends on the nodes before it. For a late page, counting first costs less
+  // than sending all earlier rows.
+  constexpr std::size_t late_from = 1000;
+  const bool alone = api.context().control.status().running_nodes.size() == 1;
+  const bool counts_first = !alone && page->first() >= late_from;
+  set_window(pending->question, alone ? page->first() : 0, counts_first ? 1 : page->end());
+  api.ask_all(pending->question, call.now, [pending, counts_first](Gathered gathered) {
+    pending->gathered = std::move(gathered);
+    if (!counts_first) return pending->finish();
+    // A job is told the time, from which the next timeout counts.
+    pending->api.context().control.jobs().start("listing", [pending](Budget&, Now now) {
+      pending->fetch_parts(now);
+      return true;
+    });
   });
 }
 
 void answer_page_of_node(ApiServer& api, const Call& call, Question question, bool filtered) {
   const auto page = Page::of(call, api.settings());
   if (!page) return call.fail(Code::bad_parameter, page.error().message);
-  question.params[std::string(rows_wanted)] = std::to_string(page->end());
-  api.ask(std::string(call.get("node")), question, call.now,
-          [call, page = *page, filtered](const Result<Report>& report) {
-            if (!report) return call.fail(Code::badrpc, report.error().message);
-            if (report->code != Code::ok) return call.fail(report->code, report->message);
-            Cutter cutter(page);
-            cutter.add(*report);
-            answer(call, page, cutter.rows(), filtered, {});
-          });
+  const auto pending = std::make_shared<PageOfNodes>(api, call, std::move(question), *page, filtered);
+  set_window(pending->question, page->first(), page->end());
+  const std::string node(call.get("node"));
+  api.ask(node, pending->question, call.now, [pending, node](Result<Report> report) {
+    if (!report) return pending->call.fail(Code::badrpc, report.error().message);
+    pending->gathered.reports.emplace_back(node, *std::move(report));
+    pending->finish();
+  });
 }
 
-void ask_for_rows(ApiServer& api, node::QueryKind kind, const Question& question, broker::Selection selection,
-                  Now now, admin::Context::QueryDone done) {
-  node::Query query;
-  query.kind = kind;
-  if (const auto one = question.params.find("clientid"); one != question.params.end())
-    query.client_id = one->second;
-  selection.rows_max = rows_for(question, SIZE_MAX);
-  query.selection = std::make_shared<const broker::Selection>(std::move(selection));
-  api.context().ask_workers(std::move(query), now, std::move(done));
+admin::Window window_of(const Question& question) {
+  const auto given = question.params.find(rows_skipped);
+  return {given == question.params.end() ? 0 : positive(given->second).value_or(0),
+          rows_for(question, SIZE_MAX)};
+}
+
+std::optional<std::string> client_of(const Question& question) {
+  const auto given = question.params.find("clientid");
+  return given == question.params.end() ? std::nullopt : std::optional(given->second);
+}
+
+void answer_cut_page(ApiServer& api, const Call& call, const Page& page, std::vector<Json> rows,
+                     std::size_t total) {
+  const std::size_t count = rows.size();
+  answer_in_background(api, call, count, [page, cut = Rows{total, std::move(rows)}](const Call& detached) {
+    answer(detached, page, cut, false, {});
+  });
 }
 
 void answer_cut_page(const Call& call, const Page& page, std::vector<Json> rows, std::size_t total) {

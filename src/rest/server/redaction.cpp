@@ -109,10 +109,11 @@ bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view va
   return !value.empty() && (of_backend || config::is_sensitive(entry.key, value));
 }
 
-void redact(http::Response& response, const admin::Configuration* configuration) {
-  const Redactor redactor(response.body, configuration);
-  const bool is_json = response.content_type.starts_with("application/json");
-  response.body = is_json ? redactor.json(response.body) : redactor.lines(response.body, /*escaped=*/false);
+std::function<void()> redaction_of(http::Response& response, const admin::Configuration* configuration) {
+  return [&response, redactor = Redactor(response.body, configuration)] {
+    const bool is_json = response.content_type.starts_with("application/json");
+    response.body = is_json ? redactor.json(response.body) : redactor.lines(response.body, /*escaped=*/false);
+  };
 }
 
 }  // namespace meshmq::rest

@@ -1,9 +1,10 @@
 #pragma once
 // What viewers must not read. A URL, a statement or a backend's error may hold a secret, whatever its key is
-// called. ApiServer passes every response to a viewer through redact().
+// called. ApiServer passes every response to a viewer through redaction_of().
 
 #include <string_view>
 
+#include <functional>
 #include "admin/context/configuration.hpp"
 #include "http/message.hpp"
 
@@ -16,6 +17,7 @@ bool is_hidden_from_viewers(const admin::ConfigEntry& entry, std::string_view va
 
 /// Removes the servers, queries and errors of backends, also those that other nodes report, and the URLs of
 /// `configuration` (may be nullptr). Payloads are left alone.
-void redact(http::Response& response, const admin::Configuration* configuration);
+/// Reads the settings now, and returns the work on `response`, which any thread may do.
+std::function<void()> redaction_of(http::Response& response, const admin::Configuration* configuration);
 
 }  // namespace meshmq::rest

@@ -94,7 +94,9 @@ Result<void> read_v5_request(const http::Request& request, Call& call) {
   if (endpoint.body == file_body)
     return uploaded_file(request).map([&](std::string_view file) { call.body_text = file; });
   boost::system::error_code error;
-  const auto body = std::make_shared<boost::json::value>(boost::json::parse(request.body, error));
+  // ApiServer::parse() has made it, and nobody else refers to it yet.
+  auto body = std::const_pointer_cast<boost::json::value>(call.body);
+  if (!body) body = std::make_shared<boost::json::value>(boost::json::parse(request.body, error));
   if (error) return fail(Errc::malformed, "the body is not valid JSON: " + error.message());
   call.body = body;
   call.body_text = request.body;

@@ -19,7 +19,10 @@ void list_all_routes(ApiServer&, const Call& call) {
 }
 
 void document(ApiServer& api, const Call& call) {
-  call.raw(openapi(api.context().host.version()));
+  answer_in_background(api, call, all_endpoints().size(),
+                       [version = std::string(api.context().host.version())](const Call& detached) {
+                         detached.raw(openapi(version));
+                       });
 }
 
 /// As EMQ X 4.3 has it: its health check looks for the words.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/context/formats.hpp"
+#include "admin/context/node_listings.hpp"
 #include "admin/operations/acl.hpp"
 #include "admin/operations/clients.hpp"
 #include "rest/server/api_server.hpp"
@@ -14,8 +15,7 @@ namespace meshmq::rest {
 
 namespace {
 
-std::string_view zone_name(const ApiServer& api, std::size_t zone) {
-  const auto& zones = api.settings().zones;
+std::string_view zone_name(const std::vector<std::string>& zones, std::size_t zone) {
   return zone < zones.size() ? std::string_view(zones[zone]) : std::string_view();
 }
 
@@ -24,7 +24,8 @@ Json or_undefined(const std::string& text) {
 }
 
 /// EMQ X's members of a process (heap_size, reductions, mailbox_len) are 0.
-Call::Members row_of(const ApiServer& api, const std::string& node, const broker::ClientInfo& c) {
+Call::Members row_of(const std::vector<std::string>& zones, const std::string& node,
+                     const broker::ClientInfo& c) {
   const auto [host, port] = split_peer(c.peername);
   Call::Members row = {{"node", node},
                        {"clientid", c.client_id},
@@ -39,7 +40,7 @@ Call::Members row_of(const ApiServer& api, const std::string& node, const broker
                        {"clean_start", c.clean_start},
                        {"keepalive", c.keepalive_s},
                        {"expiry_interval", c.session_expiry_interval_s},
-                       {"zone", zone_name(api, c.zone)},
+                       {"zone", zone_name(zones, c.zone)},
                        {"is_bridge", c.bridge},
                        {"mountpoint", or_undefined(c.mountpoint)},
                        {"subscriptions_cnt", c.subscriptions},
@@ -62,29 +63,8 @@ Call::Members row_of(const ApiServer& api, const std::string& node, const broker
   return row;
 }
 
-Report rows_of(const ApiServer& api, const std::string& node, const Question& question,
-               const ClientFilter& filter, ClientForm form, const std::vector<node::QueryReply>& replies) {
-  std::vector<const broker::ClientInfo*> found;
-  for (const node::QueryReply& reply : replies) {
-    for (const broker::ClientInfo& client : reply.clients) {
-      if (filter.fits(client)) found.push_back(&client);
-    }
-  }
-  std::sort(found.begin(), found.end(),
-            [](const auto* a, const auto* b) { return a->client_id < b->client_id; });
-  Report report{.total = found.size()};
-  for (const node::QueryReply& reply : replies) report.total += reply.omitted;
-  found.resize(rows_for(question, found.size()));
-  for (const auto* client : found) {
-    Call::Members row = row_of(api, node, *client);
-    if (form != nullptr) form(row, *client, question);
-    report.rows.push_back(Json::object(row).text());
-  }
-  return report;
-}
-
-void report_clients(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  report_clients_as(nullptr, api, question, now, done);
+void report_clients(ApiServer& api, const Question& question, Now, const ReportDone& done) {
+  report_clients_as(nullptr, api, question, done);
 }
 
 // ---------------------------------------------------------------- lists
@@ -236,18 +216,20 @@ constexpr Reporter client_reports[] = {{"clients", report_clients}};
 
 }  // namespace
 
-void report_clients_as(ClientForm form, ApiServer& api, const Question& question, Now now,
-                       const ReportDone& done) {
+void report_clients_as(ClientForm form, ApiServer& api, const Question& question, const ReportDone& done) {
   auto filter = ClientFilter::of(question.params, api.settings().zones);
   if (!filter) return done(Report::failure(Code::bad_parameter, filter.error().message));
-  broker::Selection selection;
+  std::function<bool(const broker::ClientInfo&)> wanted;
   if (ClientFilter::any(question.params) || question.params.contains("_lasting"))
-    selection.wants_client = std::bind_front(&ClientFilter::fits, *filter);
-  ask_for_rows(api, node::QueryKind::clients, question, std::move(selection), now,
-               [&api, question, filter = std::move(*filter), form,
-                done](const std::vector<node::QueryReply>& replies) {
-                 done(rows_of(api, api.context().name, question, filter, form, replies));
-               });
+    wanted = std::bind_front(&ClientFilter::fits, *filter);
+  const auto convert = [form, asked = Question{question.name, question.params}, node = api.context().name,
+                        zones = api.settings().zones](const broker::ClientInfo& client) {
+    Call::Members row = row_of(zones, node, client);
+    if (form != nullptr) form(row, client, asked);
+    return Json::object(row);
+  };
+  report_listing(api, question, admin::client_listing(api.context(), client_of(question), wanted), convert,
+                 done);
 }
 
 std::span<const Endpoint> client_endpoints() {

@@ -13,9 +13,8 @@ using ClientForm = void (*)(Call::Members& row, const broker::ClientInfo&, const
 using SubscriptionForm = Json (*)(const std::string& node, const broker::SubscriptionInfo&);
 
 /// The question has the filters of /api/v4. `form` may be nullptr.
-void report_clients_as(ClientForm form, ApiServer& api, const Question& question, Now now,
-                       const ReportDone& done);
-void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Question& question, Now now,
+void report_clients_as(ClientForm form, ApiServer& api, const Question& question, const ReportDone& done);
+void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Question& question,
                              const ReportDone& done);
 /// `replies` are those to QueryKind::stats.
 Exposed exposed_by(ApiServer& api, const std::vector<node::QueryReply>& replies, Now now);

@@ -1,5 +1,6 @@
 // Where messages go.
 
+#include "admin/context/node_listings.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 
@@ -12,13 +13,11 @@ Json row_of(const node::Route& route) {
 }
 
 void list_routes(ApiServer& api, const Call& call) {
-  const auto page = Page::of(call, api.settings());
-  if (!page) return call.fail(Code::bad_parameter, page.error().message);
-  const auto [routes, total] =
-      api.context().control.listing().first_routes(page->end(), call.get("_like_topic"));
-  std::vector<Json> rows;
-  for (std::size_t i = page->first(); i < routes.size(); ++i) rows.push_back(row_of(routes[i]));
-  answer_cut_page(call, *page, std::move(rows), total);
+  const auto wanted = [part = std::string(call.get("_like_topic"))](std::string_view filter) {
+    return filter.find(part) != std::string_view::npos;
+  };
+  answer_page(api, call, admin::route_listing(api.context(), wanted),
+              [](const node::Route& route) { return row_of(route); });
 }
 
 void look_up_route(ApiServer& api, const Call& call) {

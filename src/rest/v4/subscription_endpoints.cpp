@@ -5,6 +5,7 @@
 #include <memory>
 #include <tuple>
 
+#include "admin/context/node_listings.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/paging.hpp"
 #include "rest/v4/node_reports.hpp"
@@ -15,8 +16,6 @@
 namespace meshmq::rest {
 
 namespace {
-
-using Subscriptions = std::vector<broker::SubscriptionInfo>;
 
 constexpr std::string_view subscription_conditions[] = {"clientid", "topic", "share", "qos", "_match_topic"};
 
@@ -49,8 +48,8 @@ Json row_of(const std::string& node, const broker::SubscriptionInfo& s) {
       {{"node", node}, {"clientid", s.client_id}, {"topic", s.filter}, {"qos", static_cast<int>(s.qos)}});
 }
 
-void report_subscriptions(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  report_subscriptions_as(row_of, api, question, now, done);
+void report_subscriptions(ApiServer& api, const Question& question, Now, const ReportDone& done) {
+  report_subscriptions_as(row_of, api, question, done);
 }
 
 void list_subscriptions(ApiServer& api, const Call& call) {
@@ -114,31 +113,16 @@ constexpr Reporter subscription_reports[] = {{"subscriptions", report_subscripti
 
 }  // namespace
 
-void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Question& question, Now now,
+void report_subscriptions_as(SubscriptionForm form, ApiServer& api, const Question& question,
                              const ReportDone& done) {
   const auto match = question.params.find("_match_topic");
   if (match != question.params.end() && !topic::is_valid_filter(match->second))
     return done(Report::failure(Code::bad_parameter, "_match_topic must be a topic name or a topic filter"));
-  broker::Selection selection;
+  std::function<bool(const broker::SubscriptionInfo&)> wanted;
   if (filtered(question.params))
-    selection.wants_subscription = [params = question.params](const auto& s) { return fits(params, s); };
-  ask_for_rows(api, node::QueryKind::subscriptions, question, std::move(selection), now,
-               [&api, question, form, done](const std::vector<node::QueryReply>& replies) {
-                 Subscriptions found;
-                 for (const node::QueryReply& reply : replies) {
-                   std::copy_if(reply.subscriptions.begin(), reply.subscriptions.end(),
-                                std::back_inserter(found),
-                                [&](const auto& s) { return fits(question.params, s); });
-                 }
-                 std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) {
-                   return std::tie(a.client_id, a.filter) < std::tie(b.client_id, b.filter);
-                 });
-                 Report report{.total = found.size()};
-                 for (const node::QueryReply& reply : replies) report.total += reply.omitted;
-                 found.resize(rows_for(question, found.size()));
-                 for (const auto& s : found) report.rows.push_back(form(api.context().name, s).text());
-                 done(std::move(report));
-               });
+    wanted = [params = question.params](const auto& s) { return fits(params, s); };
+  report_listing(api, question, admin::subscription_listing(api.context(), client_of(question), wanted),
+                 std::bind_front(form, api.context().name), done);
 }
 
 std::span<const Endpoint> subscription_endpoints() {

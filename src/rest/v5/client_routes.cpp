@@ -49,12 +49,12 @@ Json subscription_form(const std::string& node, const broker::SubscriptionInfo& 
                        {"rh", Json()}});
 }
 
-void report_client_rows(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  report_clients_as(client_form, api, question, now, done);
+void report_client_rows(ApiServer& api, const Question& question, Now, const ReportDone& done) {
+  report_clients_as(client_form, api, question, done);
 }
 
-void report_subscription_rows(ApiServer& api, const Question& question, Now now, const ReportDone& done) {
-  report_subscriptions_as(subscription_form, api, question, now, done);
+void report_subscription_rows(ApiServer& api, const Question& question, Now, const ReportDone& done) {
+  report_subscriptions_as(subscription_form, api, question, done);
 }
 
 /// A regular expression for exactly the values of a repeated parameter.

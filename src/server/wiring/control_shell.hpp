@@ -77,6 +77,9 @@ class ControlShell final : public node::ControlPorts {
   bool workers_respond(const std::string& node) const override { return mesh_->workers_respond(node); }
   void call_back(const std::string& node) override;
   void send(const std::string& node, std::string frame) override { mesh_->send(node, frame); }
+  bool is_congested(const std::string& node) override {
+    return mesh_->is_congested(node, [this] { end_turn_soon(); });
+  }
   void save(std::string image) override { save_(image); }
   void store(node::StoreBatch batch) override;
   node::JournalPort* journal_disk() override { return &journal_disk_; }

@@ -10,7 +10,7 @@
 
 namespace meshmq::server {
 
-/// Thread rule: one owner, the control thread.
+/// Thread rule: one owner.
 class DashboardPages {
  public:
   /// `directory`: empty: where packages have it, share/meshmq/dashboard beside the directory of the program.

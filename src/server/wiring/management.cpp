@@ -77,6 +77,7 @@ Management::Management(boost::asio::io_context& io, const config::Config& config
       config_(config),
       log_(log),
       pages_(config.management.pages, config.management.pages_directory),
+      hosts_(hosts_of(config)),
       feed_timer_(io),
       history_timer_(io) {
   const config::Management& from = config.management;
@@ -106,6 +107,7 @@ void Management::attach(admin::Context& context, Event event) {
 void Management::reconfigure(const config::Config& config) {
   api_->context().defaults = defaults_of(config);
   api_->reconfigure(settings_of(config));
+  http_.post([this, hosts = api_->settings().hosts] { hosts_ = hosts; });
 }
 
 admin::Defaults Management::defaults_of(const config::Config& config) const {
@@ -174,10 +176,7 @@ Result<void> Management::open(HttpListener& entry_point) {
       return http::TlsSession{ssl, std::move(tls_context)};
     };
   }
-  const auto serve = [this, &entry_point](const http::Request& request, http::Respond respond) {
-    handle(entry_point, request, std::move(respond));
-  };
-  auto server = http::Server::start(io_, options, serve, log_);
+  auto server = http_.listen(options, std::bind_front(&Management::receive, this, entry_point.pages), log_);
   if (!server) return tl::unexpected<Error>(std::move(server.error()));
   entry_point.server = std::move(*server);
   // The next start takes the same port.
@@ -196,26 +195,35 @@ Result<void> Management::read_certificates(HttpListener& entry_point) {
   return {};
 }
 
-void Management::handle(const HttpListener& entry_point, const http::Request& request,
-                        http::Respond respond) {
-  if (entry_point.pages) {
+void Management::receive(bool has_pages, http::Request request, http::Respond respond) {
+  if (has_pages) {
     if (auto page = pages_.answer(request)) return respond(std::move(*page));
   }
+  auto handler = std::bind_front(&Management::handle, this, rest::ApiServer::parse(request));
+  http_.pass_request(std::move(request), std::move(respond), std::move(handler));
+}
+
+void Management::handle(std::shared_ptr<boost::json::value> body, const http::Request& request,
+                        http::Respond respond) {
   net::StepMeter::name_step("an API request");
   recheck_default_password();
-  event_([&] { api_->handle(request, net::read_clock(), std::move(respond)); });
+  event_([&] { api_->handle(request, net::read_clock(), std::move(respond), std::move(body)); });
 }
 
 // ---------------------------------------------------------------- the feed
 
 http::WebSocketOpened Management::upgrade(const http::Request& request) {
-  if (!rest::Feed::wants(request) || !api_->is_meant(request)) return nullptr;
+  if (!rest::Feed::wants(request) || !rest::ApiServer::is_meant(request, hosts_)) return nullptr;
   return [this](const std::shared_ptr<http::WebSocket>& socket) {
-    feed_->opened(socket);
-    // Opening many feeds must not postpone the tick repeatedly.
-    const auto soon = boost::asio::steady_timer::clock_type::now() + feed_hurry;
-    if (!std::exchange(feeding_, true) || feed_timer_.expiry() > soon) arm_feed();
+    http_.pass_socket(socket, std::bind_front(&Management::add_to_feed, this));
   };
+}
+
+void Management::add_to_feed(const std::shared_ptr<http::WebSocket>& socket) {
+  feed_->opened(socket);
+  // Opening many feeds must not postpone the tick repeatedly.
+  const auto soon = boost::asio::steady_timer::clock_type::now() + feed_hurry;
+  if (!std::exchange(feeding_, true) || feed_timer_.expiry() > soon) arm_feed();
 }
 
 void Management::arm_feed() {
@@ -269,6 +277,8 @@ void Management::stop() {
   history_timer_.cancel();
   history_file_.reset();
   for (HttpListener& entry_point : http_listeners_) entry_point.server.reset();
+  http_.stop();
+  responses_.stop();
 }
 
 void Management::for_each_tls(

@@ -15,16 +15,17 @@
 #include "admin/context/context.hpp"
 #include "base/log.hpp"
 #include "config/contract/config.hpp"
-#include "http/server.hpp"
+#include "http/server_thread.hpp"
 #include "net/tls/tls_listener.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/server/feed.hpp"
 #include "server/wiring/dashboard_pages.hpp"
 #include "server/wiring/history_file.hpp"
+#include "server/wiring/work_pool.hpp"
 
 namespace meshmq::server {
 
-/// Thread rule: one owner, the control thread.
+/// Thread rule: one owner, the control thread, unless noted.
 class Management {
  public:
   /// Runs something as an event of the node.
@@ -43,6 +44,8 @@ class Management {
   /// another node on this machine has the port.
   Result<void> start(const std::function<void(const std::string&)>& say, bool dashboard_asked);
   void stop();
+  /// See admin::Host::offload_response().
+  WorkPool& responses() { return responses_; }
   /// Answers the API of another node.
   void serve_peer(const std::string& question, const std::function<void(const std::string&)>& done);
 
@@ -65,7 +68,7 @@ class Management {
     bool pages;  ///< whether the dashboard is here
     std::uint16_t port;
     std::shared_ptr<net::TlsListener> tls{};
-    std::unique_ptr<http::Server> server{};
+    std::shared_ptr<const http::Server> server{};
   };
   admin::Defaults defaults_of(const config::Config& config) const;
   /// Reads the secret file, or creates it.
@@ -73,8 +76,11 @@ class Management {
   void add_http_listener(std::string_view name, const config::HttpListener& listener, bool tls);
   Result<void> open(HttpListener& entry_point);
   Result<void> read_certificates(HttpListener& entry_point);
-  void handle(const HttpListener& entry_point, const http::Request& request, http::Respond respond);
+  /// These two run on the HTTP thread.
+  void receive(bool has_pages, http::Request request, http::Respond respond);
   http::WebSocketOpened upgrade(const http::Request& request);
+  void handle(std::shared_ptr<boost::json::value> body, const http::Request& request, http::Respond respond);
+  void add_to_feed(const std::shared_ptr<http::WebSocket>& socket);
   void arm_feed();
   void arm_history();
   void watch_default_password();
@@ -85,7 +91,8 @@ class Management {
   const config::Config& config_;
   const Logger log_;
   Event event_;
-  DashboardPages pages_;
+  DashboardPages pages_;            ///< belongs to the HTTP thread
+  std::vector<std::string> hosts_;  ///< the HTTP thread's copy of rest::Settings::hosts
   std::unique_ptr<rest::ApiServer> api_;
   std::unique_ptr<rest::Feed> feed_;
   boost::asio::steady_timer feed_timer_;
@@ -93,8 +100,10 @@ class Management {
   bool feeding_ = false;
   boost::asio::steady_timer history_timer_;
   std::string password_warning_;
-  std::string made_secret_;                  ///< of management.default_application.secret_file
-  std::deque<HttpListener> http_listeners_;  ///< stable addresses: requests refer to them
+  std::string made_secret_;  ///< of management.default_application.secret_file
+  WorkPool responses_{io_, 2, "responses"};
+  http::ServerThread http_{io_};
+  std::deque<HttpListener> http_listeners_;
 };
 
 }  // namespace meshmq::server

@@ -50,6 +50,7 @@
 #include "server/wiring/process_host.hpp"
 #include "server/wiring/process_signals.hpp"
 #include "server/wiring/remote_calls.hpp"
+#include "server/wiring/rpc_service.hpp"
 #include "server/wiring/service_manager.hpp"
 #include "server/wiring/sink_wiring.hpp"
 #include "server/wiring/statsd_push.hpp"
@@ -457,12 +458,7 @@ void NodeProcess::Impl::handle(std::vector<node::ToControl>& batch) {
 }
 
 void NodeProcess::Impl::rpc_call(RpcId id, const erldist::RpcCall& call) {
-  shell_.event([&](node::Control&) {
-    remote_calls_->call(call, net::read_clock(), [this, id](const RemoteAnswer& answer) {
-      if (answer.refused) return mesh_.rpc_refuse(id, answer.reason);
-      mesh_.rpc_answer(id, answer.output, answer.value);
-    });
-  });
+  shell_.event([&](node::Control&) { serve_rpc(*remote_calls_, mesh_, host_, id, call); });
 }
 
 void NodeProcess::Impl::tick(std::chrono::microseconds late) {

@@ -72,6 +72,9 @@ class ProcessHost final : public admin::Host {
   void offload(std::function<void()> work, std::function<void()> done) override {
     pool_.run(std::move(work), std::move(done));
   }
+  void offload_response(std::function<void()> work, std::function<void()> done) override {
+    management_->responses().run(std::move(work), std::move(done));
+  }
   void test_resource(const rule::Resource& resource, std::function<void(Result<void>)> done) override {
     sinks_->test(resource, std::move(done));
   }

@@ -59,10 +59,10 @@ std::string who_calls(const erldist::RpcCall& call, const std::vector<std::strin
 
 }  // namespace
 
-void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done) {
+void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done, admin::CallerGone caller_gone) {
   if (is(call, "emqx_ctl", "run_command", 1) || is(call, "meshmq_ctl", "run_command", 1) ||
       is(call, "meshmq_ctl", "run_command", 2)) {
-    return run_command(call, now, std::move(done));
+    return run_command(call, now, std::move(done), std::move(caller_gone));
   }
   if (is(call, "meshmq", "publish", 3)) return publish(call.arguments, now, done);
   RemoteAnswer answer;
@@ -78,7 +78,8 @@ void RemoteCalls::call(const erldist::RpcCall& call, Now now, Done done) {
   done(std::move(answer));
 }
 
-void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) {
+void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done,
+                              admin::CallerGone caller_gone) {
   const auto words = words_of(call.arguments[0]);
   const auto options = call.arguments.size() == 2 ? words_of(call.arguments[1]) : std::vector<std::string>();
   if (!words || !options) {
@@ -95,13 +96,14 @@ void RemoteCalls::run_command(const erldist::RpcCall& call, Now now, Done done) 
     audit_command(audit_, caller, words, answer, now);
   };
   net::StepMeter::name_step("a command");
-  commands_.run(*words, {.json = json}, now,
+  commands_.run(*words, {json, std::move(caller_gone)}, now,
                 [done = std::move(done), note, emqx, prints, notices](admin::Answer answer) {
                   note(answer);
                   RemoteAnswer result;
                   const auto status = static_cast<std::int64_t>(answer.outcome);
                   if (!prints) {
-                    result.value = Term::tuple({Term::of(status), Term::binary(answer.text)});
+                    result.value = Term::tuple({Term::of(status), Term::binary("")});
+                    result.value.items.back().text.swap(answer.text);
                     if (notices && !answer.notice.empty())
                       result.value.items.push_back(Term::binary(answer.notice));
                   } else if (!emqx) {

@@ -41,10 +41,10 @@ class RemoteCalls {
   std::string data_id;
 
   /// `done` is called once, perhaps before call() returns.
-  void call(const erldist::RpcCall& call, Now now, Done done);
+  void call(const erldist::RpcCall& call, Now now, Done done, admin::CallerGone caller_gone = {});
 
  private:
-  void run_command(const erldist::RpcCall& call, Now now, Done done);
+  void run_command(const erldist::RpcCall& call, Now now, Done done, admin::CallerGone caller_gone);
   void publish(const std::vector<erldist::Term>& arguments, Now now, const Done& done);
   erldist::Term status() const;
 

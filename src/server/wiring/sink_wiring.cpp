@@ -34,11 +34,19 @@ void SinkWiring::publish(const std::string& resource, const mqtt::MessagePtr& me
   receive(resource, {}, message, {});
 }
 
-std::vector<mqtt::MessagePtr> SinkWiring::retained(const std::string& filter) {
-  std::vector<mqtt::MessagePtr> found;
-  shell_.routine(
-      [&](node::Control& c) { found = c.messages().retained_store().match(filter, net::read_clock().wall); });
-  return found;
+void SinkWiring::retained(const std::string& filter, std::function<bool()> is_wanted, Found done) {
+  shell_.routine([&](node::Control& control) {
+    auto step = [is_wanted, done,
+                 rows = control.messages().retained_store().scan(filter, net::read_clock().wall),
+                 found = std::vector<mqtt::MessagePtr>()](Budget& budget, Now) mutable {
+      if (!is_wanted()) return true;
+      if (!rows.advance(budget, [&](const mqtt::MessagePtr& message) { found.push_back(message); }))
+        return false;
+      done(std::move(found));
+      return true;
+    };
+    control.jobs().start("retained messages for a bridge", std::move(step));
+  });
 }
 
 }  // namespace meshmq::server

@@ -23,7 +23,7 @@ class SinkWiring final : private sinks::NodeSide {
   void receive(const std::string& resource, const std::string& source, const mqtt::MessagePtr& message,
                std::function<void(bool)> done) override;
   void publish(const std::string& resource, const mqtt::MessagePtr& message) override;
-  std::vector<mqtt::MessagePtr> retained(const std::string& filter) override;
+  void retained(const std::string& filter, std::function<bool()> is_wanted, Found done) override;
 
   ControlShell& shell_;
   sinks::Service service_;

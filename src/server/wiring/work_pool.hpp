@@ -1,5 +1,5 @@
 #pragma once
-// Threads for work that takes too long for the control thread: hashing passwords.
+// Threads for work that takes too long for the control thread, such as hashing passwords.
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
@@ -15,7 +15,8 @@ namespace meshmq::server {
 /// Thread rule: used by the control thread, whose loop is `io`.
 class WorkPool {
  public:
-  WorkPool(boost::asio::io_context& io, std::size_t threads) : io_(io), pool_("password-hash", threads) {}
+  WorkPool(boost::asio::io_context& io, std::size_t threads, const std::string& name = "password-hash")
+      : io_(io), pool_(name, threads) {}
 
   /// Runs `work` on some thread, then `done` on the control thread. Not after stop().
   template <class Work, class Done>
