@@ -41,9 +41,7 @@ std::optional<LoginRow> LoginRow::decode(std::string_view bytes) {
 
 LoginTokens::LoginTokens(SharedTables& shared, SharedWriter& writer) : writer_(writer) {
   shared.add(SharedTable::login_tokens, rows_);
-  rows_.is_over = [](std::string_view value, WallMillis now) {
-    return static_cast<WallMillis>(ByteReader(value).u64()) <= now;
-  };
+  rows_.expires_at = [](std::string_view value) { return static_cast<WallMillis>(ByteReader(value).u64()); };
   rows_.put_forward = [](std::string_view value, WallMillis by) {
     auto row = LoginRow::decode(value);
     if (!row) return std::string(value);
