@@ -209,6 +209,23 @@ export const zhSettings: Record<string, string> = {
     "主题重写规则，仅对订阅生效：<主题过滤器> <正则表达式> <目标主题>",
   "Topic filter that every client is subscribed to automatically; %c is the client ID, %u the username":
     "为每个客户端自动订阅的主题过滤器；%c 为客户端 ID，%u 为用户名",
+  "Maximum number of declared queues in the cluster": "集群中可声明的队列数上限",
+  "Declares a queue that stores the messages that match this filter. Removing the key does not delete the queue":
+    "声明一个队列，保存匹配此过滤器的消息。移除此配置项不会删除队列",
+  "How this queue chooses a consumer; the hash strategies keep the order of each publisher or topic; random if unset":
+    "此队列选择消费者的方式；哈希策略保持每个发布者或主题的顺序；默认为 random",
+  "How long a consumer of this queue may take for one message before it is disconnected, or infinity; 5m if unset":
+    "此队列的消费者处理一条消息的时限，超时即断开连接，或 infinity；默认为 5m",
+  "Failed deliveries after which a message of this queue becomes a dead letter; 0: no limit; 10 if unset":
+    "此队列的消息投递失败多少次后转为死信；0：不限；默认为 10",
+  "Delay before this queue delivers a failed message again; it doubles with each failure, up to 30s; 100ms if unset":
+    "此队列重新投递失败消息前的延迟；每次失败后加倍，最长 30s；默认为 100ms",
+  "Age at which this queue drops a message, or infinity; 7d if unset":
+    "此队列保留消息的时长，或 infinity；默认为 7d",
+  "Number of messages at which this queue is full; infinity if unset": "此队列的消息数上限；默认为 infinity",
+  "Size at which this queue is full, or infinity; 4GB if unset": "此队列的容量上限，或 infinity；默认为 4GB",
+  "Whether this queue refuses publishers or drops its oldest messages when it is full; refuse if unset":
+    "此队列已满时拒绝发布者还是丢弃最早的消息；默认为 refuse",
   "QoS of this automatic subscription; 0 if unset": "自动订阅的 QoS，未设置时为 0",
   "No Local option of this automatic subscription; 1: the client does not receive its own messages":
     "1：不接收客户端自己发布的消息",

@@ -9,6 +9,7 @@
 #include "broker/clients.hpp"
 #include "broker/explaining.hpp"
 #include "broker/lanes.hpp"
+#include "broker/queues/queues.hpp"
 #include "broker/transfer/session_transfer.hpp"
 
 namespace meshmq::broker {
@@ -38,6 +39,7 @@ struct Broker::Parts {
   SessionTransfer transfer{world, life, closing, subscribing};
   Clients clients{world, life, closing, subscribing};
   Lanes lanes{world, life, transfer.arrivals()};
+  Queues queues{world, publishing, closing};
   Receiving receiving{
       world,
       {connecting, authenticating, authorizing, publishing, acknowledging, subscribing, closing, throttling}};
@@ -133,6 +135,9 @@ Clients& Broker::clients() {
 Lanes& Broker::lanes() {
   return parts_->lanes;
 }
+Queues& Broker::queues() {
+  return parts_->queues;
+}
 Observation& Broker::observation() {
   return parts_->world.observation;
 }
@@ -172,12 +177,14 @@ void Broker::work(Now now) {
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);
   parts_->life.work();
+  if (parts_->world.queues) parts_->queues.work(now);
   if (parts_->world.observation.events.has_outputs()) parts_->publishing.emit_events(now);
 }
 
 bool Broker::has_work() const {
   return parts_->life.has_work() || parts_->world.delivery.overload().any() ||
-         parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs();
+         parts_->world.journal.has_due_waiters() || parts_->world.observation.events.has_outputs() ||
+         (parts_->world.queues && parts_->queues.has_work());
 }
 
 void Broker::tick(Now now) {
@@ -187,7 +194,9 @@ void Broker::tick(Now now) {
   parts_->pacing.tick(now);
   parts_->publishing.release_held(now);
   parts_->life.tick(now);
+  parts_->world.shared.stranded().tick(now);
   parts_->transfer.tick(now);
+  if (parts_->world.queues) parts_->queues.tick(now);
   parts_->world.journal.tick(now);
   parts_->world.observation.tick(now);
 }

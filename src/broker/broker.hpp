@@ -35,6 +35,7 @@ class Lanes;
 class Observation;
 class Pacing;
 class Publishing;
+class Queues;
 class SessionJournal;
 class SessionLife;
 class SessionTransfer;
@@ -86,7 +87,8 @@ class Broker {
   Authorizing& authorizing();   ///< backend responses about connected clients
   Hooking& hooking();           ///< messages and events for hook servers
   Clients& clients();           ///< client lists and operator actions
-  Lanes& lanes();               ///< the queues of sinks
+  Lanes& lanes();               ///< the backlogs of sinks and queues
+  Queues& queues();             ///< declared queues and their consumers
   Observation& observation();   ///< traces, topic metrics, latencies
   Explaining explaining();      ///< whether and why a message would reach a client
   const Metrics& metrics() const;

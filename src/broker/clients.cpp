@@ -132,8 +132,11 @@ std::vector<SubscriptionInfo> Clients::subscriptions(std::string_view client_id,
 
 Stats Clients::stats() const {
   const std::size_t lanes = world_.sessions.lanes().size();
+  std::size_t of_lanes = 0;
+  for (const std::string& lane : world_.sessions.lanes())
+    of_lanes += world_.sessions.find(lane)->subscriptions.size();
   return {world_.connected_count, world_.sessions.size() - lanes,
-          world_.subscriptions.size() - lanes + world_.groups.size(), world_.groups.size()};
+          world_.subscriptions.size() - of_lanes + world_.groups.size(), world_.groups.size()};
 }
 
 std::vector<std::pair<std::string, std::size_t>> Clients::movable_sessions() const {

@@ -144,6 +144,13 @@ bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& ques
 
 void Explaining::say_groups(const Matched& matched) {
   for (const SharedGroup* group : matched.groups) {
+    if (const DeclaredQueue* queue = world_.queues ? world_.queues->of_group(group->name->text()) : nullptr) {
+      add("group", true,
+          fmt::format(
+              "it consumes from queue '{}', which leases each of its messages to one connected consumer",
+              queue->name));
+      continue;
+    }
     add("group", true,
         fmt::format("one member of '{}' receives it, not necessarily this client: {} of {} members on this "
                     "worker are online (broker.shared_subscription_strategy)",

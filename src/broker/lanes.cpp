@@ -5,6 +5,7 @@
 
 #include "broker/channel/session_life.hpp"
 #include "broker/channel/world.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "broker/transfer/arrival_buffer.hpp"
 
 namespace meshmq::broker {
@@ -12,6 +13,10 @@ namespace meshmq::broker {
 /// No limits: a full sink refuses its publishers, and never evicts.
 const Config& Lanes::zone(bool down) {
   return world_.zones.resolve({.name = "$sink", .queue_store_qos0 = !down, .durable_sessions = true});
+}
+
+bool Lanes::in_use() const {
+  return in_use_ || (world_.queues && !world_.queues->all().empty());
 }
 
 void Lanes::open(const std::string& lane, Now now) {
@@ -51,14 +56,19 @@ void Lanes::create(const std::string& lane, SessionToken token, Now now) {
   }
   const SubscriptionOptions options{0, static_cast<std::uint32_t>(mqtt::QoS::at_least_once), 0, 0};
   const SubscribeToken routed = world_.next_subscribe_token();
-  (void)world_.subscriptions.subscribe(session, lane, options, routed);
+  std::vector<SubscribeFilter> filters{{lane, true, false}};
+  const DeclaredQueue* queue = world_.queues ? world_.queues->of_lane(lane) : nullptr;
+  // The filter comes first, so that the route of the lane's name implies it.
+  if (queue != nullptr && !queue->holds_dead_letters)
+    filters.insert(filters.begin(), {queue->filter, true, false});
+  for (const SubscribeFilter& one : filters)
+    (void)world_.subscriptions.subscribe(session, one.filter, options, routed);
   world_.subscriptions.find(lane)->route_known(routed);
   (void)world_.node.sessions.add(token, lane, false);
   life_.update_journal(session);
   // Other nodes may store hints for the lane only once a replica has it.
-  const auto announce = [this, lane, routed](Now) {
-    if (world_.subscriptions.find(lane) != nullptr)
-      world_.node.router.subscribe(routed, {{lane, true, false}});
+  const auto announce = [this, lane, routed, filters](Now) {
+    if (world_.subscriptions.find(lane) != nullptr) world_.node.router.subscribe(routed, filters);
   };
   session.journal ? world_.journal.wait(announce) : announce(now);
 }
@@ -68,8 +78,10 @@ void Lanes::discard(std::string_view lane, Now now) {
 }
 
 std::vector<std::string> Lanes::names() {
+  // The lanes of queues sort before those of sinks.
+  static_assert(queue_lane_prefix < lane_prefix);
   const auto& all = world_.sessions.lanes();
-  return {all.begin(), all.end()};
+  return {all.lower_bound(lane_prefix), all.end()};
 }
 
 bool Lanes::take_changed() {

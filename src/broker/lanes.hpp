@@ -38,8 +38,8 @@ class Lanes {
   Lanes(World& world, SessionLife& life, ArrivalBuffer& arrivals)
       : world_(world), life_(life), arrivals_(arrivals) {}
 
-  /// Whether the cluster has a sink. Its lanes are durable even if no zone is.
-  bool in_use() const { return in_use_; }
+  /// Whether the cluster has a sink or a queue. Lanes are durable even if no zone is.
+  bool in_use() const;
   void set_in_use(bool used) { in_use_ = used; }
 
   /// Creates the lane, unless the cluster has it: then it moves here, as for a client's CONNECT.
@@ -49,7 +49,7 @@ class Lanes {
   /// Ends the lane and erases its records.
   void discard(std::string_view lane, Now now);
 
-  /// The lanes on this worker, sorted.
+  /// The lanes of sinks on this worker, sorted.
   std::vector<std::string> names();
   /// Whether a lane has arrived or received records since the last call.
   bool take_changed();

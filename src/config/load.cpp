@@ -9,6 +9,7 @@
 
 #include "base/printable.hpp"
 #include "config/anonymous.hpp"
+#include "config/queue_settings.hpp"
 #include "config/rules/collector.hpp"
 #include "config/schema/backend_placeholders.hpp"
 #include "config/schema/chain_order.hpp"
@@ -87,6 +88,7 @@ class Loader {
     raise_retained_limit();
     make_modules();
     make_rules();
+    read_queues(settings_, result_.config, [this](const auto& key, auto what) { error_at(key, what); });
     read_api_server(environment);
     take_users();
     check_others();

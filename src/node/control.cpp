@@ -132,10 +132,11 @@ bool Control::stopped() const {
   return parts_->clean_stop.over();
 }
 bool Control::ready() const {
-  return parts_->opening.ready();
+  return parts_->opening.ready() && !parts_->queues.delays_start();
 }
 std::string Control::hindrance() const {
   if (parts_->disk_fence.refuses_clients()) return "a disk write is stalled";
+  if (parts_->opening.ready() && parts_->queues.delays_start()) return "queues are being created";
   return parts_->opening.hindrance();
 }
 void Control::set_copy_of(std::string original) {

@@ -99,6 +99,7 @@ class Control {
   PeerCalls& calls() { return managed_.calls; }
   Evacuation& evacuation() { return managed_.evacuation; }
   Integration& integration() { return managed_.integration; }
+  QueueControl& queues() { return managed_.queues; }
   Jobs& jobs() { return managed_.jobs; }
   const RouteListing& listing() const { return managed_.listing; }
   RetainedAndDelayed& messages() { return managed_.messages; }

@@ -57,10 +57,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
-      integration(
-          {config, ports, cluster, tables, writer, sessions.moves().directory(), store_limit, alarms, log,
-           [this] { return opening.ready(); },
-           [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); }}),
+      integration(lane_context()),
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     cluster.observe(stamp);
@@ -80,6 +77,20 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   succession.is_needed = [this] { return copies.any_durable(); };
   succession.has_room = [this](const std::string& node) { return copies.has_room(node); };
   events.write_rows(now);
+}
+
+IntegrationContext ControlParts::lane_context() {
+  return {config,
+          ports,
+          cluster,
+          tables,
+          writer,
+          sessions.moves().directory(),
+          store_limit,
+          alarms,
+          log,
+          [this] { return opening.ready(); },
+          [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); }};
 }
 
 ControlStats ControlParts::stats() const {

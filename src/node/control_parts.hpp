@@ -29,6 +29,7 @@
 #include "node/peer_alarms.hpp"
 #include "node/peer_events.hpp"
 #include "node/profiles.hpp"
+#include "node/queues/queue_control.hpp"
 #include "node/quotas/quota_relay.hpp"
 #include "node/replication/disk_fence.hpp"
 #include "node/replication/session_replication.hpp"
@@ -68,16 +69,18 @@ struct ControlParts {
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence);
+                    upkeep, succession, leave, disk_fence, queues);
   }
 
   ManagedParts managed() {
     return {access,      alarms,   calls,           evacuation,
             listing,     messages, operator_writes, settings,
             submissions, watches,  profiles,        integration.managed(),
-            jobs};
+            jobs,        queues};
   }
   ControlStats stats() const;
+  /// For the parts that own lanes.
+  IntegrationContext lane_context();
 
   Config config;
   ControlPorts& ports;
@@ -130,6 +133,7 @@ struct ControlParts {
   CleanStop clean_stop;
   Upkeep upkeep;
   IntegrationPart integration;
+  QueueControl queues{lane_context(), [this](std::string_view lane) { return listing.has_route(lane); }};
   Succession succession{config, ports, cluster};
   ClusterLeave leave{
       {config, ports, cluster, sessions.moves(), succession, evacuation, integration.managed(), log}};

@@ -16,6 +16,7 @@
 namespace meshmq::node {
 
 class Integration;
+class QueueControl;
 
 struct ManagedParts {
   AccessAdmin& access;
@@ -31,6 +32,7 @@ struct ManagedParts {
   Profiles& profiles;
   Integration& integration;
   Jobs& jobs;
+  QueueControl& queues;
 };
 
 }  // namespace meshmq::node

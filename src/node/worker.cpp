@@ -95,11 +95,12 @@ void Worker::handle(ToWorker message, Now now) {
   // Sessions that are being saved take no more messages. The request stays unanswered, as frames do.
   if (p.sessions.frozen() &&
       (holds_alternative<PublishRequest>(message) || holds_alternative<ProcessesChanged>(message) ||
-       holds_alternative<ToWorkerIntegration>(message)))
+       holds_alternative<ToWorkerIntegration>(message) || holds_alternative<ToWorkerQueues>(message)))
     return;
   message.visit([&](auto& m) {
     hand_out(m, now,
-             std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration));
+             std::tie(p, p.routing, p.access, p.sessions, p.exclusive, p.quotas, p.reports, p.integration,
+                      p.routing.queues()));
   });
 }
 
@@ -172,6 +173,7 @@ void Worker::tick(Now now) {
   parts_->sessions.tick(now);
   parts_->broker.tick(now);
   parts_->integration.tick(now);
+  parts_->routing.queues().tick(now);
 }
 
 }  // namespace meshmq::node

@@ -15,6 +15,7 @@
 #include "broker/delivery/shared_dispatch.hpp"
 #include "node/contract/slow_down.hpp"
 #include "node/forwarding/handover_wire.hpp"
+#include "node/queues/lease_wire.hpp"
 
 namespace meshmq::node {
 
@@ -40,6 +41,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   links_.clear_bottleneck();
   clear_match();
   routes_.match(message->topic(), match_);
+  queues_.skip_consumers(match_);
   const bool shared = match_.has_groups();
   if (shared) {
     shared_.pick(match_, message, now_);
@@ -172,6 +174,8 @@ bool WorkerRouting::handle_control_message(const Envelope& envelope) {
     worker_.ports.to_control(FlushBarrierPassed{std::string(control.publisher()), control.id()});
   } else if (is_slow_down(envelope)) {
     worker_.broker.pacing().slow_down(control.publisher(), now_);
+  } else if (control.topic() == lease_topic) {
+    queues_.receive(envelope, now_);
   } else if (is_stranded_signal(envelope)) {
     handle_stranded_signal(control.payload());
   } else if (WorkerAcks::are_in(envelope)) {
@@ -235,6 +239,9 @@ inline void WorkerRouting::match_received(const Envelope& envelope) {
 void WorkerRouting::distribute(const Envelope& envelope) {
   if (is_control_message(envelope)) {
     if (is_slow_down(envelope)) return pass_on_slow_down(envelope);
+    // A node without a slot yet could not be answered.
+    if (envelope.message->topic() == lease_topic)
+      return envelope.message->origin() == 0 ? void() : queues_.receive(envelope, now_);
     if (is_handover(*envelope.message)) return inherit_hints(*envelope.message);
     if (is_flush_barrier(envelope) || is_stranded_signal(envelope) || HintReplay::are_in(*envelope.message))
       return to_workers(envelope);
@@ -260,6 +267,11 @@ void WorkerRouting::pass_on_slow_down(const Envelope& envelope) {
   const std::string_view client_id = envelope.message->publisher();
   if (!worker_.broker.clients().has_session(client_id)) return slow_down(client_id, 0);
   worker_.broker.pacing().slow_down(client_id, now_);
+}
+
+void WorkerRouting::tell(Slot slot, const Envelope& envelope) {
+  if (slot.value < worker_.config.workers) return (void)send(slot, envelope, 0);
+  if (links_.usable(slot)) links_.tell(slot, envelope);
 }
 
 void WorkerRouting::to_workers(const Envelope& envelope) {
@@ -304,7 +316,7 @@ void WorkerRouting::tick() {
 
 /// A session that may have a duplicate elsewhere keeps its messages.
 void WorkerRouting::offer_stranded() {
-  if (!hint_replay_.complete()) return;
+  if (!hint_replay_.unambiguous()) return;
   for (const std::string& group : worker_.broker.shared().stranded().take_offers())
     tell(StrandedSignal::offer, group);
 }

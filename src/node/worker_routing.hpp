@@ -17,6 +17,7 @@
 #include "node/forwarding/publish_waits.hpp"
 #include "node/forwarding/worker_acks.hpp"
 #include "node/hint_handover.hpp"
+#include "node/queues/worker_queues.hpp"
 #include "node/shared/shared_routing.hpp"
 #include "node/wills/refuted_wills.hpp"
 
@@ -83,6 +84,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void tick();
 
   ForwardLinks& links() { return links_; }
+  WorkerQueues& queues() { return queues_; }
   /// Messages whose subscriber was no longer here when they arrived, and refuted wills.
   std::uint64_t dropped() const {
     return shared_.dropped() + handoff_.dropped() + unclaimed_ + refuted_wills_.dropped();
@@ -113,6 +115,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void match_received(const Envelope& envelope);
   void distribute(const Envelope& envelope);
   void pass_on_slow_down(const Envelope& envelope);
+  /// Sends a control message that may be lost.
+  void tell(Slot slot, const Envelope& envelope);
   void to_workers(const Envelope& envelope);
   bool offer_here(const Envelope& late);
   void offer_stranded();
@@ -143,6 +147,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   PublishWaits waits_{worker_, handoff_, now_};
   WorkerAcks worker_acks_{worker_, [this](WorkerAcks::Sender sender) { committed(sender); }};
   SharedRouting shared_;
+  WorkerQueues queues_{worker_, routes_, [this](Slot slot, const Envelope& signals) { tell(slot, signals); }};
   HintHandover handover_{worker_, links_, handoff_, hint_replay_, shared_.hints()};
   Now now_;
   cluster::RouteMatch match_;      ///< scratch

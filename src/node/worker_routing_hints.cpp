@@ -168,7 +168,8 @@ void WorkerRouting::handle(const PlacementChanged& m, Now now) {
 
 void WorkerRouting::tick_hints() {
   if (hint_replay_.unflushed().take_barrier_wanted()) worker_.ports.to_control(FlushBarrierWanted{});
-  shared_.replay_unmatched(!routes_are_unknown(), now_);
+  shared_.replay_unmatched(!routes_are_unknown(), now_,
+                           [this](cluster::RouteMatch& match) { queues_.skip_consumers(match); });
   if (shared_.hints().replicated()) shared_.tick(complete_, now_);
   handoff_.tick(now_);
   watch_hint_limit();

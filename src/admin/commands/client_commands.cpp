@@ -20,6 +20,7 @@ constexpr UsageLine clients_usage[] = {
     {"clients list", "List all clients"},
     {"clients show <ClientId>", "Show a client"},
     {"clients kick <ClientId>", "Kick out a client"},
+    {"clients peek <ClientId> [<Count>]", "Show the first messages that wait for a client, on any node"},
 };
 
 constexpr UsageLine subscriptions_usage[] = {
@@ -64,6 +65,8 @@ bool run_clients(Context& context, const Call& call) {
     answer_listing(context, call, client_listing(context), format_client, client_json);
   } else if (call.is("show", 1)) {
     answer_formatted(context, call, client_listing(context, call.words[1]), format_one_client);
+  } else if (call.is("peek", 1) || call.is("peek", 2)) {
+    peek_client(context, call);
   } else if (call.is("kick", 1)) {
     kick_client(context, call.words[1], call.now,
                 [call](bool found) { found ? call.answer("ok\n", Json("ok")) : call.refuse(not_found); });
@@ -117,7 +120,7 @@ bool run_subscriptions(Context& context, const Call& call) {
 }
 
 constexpr Command client_rows[] = {
-    {"clients", clients_usage, run_clients, {}, "list,show"},
+    {"clients", clients_usage, run_clients, {}, "list,show,peek"},
     {"subscriptions", subscriptions_usage, run_subscriptions, {}, "list,show,match"},
 };
 

@@ -58,6 +58,8 @@ struct Command {
 
 /// `routes match <Topic>`
 void match_routes(Context& context, const Call& call);
+/// `clients peek <ClientId> [<Count>]`
+void peek_client(Context& context, const Call& call);
 /// `cluster evacuate ...`, `cluster rebalance ...`; false: the words are no form of these.
 bool shed_clients(Context& context, const Call& call);
 
@@ -73,6 +75,7 @@ std::span<const Command> auth_commands();
 std::span<const Command> exhook_commands();
 std::span<const Command> alarm_commands();
 std::span<const Command> delayed_commands();
+std::span<const Command> queue_commands();
 std::span<const Command> conf_commands();
 std::span<const Command> data_commands();
 std::span<const Command> bridge_commands();

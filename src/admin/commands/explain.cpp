@@ -8,6 +8,7 @@
 #include "admin/commands/command_table.hpp"
 #include "admin/commands/explain_steps.hpp"
 #include "admin/context/row.hpp"
+#include "admin/queues/operations.hpp"
 #include "admin/rules/explain_rules.hpp"
 #include "node/access/access_admin.hpp"
 
@@ -74,11 +75,19 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
                   [self = shared_from_this()](const Steps& rules) { self->ruled(rules); });
   }
 
-  void ruled(const Steps& steps) {
+  void ruled(const Steps& rules) {
+    explain_queues(
+        context_, topic_, request_.qos, now_, [self = shared_from_this(), rules](const Steps& queues) {
+          self->add(self->request_.from, queues) ? self->stored(rules, queues.size()) : self->finish();
+        });
+  }
+
+  void stored(const Steps& steps, std::size_t queues) {
     add(request_.from, steps);
     if (request_.client_id.empty()) {
       const auto rules = std::ranges::count(steps, "rule", &broker::ExplainStep::step);
       explanation_.verdict = fmt::format("{} rules read this topic", rules);
+      if (queues != 0) explanation_.verdict += fmt::format(", and {} queues store it", queues);
       return finish();
     }
     const std::vector<std::string> nodes = context_.control.status().running_nodes;

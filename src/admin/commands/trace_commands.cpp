@@ -26,7 +26,7 @@ constexpr UsageLine trace_usage[] = {
     {"trace log <Name>", "Print this node's log of a trace"},
     {"trace delete <Name>", "Delete a trace and its files on all nodes"},
     {"trace explain <ClientId> <Topic>", "Explain whether a client would receive a message, and why"},
-    {"trace explain --rules <Topic>", "Explain only which rules read a topic, and the state of their sinks"},
+    {"trace explain --rules <Topic>", "Explain only which rules and queues read a topic, and their backlogs"},
     {"trace explain ... --qos <QoS> --from <Node> --publisher <ClientId>",
      "Explain for a given QoS, source node and publisher"},
 };

@@ -12,6 +12,7 @@
 #include "admin/context/bulk.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/backup.hpp"
+#include "admin/data/queue_data.hpp"
 #include "admin/data/rule_data.hpp"
 #include "node/access/access_admin.hpp"
 #include "sasl/base64.hpp"
@@ -203,6 +204,7 @@ Cursor<ExportText> export_document(Context& context, Now now) {
   layout.member("resources", export_definitions(context, rule::DefinitionKind::resource));
   layout.member("shared_actions", export_definitions(context, rule::DefinitionKind::action));
   layout.member("rules", export_definitions(context, rule::DefinitionKind::rule));
+  layout.member("queues", export_queues(context));
   layout.member("settings", settings(context));
   return layout.finish();
 }

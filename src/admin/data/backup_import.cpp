@@ -11,6 +11,7 @@
 #include "admin/context/acl_json.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/data/import_row.hpp"
+#include "admin/data/queue_data.hpp"
 #include "admin/data/retained_import.hpp"
 #include "admin/data/rule_data.hpp"
 #include "admin/operations/acl.hpp"
@@ -67,6 +68,7 @@ class Import final : public RowImport {
   ImportReport finish(Now now) override {
     now_ = now;
     take_superusers();
+    import_queues(context_, definitions_.at("queues").get_array(), now_, report_);
     import_definitions(context_, definitions_, now_, report_);
     for (const char* name : import_sections) note_unlisted(name);
     for (const char* name : {"schemas", "modules", "configs", "confs"}) note_unsupported(name);
@@ -309,8 +311,10 @@ class Import final : public RowImport {
   Now now_{};
   std::map<std::string, Tally> tallies_;
   /// Written together at the end, because they refer to each other.
-  json::object definitions_{
-      {"resources", json::array()}, {"shared_actions", json::array()}, {"rules", json::array()}};
+  json::object definitions_{{"resources", json::array()},
+                            {"shared_actions", json::array()},
+                            {"rules", json::array()},
+                            {"queues", json::array()}};
   ImportReport report_;
   bool ours_ = false;
   bool damaged_ = false;  ///< by 4.2.0 to 4.2.10: passwords that are no text

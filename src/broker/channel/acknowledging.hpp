@@ -18,6 +18,7 @@ class Acknowledging {
   Verdict handle_pubcomp(Channel& channel, const mqtt::Ack& packet, Now now);
 
  private:
+  Verdict settle_lease(Session& session, InflightEntry& entry, const mqtt::Ack& packet, Now now);
   void note_acknowledged(const Session& session, const InflightEntry& entry, Now now);
   void done(Session& session, InflightEntry& entry, Now now);
 

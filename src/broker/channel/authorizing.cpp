@@ -53,7 +53,9 @@ bool Authorizing::holds_back(Channel& channel, mqtt::PacketType type, mqtt::Deco
   std::vector<Use> filters;
   for (const mqtt::Subscription& wanted : std::get_if<mqtt::Subscribe>(&decoder.packet())->subscriptions) {
     const auto shared = topic::parse_shared(wanted.filter);
-    filters.emplace_back(shared ? shared->filter : wanted.filter, AclFlags{wanted.qos});
+    filters.emplace_back(
+        shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint()) : wanted.filter,
+        AclFlags{wanted.qos});
   }
   std::sort(filters.begin(), filters.end());
   return awaits_topics(channel, action, filters, now);

@@ -17,6 +17,7 @@ Verdict Acknowledging::handle_puback(Channel& channel, const mqtt::Ack& packet, 
     return std::nullopt;
   }
   if (entry->state != InflightState::awaiting_puback) {
+    if (entry->state == InflightState::leased) return settle_lease(*channel.session, *entry, packet, now);
     ++world_.metrics.packets_puback_inuse;
     return Fatal{.text = "PUBACK for a QoS 2 message"};
   }
@@ -34,7 +35,7 @@ Verdict Acknowledging::handle_pubrec(Channel& channel, const mqtt::Ack& packet, 
     world_.sender.ack(channel, PacketType::pubrel, packet.packet_id, ReasonCode::packet_identifier_not_found);
     return std::nullopt;
   }
-  if (entry->state == InflightState::awaiting_puback) {
+  if (entry->state == InflightState::awaiting_puback || entry->state == InflightState::leased) {
     ++world_.metrics.packets_pubrec_inuse;
     return Fatal{.text = "PUBREC for a QoS 1 message"};
   }
@@ -68,6 +69,18 @@ Verdict Acknowledging::handle_pubcomp(Channel& channel, const mqtt::Ack& packet,
     return Fatal{.text = "PUBCOMP without PUBREC"};
   }
   done(*channel.session, *entry, now);
+  return std::nullopt;
+}
+
+[[gnu::noinline]] Verdict Acknowledging::settle_lease(Session& session, InflightEntry& entry,
+                                                      const mqtt::Ack& packet, Now now) {
+  if (!mqtt::is_error(packet.reason)) {
+    note_acknowledged(session, entry, now);
+    ++world_.metrics.messages_acked;
+  }
+  session.inflight.remove(entry);
+  world_.consumers->acknowledged(session, packet, now);
+  world_.delivery.pump(session, now);
   return std::nullopt;
 }
 

@@ -2,6 +2,7 @@
 // acknowledged may be dropped.
 
 #include "broker/channel/publishing.hpp"
+#include "broker/contract/lane_name.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
@@ -25,14 +26,19 @@ LongQueues Publishing::long_queues(std::size_t bytes_min) const {
 
 void Publishing::set_full_queues(const std::vector<std::string>& filters, bool here) {
   world_.delivery.set_store_full(here);
-  full_queues_ = filters.empty() ? nullptr : std::make_unique<topic::TopicTable<int>>(world_.random.next());
-  for (const std::string& filter : filters) full_queues_->insert(filter);
+  full_queues_ =
+      filters.empty() ? nullptr : std::make_unique<topic::TopicTable<PublishRefusal>>(world_.random.next());
+  for (const std::string_view filter : filters) {
+    const bool is_declared = filter.starts_with(full_queue_prefix);
+    full_queues_->insert(filter.substr(is_declared ? full_queue_prefix.size() : 0)).first =
+        is_declared ? PublishRefusal::queue_full : PublishRefusal::session_store_max;
+  }
 }
 
 PublishRefusal Publishing::storage_refusal(const PublishTarget& target) const {
-  bool feeds_full_queue = false;
-  if (full_queues_) full_queues_->match(target.topic, [&](int) { feeds_full_queue = true; });
-  if (feeds_full_queue) return PublishRefusal::session_store_max;
+  PublishRefusal full = PublishRefusal::none;
+  if (full_queues_) full_queues_->match(target.topic, [&](PublishRefusal why) { full = why; });
+  if (full != PublishRefusal::none) return full;
   const bool hints_full =
       hints_near_limit_ && !target.due && world_.node.router.lacks_room_for_hints(target.topic);
   return hints_full ? PublishRefusal::hints_full : PublishRefusal::none;

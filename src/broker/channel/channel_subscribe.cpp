@@ -34,6 +34,20 @@ ReasonCode granted(const Session& session, const mqtt::Subscription& wanted) {
   return static_cast<ReasonCode>(mqtt::min_qos(wanted.qos, session.zone->qos_max));
 }
 
+/// The stored group of the session's `$queue/NAME[/FILTER]`, even if that queue was deleted; otherwise empty.
+std::string joined_consumer_group(const Session& session, const topic::SharedFilter& wanted) {
+  if (wanted.group != "$queue" || !session.shared) return {};
+  const std::size_t slash = wanted.filter.find('/');
+  const std::string filter = std::string(session.mountpoint()).append(wanted.filter.substr(slash + 1));
+  for (const SharedRef& ref : *session.shared) {
+    const std::string_view group = ref.group->name->text();
+    if (slash == 0 || queue_name_in(group) != wanted.filter.substr(0, slash)) continue;
+    if (slash == std::string_view::npos || topic::parse_shared(group)->filter == filter)
+      return std::string(group);
+  }
+  return {};
+}
+
 void raise_subscription(Events& events, mqtt::EventKind kind, const Session& session,
                         const mqtt::Subscription& wanted, std::string_view properties = {}) {
   if (!events.wants(kind)) return;
@@ -218,7 +232,9 @@ bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet)
       packet.subscriptions.begin(), packet.subscriptions.end(), [&](const mqtt::Subscription& wanted) {
         const auto shared = topic::parse_shared(wanted.filter);
         if (!shared && filters_deliveries(*channel.session)) return false;
-        const std::string_view filter = shared ? shared->filter : wanted.filter;
+        const std::string_view filter =
+            shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint())
+                   : wanted.filter;
         return topic::is_valid_filter(filter) && !world_.access.may_subscribe(channel, filter, wanted.qos);
       });
 }
@@ -338,9 +354,14 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
     pending.text = "exclusive subscriptions are disabled by mqtt.exclusive_subscription";
     return ReasonCode::topic_filter_invalid;
   }
-  const ReasonCode refusal = check(session, shared->filter, wanted.qos, /*shared=*/true, pending);
+  const QueueCatalog* queues = world_.queues.get();
+  const ReasonCode refusal = check(session, acl_filter_of(*shared, queues, session.mountpoint()), wanted.qos,
+                                   /*shared=*/true, pending);
   if (refusal != ReasonCode::success) return refusal;
-  std::string name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
+  const DeclaredQueue* queue = queues == nullptr ? nullptr : queues->named_by(*shared, session.mountpoint());
+  std::string name = queue != nullptr
+                         ? consumer_group(*queue)
+                         : topic::shared_name({shared->group, real_filter(session, shared->filter)});
   // A mountpoint without a final `/` makes a leading wildcard invalid.
   if (name.size() > filter_bytes_max || !topic::parse_shared(name)) return ReasonCode::topic_filter_invalid;
   if (at_limit(session) && !world_.groups.contains(session, name)) return refuse_more(session, pending);
@@ -353,8 +374,10 @@ ReasonCode Subscribing::join(Session& session, const mqtt::Subscription& wanted,
   if (is_new) world_.node.router.share(name, group.weight());
   // [MQTT5 4.8.2] Retained messages are not sent. SUBACK waits for the cluster like any other.
   pending.accepted.push_back({name, false, pending.codes.size()});
+  const bool consumes = queues != nullptr && queues->of_group(name) != nullptr;
   filters.push_back({std::move(name), false, false});
-  return granted(session, wanted);
+  return consumes ? std::min(granted(session, wanted), static_cast<ReasonCode>(mqtt::QoS::at_least_once))
+                  : granted(session, wanted);
 }
 
 SubscriptionOptions Subscribing::options(const Session& session, const mqtt::Subscription& wanted,
@@ -415,6 +438,7 @@ void Subscribing::finish(Pending& pending, std::vector<std::vector<mqtt::Message
   }
   if (!awaits_group(*channel)) world_.sender.resume(*channel, PauseReason::group);
   check_memberships(pending, *channel->session);
+  if (world_.consumers != nullptr) world_.consumers->groups_changed(*channel->session);
   if (pending.unsubscribes) {
     world_.sender.unsuback(*channel, *pending.packet_id, pending.codes);
   } else if (pending.packet_id) {
@@ -507,13 +531,15 @@ ReasonCode Subscribing::unsubscribe(Session& session, std::string_view filter) {
 ReasonCode Subscribing::leave(Session& session, std::string_view filter) {
   const auto shared = topic::parse_shared(filter);
   if (!shared) return ReasonCode::topic_filter_invalid;
-  const std::string name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
+  std::string name = joined_consumer_group(session, *shared);
+  if (name.empty()) name = topic::shared_name({shared->group, real_filter(session, shared->filter)});
   const bool exclusive = shared->group == topic::exclusive_group;
   const bool asked = exclusive && give_up_claims(session.client_id, name);
   const auto weight = world_.groups.leave(session, name);
   if (weight) {
     world_.journal.unsubscribe(session, name);
     world_.node.router.share(name, *weight);
+    if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
     routes_changed_ = true;
   }
   if (!weight && !asked) return ReasonCode::no_subscription_existed;

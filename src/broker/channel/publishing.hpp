@@ -215,7 +215,7 @@ class Publishing {
   Hooking* hooking_ = nullptr;
   PublishChecks checks_;
   AckTokens tokens_;
-  std::unique_ptr<topic::TopicTable<int>> full_queues_;
+  std::unique_ptr<topic::TopicTable<PublishRefusal>> full_queues_;
   bool hints_near_limit_ = false;
   std::unordered_map<PublishToken, Submitted> submitted_;
   RuleOutputs outputs_;                                               ///< scratch

@@ -113,6 +113,7 @@ void SessionLife::journal_written(BatchNumber batch, Now now) {
 
 void SessionLife::detach(Channel& channel, WillAction disposition, SessionEnd if_over, Now now) {
   Session& session = *std::exchange(channel.session, nullptr);
+  if (world_.consumers != nullptr) world_.consumers->disconnected(session);
   session.online = false;
   session.congested = false;
   session.disconnected_at = now.wall;
@@ -234,7 +235,9 @@ void SessionLife::leave_groups(Session& session) {
 }
 
 void SessionLife::update_groups(Session& session) {
+  if (world_.consumers != nullptr) world_.consumers->groups_changed(session);
   world_.groups.update_online(session, [this](std::string_view group, GroupWeight weight) {
+    world_.shared.stranded().watch(*world_.groups.find(group));
     world_.node.router.share(group, weight);
   });
 }

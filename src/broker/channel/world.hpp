@@ -12,6 +12,7 @@
 #include "broker/channel/access.hpp"
 #include "broker/channel/ack_queue.hpp"
 #include "broker/channel/channel_table.hpp"
+#include "broker/channel/consumer_events.hpp"
 #include "broker/channel/packet_sender.hpp"
 #include "broker/channel/timer_wheel.hpp"
 #include "broker/contract/config.hpp"
@@ -21,6 +22,7 @@
 #include "broker/contract/metrics.hpp"
 #include "broker/contract/node_ports.hpp"
 #include "broker/contract/ports.hpp"
+#include "broker/contract/queue_catalog.hpp"
 #include "broker/contract/zone_history.hpp"
 #include "broker/delivery/delivery.hpp"
 #include "broker/delivery/dispatcher.hpp"
@@ -81,6 +83,9 @@ struct World {
   Dispatcher dispatcher;
   SharedGroups groups;
   SharedDispatch shared;
+  /// Both are null until the first queue is declared.
+  QueueCatalogPtr queues;
+  ConsumerEvents* consumers = nullptr;
   Flapping flapping{config.flapping};
   std::size_t connected_count = 0;
   std::size_t subscribes_pending = 0;  ///< subscriptions whose routes may not be known yet

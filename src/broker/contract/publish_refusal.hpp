@@ -16,6 +16,7 @@ enum class PublishRefusal : std::uint8_t {
   session_store_max,
   hints_full,
   sink_backlog,
+  queue_full,
   invalid_delay,
   hook_failed,
   client_quota,
@@ -43,6 +44,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
       return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
     case PublishRefusal::sink_backlog:
       return "the backlog of a rule's sink has reached its max_backlog_bytes, or node.session_store_max";
+    case PublishRefusal::queue_full:
+      return "a queue has reached its limits.max_shard_message_count or limits.max_shard_message_bytes";
     case PublishRefusal::invalid_delay:
       return "the topic of a delayed message must be $delayed/<seconds>/<topic>";
     case PublishRefusal::hook_failed:

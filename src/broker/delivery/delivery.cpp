@@ -238,6 +238,27 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   ++metrics_.messages_delivered;
 }
 
+std::optional<mqtt::PacketId> Delivery::send_leased(Session& session, Outgoing outgoing, Now now) {
+  const mqtt::Message& message = *outgoing.message;
+  if (session.view && is_filtered_out(session, message)) return std::nullopt;
+  const PublishForm form{session.version, outgoing.qos, outgoing.retain};
+  TopicForm topic;
+  if (session.view) topic.hidden = session.view->hidden(message.topic());
+  const FramePtr frame = encode_publish(message, form, outgoing.subscription_ids, now.wall, topic);
+  if (!frame || frame->size() > session.packet_bytes_max) return std::nullopt;
+  note_sent(session, message, form.qos, now);
+  mqtt::PacketId packet_id = 0;
+  if (form.qos != QoS::at_most_once) {
+    InflightEntry& entry = session.inflight.add(std::move(outgoing), now.mono);
+    entry.state = InflightState::leased;
+    packet_id = entry.packet_id;
+  }
+  send(session, frame, packet_id);
+  count_publish_sent(metrics_, form.qos, frame->size(), 1);
+  ++metrics_.messages_delivered;
+  return packet_id;
+}
+
 mqtt::PacketId Delivery::put_in_flight_durably(Session& session, Outgoing&& outgoing, Now now) {
   Qos2Ids* const ids = outgoing.qos == QoS::exactly_once ? session.journal->qos2_ids.get() : nullptr;
   const Qos2Ids::Added added =

@@ -102,6 +102,13 @@ class Delivery {
   void deliver_retained(Session& session, Outgoing outgoing, Now now);
   /// As deliver(), for a relayed or replayed message; encoded for this session alone.
   void deliver_late(Session& session, Outgoing outgoing, Now now);
+  bool can_lease(const Session& session, mqtt::QoS qos) const {
+    return can_send(session, qos) && session.inflight.parked() == 0;
+  }
+  /// Sends a message of a declared queue; only if can_lease(). Returns its packet id, 0 at QoS 0, or nothing
+  /// if the client cannot or may not receive it.
+  std::optional<mqtt::PacketId> send_leased(Session& session, Outgoing outgoing, Now now);
+
   /// Limits every queue in memory, in addition to the limits of its zone.
   void limit_queues(std::size_t bytes) { queue_bytes_max_ = bytes; }
   /// [node.session_store_max] QoS 0 is not queued while the store is nearly full.

@@ -6,6 +6,16 @@
 
 namespace meshmq::broker {
 
+namespace {
+
+bool keeps_order(const Config& config, const mqtt::Message& message) {
+  const bool hashes = config.shared_strategy == SharedStrategy::hash_clientid ||
+                      config.shared_strategy == SharedStrategy::hash_topic;
+  return hashes && !config.shared_dispatch_ack && message.qos() != mqtt::QoS::at_most_once;
+}
+
+}  // namespace
+
 std::size_t SharedDispatch::deliver(const mqtt::MessagePtr& message, std::span<const SharedPick> picks,
                                     Now now) {
   if (picks.empty()) return 0;
@@ -34,6 +44,9 @@ bool SharedDispatch::deliver_one(const mqtt::MessagePtr& message, const SharedPi
   const std::uint32_t online = group->online;
   const auto away = static_cast<std::uint32_t>(group->members.size()) - online;
   const std::uint32_t start = online == 0 ? 0 : start_at(*group, pick, online);
+  // Skipping a member whose queue is full would reorder its keys; its publishers are slowed instead.
+  if (online != 0 && keeps_order(config_, *message) && give(*group, group->members[start], message, now))
+    return true;
   if (online != 0 && try_members(*group, online, start, message, now)) return true;
   if (!pick.last_resort && router_.pass_on(message, pick, true)) return false;
   // No member in the cluster has room: a connected member is preferred to an offline one, whose queue may
@@ -87,6 +100,7 @@ bool SharedDispatch::give(SharedGroup& group, const GroupMember& member, const m
   }
   const Delivery::Grant grant{delivery_.qos_for(*member.session, message->qos(), options.qos()),
                               options.retain_as_published && message->retain(), group.name.get()};
+  if (!group.watched) stranded_.watch(group);
   return delivery_.deliver(*member.session, message, grant, SubscriptionIds(options.subscription_id), frames_,
                            now);
 }

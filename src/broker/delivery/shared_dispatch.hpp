@@ -34,7 +34,7 @@ class SharedDispatch {
         observation_(observation),
         router_(router),
         frames_(metrics),
-        stranded_(groups, journal, router),
+        stranded_(config, groups, journal, router),
         seed_(seed) {}
 
   /// Returns how many members took the message.

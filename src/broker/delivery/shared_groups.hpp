@@ -36,6 +36,7 @@ struct SharedGroup {
   /// Members whose move to another node is not known everywhere yet. They keep the group alive, but get no
   /// messages.
   std::uint32_t departing = 0;
+  bool watched = false;  ///< see StrandedMessages::watch()
 
   GroupWeight weight() const { return {online, static_cast<std::uint32_t>(members.size()) + departing}; }
 };
@@ -81,6 +82,11 @@ class SharedGroups {
     }
   }
 
+  /// In no order.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (const auto& [name, group] : groups_) visit(*group);
+  }
   SharedGroup* find(std::string_view name);
   bool contains(const Session& session, std::string_view name);
   /// Memberships.

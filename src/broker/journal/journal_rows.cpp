@@ -108,8 +108,9 @@ std::string window_value(Session& session) {
   w.varint(passed.size());
   for (const RowNumber row : passed) w.varint(row);
   w.u16(session.inflight.last_id());
-  w.varint(session.inflight.size());
-  for (const InflightEntry* entry : session.inflight.in_order()) {
+  const std::vector<InflightEntry*> sent = session.inflight.in_order();
+  w.varint(sent.size());
+  for (const InflightEntry* entry : sent) {
     w.varint(entry->outgoing.row);
     w.u16(entry->packet_id);
     w.u8(static_cast<std::uint8_t>(entry->state));

@@ -71,7 +71,8 @@ TimePoint Inflight::oldest_sent_at(TimePoint if_none) const {
   TimePoint oldest = if_none;
   for (std::uint32_t i = 0; i < capacity_; ++i) {
     const InflightEntry& entry = slots_[i];
-    if (entry.packet_id != 0 && !entry.parked) oldest = std::min(oldest, entry.sent_at);
+    if (entry.packet_id != 0 && !entry.parked && entry.state != InflightState::leased)
+      oldest = std::min(oldest, entry.sent_at);
   }
   return oldest;
 }
@@ -86,7 +87,7 @@ std::vector<InflightEntry*> Inflight::in_order() {
   std::vector<InflightEntry*> entries;
   entries.reserve(size_);
   for (std::uint32_t i = 0; i < capacity_; ++i) {
-    if (slots_[i].packet_id != 0) entries.push_back(&slots_[i]);
+    if (slots_[i].packet_id != 0 && slots_[i].state != InflightState::leased) entries.push_back(&slots_[i]);
   }
   // Counted back from the next one, so that the counter may wrap.
   std::sort(entries.begin(), entries.end(),

@@ -16,7 +16,10 @@ namespace meshmq::broker {
 ///
 ///   QoS 1:  awaiting_puback --PUBACK--> gone
 ///   QoS 2:  awaiting_pubrec --PUBREC--> awaiting_pubcomp --PUBCOMP--> gone
-enum class InflightState : std::uint8_t { awaiting_puback, awaiting_pubrec, awaiting_pubcomp };
+///
+/// A `leased` message awaits PUBACK too. It belongs to a queue and ends with the connection, so it is never
+/// stored, moved or sent again with the session.
+enum class InflightState : std::uint8_t { awaiting_puback, awaiting_pubrec, awaiting_pubcomp, leased };
 
 struct InflightEntry {
   Outgoing outgoing;  ///< the message is released at PUBREC
@@ -76,7 +79,8 @@ class Inflight {
   /// Appends a parked entry from another node. False if the id is in use.
   [[nodiscard]] bool restore(mqtt::PacketId packet_id, InflightState state, Outgoing outgoing, TimePoint now);
 
-  /// All entries in the order in which they were sent. Borrowed until the next call of add() or remove().
+  /// All entries but the leased ones, in the order in which they were sent.
+  /// Borrowed until the next call of add() or remove().
   std::vector<InflightEntry*> in_order();
 
  private:

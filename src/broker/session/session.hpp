@@ -64,7 +64,7 @@ struct PendingWill {
 /// Stored: see SessionAttributes.
 enum class SessionKind : std::uint8_t {
   client = 0,
-  lane = 1,  ///< the backlog of a sink
+  lane = 1,  ///< the backlog of a sink or a queue
 };
 
 inline constexpr std::uint32_t expiry_never = 0xFFFFFFFF;

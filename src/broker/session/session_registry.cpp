@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "broker/contract/lane_name.hpp"
 
 namespace meshmq::broker {
 
@@ -51,6 +52,14 @@ Session& SessionRegistry::adopt(std::unique_ptr<Session> session) {
     lanes_changed_ = true;
   }
   return *session.release();
+}
+
+void SessionRegistry::note_lane_fed(std::string_view lane) {
+  if (!is_queue_lane(lane)) {
+    lanes_changed_ = true;
+  } else if (!fed_queues_.contains(lane)) {
+    fed_queues_.emplace(lane);
+  }
 }
 
 void SessionRegistry::schedule(Session& session) {

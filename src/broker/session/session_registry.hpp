@@ -62,13 +62,16 @@ class SessionRegistry {
   /// In the order of client ids.
   std::vector<const Session*> sorted() const;
 
-  /// The ids of the sessions that are lanes of sinks.
+  /// The ids of the sessions that are lanes.
   const std::set<std::string, std::less<>>& lanes() const { return lanes_; }
   /// The session has more messages to take, which matters if it is a lane.
   void note_fed(const Session& session) {
-    lanes_changed_ = lanes_changed_ || session.kind == SessionKind::lane;
+    if (session.kind == SessionKind::lane) note_lane_fed(session.client_id);
   }
   bool take_lanes_changed() { return std::exchange(lanes_changed_, false); }
+  /// The same for queues, by lane.
+  std::set<std::string, std::less<>> take_fed_queues() { return std::exchange(fed_queues_, {}); }
+  bool has_fed_queues() const { return !fed_queues_.empty(); }
 
  private:
   struct HashedId {
@@ -93,6 +96,8 @@ class SessionRegistry {
 
   using Shard = boost::unordered_flat_set<Session*, IdHash, IdEqual>;
 
+  void note_lane_fed(std::string_view lane);
+
   const IdHash hash_;
   std::array<std::unique_ptr<Shard>, shards> by_id_;
   std::size_t size_ = 0;
@@ -100,6 +105,7 @@ class SessionRegistry {
   std::uint32_t next_serial_ = 1;
   std::set<std::string, std::less<>> lanes_;
   bool lanes_changed_ = false;
+  std::set<std::string, std::less<>> fed_queues_;
 };
 
 }  // namespace meshmq::broker

@@ -38,6 +38,7 @@ enum class SharedTable : std::uint8_t {
   login_tokens = 21,
   integration = 18,
   acl_lists = 19,
+  queues = 24,
 };
 
 /// How a table is described to operators.
@@ -73,6 +74,7 @@ inline constexpr auto shared_tables = std::to_array<TableRow<SharedTable>>({
     {SharedTable::viewers, "viewers", true},
     {SharedTable::login_tokens, "login tokens"},
     {SharedTable::integration, "SQL rules and resources"},
+    {SharedTable::queues, "queues"},
     {SharedTable::acl_lists, "ACL lists", true},
 });
 

@@ -41,15 +41,18 @@ inline constexpr std::uint64_t feature_resume = 65536;
 inline constexpr std::uint64_t feature_profile = 64;
 /// The node runs rules, and the consumers of lanes.
 inline constexpr std::uint64_t feature_rules = 128;
+/// The node serves declared queues and their consumers.
+inline constexpr std::uint64_t feature_queues = 262144;
 /// ACL lists, and bans by regular expression or network.
 inline constexpr std::uint64_t feature_acl_lists = 256;
 /// Takes over the hints of a node that stops or leaves.
 inline constexpr std::uint64_t feature_handover = 4096;
 /// Wills and delayed messages may carry the attributes of their client.
 inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
-inline constexpr std::uint64_t features =
-    feature_client_attributes | feature_handover | feature_acl_lists | feature_rules | feature_profile |
-    feature_backlog | feature_attributes | feature_heard | feature_kept | feature_copies | feature_resume;
+inline constexpr std::uint64_t features = feature_client_attributes | feature_handover | feature_acl_lists |
+                                          feature_rules | feature_profile | feature_backlog |
+                                          feature_attributes | feature_heard | feature_kept | feature_copies |
+                                          feature_resume | feature_queues;
 
 /// The first frame from each side.
 struct Hello {

@@ -54,6 +54,18 @@ class RouteMatch {
             std::span(group_slots_).subspan(range.slots_at, range.slots_count)};
   }
 
+  /// Removes the groups, reachable or not, whose name `unwanted` accepts.
+  template <class Unwanted>
+  void erase_groups_if(Unwanted&& unwanted) {
+    std::erase_if(away_groups, unwanted);
+    std::erase_if(groups_, [&](const Range& range) {
+      return unwanted(std::string_view(names_).substr(range.name_at, range.name_size));
+    });
+    if (!groups_.empty()) return;
+    names_.clear();
+    group_slots_.clear();
+  }
+
   // --- for route tables
   void begin_group(std::string_view name) {
     groups_.push_back({names_.size(), name.size(), group_slots_.size(), 0});

@@ -428,7 +428,7 @@ constexpr Key node_table[] = {
 
 std::span<const Key> keys() {
   static const ExpandedTable<Key> all({node_table, module_keys(), rule_keys(), bridge_keys(), hook_keys(),
-                                       monitoring_keys(), observation_keys(), management_keys(),
+                                       queue_keys(), monitoring_keys(), observation_keys(), management_keys(),
                                        discovery_keys(), zone_keys(), access_keys(), backend_keys(),
                                        database_keys(), listener_keys(), websocket_keys()});
   return all.keys();
@@ -516,6 +516,7 @@ std::string describe_keys() {
   for (const Key& key : rule_keys()) describe(key);
   for (const Key& key : bridge_keys()) describe(key);
   for (const Key& key : hook_keys()) describe(key);
+  for (const Key& key : queue_keys()) describe(key);
   for (const Key& key : monitoring_keys()) describe(key);
   for (const Key& key : observation_keys()) describe(key);
   for (const Key& key : management_keys()) describe(key);

@@ -95,6 +95,7 @@ std::span<const Key> discovery_keys();
 std::span<const Key> module_keys();
 std::span<const Key> rule_keys();
 std::span<const Key> bridge_keys();
+std::span<const Key> queue_keys();
 std::span<const Key> hook_keys();
 /// Applies the keys that select and order hook servers, once all keys are read.
 void arrange_hook_servers(Config& config);

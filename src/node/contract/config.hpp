@@ -11,6 +11,7 @@
 
 #include "base/time.hpp"
 #include "broker/contract/config.hpp"
+#include "broker/contract/queue_definition.hpp"
 #include "cluster/discovery/discovery.hpp"
 #include "node/contract/alarms.hpp"
 #include "node/contract/watch_limits.hpp"
@@ -120,6 +121,9 @@ struct Config {
   Duration disk_stall_timeout = std::chrono::seconds(30);
 
   RuleSettings rules;
+  std::map<std::string, broker::QueueDefinition, std::less<>> queues;  ///< queue.<name>.*
+  std::size_t queues_max = 1000;                                       ///< mq.max_queue_count
+
   WatchLimits watches;  ///< trace.*, module.topic_metrics.*
 
   std::vector<ConfiguredUser> users;

@@ -189,6 +189,8 @@ struct SessionPlacement {
   bool awaits_promotion = false;  ///< for so long that not every peer still stores hints for them
   bool promoting = false;         ///< some node is promoting a replica
   std::vector<std::string> partly_promoted{};  ///< nodes of which a wave of sessions waits for its hints
+  /// As `complete`, but nodes may have stopped gracefully: no session runs on two nodes.
+  bool unambiguous = false;
 
   friend bool operator==(const SessionPlacement&, const SessionPlacement&) = default;
 };

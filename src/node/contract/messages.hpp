@@ -38,6 +38,8 @@ namespace meshmq::node {
 struct Config;
 struct IntegrationCommand;
 struct IntegrationReport;
+struct QueueCommand;
+struct QueueReport;
 
 using broker::Token;
 using broker::WorkerIndex;
@@ -243,6 +245,10 @@ struct QuotaUsed {
   WorkerIndex worker;
   std::shared_ptr<const broker::QuotaUse> use;
 };
+/// See node/queues/messages.hpp.
+struct ToControlQueues {
+  std::shared_ptr<QueueReport> report;
+};
 /// See node/integration/messages.hpp.
 struct ToControlIntegration {
   std::shared_ptr<IntegrationReport> report;
@@ -256,7 +262,7 @@ using ToControl =
           SentAway, ClientsGone, SessionsSnapshotted, SessionsRestored, JournalChanges, JournalStored,
           WorkerAcksEnabled, SessionCommitted, JournalRead, PageTurn, JournalBarrier, LongQueuesListed,
           BacklogPageRead, BacklogStaged, MessagesEvicted, SurplusGrew, SurplusTrimmed, SlowLinks,
-          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, ToControlIntegration>;
+          HintsHandedOver, MovableSessions, QuotaUsed, SubscriberGone, ToControlIntegration, ToControlQueues>;
 // A variant is as large as its largest message, so large ones are passed by pointer.
 static_assert(sizeof(ToControl) <= 136);
 
@@ -458,6 +464,9 @@ struct SessionRestore {
 };
 /// All sessions have been sent.
 struct RestoreEnd {};
+struct ToWorkerQueues {
+  std::shared_ptr<const QueueCommand> command;
+};
 struct ToWorkerIntegration {
   std::shared_ptr<const IntegrationCommand> command;
 };
@@ -472,6 +481,6 @@ using ToWorker =
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
           ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
           StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
-          FenceClients, ListMovableSessions, QuotaUsed, ToWorkerIntegration>;
+          FenceClients, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues>;
 
 }  // namespace meshmq::node

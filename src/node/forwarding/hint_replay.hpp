@@ -43,6 +43,7 @@ class HintReplay {
   bool contains(const broker::JournalHint& hint) const;
   void copy_to(std::vector<broker::JournalHint>& hints) const;
   bool complete() const { return placement_->complete; }
+  bool unambiguous() const { return complete() || placement_->unambiguous; }
   const std::vector<Slot>& replay_targets() const { return placement_->replay_targets; }
   const std::vector<std::string>& stale_routes() const { return placement_->stale_routes; }
   const std::vector<std::string>& partitioned() const { return placement_->partitioned; }

@@ -23,6 +23,11 @@ SessionPlacement SessionReplication::placement(Now now) {
         found.stale_routes.push_back(replica.primary);
     }
   }
+  const auto has_stopped = [this](const std::string& node) {
+    return !context_.cluster.running(node) && context_.cluster.said_goodbye(node);
+  };
+  found.unambiguous =
+      !found.promoting && found.partitioned.empty() && std::ranges::all_of(found.missing, has_stopped);
   found.restored_in_doubt = !ready();
   found.awaits_promotion = awaits_promotion_ && !ready();
   found.complete = !found.promoting && found.missing.empty() && found.partitioned.empty();

@@ -43,9 +43,15 @@ void StoreLimit::set_full_lanes(std::vector<std::string> lanes) {
   set_own_filters(long_queues_);
 }
 
+void StoreLimit::set_full_queues(std::vector<std::string> filters) {
+  full_queues_ = std::move(filters);
+  set_own_filters(long_queues_);
+}
+
 void StoreLimit::set_own_filters(std::vector<std::string> of_queues) {
   long_queues_ = of_queues;
   of_queues.insert(of_queues.end(), full_lanes_.begin(), full_lanes_.end());
+  of_queues.insert(of_queues.end(), full_queues_.begin(), full_queues_.end());
   set_filters(config_.name, std::move(of_queues));
 }
 

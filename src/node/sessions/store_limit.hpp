@@ -20,6 +20,8 @@ class StoreLimit final : public ControlPart {
 
   /// The lanes on this node that have reached the bound of their sink. They are broadcast as filters too.
   void set_full_lanes(std::vector<std::string> lanes);
+  /// The same for declared queues.
+  void set_full_queues(std::vector<std::string> filters);
   void handle(LongQueuesListed& m, Now now);
   FrameOwner frames() const override { return FrameOwner::store_limit; }
   void frame(const std::string& node, std::string_view bytes, Now now) override;
@@ -47,6 +49,7 @@ class StoreLimit final : public ControlPart {
   broker::LongQueues listed_;
   std::vector<std::string> long_queues_;
   std::vector<std::string> full_lanes_;
+  std::vector<std::string> full_queues_;
   std::map<std::string, std::vector<std::string>> filters_;  ///< by node
 };
 

@@ -120,8 +120,7 @@ std::vector<Slot> SharedRouting::concerned_by(StrandedSignal signal, std::string
   std::vector<Slot> slots;
   if (!group_match_.has_groups()) return slots;
   for (const cluster::GroupSlot& one : group_match_.group(0).slots) {
-    const std::uint32_t away = one.weight.total - one.weight.online;
-    if ((signal == StrandedSignal::offer ? one.weight.online : away) != 0) slots.push_back(one.slot);
+    if (signal == StrandedSignal::want || one.weight.online != 0) slots.push_back(one.slot);
   }
   return slots;
 }
@@ -161,11 +160,13 @@ void SharedRouting::tick(bool complete, Now now) {
   std::erase_if(hints_.waiting(), [](const auto& item) { return item.second.empty(); });
 }
 
-void SharedRouting::replay_unmatched(bool all_known, Now now) {
+void SharedRouting::replay_unmatched(bool all_known, Now now,
+                                     const std::function<void(cluster::RouteMatch&)>& narrow) {
   if (!std::exchange(routes_changed_, false) && !all_known) return;
   for (GroupHints::Unmatched& unmatched : hints_.unmatched()) {
     group_match_.clear();
     routes_.match(unmatched.hint.message->topic(), group_match_);
+    if (narrow) narrow(group_match_);
     hints_.match(unmatched, group_match_, now);
     if (all_known) hints_.erase(unmatched.hint);
   }

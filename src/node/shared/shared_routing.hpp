@@ -74,7 +74,8 @@ class SharedRouting {
   /// An autocleaned node may return with durable members, so what was stored while it was missing stays.
   void set_sessions_may_return(bool may_return) { sessions_may_return_ = may_return; }
   /// Matches the hints for unknown routes again. `all_known`: for the last time.
-  void replay_unmatched(bool all_known, Now now);
+  void replay_unmatched(bool all_known, Now now,
+                        const std::function<void(cluster::RouteMatch&)>& narrow = {});
 
   /// Messages for which no member was found.
   std::uint64_t dropped() const { return dropped_; }

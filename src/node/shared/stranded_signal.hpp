@@ -11,7 +11,7 @@ namespace meshmq::node {
 
 enum class StrandedSignal : char {
   offer = 'o',  ///< to workers with connected members
-  want = 'w',   ///< to workers with offline members
+  want = 'w',   ///< to workers with any members
 };
 
 /// No client can publish to it [MQTT-1.5.4-2], and no wildcard matches it [MQTT-4.7.2-1].

@@ -204,6 +204,27 @@ void add_rules(Exposition& page, const Exposed& exposed) {
              &node::ActionCounters::failed);
 }
 
+void add_queues(Exposition& page, const Exposed& exposed) {
+  using Queue = broker::QueueStats;
+  const auto add = [&](std::string_view name, std::string_view help, auto figure) {
+    page.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    for (const auto& [queue, stats] : exposed.queues)
+      page.sample(std::invoke(figure, stats), {{"queue", queue}});
+  };
+  add("meshmq_queue_messages", "Messages in a queue, including those in flight", &Queue::messages);
+  add("meshmq_queue_bytes", "Size of the messages in a queue", &Queue::bytes);
+  add("meshmq_queue_inflight", "Messages that a queue has leased to consumers", &Queue::inflight);
+  add("meshmq_queue_consumers", "Connected consumers of a queue, on all nodes", &Queue::consumers);
+  add("meshmq_queue_oldest_age_seconds", "Age of the oldest message in a queue", [&](const Queue& queue) {
+    return std::chrono::duration<double>(queue.oldest_age(exposed.now)).count();
+  });
+  add("meshmq_queue_acked_total", "Messages that a queue's consumers have acknowledged", &Queue::acked);
+  add("meshmq_queue_redelivered_total", "Repeated deliveries of a queue's messages", &Queue::redelivered);
+  add("meshmq_queue_dead_total", "Messages of a queue that became dead letters", &Queue::dead);
+  add("meshmq_queue_dropped_total", "Messages that a queue has dropped for their age or its limits",
+      &Queue::dropped);
+}
+
 void add_sinks(Exposition& page, const Exposed& exposed) {
   using Sink = node::SinkStatus;
   const auto add = [&](std::string_view name, std::string_view help, auto figure) {
@@ -300,6 +321,7 @@ std::string exposition(const Exposed& exposed, PrometheusNames names) {
   add_listeners(page, exposed);
   add_rules(page, exposed);
   add_sinks(page, exposed);
+  add_queues(page, exposed);
   add_process(page, exposed);
   add_times(page, exposed);
   return page.take();

@@ -9,6 +9,7 @@
 #include "admin/context/formats.hpp"
 #include "admin/context/host.hpp"
 #include "base/time.hpp"
+#include "broker/contract/backlog.hpp"
 #include "node/control.hpp"
 #include "node/integration/status.hpp"
 
@@ -35,6 +36,8 @@ struct Exposed {
   std::vector<admin::CertificateExpiry> certificates{};
   std::vector<std::pair<std::string, node::RuleCounters>> rules{};  ///< by id
   std::vector<node::SinkStatus> sinks{};
+  std::map<std::string, broker::QueueStats> queues{};  ///< by name
+  WallMillis now = 0;
 };
 
 inline constexpr std::string_view exposition_type = "text/plain; version=0.0.4; charset=utf-8";

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 #include "rest/contract/schema.hpp"
+#include "rest/openapi/queue_shapes.hpp"
 
 namespace meshmq::rest {
 
@@ -281,6 +282,8 @@ std::span<const Shape> v5_shapes() {
       {"V5ApiKey", "An API key", v5_api_key_fields},
       {"V5ApiKeyChange", "An API key to add or change", v5_api_key_change_fields},
       {"V5BackendStatus", "The state of an authenticator or ACL source", v5_backend_status_fields},
+      {"V5Backlog", "The front of a backlog", v5_backlog_fields},
+      {"V5BacklogMessage", "A message in a backlog", v5_backlog_message_fields},
       {"V5Ban", "A ban", v5_ban_fields},
       {"V5Client", "A client; the parameter `fields` selects among its fields", client},
       {"V5ClientAcl", "The ACL list of a client ID", v5_client_acl_fields},
@@ -298,6 +301,9 @@ std::span<const Shape> v5_shapes() {
       {"V5Node", "A node; a stopped one has only the first three fields", v5_node_fields},
       {"V5Properties", "MQTT 5 properties of a message", v5_properties_fields},
       {"V5Published", "The result of publishing", v5_published_fields},
+      {"V5Queue", "A queue; a request gives only the settings that it changes", v5_queue_fields},
+      {"V5QueueLimits", "When a queue is full", v5_queue_limits_fields},
+      {"V5QueueStats", "Current figures of a queue; totals restart when it moves", v5_queue_stats_fields},
       {"V5Retained", "A retained message", v5_retained_fields},
       {"V5SlowSubscription", "A slow subscriber", v5_slow_subscription_fields},
       {"V5Subscribe", "A subscription to add or remove; options are 0 by default", v5_subscribe_fields},

@@ -3,6 +3,7 @@
 #include <cmath>
 #include "admin/monitor/metrics.hpp"
 #include "admin/rules/figures.hpp"
+#include "node/queues/queue_control.hpp"
 #include "rest/monitor/prometheus.hpp"
 #include "rest/server/api_server.hpp"
 #include "rest/v4/node_reports.hpp"
@@ -170,7 +171,9 @@ Exposed exposed_by(ApiServer& api, const std::vector<node::QueryReply>& replies,
           .drift = context.control.profiles().drift(),
           .certificates = context.host.certificates(),
           .rules = active_rules(admin::integration_of(context)),
-          .sinks = admin::integration_of(context).sinks(now)};
+          .sinks = admin::integration_of(context).sinks(now),
+          .queues = context.control.queues().stats(),
+          .now = now.wall};
 }
 
 std::span<const Endpoint> counter_endpoints() {

@@ -63,11 +63,11 @@ Endpoint as_v5(const SharedRoute& route) {
 std::vector<Endpoint> v5_rows() {
   std::vector<Endpoint> rows;
   for (const SharedRoute& route : shared_routes) rows.push_back(as_v5(route));
-  for (const auto table :
-       {v5::node_routes, v5::prometheus_routes, v5::client_routes, v5::publish_routes, v5::ban_routes,
-        v5::chain_routes, v5::user_routes, v5::acl_routes, v5::counter_routes, v5::listener_routes,
-        v5::message_routes, v5::session_routes, v5::account_routes, v5::watch_routes, v5::cluster_routes,
-        v5::backend_routes, v5::rule_routes, v5::bridge_routes, v5::exhook_routes}) {
+  for (const auto table : {v5::node_routes,    v5::prometheus_routes, v5::client_routes,  v5::publish_routes,
+                           v5::ban_routes,     v5::chain_routes,      v5::user_routes,    v5::acl_routes,
+                           v5::counter_routes, v5::listener_routes,   v5::message_routes, v5::session_routes,
+                           v5::account_routes, v5::watch_routes,      v5::cluster_routes, v5::backend_routes,
+                           v5::rule_routes,    v5::bridge_routes,     v5::exhook_routes,  v5::queue_routes}) {
     for (const Endpoint& endpoint : table()) rows.push_back(endpoint);
   }
   for (Endpoint& endpoint : rows) endpoint.v5 = true;

@@ -1,0 +1,139 @@
+// `queues`, and `clients peek`.
+
+#include <fmt/format.h>
+
+#include "admin/commands/command.hpp"
+#include "admin/context/formats.hpp"
+#include "admin/context/row.hpp"
+#include "admin/queues/operations.hpp"
+#include "admin/queues/survey.hpp"
+#include "admin/queues/views.hpp"
+#include "rule/sql/json.hpp"
+#include "sasl/base64.hpp"
+#include "topic/filter.hpp"
+
+namespace meshmq::admin {
+
+namespace {
+
+constexpr UsageLine queues_usage[] = {
+    {"queues list", "List queues and their backlogs"},
+    {"queues show <Name>", "Show a queue and its settings"},
+    {"queues create <Name> <Filter> [<Field>=<Value>...]", "Declare a queue"},
+    {"queues update <Name> <Field>=<Value>...", "Change settings of a queue"},
+    {"queues delete <Name>", "Delete a queue, its messages and its dead letters"},
+    {"queues peek <Name> [<Count>]", "Show the first messages of a queue, or of <Name>.dead"},
+    {"queues purge <Name>", "Discard the waiting messages of a queue, or of <Name>.dead"},
+    {"queues requeue <Name>", "Return the dead letters of a queue to it"},
+};
+
+std::string queue_line(const rule::Value& queue) {
+  const std::string head =
+      format_row("Queue({}, topic_filter={}", queue["name"].text(), queue["topic_filter"].text());
+  const rule::Value& stats = queue["stats"];
+  if (stats.is_missing()) return head + ", unavailable)\n";
+  return head + format_row(", messages={}, inflight={}, consumers={}, dead_letters={}, node={})\n",
+                           stats["messages"].integer(), stats["inflight"].integer(),
+                           stats["consumers"].integer(), stats["dead_letters"].integer(),
+                           stats["node"].text());
+}
+
+std::string queue_lines(const rule::Value& queues) {
+  std::string text;
+  for (const rule::Value& queue : queues.items()) text += queue_line(queue);
+  return text;
+}
+
+std::string queue_details(const rule::Value& queue) {
+  std::string text = queue_line(queue);
+  for (const auto& [field, value] : queue_fields(queue)) text += format_row("  {} = {}\n", field, value);
+  return text;
+}
+
+std::string backlog_lines(const rule::Value& backlog) {
+  std::string text;
+  for (const rule::Value& one : backlog["messages"].items()) {
+    const std::string payload = sasl::from_base64(one["payload"].text()).value_or("");
+    const bool is_text = topic::is_valid_utf8(payload);
+    const std::string_view reason = one["dead_reason"].text();
+    text += format_row("Message(topic={}, from={}, at={}, inflight={}{}{}, {}={})\n", one["topic"].text(),
+                       one["from_clientid"].text(), format_datetime(one["publish_at"].integer()),
+                       one["inflight"].boolean(), reason.empty() ? "" : ", dead_reason=", reason,
+                       is_text ? "payload" : "payload_base64",
+                       is_text ? std::string_view(payload) : one["payload"].text());
+  }
+  return text + fmt::format("{} of {} messages\n", backlog["messages"].size(), backlog["count"].integer());
+}
+
+std::string cleared_line(const rule::Value& backlog) {
+  return fmt::format("ok: {} messages\n", backlog["count"].integer());
+}
+
+QueueDone queue_answer(const Call& call, std::string (*text_of)(const rule::Value&)) {
+  return [call, text_of](const Result<rule::Value>& result) {
+    result ? call.answer(text_of(*result), Json::raw(rule::to_json(*result)))
+           : call.refuse(result.error().message);
+  };
+}
+
+/// `create <Name> <Filter> ...` or `update <Name> ...`
+bool run_queue_declaration(Context& context, const Call& call) {
+  const bool creates = call.words[0] == "create";
+  broker::QueueFields fields;
+  if (creates) fields = {{"name", call.words[1]}, {"topic_filter", call.words[2]}};
+  for (const std::string& word : std::span(call.words).subspan(creates ? 3 : 2)) {
+    const std::size_t equals = word.find('=');
+    if (equals == std::string::npos ||
+        !fields.emplace(word.substr(0, equals), word.substr(equals + 1)).second)
+      return call.reject_argument(fmt::format("'{}': expected <Field>=<Value>, once for each field", word));
+  }
+  const QueueDone done = queue_answer(call, queue_line);
+  creates ? create_queue(context, fields, call.now, done)
+          : update_queue(context, call.words[1], fields, call.now, done);
+  return true;
+}
+
+void run_peek(Context& context, const Call& call, BacklogOf kind) {
+  peek_backlog(context, kind, call.words[1], call.words.size() > 2 ? call.words[2] : "", call.now,
+               queue_answer(call, backlog_lines));
+}
+
+bool run_queues(Context& context, const Call& call) {
+  const std::vector<std::string>& words = call.words;
+  if (words.size() >= 3 && (words[0] == "create" || words[0] == "update"))
+    return run_queue_declaration(context, call);
+  if (!words.empty() && words[0] == "local")
+    return answer_queue_survey(context, std::span(words).subspan(1), call.now,
+                               queue_answer(call, rule::to_json));
+  if (call.is("list", 0)) {
+    list_queues(context, call.now, queue_answer(call, queue_lines));
+  } else if (call.is("show", 1)) {
+    show_queue(context, words[1], call.now, queue_answer(call, queue_details));
+  } else if (call.is("delete", 1)) {
+    const Result<void> deleted = delete_queue(context, words[1], call.now);
+    deleted ? call.answer("ok\n", Json("ok")) : call.refuse(deleted.error().message);
+  } else if (call.is("peek", 1) || call.is("peek", 2)) {
+    run_peek(context, call, BacklogOf::queue);
+  } else if (call.is("purge", 1)) {
+    purge_queue(context, words[1], call.now, queue_answer(call, cleared_line));
+  } else if (call.is("requeue", 1)) {
+    requeue_dead_letters(context, words[1], call.now, queue_answer(call, cleared_line));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+constexpr Command queue_rows[] = {{"queues", queues_usage, run_queues, {}, "list,show,peek"}};
+
+}  // namespace
+
+void peek_client(Context& context, const Call& call) {
+  run_peek(context, call, BacklogOf::session);
+}
+
+std::span<const Command> queue_commands() {
+  return queue_rows;
+}
+
+}  // namespace meshmq::admin

@@ -1,0 +1,38 @@
+#include "admin/data/queue_data.hpp"
+
+#include <fmt/format.h>
+
+#include <boost/json/serialize.hpp>
+
+#include "admin/queues/views.hpp"
+#include "node/queues/queue_control.hpp"
+#include "rule/sql/json.hpp"
+
+namespace meshmq::admin {
+
+Json export_queues(Context& context) {
+  node::QueueControl& queues = context.control.queues();
+  std::vector<Json> rows;
+  for (const auto& [name, queue] : queues.catalog().all()) {
+    if (!queue.holds_dead_letters && !queues.declarations().is_configured(name))
+      rows.push_back(Json::raw(rule::to_json(queue_view(queue))));
+  }
+  return Json::array(rows);
+}
+
+void import_queues(Context& context, const boost::json::array& rows, Now now, ImportReport& report) {
+  node::QueueDeclarations& queues = context.control.queues().declarations();
+  for (const boost::json::value& row : rows) {
+    const rule::Value object = rule::parse_json(boost::json::serialize(row)).value_or(rule::Value());
+    const std::string_view name = object["name"].text();
+    const broker::QueueFields fields = queue_fields(object);
+    const Result<void> stored =
+        queues.find(name) ? queues.update(name, fields, now) : queues.create(fields, now);
+    if (stored)
+      ++report.imported["queues"];
+    else
+      report.notes.push_back(fmt::format("queues, {}: skipped, {}", name, stored.error().message));
+  }
+}
+
+}  // namespace meshmq::admin

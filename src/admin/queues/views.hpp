@@ -1,0 +1,17 @@
+#pragma once
+// Queues and backlogs as JSON values.
+
+#include "broker/contract/backlog.hpp"
+#include "broker/contract/queue_definition.hpp"
+#include "rule/sql/value.hpp"
+
+namespace meshmq::admin {
+
+rule::Value queue_view(const broker::QueueDefinition& queue);
+/// The reverse, unchecked. Read-only members are skipped, so that a response can be sent back.
+broker::QueueFields queue_fields(const rule::Value& object);
+
+rule::Value queue_stats_view(const broker::QueueStats& stats, std::string_view node, Now now);
+rule::Value backlog_view(const broker::BacklogReply& reply, std::string_view node);
+
+}  // namespace meshmq::admin

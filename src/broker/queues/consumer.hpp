@@ -1,0 +1,90 @@
+#pragma once
+// One connection's subscription to one queue.
+
+#include <deque>
+#include <unordered_map>
+
+#include "broker/contract/queue_catalog.hpp"
+#include "broker/delivery/subscription_table.hpp"
+#include "broker/queues/lease_outbox.hpp"
+
+namespace meshmq::broker {
+
+class QueueConsumer;
+struct World;
+
+/// Shared by the consumers of one worker.
+struct ConsumerContext {
+  World& world;
+  LeaseOutbox& outbox;
+  LeasePort* port = nullptr;  ///< nullptr: all lanes are on this worker
+  std::unordered_map<ConsumerId, QueueConsumer*> attached{};
+};
+
+/// Sends leased messages to the client, and its acknowledgements to the queue. Whenever a signal is lost or
+/// the queue moves, it attaches again under a new ID. Thread rule: one owner.
+class QueueConsumer {
+ public:
+  QueueConsumer(ConsumerContext& context, Session& session, std::string group, std::string lane)
+      : context_(context), session_(session), group_(std::move(group)), lane_(std::move(lane)) {}
+  QueueConsumer(const QueueConsumer&) = delete;
+  QueueConsumer& operator=(const QueueConsumer&) = delete;
+
+  bool is(std::string_view group, std::string_view lane) const { return group == group_ && lane == lane_; }
+  const Session& session() const { return session_; }
+  bool holds_messages() const { return !sent_.empty(); }
+  bool has_unsent() const { return !unsent_.empty(); }
+  bool is_finished() const { return credit_ == 0 && sent_.empty() && id_ == 0; }
+  bool has_timed_out(Now now) const;
+
+  void subscribe(const DeclaredQueue& queue, SubscriptionOptions options, std::size_t credit, Now now);
+  /// The client may still acknowledge what it has.
+  void unsubscribe(Now now);
+  /// The connection has ended; `outcome` applies to a message that it held alone.
+  void close(LeaseOutcome outcome);
+
+  void handle(LeaseSignal signal, Now now);
+  /// False if the packet is not for this consumer.
+  bool acknowledge(const mqtt::Ack& packet, Now now);
+  /// Sends leased messages as far as the connection has room.
+  void pump(Now now);
+  void node_down(std::uint16_t node);
+  /// `client_holds_messages`: of any queue.
+  void tick(bool client_holds_messages, Now now);
+
+ private:
+  struct Sent {
+    mqtt::PacketId packet_id = 0;
+    ConsumerId consumer = 0;  ///< after a reset, the lease is void but the packet is still in flight
+    LeaseNumber number = 0;
+  };
+
+  mqtt::QoS qos() const { return mqtt::min_qos(options_.qos(), mqtt::QoS::at_least_once); }
+  void attach(Now now);
+  void detach(LeaseOutcome outcome = LeaseOutcome::interrupted);
+  void send_credit(Now now);
+  void send(LeaseSignal::Kind kind, std::uint64_t number = 0, LeaseOutcome outcome = {});
+
+  ConsumerContext& context_;
+  Session& session_;
+  const std::string group_;
+  const std::string lane_;
+  SubscriptionOptions options_{};
+  Duration ack_timeout_{};
+  std::size_t credit_ = 0;  ///< 0: unsubscribed
+
+  ConsumerId id_ = 0;  ///< 0: not attached
+  WorkerAddress owner_;
+  std::uint32_t attempts_ = 0;
+  std::uint64_t signals_sent_ = 0;
+  std::uint64_t signals_received_ = 0;
+  TimePoint heard_at_{};
+  TimePoint heartbeat_at_{};
+
+  std::deque<LeaseSignal> unsent_;
+  TimePoint unsent_since_{};  ///< since when the first of them is the first
+  std::deque<Sent> sent_;
+  TimePoint sent_since_{};  ///< likewise
+};
+
+}  // namespace meshmq::broker

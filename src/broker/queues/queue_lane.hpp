@@ -1,0 +1,48 @@
+#pragma once
+// The storage of a queue: single messages of its lane.
+
+#include <optional>
+#include <vector>
+
+#include "broker/queues/leases.hpp"
+
+namespace meshmq::broker {
+
+struct Session;
+struct World;
+
+/// A view of the lane's session. Loaded messages stay in the lane's in-flight window until they
+/// are erased, so they are part of its replicas and snapshots.
+class QueueLane {
+ public:
+  QueueLane(World& world, Session& session) : world_(world), session_(session) {}
+
+  /// What an earlier owner has loaded, oldest first.
+  std::vector<LoadedMessage> loaded() const;
+  /// Nothing if the lane is empty, is being copied, or must read from the disk first.
+  std::optional<LoadedMessage> load(Now now);
+  void erase(const LoadedMessage& loaded);
+
+  // --- the messages that are not loaded
+  std::size_t size() const;
+  std::size_t bytes() const;
+  bool has_qos0() const;
+  /// Drops the oldest QoS 0 message or, if there is none, the oldest one. False if it cannot.
+  bool evict();
+  /// Appends up to `count` of those in memory.
+  void peek(std::size_t count, std::vector<LoadedMessage>& out) const;
+  /// The number of messages that the session itself has dropped since the last call, such as expired ones.
+  std::uint64_t take_dropped();
+
+ private:
+  bool is_readable() const;
+
+  World& world_;
+  Session& session_;
+};
+
+/// A message for one lane only: a dead letter or, without a reason, one that is requeued. It does not expire.
+mqtt::MessagePtr addressed_to_lane(std::string_view lane, const mqtt::Message& message,
+                                   std::string_view dead_reason, std::uint64_t id, Now now);
+
+}  // namespace meshmq::broker

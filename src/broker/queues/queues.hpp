@@ -1,0 +1,55 @@
+#pragma once
+// Declared queues on one worker: those whose lanes are here, and the clients that consume from any queue.
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/queues/consumers.hpp"
+#include "broker/queues/served_queue.hpp"
+
+namespace meshmq::broker {
+
+/// Does nothing before the first queue is declared. Thread rule: one owner.
+class Queues {
+ public:
+  Queues(World& world, Publishing& publishing, Closing& closing)
+      : world_(world), publishing_(publishing), context_{world, outbox_}, consumers_(context_, closing) {}
+
+  void set_port(LeasePort& port) { context_.port = &port; }
+  /// `serving` is false while restored lanes may yet be discarded in favor of their replicas.
+  void set_catalog(QueueCatalogPtr catalog, bool serving);
+
+  /// It is handled by the next work().
+  void receive(LeaseBatch batch) { inbox_.push_back(std::move(batch)); }
+  void node_down(std::uint16_t node);
+
+  void work(Now now);
+  bool has_work() const;
+  void tick(Now now);
+
+  /// By lane, for all queue lanes on this worker, declared or not.
+  std::map<std::string, QueueStats> stats();
+  BacklogReply answer(const BacklogRequest& request);
+
+ private:
+  /// nullptr unless the lane is here and its queue is declared.
+  ServedQueue* served(const std::string& lane);
+  template <class Visit>
+  void for_each_lane(Visit&& visit);
+  void handle(LeaseBatch& batch, Now now);
+  void flush(Now now);
+  BacklogReply session_backlog(const BacklogRequest& request);
+
+  World& world_;
+  Publishing& publishing_;
+  LeaseOutbox outbox_;
+  ConsumerContext context_;
+  QueueConsumers consumers_;
+  std::vector<LeaseBatch> inbox_;
+  std::map<std::string, ServedQueue> served_;  ///< by lane
+  bool serving_ = false;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,298 @@
+#include "broker/queues/queues.hpp"
+
+#include <gtest/gtest.h>
+
+#include "broker/lanes.hpp"
+#include "broker/testing/journal_fixture.hpp"
+
+namespace meshmq::broker::testing {
+namespace {
+
+class DeclaredQueues : public Journal {
+ protected:
+  using Action = BacklogRequest::Action;
+
+  void declare(const QueueFields& fields = {}) {
+    auto made = std::make_shared<QueueCatalog>();
+    made->add(*with_fields({.name = "jobs", .filter = "t"}, fields), "id");
+    catalog = made;
+    h->broker.queues().set_catalog(catalog, true);
+    for (const auto& [name, queue] : catalog->all()) h->broker.lanes().open(queue.lane, h->now);
+    write();
+  }
+  /// One message for each letter.
+  void fill(std::string_view payloads, int qos = 1) {
+    for (const char& payload : payloads) comes({&payload, 1}, qos);
+    write();
+  }
+  TestClient& consumer(std::string_view id, std::uint16_t window = 10,
+                       std::string_view filter = "$queue/jobs") {
+    mqtt::Connect packet = durable(id);
+    packet.receive_maximum = window;
+    TestClient& client = h->connect(packet).subscribes(filter, 2);
+    write();
+    return client;
+  }
+  /// The payloads that have arrived, each with the values of its user properties.
+  std::string got(TestClient& client) {
+    write();
+    std::string text;
+    client.reads([&](const mqtt::Packet& packet) {
+      const auto* publish = std::get_if<mqtt::Publish>(&packet);
+      if (publish == nullptr) return;
+      text += publish->payload;
+      for (const auto& property : mqtt::UserProperties(publish->properties))
+        text.append(":").append(property.bytes);
+      packet_ids[publish->payload.front()] = publish->packet_id;
+    });
+    return text;
+  }
+  void ack(TestClient& client, char payload, mqtt::ReasonCode reason = mqtt::ReasonCode::success) {
+    client.sends(
+        mqtt::Ack{.type = mqtt::PacketType::puback, .packet_id = packet_ids.at(payload), .reason = reason});
+  }
+  void reject(TestClient& client, char payload) { ack(client, payload, mqtt::ReasonCode::unspecified_error); }
+  std::string content(const std::string& name = "jobs") {
+    write();
+    std::string text;
+    for (const PeekedMessage& one : h->broker.queues().answer({Action::peek, name, 100}).messages)
+      text.append(one.message->payload()).append(one.dead_reason.empty() ? "" : ":").append(one.dead_reason);
+    return text;
+  }
+  void wait(int ms) {
+    for (; ms > 0; ms -= 100) h->advance(Duration(100));
+  }
+
+  QueueCatalogPtr catalog;
+  std::map<char, mqtt::PacketId> packet_ids;
+};
+
+TEST_F(DeclaredQueues, ABacklogIsSharedAndErasedByAcknowledgements) {
+  declare();
+  fill("abcd");
+  TestClient& first = consumer("first", 2);
+  TestClient& second = consumer("second", 1, "$share/jobs/t");
+  EXPECT_EQ(got(first), "ab");
+  EXPECT_EQ(got(second), "c");
+  ack(first, 'b');
+  EXPECT_EQ(got(first), "d");
+  EXPECT_EQ(content(), "acd");
+  EXPECT_EQ(rows(RowKind::message), 3);
+}
+
+TEST_F(DeclaredQueues, AfterACrashLeasesAreInTheQueueAndNotInTheSession) {
+  declare();
+  fill("a", 0);
+  fill("bcd", 2);
+  TestClient& client = consumer("c", 3);
+  got(client);
+  ack(client, 'b');
+  client.publishes("changes/the/window/row", "", 2);
+  write();
+  crash();
+  declare();
+  EXPECT_EQ(h->broker.queues().answer({Action::peek_session, "c", 9}).count, 0U);
+  EXPECT_EQ(got(h->connecting(durable("c"))), "acd");
+}
+
+TEST_F(DeclaredQueues, ALaneTakesItsLeasedMessagesAlong) {
+  declare();
+  fill("abc");
+  TestClient& client = consumer("c", 2);
+  got(client);
+  const auto snapshot = h->broker.transfer().export_snapshot(catalog->find("jobs")->lane, h->now);
+  ack(client, 'a');
+  arrives(*snapshot);
+  declare();
+  EXPECT_EQ(got(consumer("d")), "abc");
+}
+
+TEST_F(DeclaredQueues, AHungConsumerIsDisconnectedAndOnlyThePoisonMessageDies) {
+  declare({{"ack_timeout", "1s"}, {"max_deliveries", "1"}});
+  fill("ab");
+  TestClient& first = consumer("first");
+  wait(1000);
+  EXPECT_TRUE(first.closed());
+  EXPECT_EQ(got(consumer("second")), "a:2");
+  wait(1000);
+  EXPECT_EQ(content(), "b");
+  EXPECT_EQ(got(consumer("auditor", 9, "$queue/jobs.dead")), "a:timeout");
+}
+
+TEST_F(DeclaredQueues, TheTimeoutRestartsWithEachMessage) {
+  declare({{"ack_timeout", "1s"}});
+  fill("abc");
+  TestClient& client = consumer("c");
+  for (const char payload : got(client)) {
+    wait(900);
+    ack(client, payload);
+  }
+  wait(20'000);
+  fill("d");
+  EXPECT_EQ(got(client), "d");
+}
+
+TEST_F(DeclaredQueues, ARejectionThroughShareIsFinalUntilItIsRequeued) {
+  declare();
+  fill("a");
+  TestClient& client = consumer("c", 9, "$share/jobs/t");
+  got(client);
+  reject(client, 'a');
+  EXPECT_EQ(content("jobs.dead"), "a:rejected");
+  EXPECT_EQ(h->broker.queues().answer({Action::requeue, "jobs.dead"}).count, 1U);
+  EXPECT_EQ(got(client), "a");
+  EXPECT_EQ(content("jobs.dead"), "");
+}
+
+TEST_F(DeclaredQueues, AMessageStaysUntilItsDeadLetterIsCommitted) {
+  declare({{"max_deliveries", "1"}});
+  fill("a");
+  TestClient& client = consumer("c");
+  got(client);
+  h->router.unsettled = true;
+  reject(client, 'a');
+  h->refuse_all(PublishRefusal::session_store);
+  wait(100);
+  EXPECT_EQ(content(), "a");
+  h->settle_all();
+  EXPECT_EQ(content(), "");
+}
+
+TEST_F(DeclaredQueues, AnUnsubscribedConsumerFinishesWhatItHas) {
+  declare();
+  fill("ab");
+  TestClient& client = consumer("c", 1);
+  got(client);
+  client.unsubscribes("$queue/jobs");
+  ack(client, 'a');
+  EXPECT_EQ(got(client), "");
+  EXPECT_EQ(content(), "b");
+  EXPECT_EQ(got(client.subscribes("$queue/jobs/t", 1)), "b");
+}
+
+TEST_F(DeclaredQueues, ADeclarationCapturesOnlySubscriptionsThatNameIt) {
+  TestClient& early = consumer("early", 1);
+  TestClient& wider = consumer("wider", 9, "$queue/jobs/#");
+  TestClient& other = consumer("other", 9, "$share/jobs/+");
+  declare();
+  fill("abc");
+  EXPECT_EQ(got(early), "a");
+  EXPECT_EQ(got(wider) + got(other), "");
+}
+
+TEST_F(DeclaredQueues, ConsumersAttachAgainWhenTheQueueHasForgottenThem) {
+  declare();
+  fill("ab");
+  TestClient& client = consumer("c", 1);
+  got(client);
+  declare({{"dispatch_strategy", "hash_topic"}});
+  ack(client, 'a');
+  wait(100);
+  EXPECT_EQ(got(client), "a");
+}
+
+TEST_F(DeclaredQueues, ALostSignalOrASilentWorkerReturnsItsLeases) {
+  declare();
+  fill("a");
+  const std::string lane = catalog->find("jobs")->lane;
+  const auto inflight_after_heartbeat = [&](ConsumerId id, std::uint64_t sequence) {
+    h->broker.queues().receive({{}, lane, {{LeaseSignal::Kind::attach, id, sequence, 5}}});
+    h->run();
+    return h->broker.queues().stats().at(lane).inflight;
+  };
+  EXPECT_EQ(inflight_after_heartbeat(1, 0), 1U);
+  EXPECT_EQ(inflight_after_heartbeat(1, 2), 0U);
+  EXPECT_EQ(inflight_after_heartbeat(2, 0), 1U);
+  TestClient& client = consumer("c");
+  wait(10'000);
+  EXPECT_EQ(got(client), "a:3");
+}
+
+TEST_F(DeclaredQueues, LeasesShareTheWindowWithOtherSubscriptions) {
+  declare();
+  TestClient& client = consumer("c", 1).subscribes("t", 1);
+  fill("a");
+  EXPECT_EQ(got(client), "a");
+  TestClient& idle = consumer("idle");
+  wait(5000);
+  EXPECT_EQ(got(idle), "a");
+}
+
+TEST_F(DeclaredQueues, Qos0SubscriptionsSettleOnSending) {
+  declare();
+  fill("ab");
+  EXPECT_EQ(got(h->connect("c", mqtt::Version::v3_1_1).subscribes("$queue/jobs", 0)), "ab");
+  EXPECT_EQ(content(), "");
+}
+
+TEST_F(DeclaredQueues, AMessageTooLargeForItsConsumerBecomesADeadLetter) {
+  declare({{"max_deliveries", "1"}});
+  const std::string large(200, 'x');
+  comes(large, 1);
+  fill("b");
+  mqtt::Connect packet = durable("c");
+  packet.packet_bytes_max = 100;
+  EXPECT_EQ(got(h->connect(packet).subscribes("$queue/jobs", 1)), "b");
+  EXPECT_EQ(content("jobs.dead"), large + ":undeliverable");
+}
+
+TEST_F(DeclaredQueues, PubrecForALeaseIsAProtocolError) {
+  declare();
+  fill("a");
+  TestClient& client = consumer("c");
+  got(client);
+  EXPECT_TRUE(client.acks(mqtt::PacketType::pubrec, packet_ids['a']).closed());
+  EXPECT_EQ(content(), "a");
+}
+
+TEST_F(DeclaredQueues, LimitsAndPurgesSpareLeasedMessages) {
+  declare({{"limits.max_shard_message_count", "3"}, {"overflow", "drop_oldest"}});
+  TestClient& client = consumer("c", 1);
+  fill("abcde");
+  EXPECT_EQ(content(), "ade");
+  EXPECT_EQ(h->broker.queues().answer({Action::purge, "jobs"}).count, 2U);
+  fill("f");
+  EXPECT_EQ(got(client), "a");
+  ack(client, 'a');
+  EXPECT_EQ(got(client), "f");
+}
+
+TEST_F(DeclaredQueues, AQueueThatRefusesDropsOnlyQos0) {
+  declare({{"limits.max_shard_message_count", "2"}});
+  fill("abc");
+  fill("xy", 0);
+  EXPECT_EQ(content(), "abc");
+}
+
+TEST_F(DeclaredQueues, RetentionDropsFromTheFront) {
+  declare({{"data_retention_period", "1s"}});
+  fill("ab");
+  wait(500);
+  fill("c");
+  wait(500);
+  EXPECT_EQ(content(), "c");
+  EXPECT_EQ(h->metrics().delivery_dropped_expired, 2U);
+}
+
+TEST(QueueNames, AClientSeesOnlyQueuesBelowItsMountpoint) {
+  QueueCatalog catalog;
+  catalog.add({.name = "jobs", .filter = "acme/in/#"}, "id");
+  EXPECT_EQ(acl_filter_of({"$queue", "jobs"}, &catalog, "acme/"), "in/#");
+  EXPECT_EQ(acl_filter_of({"$queue", "jobs.dead/in/#"}, &catalog, "acme/"), "in/#");
+  EXPECT_EQ(catalog.named_by({"$queue", "jobs"}, "other/"), nullptr);
+  EXPECT_EQ(catalog.of_group("$share/$queue.jobs/other/acme/in/#"), nullptr);
+}
+
+TEST(QueueSettings, AnErrorNamesItsField) {
+  const QueueFields bad = {{"name", "a.dead"},           {"topic_filter", "$share/g/t"},
+                           {"ack_timeout", "5"},         {"overflow", "drop"},
+                           {"max_deliveries", "-1"},     {"is_lastvalue", "true"},
+                           {"redispatch_interval", "0"}, {"color", "red"}};
+  for (const auto& field : bad) {
+    const auto queue = with_fields({.name = "q", .filter = "t"}, {field});
+    EXPECT_TRUE(!queue && queue.error().message.starts_with(field.first + ": ")) << field.first;
+  }
+}
+
+}  // namespace
+}  // namespace meshmq::broker::testing

@@ -1,0 +1,94 @@
+#pragma once
+// A queue on the worker that has its lane.
+
+#include <map>
+#include <memory>
+#include <set>
+
+#include "broker/contract/backlog.hpp"
+#include "broker/queues/lease_outbox.hpp"
+#include "broker/queues/queue_lane.hpp"
+
+namespace meshmq::broker {
+
+class Publishing;
+
+/// Connects Leases to the lane and to the consumers' workers, and applies the queue's limits. Nothing here is
+/// stored: when the lane moves, consumers attach again and failure counts restart. Thread rule: one owner.
+class ServedQueue {
+ public:
+  /// `session` is the lane. Once that has left the registry, only serves() may be called.
+  ServedQueue(World& world, Publishing& publishing, LeaseOutbox& outbox, Session& session,
+              const DeclaredQueue& queue);
+  ServedQueue(const ServedQueue&) = delete;
+  ServedQueue& operator=(const ServedQueue&) = delete;
+
+  /// False: this object must be replaced.
+  bool serves(const Session& session, const DeclaredQueue& queue) const;
+  void update(const DeclaredQueue& queue) { queue_ = queue; }
+
+  void handle(WorkerAddress from, const LeaseSignal& signal, Now now);
+  void node_down(std::uint16_t node);
+  /// Does one slice of work; SessionRegistry::note_fed() asks for the next.
+  void run(Now now);
+  void tick(Now now);
+
+  QueueStats stats() const;
+  std::vector<PeekedMessage> peek(std::size_t limit) const;
+  /// Begins to remove the messages that are waiting now, and returns their number. With `requeue` they go to
+  /// DeclaredQueue::partner_lane.
+  std::uint64_t clear(bool requeue);
+
+ private:
+  struct Attachment {
+    WorkerAddress worker;
+    std::uint64_t sent = 0;
+    std::uint64_t received = 0;
+    TimePoint heard_at{};
+  };
+  /// A withdrawn message on its way to the partner lane. It is erased once that has committed it.
+  struct Transfer {
+    LeaseNumber number = 0;
+    std::string_view dead_reason{};  ///< a literal
+  };
+  enum class Commit : std::uint8_t { pending, done, refused };
+
+  void send(ConsumerId id, LeaseSignal signal);
+  void detach(ConsumerId id, LeaseOutcome outcome);
+  template <class Which>
+  void detach_if(Which&& which);
+  void settle(const LeaseSignal& signal, Now now);
+
+  /// These return false if there is nothing more to do for now.
+  bool load(Now now);
+  bool clear_one(Now now);
+  bool drop_one(Now now);
+  bool lease_one(Now now);
+
+  std::optional<LeaseNumber> front(Now now);
+  bool is_outdated(const mqtt::Message& message, Now now) const;
+  bool exceeds_limits(std::size_t more) const;
+  void count_dropped(bool outdated);
+  bool evict();
+  void erase(LeaseNumber number);
+  void begin_transfer(Now now);
+  void end_transfer();
+
+  World& world_;
+  Publishing& publishing_;
+  LeaseOutbox& outbox_;
+  Session& session_;
+  const std::uint32_t serial_;
+  DeclaredQueue queue_;
+  QueueLane lane_;
+  Leases leases_;
+  std::map<ConsumerId, Attachment> attachments_;
+  std::vector<Transfer> transfers_;
+  std::size_t submitted_ = 0;       ///< the transfers at the front that `commit_` is about
+  std::shared_ptr<Commit> commit_;  ///< shared with a completion that may outlive this object
+  std::uint64_t to_clear_ = 0;
+  bool requeues_ = false;
+  QueueStats totals_;
+};
+
+}  // namespace meshmq::broker

@@ -1,0 +1,44 @@
+#pragma once
+// What the control thread and the workers tell each other about queues.
+
+#include <map>
+#include <string>
+#include <variant>
+
+#include "broker/contract/backlog.hpp"
+#include "broker/contract/queue_catalog.hpp"
+#include "node/contract/ports.hpp"
+
+namespace meshmq::node {
+
+struct QueuesChanged {
+  broker::QueueCatalogPtr catalog;
+  bool serving = false;  ///< see broker::Queues::set_catalog()
+};
+struct OpenQueueLane {
+  std::string lane;
+};
+struct DiscardQueueLane {
+  std::string lane;
+};
+struct AskBacklog {
+  OperationId operation;
+  broker::BacklogRequest request;
+};
+struct QueueCommand {
+  std::variant<QueuesChanged, OpenQueueLane, DiscardQueueLane, AskBacklog> what;
+};
+
+struct QueueLanesListed {
+  WorkerIndex worker;
+  std::map<std::string, broker::QueueStats> lanes;
+};
+struct BacklogAnswered {
+  OperationId operation;
+  broker::BacklogReply reply;
+};
+struct QueueReport {
+  std::variant<QueueLanesListed, BacklogAnswered> what;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,181 @@
+#include "node/queues/queue_control.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/hash.hpp"
+#include "broker/contract/home_worker.hpp"
+#include "broker/contract/lane_name.hpp"
+#include "cluster/cluster.hpp"
+#include "node/sessions/session_directory.hpp"
+#include "node/sessions/store_limit.hpp"
+
+namespace meshmq::node {
+
+namespace {
+
+/// Any node creates a lane that is missing for this long, in case the first choice does not.
+constexpr Duration queue_creation_wait = std::chrono::seconds(2);
+/// A worker that is shutting down does not answer.
+constexpr Duration backlog_answer_wait = std::chrono::seconds(5);
+
+ToWorkerQueues to_worker_queues(QueueCommand command) {
+  return {std::make_shared<const QueueCommand>(std::move(command))};
+}
+
+}  // namespace
+
+/// Calls visit(lane, its queue or nullptr, stats).
+template <class Visit>
+void QueueControl::for_each_lane(Visit&& visit) const {
+  for (const auto& [worker, lanes] : lanes_) {
+    for (const auto& [lane, figures] : lanes) visit(lane, catalog().of_lane(lane), figures);
+  }
+}
+
+// ---------------------------------------------------------------- workers
+
+void QueueControl::tell_home_of(std::string_view session, QueueCommand command) {
+  context_.ports.to_worker(broker::home_worker(session, context_.config.workers),
+                           to_worker_queues(std::move(command)));
+}
+
+void QueueControl::write_rows(Now now) {
+  const QueueTable& table = declarations_.table();
+  if (!table.was_used() || (told_.catalog == table.catalog() && told_.serving == context_.is_ready())) return;
+  told_ = {table.catalog(), context_.is_ready()};
+  tell_workers(context_.ports, context_.config.workers, to_worker_queues({told_}));
+  create_missing_lanes(now);
+  announce_full_queues();
+}
+
+void QueueControl::ask(OperationId operation, broker::BacklogRequest request,
+                       std::shared_ptr<broker::BacklogReply> reply, Now now) {
+  const bool of_session = request.action == broker::BacklogRequest::Action::peek_session;
+  const broker::DeclaredQueue* queue = of_session ? nullptr : catalog().find(request.name);
+  const std::string session = queue == nullptr ? request.name : queue->lane;
+  asked_[operation] = {std::move(reply), now.mono + backlog_answer_wait};
+  tell_home_of(session, {AskBacklog{operation, std::move(request)}});
+}
+
+void QueueControl::handle(ToControlQueues& m, Now) {
+  if (auto* listed = std::get_if<QueueLanesListed>(&m.report->what)) {
+    lanes_[listed->worker] = std::move(listed->lanes);
+    return announce_full_queues();
+  }
+  BacklogAnswered& answered = *std::get_if<BacklogAnswered>(&m.report->what);
+  if (const auto asked = asked_.extract(answered.operation)) {
+    *asked.mapped().reply = std::move(answered.reply);
+    context_.ports.operation_done(answered.operation, {});
+  }
+}
+
+std::map<std::string, broker::QueueStats> QueueControl::stats() const {
+  std::map<std::string, broker::QueueStats> all;
+  for_each_lane(
+      [&](const std::string&, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
+        if (queue != nullptr) all[queue->name] = figures;
+      });
+  return all;
+}
+
+void QueueControl::tick(Now now) {
+  while (!asked_.empty() && asked_.begin()->second.deadline <= now.mono)
+    context_.ports.operation_done(asked_.extract(asked_.begin()).key(),
+                                  fail(Errc::timed_out, "a worker did not respond"));
+  if (!context_.is_ready()) return;
+  AlarmTexts alarms = backlog_alarms();
+  for (const auto& [name, problem] : declarations_.apply_configuration(now))
+    alarms[fmt::format("queue/{}/conflict", name)] =
+        fmt::format("the keys queue.{}.* are not in effect: {}", name, problem);
+  for (const std::string& name : declarations_.table().renamed())
+    alarms[fmt::format("queue/{}/conflict", name)] =
+        fmt::format("two nodes declared different queues with one name; drain and delete {}", name);
+  set_alarms(std::move(alarms), now);
+  create_missing_lanes(now);
+  discard_deleted_lanes();
+  if (!started_) advance_start(now);
+}
+
+// ---------------------------------------------------------------- lanes
+
+void QueueControl::create_missing_lanes(Now now) {
+  if (!told_.serving || context_.is_leaving()) return;
+  std::map<std::string, TimePoint> missing;
+  for (const auto& [name, queue] : told_.catalog->all()) {
+    if (!context_.directory.holders(queue.lane).empty()) continue;
+    const TimePoint since = missing[queue.lane] =
+        missing_since_.try_emplace(queue.lane, now.mono).first->second;
+    if (is_first_choice_for(queue) || since + queue_creation_wait <= now.mono)
+      tell_home_of(queue.lane, {OpenQueueLane{queue.lane}});
+  }
+  missing_since_ = std::move(missing);
+}
+
+/// Spreads queues over the running nodes, each with its dead letters.
+bool QueueControl::is_first_choice_for(const broker::DeclaredQueue& queue) const {
+  std::vector<std::string> nodes = context_.cluster.lasting();
+  nodes.push_back(context_.config.name);
+  std::ranges::sort(nodes);
+  const std::string& lane = queue.holds_dead_letters ? queue.partner_lane : queue.lane;
+  return nodes[hash_bytes(lane) % nodes.size()] == context_.config.name;
+}
+
+void QueueControl::advance_start(Now now) {
+  if (start_deadline_ == TimePoint{}) start_deadline_ = now.mono + context_.config.start_wait;
+  started_ =
+      start_deadline_ <= now.mono || std::ranges::all_of(context_.config.queues, [this](const auto& item) {
+        const broker::DeclaredQueue* queue = catalog().find(item.first);
+        return queue == nullptr || has_route_(queue->lane);
+      });
+}
+
+void QueueControl::discard_deleted_lanes() {
+  for_each_lane([&](const std::string& lane, const broker::DeclaredQueue*, const broker::QueueStats&) {
+    if (declarations_.table().is_deleted(lane)) tell_home_of(lane, {DiscardQueueLane{lane}});
+  });
+}
+
+void QueueControl::announce_full_queues() {
+  std::vector<std::string> full;
+  for_each_lane(
+      [&](const std::string& lane, const broker::DeclaredQueue* queue, const broker::QueueStats& figures) {
+        if (queue != nullptr && figures.full && queue->overflow == broker::QueueOverflow::refuse)
+          full.insert(full.end(), {lane, std::string(broker::full_queue_prefix) + queue->filter});
+      });
+  if (full == full_) return;
+  full_ = full;
+  context_.store_limit.set_full_queues(std::move(full));
+}
+
+// ---------------------------------------------------------------- alarms
+
+QueueControl::AlarmTexts QueueControl::backlog_alarms() const {
+  AlarmTexts alarms;
+  for_each_lane([&](const std::string&, const broker::DeclaredQueue* queue,
+                    const broker::QueueStats& figures) {
+    if (queue == nullptr) return;
+    if (figures.full) {
+      const bool refuses = queue->overflow == broker::QueueOverflow::refuse;
+      alarms[fmt::format("queue/{}/full", queue->name)] =
+          fmt::format("queue {} has reached its limits.max_shard_message_count or _bytes: {}", queue->name,
+                      refuses ? "publishers are refused" : "its oldest messages are dropped");
+    }
+    if (!queue->holds_dead_letters || figures.messages == 0) return;
+    const std::string& parent = catalog().of_lane(queue->partner_lane)->name;
+    alarms[fmt::format("queue/{}/dead_letters", parent)] =
+        fmt::format("{} dead letters wait in queue {}", figures.messages, queue->name);
+  });
+  return alarms;
+}
+
+void QueueControl::set_alarms(AlarmTexts alarms, Now now) {
+  for (const auto& [name, text] : alarms) context_.alarms.set(name, text, now);
+  for (const auto& [name, text] : alarms_) {
+    if (!alarms.contains(name)) context_.alarms.deactivate(name, now);
+  }
+  alarms_ = std::move(alarms);
+}
+
+}  // namespace meshmq::node

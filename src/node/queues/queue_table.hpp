@@ -1,0 +1,47 @@
+#pragma once
+// The replicated declarations of queues: docs/wire/queues-v1.md.
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/contract/queue_catalog.hpp"
+
+namespace meshmq::node {
+
+/// One row for each declaration, under an ID that also names its lanes. The ID follows from the name, the
+/// filter and the number of earlier deletions: nodes that declare the same queue at once share its lane, and
+/// a queue that is declared again inherits nothing. A deleted row stays, because only that proves that a
+/// returning node's lane may be discarded.
+class QueueTable {
+ public:
+  struct Row {
+    std::string id;
+    std::string value;
+  };
+
+  void apply(std::string_view id, std::string_view value);
+
+  /// The rows to write. For the last two, the queue must be in the catalog.
+  Row declaration(const broker::QueueDefinition& queue) const;
+  Row update(broker::QueueDefinition queue) const;
+  Row deletion(std::string_view name) const;
+
+  /// The same pointer as long as no row changes.
+  const broker::QueueCatalogPtr& catalog() const;
+  /// Queues that were declared with a name in use, on the other side of a partition, and have got a suffix.
+  std::vector<std::string> renamed() const;
+  bool is_deleted(std::string_view lane) const { return deleted_lanes_.contains(lane); }
+  bool was_used() const { return !declared_.empty() || !deleted_lanes_.empty(); }
+  std::size_t size() const { return declared_.size(); }
+
+ private:
+  std::string id_of(std::string_view name) const;
+
+  std::map<std::string, broker::QueueDefinition, std::less<>> declared_;  ///< by ID
+  std::set<std::string, std::less<>> deleted_lanes_;
+  mutable broker::QueueCatalogPtr catalog_;
+};
+
+}  // namespace meshmq::node

@@ -1,0 +1,108 @@
+#include "node/queues/worker_queues.hpp"
+
+#include "broker/lanes.hpp"
+#include "broker/queues/queues.hpp"
+#include "node/queues/lease_wire.hpp"
+
+namespace meshmq::node {
+
+// ---------------------------------------------------------------- the control thread
+
+void WorkerQueues::handle(const ToWorkerQueues& m, Now now) {
+  std::visit([&](const auto& command) { apply(command, now); }, m.command->what);
+}
+
+void WorkerQueues::apply(const QueuesChanged& m, Now) {
+  catalog_ = m.catalog;
+  std::erase_if(routed_, [&](const std::string& lane) { return catalog_->of_lane(lane) == nullptr; });
+  worker_.broker.queues().set_port(*this);
+  worker_.broker.queues().set_catalog(catalog_, m.serving);
+}
+
+void WorkerQueues::apply(const OpenQueueLane& m, Now now) {
+  worker_.broker.lanes().open(m.lane, now);
+}
+
+void WorkerQueues::apply(const DiscardQueueLane& m, Now now) {
+  worker_.broker.lanes().discard(m.lane, now);
+}
+
+void WorkerQueues::apply(const AskBacklog& m, Now now) {
+  // Within PeerCalls::answer_wait.
+  const bool awaits_route = m.request.action == broker::BacklogRequest::Action::await_route;
+  if (!try_answer(m, false)) waiting_.emplace_back(m, now.mono + Duration(awaits_route ? 4000 : 500));
+}
+
+bool WorkerQueues::try_answer(const AskBacklog& asked, bool is_last_attempt) {
+  broker::BacklogReply reply = worker_.broker.queues().answer(asked.request);
+  const bool is_complete =
+      asked.request.action == broker::BacklogRequest::Action::await_route
+          ? reply.found
+          : reply.messages.size() >= std::min<std::uint64_t>(asked.request.limit, reply.count);
+  if (!is_complete && !is_last_attempt) return false;
+  list_lanes();
+  report({BacklogAnswered{asked.operation, std::move(reply)}});
+  return true;
+}
+
+void WorkerQueues::tick(Now now) {
+  std::erase_if(waiting_, [&](const auto& item) { return try_answer(item.first, item.second <= now.mono); });
+  list_lanes();
+}
+
+void WorkerQueues::list_lanes() {
+  auto lanes = worker_.broker.queues().stats();
+  if (lanes == listed_) return;
+  listed_ = lanes;
+  report({QueueLanesListed{worker_.self, std::move(lanes)}});
+}
+
+void WorkerQueues::report(QueueReport what) {
+  worker_.ports.to_control(ToControlQueues{std::make_shared<QueueReport>(std::move(what))});
+}
+
+// ---------------------------------------------------------------- routes
+
+/// A group that was running before its queue is served directly until the lane has a route, so that there is
+/// no gap.
+bool WorkerQueues::is_fed_by_queue(std::string_view group) {
+  const broker::DeclaredQueue* queue = catalog_->of_group(group);
+  if (queue == nullptr) return false;
+  if (queue->holds_dead_letters || routed_.contains(queue->lane)) return true;
+  if (!locate(queue->lane, 0) && match_.away.empty()) return false;
+  routed_.insert(queue->lane);
+  return true;
+}
+
+std::optional<broker::WorkerAddress> WorkerQueues::locate(std::string_view lane, std::uint32_t attempt) {
+  match_.clear();
+  routes_.peek(lane, match_);
+  std::vector<std::uint16_t> slots;
+  match_.slots.for_each([&](Slot slot) { slots.push_back(static_cast<std::uint16_t>(slot.value)); });
+  if (slots.empty()) return std::nullopt;
+  const std::uint16_t slot = slots[attempt % slots.size()];
+  if (slot < worker_.config.workers) return broker::WorkerAddress{0, slot};
+  return broker::WorkerAddress{slot, broker::WorkerAddress::lane_home};
+}
+
+// ---------------------------------------------------------------- other workers
+
+void WorkerQueues::send(const broker::LeaseBatch& batch, Now now) {
+  const Slot slot(batch.peer.node != 0 ? batch.peer.node : batch.peer.worker);
+  for (mqtt::MessagePtr& message : encode_lease_batch(batch, worker_.self.value, now))
+    tell_(slot, {std::move(message)});
+}
+
+void WorkerQueues::receive(const Envelope& envelope, Now now) {
+  const std::uint16_t receiver = lease_receiver(*envelope.message, worker_.config.workers);
+  if (receiver != worker_.self.value) return tell_(Slot(receiver), envelope);
+  if (!catalog_) return;
+  if (auto batch = decode_lease_batch(*envelope.message, now))
+    worker_.broker.queues().receive(*std::move(batch));
+}
+
+void WorkerQueues::node_down(Slot slot) {
+  worker_.broker.queues().node_down(static_cast<std::uint16_t>(slot.value));
+}
+
+}  // namespace meshmq::node
