@@ -104,6 +104,11 @@ void Device::handle(const mqtt::Publish& packet) {
   const MessageId message = std::stoull(std::string(packet.payload));
   if (packet.qos == mqtt::QoS::at_most_once) return listener_.received(message);
   const bool once = packet.qos == mqtt::QoS::exactly_once;
+  if (!once && settings.rejects && settings.rejects(message)) {
+    return send(mqtt::Ack{.type = mqtt::PacketType::puback,
+                          .packet_id = packet.packet_id,
+                          .reason = mqtt::ReasonCode::unspecified_error});
+  }
   send(mqtt::Ack{.type = once ? mqtt::PacketType::pubrec : mqtt::PacketType::puback,
                  .packet_id = packet.packet_id});
   if (!once || unreleased_.try_emplace(packet.packet_id, message).second) {

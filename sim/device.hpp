@@ -30,6 +30,7 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
     mqtt::QoS subscription_qos = mqtt::QoS::exactly_once;
     std::optional<MessageId> will{};
     std::string will_topic{};
+    std::function<bool(MessageId)> rejects{};  ///< with an error in PUBACK
   };
   Settings settings;
 

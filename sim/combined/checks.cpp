@@ -71,7 +71,8 @@ void Combined::check_disks(bool with_ids, Violations& found) {
   const std::size_t lanes = (plan_.sink ? 2 : 0) + (plan_.bridge ? 1 : 0);
   for (const auto& [kind, count] : rows) {
     if (kind >= RowKind::position || (kind == RowKind::dedup && !with_ids)) continue;
-    if (count > (kind <= RowKind::window ? clients_.size() + lanes : 0))
+    // A queue has two lanes with three subscriptions.
+    if (count > (kind <= RowKind::window ? clients_.size() + lanes + 3 * plan_.config.queues.size() : 0))
       found.push_back(fmt::format("{} rows of kind {} are on the disks", count, static_cast<int>(kind)));
   }
 }

@@ -1,6 +1,7 @@
 #include "sim/combined/combined.hpp"
 
 #include <algorithm>
+#include "sim/combined/queues.hpp"
 
 namespace meshmq::sim {
 
@@ -21,6 +22,7 @@ Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
   }
   if (plan_.sink) sink_ = ledger_.subscription("sink", "t/#", false);
   if (plan_.bridge) bridge_ = ledger_.subscription("bridge", "t/#", false);
+  if (!plan_.config.queues.empty()) queue_ = ledger_.subscription("queue", "t/#", false);
   for (const ClientPlan& client : plan_.clients) add_client(client);
 }
 
@@ -42,7 +44,8 @@ void Combined::form_cluster() {
     });
   }
   const auto sees_all = [this](const auto& item) {
-    return item.second->control().status().running_nodes.size() == names_.size();
+    return item.second->control().status().running_nodes.size() == names_.size() &&
+           routes_queues(plan_, *item.second);
   };
   while (!std::ranges::all_of(processes_, sees_all) && scheduler.now_us() < warm_up) wait(100_ms);
   for (Client& client : clients_) client.offline_until = scheduler.now_us();

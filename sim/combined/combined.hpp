@@ -151,6 +151,7 @@ class Combined final : public Scenario {
   std::map<std::string, std::unique_ptr<Destinations>> destinations_;  ///< by node
   Ledger::Subscriptions sink_ = 0;
   Ledger::Subscriptions bridge_ = 0;
+  Ledger::Subscriptions queue_ = 0;
   std::map<std::string, MessageId> last_written_;  ///< by resource and client
   /// The newest message received, by subscription, publisher, topic and QoS.
   std::map<std::tuple<Ledger::Subscriptions, std::string, std::string, mqtt::QoS>, MessageId> newest_;

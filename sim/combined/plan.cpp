@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include "sim/combined/queues.hpp"
 
 namespace meshmq::sim {
 
@@ -84,6 +85,7 @@ constexpr Feature all_features[] = {
      [](Plan& p, Random&) { p.config.promotion_wait_per_session = std::chrono::seconds(30); }, nullptr},
     {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
     {"sink", 25, add_sink, nullptr},
+    {"queues", 25, add_queue, nullptr},
     {"republish", 15, add_republishing, nullptr},
     {"bridge", 15, [](Plan& p, Random&) { p.bridge = true; },
      [](Publication& p, Random& r) { p.through_bridge = r.percent(20); }},

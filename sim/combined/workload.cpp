@@ -6,6 +6,7 @@
 
 #include "sim/combined/combined.hpp"
 #include "sim/combined/hook_servers.hpp"
+#include "sim/combined/queues.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::sim {
@@ -36,11 +37,14 @@ void Combined::add_client(const ClientPlan& plan) {
       std::make_shared<Device>(id, v5 ? mqtt::Version::v5 : mqtt::Version::v3_1_1, plan.filter, listener);
   client.subscription =
       ledger_.subscription(topic::is_shared(plan.filter) ? plan.filter : id, plan.filter, plan.small_queue);
-  if (!plan.source.empty())
+  if (consumes_queue(plan))
+    client.subscription = queue_;
+  else if (!plan.source.empty())
     client.subscription =
         plan.filter == "rejected" ? sink_ : ledger_.subscription("copies", plan.source, false);
   Device::Settings& settings = client.device->settings;
   settings.persistent = has_durable_session(plan);
+  if (v5) settings.rejects = std::bind_front(rejects_job, plan);
   settings.clean_start = !settings.persistent && plan.role != ClientPlan::Role::transient;
   if (plan.role == ClientPlan::Role::clean) settings.subscription_qos = mqtt::QoS::at_least_once;
   if (plan.role != ClientPlan::Role::will) return;
@@ -121,7 +125,7 @@ void Combined::owe_will(Client& client) {
 }
 
 Ledger::Subscriptions Combined::existing_subscriptions() const {
-  Ledger::Subscriptions existing = sink_ | bridge_;
+  Ledger::Subscriptions existing = sink_ | bridge_ | queue_;
   for (const Client& client : clients_) {
     const bool promised = has_durable_session(client.plan) || plan_.faults == FaultKind::none;
     if (promised && client.device->subscribed()) existing |= client.subscription;
@@ -227,6 +231,7 @@ void Combined::received(const Client& client, MessageId message) {
   const bool first = ledger_.receive(message, client.subscription);
   const Ledger::Entry& entry = ledger_.entries()[message];
   const Publication& publication = entry.publication;
+  if (first && is_ordered_job(plan_, client.plan, message)) check_order(client, message);
   // A retained message is delivered again with every new subscription.
   if (publication.retain || !client.plan.source.empty()) return;
   const bool healthy = outcome_.faults == 0;
