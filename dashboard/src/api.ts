@@ -90,6 +90,18 @@ export async function call<T = undefined>(
   return { data: value.data as T, meta: value.meta ?? {} };
 }
 
+/** The same below /api/v5, whose responses have no envelope. */
+export async function callV5<T = null>(
+  method: string,
+  target: string,
+  options: { query?: Query; body?: unknown } = {},
+): Promise<T> {
+  const response = await raw(method, `../v5/${target}`, options);
+  const text = await response.text();
+  if (!response.ok) throw refusal(response, text);
+  return JSON.parse(text || "null");
+}
+
 function envelope<T>(text: string): { code?: number; message?: string; data?: T; meta?: Meta } | null {
   try {
     return JSON.parse(text);

@@ -798,6 +798,52 @@ export interface components {
             copies: number;
             copied_rows: number;
         };
+        V5Backlog: {
+            node: string;
+            count: number;
+            messages: components["schemas"]["V5BacklogMessage"][];
+        };
+        V5BacklogMessage: {
+            topic: string;
+            payload: string;
+            payload_bytes: number;
+            from_clientid: string;
+            publish_at: number;
+            inflight: boolean;
+            deliveries: number;
+            dead_reason: string;
+        };
+        V5Queue: {
+            name?: string;
+            topic_filter?: string;
+            is_lastvalue?: boolean;
+            data_retention_period?: string | number;
+            dispatch_strategy?: string;
+            limits?: components["schemas"]["V5QueueLimits"];
+            overflow?: string;
+            redispatch_interval?: string | number;
+            ack_timeout?: string | number;
+            max_deliveries?: number;
+            configured?: boolean;
+            stats?: components["schemas"]["V5QueueStats"];
+        };
+        V5QueueLimits: {
+            max_shard_message_count?: number | string;
+            max_shard_message_bytes?: number | string;
+        };
+        V5QueueStats: {
+            node: string;
+            messages: number;
+            bytes: number;
+            inflight: number;
+            consumers: number;
+            oldest_age_ms: number;
+            full: boolean;
+            dead_letters: number;
+            acked: number;
+            redelivered: number;
+            dropped: number;
+        };
         Failure: {
             code: number;
             message: string;

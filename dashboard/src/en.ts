@@ -1,4 +1,5 @@
 import { enParams } from "./en_params";
+import { enQueues } from "./en_queues";
 
 export const en = {
   "app.title": "MeshMQ dashboard",
@@ -580,6 +581,7 @@ export const en = {
     "Delete the resource {id}? This is refused while an enabled rule uses it or it has a backlog.",
 
   ...enParams,
+  ...enQueues,
   "params.defaults": "An empty field uses its default",
   "params.object": "A JSON object",
   "params.tls": "TLS",

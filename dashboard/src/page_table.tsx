@@ -10,6 +10,7 @@ import {
   Database,
   LayoutDashboard,
   ListChecks,
+  ListOrdered,
   type LucideIcon,
   Network,
   Route as RouteIcon,
@@ -40,6 +41,7 @@ import { Delayed, Retained } from "./pages/messages";
 import { NodeDetail } from "./pages/node_detail";
 import { Nodes } from "./pages/nodes";
 import { Overview } from "./pages/overview";
+import { Queues } from "./pages/queues/queues";
 import { Settings } from "./pages/settings";
 import { Subscriptions } from "./pages/subscriptions";
 import { Topics } from "./pages/topics";
@@ -86,6 +88,7 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
       },
       { to: "/subscriptions", text: "nav.subscriptions", icon: Rss, view: Subscriptions },
       { to: "/topics", text: "nav.topics", icon: RouteIcon, view: Topics },
+      { to: "/queues", text: "nav.queues", icon: ListOrdered, view: Queues },
       { to: "/retained", text: "nav.retained", icon: Database, view: Retained },
       { to: "/delayed", text: "nav.delayed", icon: Clock, view: Delayed },
       { to: "/tools", text: "nav.tools", icon: Wrench, view: Tools },

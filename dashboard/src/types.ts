@@ -13,6 +13,8 @@ type Narrow<
 
 export type Alarm = Schemas["Alarm"];
 export type AuditEntry = Schemas["AuditEntry"];
+export type Backlog = Schemas["V5Backlog"];
+export type Queue = Narrow<"V5Queue", { name: string; topic_filter: string }>;
 export type Ban = Schemas["Ban"];
 export type Client = Schemas["Client"];
 export type Cluster = Schemas["Cluster"];

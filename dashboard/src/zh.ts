@@ -1,6 +1,7 @@
 import type { en } from "./en";
 
 import { zhParams } from "./zh_params";
+import { zhQueues } from "./zh_queues";
 
 export const zh: Record<keyof typeof en, string> = {
   "app.title": "MeshMQ 控制台",
@@ -567,6 +568,7 @@ export const zh: Record<keyof typeof en, string> = {
   "sinks.deleteHelp": "删除资源 {id}？若有已启用的规则在使用它，或它仍有积压，删除会被拒绝。",
 
   ...zhParams,
+  ...zhQueues,
   "params.defaults": "留空则使用默认值",
   "params.object": "JSON 对象",
   "params.tls": "TLS",

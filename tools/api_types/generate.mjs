@@ -6,8 +6,9 @@ import openapiTS, { astToString } from "openapi-typescript";
 // Descriptions are left out, so that rewording one does not change the generated file.
 const withoutDescriptions = (key, value) => (key === "description" && typeof value === "string" ? undefined : value);
 const { openapi, info, components } = JSON.parse(await text(process.stdin), withoutDescriptions);
-// The dashboard uses only /api/v4.
-const schemas = Object.fromEntries(Object.entries(components.schemas).filter(([name]) => !name.startsWith("V5")));
+// The dashboard uses /api/v5 only for queues and backlogs.
+const isUsed = ([name]) => !/^V5(?!Queue|Backlog)/.test(name);
+const schemas = Object.fromEntries(Object.entries(components.schemas).filter(isUsed));
 const types = await openapiTS({ openapi, info, components: { schemas } });
 
 console.log("// Generated from the OpenAPI document by `tools/check_api_types.py --update`. Do not edit.\n");

@@ -23,6 +23,7 @@ import { DataTable } from "../parts/table";
 import type { Client, Subscription } from "../types";
 import { BanForm } from "./banned";
 import { KickButton, version } from "./clients";
+import { BacklogTable } from "./queues/backlog";
 
 function Fill({ label, value, max }: { label: string; value: number; max: number }) {
   const t = useText();
@@ -142,6 +143,11 @@ export function ClientDetail({ id }: { id: string }) {
               ["subscriptions", "of", id],
             ]}
           />
+          {client && (
+            <FormButton label={t("queues.backlog")} variant="default" dialogSize="60rem">
+              {() => <BacklogTable owner={path("clients", id)} />}
+            </FormButton>
+          )}
           <FormButton label={t("clients.ban")} variant="default">
             {(close) => <BanForm initial={{ as: "clientid", who: id }} done={close} />}
           </FormButton>

@@ -1,0 +1,62 @@
+// The first messages of a queue, of its dead letters, or of a session.
+
+import { Stack } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { callV5 } from "../../api";
+import { bytes, count, given, moment } from "../../format";
+import { useText } from "../../i18n";
+import { Tag } from "../../parts/basics";
+import { Mono } from "../../parts/links";
+import { DataTable } from "../../parts/table";
+import type { Backlog } from "../../types";
+
+const PREVIEW_BYTES = 200;
+
+function preview(base64: string): string {
+  const payload = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
+  const text = new TextDecoder().decode(payload.subarray(0, PREVIEW_BYTES));
+  return payload.length > PREVIEW_BYTES ? `${text}…` : text;
+}
+
+/** `owner` is the API path of the queue or client, and `children` are the buttons that act on the backlog. */
+export function BacklogTable({ owner, children }: { owner: string; children?: ReactNode }) {
+  const t = useText();
+  const { data, error } = useQuery({
+    queryKey: ["queues", owner],
+    queryFn: () => callV5<Backlog>("GET", `${owner}/messages`, { query: { limit: 20 } }),
+    refetchInterval: 2000,
+  });
+  return (
+    <Stack>
+      <div className="row">
+        <span className="grow">
+          {data && t("queues.shown", { shown: data.messages.length, all: count(data.count) })}
+        </span>
+        {children}
+      </div>
+      <DataTable
+        label={t("queues.backlog")}
+        rows={data?.messages}
+        error={error}
+        rowKey={(_, index) => String(index)}
+        columns={[
+          { title: t("common.topic"), cell: (row) => <Mono>{row.topic}</Mono> },
+          { title: t("common.payload"), kind: "wrap", cell: (row) => <Mono>{preview(row.payload)}</Mono> },
+          { title: t("common.size"), cell: (row) => bytes(row.payload_bytes) },
+          { title: t("common.from"), cell: (row) => given(row.from_clientid) },
+          { title: t("common.at"), cell: (row) => moment(row.publish_at) },
+          {
+            title: t("common.status"),
+            cell: (row) =>
+              row.dead_reason ? (
+                <Tag tone="bad">{row.dead_reason}</Tag>
+              ) : (
+                <Tag>{t(row.inflight ? "queues.inflight" : "queues.waiting")}</Tag>
+              ),
+          },
+        ]}
+      />
+    </Stack>
+  );
+}
