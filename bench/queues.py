@@ -14,6 +14,7 @@ import socket
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 from backlog import message, split_publishes
@@ -89,7 +90,7 @@ def slow_drain_seconds(queue: MeshQueue, consumers: int) -> float:
 
 
 def main() -> int:
-    kinds = {"MeshMQ": MeshQueue, "RabbitMQ": RabbitQueue, "NATS": NatsQueue}
+    kinds: dict[str, Callable[..., WorkQueue]] = {"MeshMQ": MeshQueue, "RabbitMQ": RabbitQueue, "NATS": NatsQueue}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--messages", type=int, default=50_000)
     parser.add_argument("--nodes", type=int, nargs="+", choices=[1, 3], default=[1, 3])
