@@ -42,6 +42,7 @@ void Joining::join(OperationId operation, const std::string& node, Proof proof, 
   join_ =
       Join{.operation = operation, .node = node, .proof = proof, .deadline = now.mono + w.settings.join_wait};
   Peer& p = w.peer(node);
+  join_->reuses_link = p.is_linked();
   if (p.link == LinkState::none) {
     links_.dial(node, p, now);
   } else if (p.link == LinkState::linked && !p.hanging_up) {
@@ -79,7 +80,9 @@ void Joining::refused_version(const std::string& node, const std::string& reason
 }
 
 void Joining::link_down(const std::string& node, LinkError error, std::string_view detail, Now now) {
-  if (is_joining(node) && !join_->accepted) {
+  if (is_joining(node) && !join_->accepted && std::exchange(join_->reuses_link, false)) {
+    join_->requested = false;  // check_join() dials again
+  } else if (is_joining(node) && !join_->accepted) {
     const Errc code = error == LinkError::cookie_refused ? Errc::refused : Errc::unreachable;
     const std::string& self = world_.settings.self;
     const std::string hint = is_local_name(self) && !is_local_name(node) ? local_name_hint(self) : "";
@@ -132,6 +135,8 @@ void Joining::check_join(Now now) {
   if (!join_) return;
   const bool late = join_->deadline <= now.mono;
   if (!join_->accepted) {
+    if (Peer& p = world_.peer(join_->node); !late && p.link == LinkState::none)
+      links_.dial(join_->node, p, now);
     if (late)
       fail_join({Errc::timed_out,
                  "{node_down,'" + join_->node + "'}: timed out (no response within cluster.join_wait)"});

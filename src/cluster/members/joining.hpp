@@ -54,6 +54,7 @@ class Joining {
     std::string node;
     Proof proof = Proof::none;
     TimePoint deadline;
+    bool reuses_link = false;  ///< an earlier link, which may be about to end, as after `force-leave`
     bool requested = false;
     bool accepted = false;
     std::vector<std::string> running{};
