@@ -116,6 +116,8 @@ void Client::sent(bool partly, Now now) {
 void Client::closed(std::string error, bool suspicious) {
   state_ = State::closed;
   retained_.clear();
+  refused_.clear();
+  resubscribe_at_.reset();
   receiver_.disconnected();
   sender_.disconnected(error, suspicious);
   if (!std::exchange(next_batch_, {}).empty()) events_.written = {.error = error};
@@ -137,7 +139,7 @@ void Client::handle(const mqtt::Packet& packet, Now now) {
     return closed("the remote broker sent a packet out of order", false);
   if (connack != nullptr) return handle_connack(*connack, now);
   if (const auto* publish = std::get_if<mqtt::Publish>(&packet)) return handle_publish(*publish, now);
-  if (const auto* suback = std::get_if<mqtt::Suback>(&packet)) return handle_suback(*suback);
+  if (const auto* suback = std::get_if<mqtt::Suback>(&packet)) return handle_suback(*suback, now);
   if (std::holds_alternative<mqtt::Pingresp>(packet)) return sender_.ping_answered();
   const auto* ack = std::get_if<mqtt::Ack>(&packet);
   if (ack == nullptr) return;
@@ -190,22 +192,32 @@ void Client::subscribe() {
     mqtt::encode_packet(mqtt::Unsubscribe{.packet_id = packet_id++, .filters = filters}, settings_.version,
                         output_);
   }
-  packet_id = first_subscribe_id;
-  for (const rule::BridgeTopic& one : wanted) {
-    const mqtt::Subscription subscription[] = {
-        {.filter = one.subscribe_as, .qos = one.qos, .no_local = one.no_local, .retain_as_published = true}};
-    mqtt::encode_packet(mqtt::Subscribe{.packet_id = packet_id++, .subscriptions = subscription},
-                        settings_.version, output_);
-  }
+  for (std::size_t i = 0; i < wanted.size(); ++i) subscribe_to(i);
 }
 
-void Client::handle_suback(const mqtt::Suback& suback) {
+void Client::subscribe_to(std::size_t index) {
+  const rule::BridgeTopic& one = settings_.subscriptions[index];
+  const mqtt::Subscription subscription[] = {
+      {.filter = one.subscribe_as, .qos = one.qos, .no_local = one.no_local, .retain_as_published = true}};
+  const auto packet_id = static_cast<mqtt::PacketId>(first_subscribe_id + index);
+  mqtt::encode_packet(mqtt::Subscribe{.packet_id = packet_id, .subscriptions = subscription},
+                      settings_.version, output_);
+}
+
+void Client::handle_suback(const mqtt::Suback& suback, Now now) {
   const std::size_t index = static_cast<mqtt::PacketId>(suback.packet_id - first_subscribe_id);
-  if (index >= settings_.subscriptions.size() || suback.codes.empty() || !mqtt::is_error(suback.codes[0]))
-    return;
-  log_.warning("bridge {}: the remote broker refused the subscription to {}: {}", name_,
-               settings_.subscriptions[index].subscribe_as,
-               reason_text(suback.codes[0], suback.reason_string));
+  if (index >= settings_.subscriptions.size() || suback.codes.empty()) return;
+  if (!mqtt::is_error(suback.codes[0])) return void(refused_.erase(index));
+  const std::string error = fmt::format("the remote broker refused the subscription to {}: {}",
+                                        settings_.subscriptions[index].subscribe_as,
+                                        reason_text(suback.codes[0], suback.reason_string));
+  if (refused_.emplace(index, error).second) log_.warning("bridge {}: {}", name_, error);
+  resubscribe_at_ = now.mono + settings_.ack_timeout;
+}
+
+std::string Client::problem() const {
+  if (!refused_.empty()) return refused_.begin()->second;
+  return sender_.lacks_qos2() ? "the remote broker does not acknowledge QoS 2, so QoS 1 is used" : "";
 }
 
 void Client::handle_publish(const mqtt::Publish& publish, Now now) {
@@ -302,8 +314,13 @@ void Client::excuse_silence(Now now) {
 
 void Client::check_timeouts(Now now) {
   excuse_silence(now);
+  if (resubscribe_at_ && now.mono >= *resubscribe_at_) {
+    resubscribe_at_.reset();
+    for (const auto& [index, error] : refused_) subscribe_to(index);
+  }
   if (const auto due = ack_deadline(); due && now.mono >= *due) {
     ++ack_timeouts_;
+    sender_.note_unanswered();
     return closed("the remote broker did not acknowledge within retry_interval", false);
   }
   if (const auto due = ping_deadline(); !due || now.mono < *due) return;
@@ -326,7 +343,7 @@ std::optional<TimePoint> Client::ack_deadline() const {
 std::optional<TimePoint> Client::deadline() const {
   const bool retained_waits = !retained_.empty() && !sender_.busy() && awaited_retained_ == 0;
   std::optional<TimePoint> first;
-  for (const auto& due : {ping_deadline(), ack_deadline(), receiver_.retry_at(),
+  for (const auto& due : {ping_deadline(), ack_deadline(), receiver_.retry_at(), resubscribe_at_,
                           retained_waits ? std::optional(retained_at_) : std::nullopt}) {
     if (due && (!first || *due < *first)) first = due;
   }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -46,6 +47,8 @@ class Client {
   /// Sends DISCONNECT, unless the peer is to publish the will.
   void disconnect();
   bool connected() const { return state_ == State::connected; }
+  /// What does not work although it is connected; empty: nothing.
+  std::string problem() const;
   bool wants_input() const { return !receiver_.full(); }
   /// The owner takes bytes from here when the socket is ready for them.
   std::string& output() { return output_; }
@@ -68,9 +71,10 @@ class Client {
   void handle_connack(const mqtt::Connack& connack, Now now);
   void handle_refusal(const mqtt::Connack& connack);
   void handle_publish(const mqtt::Publish& publish, Now now);
-  void handle_suback(const mqtt::Suback& suback);
+  void handle_suback(const mqtt::Suback& suback, Now now);
   void handle_disconnect(const mqtt::Disconnect& disconnect);
   void subscribe();
+  void subscribe_to(std::size_t index);
 
   void excuse_silence(Now now);
   void check_timeouts(Now now);
@@ -101,6 +105,8 @@ class Client {
   std::optional<TimePoint> ping_sent_;
   unsigned ack_timeouts_ = 0;  ///< in a row
   bool warned_of_topic_ = false;
+  std::map<std::size_t, std::string> refused_;  ///< why, by the index of the subscription
+  std::optional<TimePoint> resubscribe_at_;
 
   Sender sender_;
   Receiver receiver_;

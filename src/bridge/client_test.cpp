@@ -98,6 +98,25 @@ class BridgeClient : public ::testing::Test {
   std::optional<Client> client_;
 };
 
+TEST_F(BridgeClient, FallsBackToQos1IfQos2IsNeverAcknowledged) {
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    connect();
+    EXPECT_EQ(write({outgoing(1, "a", QoS::exactly_once)}), Lines{"a q2 #1"});
+    wait(40s);
+  }
+  connect();
+  EXPECT_EQ(write({outgoing(1, "a", QoS::exactly_once)}), Lines{"a q1 #1"});
+  EXPECT_NE(client().problem(), "");
+}
+
+TEST_F(BridgeClient, AcceptsAPubackForQos2FromABrokerWithoutIt) {
+  connect();
+  write({outgoing(1, "a", QoS::exactly_once)});
+  ack(PacketType::puback, 1);
+  EXPECT_EQ(outcomes(), Outcomes{Outcome::written});
+  EXPECT_EQ(write({outgoing(2, "a", QoS::exactly_once)}), Lines{"a q1 #1"});
+}
+
 TEST_F(BridgeClient, ObeysTheLimitsOfConnack) {
   settings.version = mqtt::Version::v5;
   connect({.receive_maximum = 2,

@@ -53,7 +53,12 @@ void Sender::connected(const SendLimits& limits, bool session_present) {
   }
 }
 
+void Sender::note_unanswered() {
+  if (std::ranges::count(slots_, Awaits::pubrec, &Slot::awaits) != 0) ++qos2_failures_;
+}
+
 void Sender::disconnected(std::string_view error, bool suspicious) {
+  if (suspicious && suspect_in_flight_) note_unanswered();
   for (std::size_t i = 0; i < slots_.size(); ++i) {
     const Slot slot = std::exchange(slots_[i], {});
     if (slot.awaits == Awaits::nothing) continue;
@@ -79,6 +84,8 @@ void Sender::blame(std::size_t index, std::string_view error) {
   fatal_.insert(suspects_.extract(batch_[index].id));
   strikes_ = 0;
   ++rejected_in_a_row_;
+  // The cause was the message, not its QoS.
+  qos2_failures_ = 0;
 }
 
 void Sender::start(std::vector<Outgoing> batch) {
@@ -130,6 +137,7 @@ void Sender::send(std::size_t index, std::string& out, WallMillis now) {
     return reject(index, "it has ended earlier connections");
   mqtt::Publish publish = message.record->publish;
   publish.qos = mqtt::min_qos(publish.qos, limits_.qos_max);
+  if (lacks_qos2()) publish.qos = mqtt::min_qos(publish.qos, QoS::at_least_once);
   publish.retain = publish.retain && limits_.retain;
   if (const WallMillis end = message.record->expires_at; end != 0) {
     // [MQTT-3.3.2-5] An expired message is deleted.
@@ -191,8 +199,13 @@ void Sender::acknowledged(const mqtt::Ack& ack, std::string& out) {
   const Awaits given = ack.type == PacketType::puback   ? Awaits::puback
                        : ack.type == PacketType::pubrec ? Awaits::pubrec
                                                         : Awaits::pubcomp;
-  if (ack.packet_id > slots_.size() || slots_[ack.packet_id - 1U].awaits != given) return;
+  if (ack.packet_id > slots_.size()) return;
   Slot& slot = slots_[ack.packet_id - 1U];
+  // RabbitMQ treats the message as one of QoS 1.
+  const bool downgraded = !has_qos2_ && given == Awaits::puback && slot.awaits == Awaits::pubrec;
+  if (slot.awaits != given && !downgraded) return;
+  if (downgraded) qos2_failures_ = qos2_failures_max;
+  has_qos2_ = has_qos2_ || given == Awaits::pubrec;
   if (mqtt::is_error(ack.reason) && given != Awaits::pubcomp) {
     refused(slot.index, ack);
   } else if (given == Awaits::pubrec) {

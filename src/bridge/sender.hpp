@@ -41,6 +41,8 @@ class Sender {
   void connected(const SendLimits& limits, bool session_present);
   /// Finishes the batch. `suspicious`: a message may have been the cause.
   void disconnected(std::string_view error, bool suspicious);
+  /// Precedes disconnected() if the peer has not acknowledged in time.
+  void note_unanswered();
 
   /// What `batch` borrows must live until take_result().
   void start(std::vector<Outgoing> batch);
@@ -54,8 +56,12 @@ class Sender {
   /// PUBACK, PUBREC or PUBCOMP.
   void acknowledged(const mqtt::Ack& ack, std::string& out);
   void ping_answered();
+  /// An MQTT 3 broker cannot announce that it lacks QoS 2, so that is concluded from its behavior.
+  bool lacks_qos2() const { return !has_qos2_ && qos2_failures_ >= qos2_failures_max; }
 
  private:
+  static constexpr unsigned qos2_failures_max = 2;
+
   enum class Awaits : std::uint8_t { nothing, puback, pubrec, pubcomp };
   /// The state of one packet ID.
   struct Slot {
@@ -97,6 +103,8 @@ class Sender {
   std::vector<mqtt::PacketId> unused_;
   std::size_t in_flight_ = 0;
   bool session_resumed_ = false;
+  bool has_qos2_ = version_ == mqtt::Version::v5;
+  unsigned qos2_failures_ = 0;  ///< connections that ended while a PUBREC was due
   std::unordered_map<std::uint64_t, Interrupted> interrupted_;  ///< by Outgoing::id
 
   std::unordered_set<std::uint64_t> suspects_;

@@ -38,6 +38,10 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
     }
     if (result.status == mqtt::DecodeStatus::need_more) {
       if (channel->session == nullptr) limit_unauthenticated(*channel, bytes.size() - taken, now);
+      // On a slow link a large packet can outlast the keepalive, and no PINGREQ can pass it.
+      if (channel->state == ChannelState::connected &&
+          bytes.size() - taken >= mqtt::Message::large_payload_bytes)
+        channel->last_received = now.mono;
       break;
     }
     // An ordinary subscription receives messages published right after it; a shared one is not effective
