@@ -63,6 +63,7 @@ inline constexpr std::string_view bson_true = "\xFFtrue";
 ///   SQL        the statement   its parameters
 ///   Redis                      the command's words
 ///   Kafka                      topic, key, value, timestamp, then the name and value of each header
+///   MongoDB                    collection, the document as JSON, the default for its _id
 struct Write {
   enum class State : std::uint8_t { pending, written, rejected };
 
@@ -79,6 +80,9 @@ struct Write {
     error = std::move(why);
   }
 };
+
+/// The error of a write that the server has rolled back to resolve a deadlock.
+inline constexpr Errc deadlock = Errc::limit_exceeded;
 
 /// A TCP connection, with TLS if the options ask for it.
 class Stream {
@@ -129,7 +133,12 @@ class Connection {
   }
   /// Writes the rows in order, and sets the state of those whose outcome it knows, also when it fails.
   /// Errc::invalid_argument: one of the rows that are still pending is bad, so the caller tries fewer.
+  /// Errc::refused: one of them may be, and the connection can still be used to find out.
   virtual Result<void> write(std::span<Write> /*rows*/) { return fail(Errc::unsupported, "not a sink"); }
+  /// After a deadlock: the next write waits for those of other nodes, if the server can arrange that.
+  virtual void serialize_next_write() {}
+  /// Has the server check a statement of a sink without running it.
+  virtual Result<void> check(std::string_view /*statement*/) { return {}; }
   /// One round trip that changes nothing.
   virtual Result<void> ping() { return {}; }
   /// Whether a directory accepts this password for the entry.

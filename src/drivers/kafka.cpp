@@ -85,7 +85,7 @@ class KafkaConnection final : public Connection {
     outcome_ = {};
     const std::size_t known_topics = topics_.size();
     for (Write& row : rows) {
-      if (auto queued = produce(row); !queued) return queued;
+      if (outcome_) outcome_ = produce(row);
     }
     // By itself librdkafka looks up a new topic only once a second.
     if (topics_.size() > known_topics) fetch_metadata(Duration(100));

@@ -2,6 +2,7 @@
 
 #include <mongoc/mongoc.h>
 
+#include <map>
 #include "db/driver.hpp"
 #include "drivers/mongo_stream.hpp"
 
@@ -83,6 +84,55 @@ Uri uri_of(const Options& options) {
   return uri;
 }
 
+enum MongoField : std::uint8_t { collection_field, document_field, id_field, mongo_field_count };
+
+struct Insert {
+  Write* row = nullptr;
+  Document document{};
+  bool has_record_id = false;  ///< as its _id, which makes a repetition harmless
+};
+
+/// Rejects a row of which no document can be made.
+std::optional<Insert> insert_of(Write& row) {
+  constexpr std::size_t document_bytes_max = (16 << 20) - 64;
+  const std::string_view collection = row.values[collection_field].value_or("");
+  if (row.values.size() != mongo_field_count || collection.empty() || collection.starts_with("system.") ||
+      collection.find('$') != collection.npos ||
+      !bson_utf8_validate(collection.data(), collection.size(), false)) {
+    row.reject("not a valid collection name");
+    return std::nullopt;
+  }
+  const std::string_view json = row.values[document_field].value_or("");
+  const std::size_t start = json.find_first_not_of(" \t\r\n");
+  bson_error_t error{0, 0, "expected a JSON object"};
+  Insert insert{&row};
+  if (start != json.npos && json[start] == '{')
+    insert.document.reset(bson_new_from_json(reinterpret_cast<const std::uint8_t*>(json.data()),
+                                             static_cast<ssize_t>(json.size()), &error));
+  if (!insert.document || insert.document->len > document_bytes_max) {
+    row.reject(std::string("not a valid document: ") +
+               (insert.document ? "it exceeds 16 MB" : error.message));
+    return std::nullopt;
+  }
+  const std::string_view id = row.values[id_field].value_or("");
+  insert.has_record_id = !bson_has_field(insert.document.get(), "_id");
+  if (insert.has_record_id)
+    bson_append_utf8(insert.document.get(), "_id", -1, id.data(), static_cast<int>(id.size()));
+  return insert;
+}
+
+std::optional<std::int64_t> number_at(const bson_t& document, const char* path) {
+  bson_iter_t top;
+  bson_iter_t field;
+  if (!bson_iter_init(&top, &document) || !bson_iter_find_descendant(&top, path, &field)) return std::nullopt;
+  return bson_iter_as_int64(&field);
+}
+
+/// BadValue, InvalidIdField, DocumentValidationFailure and DuplicateKey.
+bool blames_document(std::int64_t code) {
+  return code == 2 || code == 53 || code == 121 || code == 11000;
+}
+
 class MongoConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -90,14 +140,18 @@ class MongoConnection final : public Connection {
   Result<void> open() override {
     const Uri uri = uri_of(options());
     if (uri) client_.reset(mongoc_client_new_from_uri(uri.get()));
-    if (!client_) return fail(Errc::refused, "auth.mongo.server is not a valid list of hosts");
+    if (!client_) return fail(Errc::refused, options().key("server") + " is not a valid list of hosts");
     const Duration share = options().type == "single" ? options().timeout : options().timeout / 4;
     transport_.greeting_time = std::min(share, options().mongo.connect_timeout);
     mongoc_client_set_stream_initiator(client_.get(), MongoStream::dial, &transport_);
-    const Document ping(BCON_NEW("ping", BCON_INT32(1)));
+    return ping();
+  }
+
+  Result<void> ping() override {
+    const Document command(BCON_NEW("ping", BCON_INT32(1)));
     const mongoc_read_prefs_t* whom = mongoc_client_get_read_prefs(client_.get());
     bson_error_t error;
-    if (mongoc_client_command_simple(client_.get(), "admin", ping.get(), whom, nullptr, &error)) return {};
+    if (mongoc_client_command_simple(client_.get(), "admin", command.get(), whom, nullptr, &error)) return {};
     return failure(error);
   }
 
@@ -120,7 +174,53 @@ class MongoConnection final : public Connection {
     return failure(error);
   }
 
+  Result<void> write(std::span<Write> rows) override {
+    transport_.last_error.clear();
+    std::map<std::string_view, std::vector<Insert>> by_collection;
+    for (Write& row : rows) {
+      if (auto insert = insert_of(row))
+        by_collection[row.values[collection_field].value_or("")].push_back(*std::move(insert));
+    }
+    for (const auto& [name, inserts] : by_collection) {
+      for (std::span rest(inserts); !rest.empty();) {
+        const auto settled = insert_into(std::string(name), rest);
+        if (!settled) return error_of(settled);
+        rest = rest.subspan(*settled);
+      }
+    }
+    return {};
+  }
+
  private:
+  /// The server stops at the first document that it refuses. Returns how many have an outcome.
+  Result<std::size_t> insert_into(const std::string& name, std::span<const Insert> inserts) {
+    const Owned<mongoc_collection_t, mongoc_collection_destroy> collection(
+        mongoc_client_get_collection(client_.get(), options().database.c_str(), name.c_str()));
+    std::vector<const _bson_t*> documents;
+    for (const Insert& insert : inserts) documents.push_back(insert.document.get());
+    const Document how(BCON_NEW("validate", BCON_BOOL(false), "writeConcern", "{", "w", "majority", "}"));
+    bson_t reply;
+    bson_error_t error;
+    const bool done = mongoc_collection_insert_many(collection.get(), documents.data(), documents.size(),
+                                                    how.get(), &reply, &error);
+    const auto count = static_cast<std::size_t>(number_at(reply, "insertedCount").value_or(0));
+    const auto code = number_at(reply, "writeErrors.0.code");
+    const bool is_durable = !number_at(reply, "writeConcernErrors.0.code");
+    bson_destroy(&reply);
+    if (!done && (!code || !is_durable || count >= inserts.size()))
+      return error.domain == MONGOC_ERROR_QUERY ? fail(Errc::refused, error.message) : failure(error);
+    for (const Insert& insert : done ? inserts : inserts.first(count))
+      insert.row->state = Write::State::written;
+    if (done) return inserts.size();
+    if (!blames_document(code.value_or(0))) return fail(Errc::refused, error.message);
+    const std::string_view text = error.message;
+    const bool repeated =
+        inserts[count].has_record_id && text.substr(0, text.find("dup key")).ends_with("index: _id_ ");
+    repeated ? void(inserts[count].row->state = Write::State::written)
+             : inserts[count].row->reject(error.message);
+    return count + 1;
+  }
+
   tl::unexpected<Error> failure(const bson_error_t& error) const {
     const std::string& cause = transport_.last_error;
     return fail(Errc::unreachable, error.message + (cause.empty() ? "" : " (" + cause + ")"));

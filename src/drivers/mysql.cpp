@@ -11,8 +11,11 @@
 #include <cstring>
 #include <map>
 
+#include <charconv>
 #include <optional>
+#include <set>
 #include "db/driver.hpp"
+#include "db/mysql_statement.hpp"
 #include "drivers/mysql_tls.hpp"
 
 /// The library exports this for plugins that watch its traffic, and installs no header for it.
@@ -61,6 +64,7 @@ tl::unexpected<Error> statement_error(MYSQL_STMT* statement) {
 tl::unexpected<Error> write_error(MYSQL_STMT* statement) {
   constexpr unsigned check_violated = 3819;  // MySQL 8
   const unsigned code = mysql_stmt_errno(statement);
+  if (code == ER_LOCK_DEADLOCK) return fail(deadlock, mysql_stmt_error(statement));
   const bool of_row = std::string_view(mysql_stmt_sqlstate(statement)).starts_with("23") ||
                       code == ER_TRUNCATED_WRONG_VALUE_FOR_FIELD || code == WARN_DATA_TRUNCATED ||
                       code == ER_NO_PARTITION_FOR_GIVEN_VALUE || code == check_violated ||
@@ -120,6 +124,47 @@ Result<Rows> fetch_rows(MYSQL_STMT* statement, const std::vector<std::string>& f
   return select_fields(std::move(rows), names, fields);
 }
 
+/// A sink's statement, and what the server has told about its table.
+struct WritePlan {
+  MysqlStatement shape;
+  /// A text in a BIT column would be stored as its characters, so these parameters are sent as numbers.
+  std::set<std::size_t> bits{};
+  bool joins_rows = false;
+  /// The last statement for several rows.
+  Owned<MYSQL_STMT, mysql_stmt_close> joined{};
+  std::size_t joined_rows = 0;
+};
+
+/// Rows that are written by one statement.
+struct RowGroup {
+  WritePlan* plan = nullptr;
+  std::vector<Write*> rows{};
+  std::size_t bytes = 0;
+};
+
+std::size_t packet_bytes(const Write& row) {
+  constexpr std::size_t overhead_bytes = 16;
+  std::size_t bytes = overhead_bytes;
+  for (const auto& value : row.values) bytes += value.value_or("").size() + overhead_bytes;
+  return bytes;
+}
+
+/// `number` is the storage for a value that is sent as one.
+MYSQL_BIND bound_value(const std::optional<std::string_view>& value, bool is_bit, std::uint64_t& number) {
+  MYSQL_BIND bind{};
+  const std::string_view text = value.value_or("");
+  bind.buffer_type = value ? MYSQL_TYPE_STRING : MYSQL_TYPE_NULL;
+  bind.buffer = const_cast<char*>(text.data());
+  bind.buffer_length = text.size();
+  if (!is_bit) return bind;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return bind;
+  bind.buffer_type = MYSQL_TYPE_LONGLONG;
+  bind.buffer = &number;
+  bind.is_unsigned = 1;
+  return bind;
+}
+
 class MysqlConnection final : public Connection {
  public:
   using Connection::Connection;
@@ -162,55 +207,161 @@ class MysqlConnection final : public Connection {
     return mysql_ping(handle_.get()) == 0 ? Result<void>() : connection_error();
   }
 
-  /// A statement that fails for its values is rolled back alone, so the transaction continues without it.
+  Result<void> check(std::string_view statement) override {
+    const auto watch = watch_tls();
+    return prepared(statement).map([](MYSQL_STMT*) {});
+  }
+
   Result<void> write(std::span<Write> rows) override {
     const auto watch = watch_tls();
-    if (packet_bytes_max_ == 0 && !read_packet_limit()) return connection_error();
-    if (mysql_query(handle_.get(), "begin") != 0) return connection_error();
-    std::vector<std::pair<Write*, std::string>> rejected;
-    for (Write& row : rows) {
-      auto done = execute(row);
-      if (!done && done.error().code != Errc::invalid_argument) return done;
-      if (!done) rejected.emplace_back(&row, std::move(done.error().message));
+    if (packet_bytes_max_ == 0 && !read_settings()) return connection_error();
+    // A table may be altered at any time.
+    if (const auto now = std::chrono::steady_clock::now(); now >= plans_expire_at_) {
+      plans_.clear();
+      plans_expire_at_ = now + std::chrono::seconds(10);
     }
-    if (mysql_commit(handle_.get()) != 0) return connection_error();
-    for (Write& row : rows) row.state = Write::State::written;
-    for (auto& [row, error] : rejected) row->reject(std::move(error));
-    return {};
+    const std::vector<RowGroup> groups = group(rows);
+    if (groups.size() > 1 && mysql_query(handle_.get(), "begin") != 0) return connection_error();
+    auto done = write_groups(groups);
+    const bool is_usable =
+        !done && (done.error().code == Errc::refused || done.error().code == Errc::invalid_argument);
+    if (is_usable && groups.size() > 1 && mysql_rollback(handle_.get()) != 0)
+      return fail(Errc::unreachable, mysql_error(handle_.get()));
+    return done;
   }
 
  private:
+  /// A row that fails for its values is rolled back alone, so the transaction continues without it. After
+  /// another error the rows before it are committed, because a table without transactions has them anyway.
+  Result<void> write_groups(const std::vector<RowGroup>& groups) {
+    std::vector<std::pair<Write*, std::string>> rejected;
+    Result<void> done;
+    std::size_t count = 0;
+    for (; count < groups.size(); ++count) {
+      done = execute(groups[count]);
+      if (done) continue;
+      if (done.error().code != Errc::invalid_argument || groups[count].rows.size() > 1 || reordered_) break;
+      rejected.emplace_back(groups[count].rows[0], std::exchange(done, {}).error().message);
+    }
+    if (!done && (reordered_ || count == 0 || !is_in_transaction(done.error()))) return done;
+    if (groups.size() > 1 && mysql_commit(handle_.get()) != 0) return connection_error();
+    for (const RowGroup& one : std::span(groups).first(count)) {
+      for (Write* row : one.rows) row->state = Write::State::written;
+    }
+    for (auto& [row, error] : rejected) row->reject(std::move(error));
+    return done;
+  }
+
+  /// Some errors roll back the whole transaction, and only the next answer tells.
+  bool is_in_transaction(const Error& error) {
+    if (error.code != Errc::refused && error.code != Errc::invalid_argument) return false;
+    return mysql_query(handle_.get(), "do 0") == 0 && (handle_->server_status & SERVER_STATUS_IN_TRANS) != 0;
+  }
+
+  /// Joins the rows of each INSERT. They pass those for other tables, but nothing else.
+  std::vector<RowGroup> group(std::span<Write> rows) {
+    constexpr std::size_t parameters_max = 65535;
+    std::vector<RowGroup> groups;
+    std::map<const WritePlan*, std::size_t> open;
+    reordered_ = false;
+    for (Write& row : rows) {
+      WritePlan& plan = plan_of(row.statement);
+      const std::size_t bytes = packet_bytes(row) + row.statement.size();
+      // Without a strict mode, a forbidden NULL is an error in a single row, but not among several.
+      const bool joins =
+          plan.joins_rows && row.values.size() == plan.shape.parameters &&
+          (strict_ || std::ranges::all_of(row.values, [](const auto& value) { return value.has_value(); }));
+      if (!joins) open.clear();
+      const auto found = open.find(&plan);
+      RowGroup* target = found == open.end() ? nullptr : &groups[found->second];
+      if (target == nullptr || target->bytes + bytes > packet_bytes_max_ ||
+          (target->rows.size() + 1) * row.values.size() > parameters_max) {
+        std::erase_if(open,
+                      [&](const auto& one) { return one.first->shape.table_name == plan.shape.table_name; });
+        if (joins) open[&plan] = groups.size();
+        target = &groups.emplace_back(RowGroup{&plan});
+      }
+      reordered_ = reordered_ || target != &groups.back();
+      target->rows.push_back(&row);
+      target->bytes += bytes;
+    }
+    return groups;
+  }
+
+  WritePlan& plan_of(std::string_view statement) {
+    if (const auto known = plans_.find(statement); known != plans_.end()) return known->second;
+    WritePlan& plan = plans_.emplace(statement, WritePlan{MysqlStatement(statement)}).first->second;
+    if (plan.shape.table.empty()) return plan;
+    const auto columns = pairs_of("show columns from " + plan.shape.table);
+    if (mysql_errno(handle_.get()) == ER_NO_SUCH_TABLE) plans_expire_at_ = {};
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      for (const MysqlStatement::Target& target : plan.shape.targets) {
+        const bool is_it = target.column.empty() ? target.position == i
+                                                 : target.column == MysqlStatement::folded(columns[i].first);
+        if (is_it && columns[i].second.starts_with("bit(")) plan.bits.insert(target.parameter);
+      }
+    }
+    if (!plan.shape.takes_many_rows() || columns.empty()) return plan;
+    // Other engines would keep a part of a statement that fails.
+    const auto definition = pairs_of("show create table " + plan.shape.table);
+    plan.joins_rows =
+        !definition.empty() && definition[0].second.find("\n) ENGINE=InnoDB") != std::string::npos;
+    return plan;
+  }
+
+  /// The first two columns of a query's result; nothing after an error.
+  std::vector<std::pair<std::string, std::string>> pairs_of(const std::string& query) {
+    std::vector<std::pair<std::string, std::string>> pairs;
+    if (mysql_query(handle_.get(), query.c_str()) != 0) return pairs;
+    const Owned<MYSQL_RES, mysql_free_result> result(mysql_store_result(handle_.get()));
+    if (!result || mysql_num_fields(result.get()) < 2) return pairs;
+    while (char* const* const row = mysql_fetch_row(result.get()))
+      pairs.emplace_back(row[0] != nullptr ? row[0] : "", row[1] != nullptr ? row[1] : "");
+    return pairs;
+  }
+
   tl::unexpected<Error> connection_error() const {
     return fail(is_about_statement(mysql_errno(handle_.get())) ? Errc::refused : Errc::unreachable,
                 mysql_error(handle_.get()));
   }
 
   /// The server closes the connection for a larger packet, which would look like an outage.
-  bool read_packet_limit() {
-    if (mysql_query(handle_.get(), "select @@max_allowed_packet") != 0) return false;
-    const Owned<MYSQL_RES, mysql_free_result> result(mysql_store_result(handle_.get()));
-    char* const* const row = result ? mysql_fetch_row(result.get()) : nullptr;
-    packet_bytes_max_ = row != nullptr && row[0] != nullptr ? std::strtoull(row[0], nullptr, 10) : SIZE_MAX;
+  bool read_settings() {
+    const auto settings = pairs_of("select @@max_allowed_packet, @@sql_mode");
+    if (settings.empty()) return false;
+    packet_bytes_max_ =
+        settings[0].first.empty() ? SIZE_MAX : std::strtoull(settings[0].first.c_str(), nullptr, 10);
+    strict_ = settings[0].second.find("STRICT_") != std::string::npos;
     return true;
   }
 
-  Result<void> execute(const Write& row) {
-    constexpr std::size_t overhead_bytes = 16;
-    const auto statement = prepared(row.statement);
+  Result<MYSQL_STMT*> prepared(const RowGroup& some) {
+    if (some.rows.size() == 1) return prepared(some.rows[0]->statement);
+    WritePlan& plan = *some.plan;
+    if (plan.joined_rows == some.rows.size()) return plan.joined.get();
+    const std::string text = plan.shape.for_rows(some.rows.size());
+    plan.joined_rows = 0;
+    plan.joined.reset(mysql_stmt_init(handle_.get()));
+    if (mysql_stmt_prepare(plan.joined.get(), text.data(), text.size()) != 0)
+      return write_error(plan.joined.get());
+    plan.joined_rows = some.rows.size();
+    return plan.joined.get();
+  }
+
+  Result<void> execute(const RowGroup& some) {
+    const auto statement = prepared(some);
     if (!statement) return error_of(statement);
-    if (mysql_stmt_param_count(*statement) != row.values.size())
+    const std::size_t width = some.rows[0]->values.size();
+    if (mysql_stmt_param_count(*statement) != width * some.rows.size())
       return fail(Errc::invalid_argument,
                   "the statement contains a literal ?, or a placeholder in a comment");
-    std::size_t bytes = overhead_bytes;
-    binds_.assign(row.values.size(), MYSQL_BIND{});
-    for (std::size_t i = 0; i < binds_.size(); ++i) {
-      const std::string_view value = row.values[i].value_or("");
-      binds_[i].buffer_type = row.values[i] ? MYSQL_TYPE_STRING : MYSQL_TYPE_NULL;
-      binds_[i].buffer = const_cast<char*>(value.data());
-      binds_[i].buffer_length = value.size();
-      bytes += value.size() + overhead_bytes;
-    }
-    if (bytes > packet_bytes_max_) return fail(Errc::invalid_argument, "the row exceeds max_allowed_packet");
+    if (packet_bytes(*some.rows[0]) > packet_bytes_max_)
+      return fail(Errc::invalid_argument, "the row exceeds max_allowed_packet");
+    binds_.resize(width * some.rows.size());
+    numbers_.resize(binds_.size());
+    for (std::size_t i = 0; i < binds_.size(); ++i)
+      binds_[i] = bound_value(some.rows[i / width]->values[i % width], some.plan->bits.contains(i % width),
+                              numbers_[i]);
     if (mysql_stmt_bind_param(*statement, binds_.data()) != 0 || mysql_stmt_execute(*statement) != 0)
       return write_error(*statement);
     // A CALL may bring result sets.
@@ -302,7 +453,12 @@ class MysqlConnection final : public Connection {
   }
 
   std::map<std::string, Owned<MYSQL_STMT, mysql_stmt_close>, std::less<>> statements_;
+  std::map<std::string, WritePlan, std::less<>> plans_;
+  std::chrono::steady_clock::time_point plans_expire_at_{};
   std::vector<MYSQL_BIND> binds_;
+  std::vector<std::uint64_t> numbers_;
+  bool reordered_ = false;  ///< group() has moved a row of this write
+  bool strict_ = false;
   std::size_t packet_bytes_max_ = 0;
   Owned<MYSQL, close_without_waiting> handle_;  ///< closed first, so that statements end without the server
 };

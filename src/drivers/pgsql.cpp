@@ -39,7 +39,9 @@ tl::unexpected<Error> write_error(const PGresult* result) {
   const bool of_row = state.starts_with("23") || state.starts_with("44") || state.starts_with("54");
   const bool of_statement = state == "42601" || state == "42P02" || state == "42P08" || state == "42P18";
   const char* const message = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
-  return fail(of_row || of_statement ? Errc::invalid_argument : errc_of(sqlstate),
+  return fail(state == "40P01"         ? deadlock
+              : of_row || of_statement ? Errc::invalid_argument
+                                       : errc_of(sqlstate),
               std::string(message != nullptr ? message : "error") + " (SQLSTATE " + state + ")");
 }
 
@@ -101,6 +103,12 @@ class PgsqlConnection final : public Connection {
     return sync().map([](const PgResult&) {});
   }
 
+  void serialize_next_write() override { serializes_ = true; }
+
+  Result<void> check(std::string_view statement) override {
+    return formats_of(statement).map([](const Formats*) {});
+  }
+
   Result<void> write(std::span<Write> rows) override {
     const bool had_formats = !formats_.empty();
     auto done = write_transaction(rows);
@@ -135,6 +143,9 @@ class PgsqlConnection final : public Connection {
       formats.push_back(*found);
     }
     if (!send_deadline()) return last_error();
+    // The key is "meshmq" in ASCII.
+    if (std::exchange(serializes_, false) && !send("select pg_advisory_xact_lock(120282495348081)", {}))
+      return last_error();
     for (std::size_t i = 0; i < rows.size(); ++i) {
       if (!repeats(i) && !send_parse(rows[i].statement)) return last_error();
       if (!send_row(*formats[i], rows[i])) return last_error();
@@ -199,7 +210,7 @@ class PgsqlConnection final : public Connection {
       const ExecStatusType status = PQresultStatus(next.get());
       if (status == PGRES_PIPELINE_SYNC) return last;
       if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT)
-        return fail(Errc::refused, "COPY is not supported");
+        return fail(Errc::unsupported, "COPY is not supported");
       if (last)
         last = status == PGRES_FATAL_ERROR ? Result<PgResult>(write_error(next.get())) : std::move(next);
       // An error of libpq itself is followed by nothing.
@@ -295,6 +306,7 @@ class PgsqlConnection final : public Connection {
 
   Owned<PGconn, PQfinish> handle_;
   std::map<std::string, Formats, std::less<>> formats_;  ///< by statement
+  bool serializes_ = false;
   /// Of the row that is being sent.
   std::vector<std::string> texts_;
   std::vector<const char*> pointers_;
