@@ -286,6 +286,19 @@ export interface components {
             steps: components["schemas"]["ExplainStep"][];
             verdict: string;
         };
+        SinkDeadLetter: {
+            id: string;
+            resource: string;
+            rule_id: string;
+            action_id: string;
+            clientid: string;
+            timestamp: number;
+            error: string;
+            record: unknown;
+        };
+        SinkDeadLetterCount: {
+            count: number;
+        };
         Discarded: {
             discarded: number;
         };
@@ -575,6 +588,7 @@ export interface components {
             enabled: boolean;
             created_at: number;
             configured: boolean;
+            warnings: string[];
             status?: unknown;
         };
         ResourceRequest: {
@@ -619,6 +633,7 @@ export interface components {
             configured: boolean;
             problem: string;
             metrics: components["schemas"]["RuleMetrics"][];
+            warnings?: string[];
         };
         RuleAction: {
             id: string;
@@ -687,6 +702,7 @@ export interface components {
             backlog_bytes: number;
             oldest_age_ms: number;
             full: boolean;
+            dead_letters?: number;
             written: number;
             retried: number;
             rejected: number;
@@ -705,6 +721,7 @@ export interface components {
             backlog_bytes: number;
             oldest_age_ms: number;
             full: boolean;
+            dead_letters?: number;
             written: number;
             retried: number;
             rejected: number;

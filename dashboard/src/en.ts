@@ -573,7 +573,18 @@ export const en = {
   "sinks.unverified":
     "The server's certificate is not verified, so another server could receive your credentials and data. Turn verification on under TLS.",
   "sinks.bridgeHelp":
-    "To send messages over this bridge, create a rule with the action “Publish to an MQTT broker”.",
+    "The topics in forwards are sent unchanged. To filter or change messages, create a rule with the action “Publish to an MQTT broker”.",
+  "sinks.deadLetters": "Dead letters",
+  "sinks.deadLettersHelp": "Dead letters: {n}. The oldest are listed. Correct the cause, then replay them.",
+  "sinks.replay": "Replay",
+  "sinks.replayAll": "Replay all",
+  "sinks.drop": "Drop",
+  "sinks.dropAll": "Drop all",
+  "sinks.dropHelp": "Dead letters to erase: {n} at the last refresh. This cannot be undone.",
+  "sinks.origin": "Client and rule",
+  "sinks.error": "Error",
+  "sinks.record": "Record",
+  "rules.savedWithWarning": "The rule was saved with a warning",
   "sinks.discard": "Discard backlog",
   "sinks.discardHelp":
     "All records that wait for {id} ({n} at the last refresh) are deleted and never delivered. This cannot be undone.",

@@ -85,6 +85,7 @@ export type Rule = Narrow<"Rule", { actions: RuleAction[] }>;
 type SinkState = "connected" | "connecting" | "failing" | "stopped" | "standby" | "undefined";
 export type SinkNode = Narrow<"SinkNode", { state: SinkState }>;
 export type Sink = Narrow<"Sink", { state: SinkState; nodes: SinkNode[] }>;
+export type SinkDeadLetter = Narrow<"SinkDeadLetter", { record: unknown }>;
 export type SinkFigures = Omit<SinkNode, "node" | "lanes">;
 
 export type AclRule = Narrow<"AclRule", { action: "pub" | "sub" | "pubsub"; access: "allow" | "deny" }>;

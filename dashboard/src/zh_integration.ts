@@ -25,6 +25,9 @@ export const zhIntegration: Record<string, string> = {
   "Data to {name}": "写入 {name}",
   "Runs a statement for each result.": "为每条结果执行一条语句。",
   "Runs a command for each result.": "为每条结果执行一条命令。",
+  "Inserts a document for each result.": "为每条结果插入一个文档。",
+  "The name of the replica set, if the servers form one.": "副本集的名称（若服务器组成副本集）。",
+  "The database that defines the user.": "定义该用户的数据库。",
   "Produces a Kafka record for each result.": "为每条结果生成一条 Kafka 记录。",
   "Writes each result as a point.": "将每条结果写为一个数据点。",
   "The topic, as a template.": "主题模板。",
@@ -63,8 +66,8 @@ export const zhIntegration: Record<string, string> = {
   "The identity of a pre-shared key for TLS.": "TLS 预共享密钥的标识。",
   "The pre-shared key, in hexadecimal.": "十六进制的预共享密钥。",
   "The prefix of the topics of data_to_mqtt_broker.": "data_to_mqtt_broker 所发布主题的前缀。",
-  "What bridge_forward sends: objects with topic, qos, strip and add.":
-    "bridge_forward 发送的内容：含 topic、qos、strip 和 add 的对象。",
+  "What is sent: topic filters, or objects with topic, qos, strip and add.":
+    "发送的内容：主题过滤器，或含 topic、qos、strip 和 add 的对象。",
   "What is received: objects with topic, qos, strip, add, source and no_local.":
     "接收的内容：含 topic、qos、strip、add、source 和 no_local 的对象。",
   "Reconnect and resend after this long without an acknowledgement.": "超过此时间未收到确认，则重连并重发。",
@@ -96,6 +99,9 @@ export const zhIntegration: Record<string, string> = {
   "Maximum number of records in one write": "单次写入的最大记录数",
   "Minimum time between two writes of a lane": "同一队列两次写入的最短间隔",
   "Size of the backlog at which publishers are refused": "积压达到此大小时拒绝发布",
+  "How long the backlog is kept while the destination rejects every record":
+    "目标拒绝所有记录时，积压保留的时长",
+  "Size of the stored dead letters above which the oldest are dropped": "死信超过此大小时丢弃最早的记录",
   "Age of the oldest waiting record that raises an alarm": "最早的记录等待超过此时间则告警",
   "Topic for rejected records; empty: $SYS/sinks/<id>/dead_letter":
     "被拒绝记录的主题；为空：$SYS/sinks/<id>/dead_letter",

@@ -68,7 +68,7 @@ void Combined::check_disks(bool with_ids, Violations& found) {
   const auto persistent = std::ranges::count(plan_.clients, ClientPlan::Role::persistent, &ClientPlan::role);
   if (rows[RowKind::head] < static_cast<std::size_t>(persistent))
     found.emplace_back("a session is not on disk");
-  const std::size_t lanes = (plan_.sink ? 2 : 0) + (plan_.bridge ? 1 : 0);
+  const std::size_t lanes = (plan_.sink ? 2 : 0) + (plan_.bridge ? 1 : 0) + (plan_.mistakes ? 3 : 0);
   for (const auto& [kind, count] : rows) {
     if (kind >= RowKind::position || (kind == RowKind::dedup && !with_ids)) continue;
     // A queue has two lanes with three subscriptions.

@@ -21,6 +21,7 @@ Combined::Combined(std::uint64_t seed, const PlanRequest& request, bool verbose)
     config.broker.worker_count = config.workers = named.workers;
   }
   if (plan_.sink) sink_ = ledger_.subscription("sink", "t/#", false);
+  if (plan_.mistakes) faulty_sink_ = ledger_.subscription("faulty", "t/#", false);
   if (plan_.bridge) bridge_ = ledger_.subscription("bridge", "t/#", false);
   if (!plan_.config.queues.empty()) queue_ = ledger_.subscription("queue", "t/#", false);
   for (const ClientPlan& client : plan_.clients) add_client(client);

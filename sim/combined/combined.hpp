@@ -127,6 +127,8 @@ class Combined final : public Scenario {
   // --- sinks.cpp
   void configure_rules(const std::shared_ptr<Process>& process);
   rule::Outcome offered(const std::string& resource, std::string_view key, MessageId message);
+  rule::Outcome offered_to_faulty(MessageId message);
+  void keep_correcting(const std::weak_ptr<Process>& process);
   void receive_from_bridge(MessageId message, const mqtt::MessagePtr& made);
 
   // --- checks.cpp
@@ -152,6 +154,8 @@ class Combined final : public Scenario {
   Ledger::Subscriptions sink_ = 0;
   Ledger::Subscriptions bridge_ = 0;
   Ledger::Subscriptions queue_ = 0;
+  Ledger::Subscriptions faulty_sink_ = 0;
+  Micros poisoned_until_ = 0;
   std::map<std::string, MessageId> last_written_;  ///< by resource and client
   /// The newest message received, by subscription, publisher, topic and QoS.
   std::map<std::tuple<Ledger::Subscriptions, std::string, std::string, mqtt::QoS>, MessageId> newest_;

@@ -1,5 +1,6 @@
 #include "sim/combined/destinations.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -23,23 +24,27 @@ MessageId message_in(const rule::Record& record) {
 }
 
 rule::BatchResult offer_all(const Destinations::Listener& listener, const std::string& resource,
-                            const std::vector<mqtt::MessagePtr>& records) {
+                            const node::SinkWrite& batch) {
   rule::BatchResult result;
   rule::Record record;
-  for (const mqtt::MessagePtr& message : records) {
+  for (const mqtt::MessagePtr& message : batch.records) {
     const bool is_record = record.decode(*message);
     MESHMQ_ASSERT(is_record, "a lane holds records only");
-    const rule::Outcome outcome = listener.offered(resource, record.key, message_in(record));
+    const bool is_misdirected = std::ranges::count(record.fields, "/wrong") != 0;
+    const rule::Outcome outcome =
+        is_misdirected ? rule::Outcome::failed : listener.offered(resource, record.key, message_in(record));
     if (outcome == rule::Outcome::retry) break;
-    if (outcome == rule::Outcome::rejected) result.rejections.push_back({result.outcomes.size(), "rejected"});
+    if (outcome != rule::Outcome::written) result.rejections.push_back({result.outcomes.size(), "rejected"});
+    const bool skips = !batch.skippable.empty() && batch.skippable[result.outcomes.size()];
     result.outcomes.push_back(outcome);
+    if (outcome == rule::Outcome::failed && !skips) break;
   }
   return result;
 }
 
 }  // namespace
 
-rule::Definitions definitions_of(const Plan& plan) {
+rule::Definitions definitions_of(const Plan& plan, bool corrected) {
   rule::Definitions all;
   const auto add_rule = [&](const std::string& id, std::string_view filter, rule::Action action) {
     all.rules.push_back(
@@ -52,6 +57,14 @@ rule::Definitions definitions_of(const Plan& plan) {
     add_rule("store", "t/#",
              {"post", "data_to_webserver", R"({"$resource":"sink","body":"${payload}"})", {fallback}});
   }
+  if (plan.mistakes) {
+    all.resources.push_back(
+        {"faulty", "web_hook", R"({"url":"http://127.0.0.1","lanes":2,"batch_size":20})"});
+    const std::string path = corrected ? "/right" : "/wrong";
+    add_rule("mistaken", "t/#",
+             {"post", "data_to_webserver",
+              R"({"$resource":"faulty","body":"${payload}","path":")" + path + "\"}"});
+  }
   if (plan.bridge) {
     all.resources.push_back({"bridge", "bridge_mqtt", R"({"address":"127.0.0.1:1883"})"});
     add_rule("forward", "t/#",
@@ -63,10 +76,9 @@ rule::Definitions definitions_of(const Plan& plan) {
   return all;
 }
 
-void Destinations::write(node::SinkWriteId id, const std::string& resource, std::uint16_t,
-                         std::vector<mqtt::MessagePtr> records) {
+void Destinations::write(node::SinkWriteId id, const std::string& resource, node::SinkWrite work) {
   scheduler_.after(listener_.delay(),
-                   [process = process_, listener = listener_, id, resource, batch = std::move(records)] {
+                   [process = process_, listener = listener_, id, resource, batch = std::move(work)] {
                      const std::shared_ptr<Process> alive = process.lock();
                      if (!alive) return;
                      const rule::BatchResult result = offer_all(listener, resource, batch);

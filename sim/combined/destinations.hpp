@@ -16,7 +16,7 @@
 namespace meshmq::sim {
 
 /// The rules and resources of the plan's features.
-rule::Definitions definitions_of(const Plan& plan);
+rule::Definitions definitions_of(const Plan& plan, bool corrected = false);
 
 /// One process's connections to the destinations.
 class Destinations final : public node::SinkPort {
@@ -34,8 +34,7 @@ class Destinations final : public node::SinkPort {
 
   void open(const rule::Resource& resource) override { open_.insert(resource.id); }
   void close(const std::string& resource) override { open_.erase(resource); }
-  void write(node::SinkWriteId id, const std::string& resource, std::uint16_t lane,
-             std::vector<mqtt::MessagePtr> records) override;
+  void write(node::SinkWriteId id, const std::string& resource, node::SinkWrite work) override;
 
  private:
   Scheduler& scheduler_;

@@ -86,6 +86,7 @@ constexpr Feature all_features[] = {
     {"verify", 3, [](Plan& p, Random&) { p.verifying = true; }, nullptr},
     {"sink", 25, add_sink, nullptr},
     {"queues", 25, add_queue, nullptr},
+    {"mistakes", 10, [](Plan& p, Random&) { p.mistakes = true; }, nullptr},
     {"republish", 15, add_republishing, nullptr},
     {"bridge", 15, [](Plan& p, Random&) { p.bridge = true; },
      [](Publication& p, Random& r) { p.through_bridge = r.percent(20); }},

@@ -67,6 +67,8 @@ struct Plan {
   bool hooks = false;      ///< a hook server changes the topic of each message
   bool verifying = false;  ///< `cluster verify` runs all the time
   bool sink = false;       ///< a rule writes every message to a sink
+  /// A second sink begins with a wrong path, and has rejected and failing records that are replayed.
+  bool mistakes = false;
   bool bridge = false;
   bool clocks = false;  ///< wall clocks drift and jump
   bool republishing = false;

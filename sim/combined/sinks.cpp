@@ -22,9 +22,38 @@ void Combined::configure_rules(const std::shared_ptr<Process>& process) {
     control.integration().set_sink_port(port);
     control.integration().set_configured(definitions, now);
   });
+  if (plan_.mistakes) keep_correcting(process);
+}
+
+/// The operator corrects the rule, and replays dead letters at any moment. So the ledger can expect every
+/// acknowledged record at the destination in the end, and none on the disks.
+void Combined::keep_correcting(const std::weak_ptr<Process>& process) {
+  scheduler.after(100_ms + up_to(2_s), [this, process] {
+    const std::shared_ptr<Process> alive = process.lock();
+    if (!alive) return;
+    alive->with_control([definitions = definitions_of(plan_, true)](node::Control& control, Now now) {
+      control.integration().set_configured(definitions, now);
+      (void)control.integration().order_dead_letters("faulty", node::DeadLetterOrder::replay, {});
+    });
+    keep_correcting(process);
+  });
+}
+
+/// Bad records stay bad for longer than the faults last, and than the sink's patience.
+rule::Outcome Combined::offered_to_faulty(MessageId message) {
+  if (!over_) poisoned_until_ = scheduler.now_us() + 8_s;
+  if (scheduler.now_us() < poisoned_until_) {
+    if (message % 7 == 0 || message % 200 > 160) return rule::Outcome::rejected;
+    if (message % 53 == 0) return rule::Outcome::failed;
+  }
+  if (verbose_) note(fmt::format("faulty receives {}", message));
+  ++outcome_.delivered;
+  (void)ledger_.receive(message, faulty_sink_);
+  return rule::Outcome::written;
 }
 
 rule::Outcome Combined::offered(const std::string& resource, std::string_view key, MessageId message) {
+  if (resource == "faulty") return offered_to_faulty(message);
   if (!over_ && random_.percent(1)) take_sinks_down(up_to(5_s));
   if (scheduler.now_us() < sinks_down_until_) return rule::Outcome::retry;
   const bool is_bridge = resource == "bridge";

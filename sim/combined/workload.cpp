@@ -125,7 +125,7 @@ void Combined::owe_will(Client& client) {
 }
 
 Ledger::Subscriptions Combined::existing_subscriptions() const {
-  Ledger::Subscriptions existing = sink_ | bridge_ | queue_;
+  Ledger::Subscriptions existing = sink_ | bridge_ | queue_ | faulty_sink_;
   for (const Client& client : clients_) {
     const bool promised = has_durable_session(client.plan) || plan_.faults == FaultKind::none;
     if (promised && client.device->subscribed()) existing |= client.subscription;

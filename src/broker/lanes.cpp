@@ -110,16 +110,24 @@ std::vector<mqtt::MessagePtr> Lanes::in_flight(std::string_view lane) const {
   return records;
 }
 
+/// A queue that is being copied or merged must stay as it is.
+static bool is_takeable_lane(const Session* session) {
+  return session != nullptr && !(session->journal && (session->journal->stream || session->journal->pinned));
+}
+
 std::vector<mqtt::MessagePtr> Lanes::take(std::string_view lane, PageSize size, Now now) {
+  const Session* session = world_.sessions.find(lane);
+  return is_takeable_lane(session) && !session->inflight.empty() ? in_flight(lane)
+                                                                 : take_more(lane, size, now);
+}
+
+std::vector<mqtt::MessagePtr> Lanes::take_more(std::string_view lane, PageSize size, Now now) {
   std::vector<mqtt::MessagePtr> records;
   Session* session = world_.sessions.find(lane);
-  // A queue that is being copied or merged must stay as it is.
-  if (session == nullptr || (session->journal && (session->journal->stream || session->journal->pinned)))
+  if (!is_takeable_lane(session) || !session->has_waiting() || session->inflight.size() >= window_max)
     return records;
-  if (!session->inflight.empty()) return in_flight(lane);
-  if (!session->has_waiting()) return records;
-  session->inflight.set_window(batch_max);
-  size.messages = std::min(size.messages, batch_max);
+  session->inflight.set_window(window_max);
+  size.messages = std::min({size.messages, batch_max, window_max - session->inflight.size()});
   for (std::size_t bytes = 0; session->queue->peek() != nullptr && !size.reached_by(records.size(), bytes);) {
     Outgoing next = session->queue->pop();
     bytes += next.message->footprint();
@@ -136,13 +144,17 @@ std::vector<mqtt::MessagePtr> Lanes::take(std::string_view lane, PageSize size, 
 
 void Lanes::finish(std::string_view lane, std::span<const mqtt::MessagePtr> records) {
   Session* session = world_.sessions.find(lane);
-  if (session == nullptr) return;
-  // The lane may have left and returned since, with other records in flight.
-  auto record = records.begin();
+  if (session == nullptr || records.empty()) return;
+  // By id, because the lane may have left and returned since. Each record finishes one entry.
+  std::vector<std::pair<std::uint64_t, bool>> open;
+  open.reserve(records.size());
+  for (const mqtt::MessagePtr& record : records) open.emplace_back(record->id(), true);
+  if (!std::ranges::is_sorted(open)) std::ranges::sort(open);
   for (InflightEntry* entry : session->inflight.in_order()) {
-    const std::uint64_t id = entry->outgoing.message->id();
-    record = std::find_if(record, records.end(), [&](const auto& one) { return one->id() == id; });
-    if (record == records.end()) return;
+    const std::pair wanted(entry->outgoing.message->id(), true);
+    const auto found = std::ranges::lower_bound(open, wanted);
+    if (found == open.end() || *found != wanted) continue;
+    found->second = false;
     world_.journal.acknowledge(*session, entry->outgoing);
     session->inflight.remove(*entry);
   }

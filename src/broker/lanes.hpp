@@ -28,6 +28,7 @@ struct World;
 class Lanes {
  public:
   static constexpr std::size_t batch_max = 10'000;
+  static constexpr std::size_t window_max = 16'000;
 
   struct Backlog {
     std::size_t records = 0;  ///< including those in flight
@@ -61,7 +62,9 @@ class Lanes {
   std::vector<mqtt::MessagePtr> in_flight(std::string_view lane) const;
   /// The next batch: the records that are still in flight or, if there are none, the front of the queue.
   std::vector<mqtt::MessagePtr> take(std::string_view lane, PageSize size, Now now);
-  /// Erases the records of a batch.
+  /// Adds the front of the queue to the records in flight, and returns it.
+  std::vector<mqtt::MessagePtr> take_more(std::string_view lane, PageSize size, Now now);
+  /// Erases those of the records that are in flight.
   void finish(std::string_view lane, std::span<const mqtt::MessagePtr> records);
 
  private:

@@ -117,8 +117,9 @@ class Client::Exchange final : public CurlPool::Listener, public std::enable_sha
       // It may have been set anew since it expired.
       if (error || self->deadline_.expiry() > std::chrono::steady_clock::now()) return;
       const char* const step = self->transfer_ ? self->transfer_->step() : "wait for a connection";
+      const Errc code = self->failure_code();
       self->abandon_transfer();
-      self->fail_with(fmt::format("{}: timed out after {} ms", step, time.count()));
+      self->fail_with(fmt::format("{}: timed out after {} ms", step, time.count()), code);
     });
   }
 
@@ -171,8 +172,9 @@ class Client::Exchange final : public CurlPool::Listener, public std::enable_sha
   void failed(CURLcode code) {
     const bool retries = transfer_->hit_dead_connection(code) && !std::exchange(has_retried_, true);
     const std::string why = transfer_->describe(code);
+    const Errc kind = failure_code();
     abandon_transfer();
-    retries ? transfer() : fail_with(why);
+    retries ? transfer() : fail_with(why, kind);
   }
 
   void abandon_transfer() {
@@ -180,9 +182,14 @@ class Client::Exchange final : public CurlPool::Listener, public std::enable_sha
     transfer_.reset();
   }
 
-  void fail_with(const std::string& why) {
+  /// Errc::io: the server was reached, and may have the request.
+  Errc failure_code() const {
+    return transfer_ && transfer_->step() == std::string_view("receive") ? Errc::io : Errc::unreachable;
+  }
+
+  void fail_with(const std::string& why, Errc code = Errc::unreachable) {
     const char* const by_proxy = scheduler_->options().proxy.empty() ? "" : " (through the proxy)";
-    finish(fail(Errc::unreachable, fmt::format("{}{}: {}", server_.origin(), by_proxy, why)));
+    finish(fail(code, fmt::format("{}{}: {}", server_.origin(), by_proxy, why)));
   }
 
   void finish(const Result<Response>& result) {

@@ -70,6 +70,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
   };
   messages.is_refuted = std::bind_front(&Wills::refutes, &wills);
   opening.on_ready = [this] { journal.resume_qos2_records(); };
+  integration.connect(wills.presence());
   clean_stop.is_needed = [this] { return copies.wind_up(); };
   copies.on_movable = std::bind_front(&SessionSpread::after_failover, &evacuation.spread());
   leave.awaits_promotion = [this] { return copies.promote_held_replicas(); };

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <deque>
 #include <map>
 #include <utility>
 #include <vector>
@@ -47,19 +48,51 @@ class BatchWriter {
   Result<void> run(db::Connection& connection) {
     while (first_ < rows_.size()) {
       const auto rows = std::span(rows_).subspan(first_, narrowing_.next(rows_.size() - first_));
+      if (serialized || deadlocked) connection.serialize_next_write();
       auto done = connection.write(rows);
-      const bool has_bad_row = !done && done.error().code == Errc::invalid_argument;
       if (done) narrowing_.succeeded();
-      if (has_bad_row && narrowing_.refused(rows.size())) rows[0].reject(done.error().message);
+      const bool continues = done || narrow(rows, done.error());
       settle(rows);
-      if (!done && !has_bad_row) return done;
+      if (!continues) return done;
     }
     return {};
   }
 
+  /// After the last run, which has ended with `error`.
+  void note_error(const Error& error) {
+    result.error = error.message;
+    if (error.code == Errc::refused && refused_alone_ == first_)
+      report(rows_[first_], error.message, rule::Outcome::failed);
+  }
+
   rule::BatchResult result;
+  bool serialized = false;
+  bool deadlocked = false;
 
  private:
+  /// Whether to continue after this error.
+  bool narrow(std::span<db::Write> rows, const Error& error) {
+    deadlocked = deadlocked || error.code == db::deadlock;
+    if (error.code != Errc::invalid_argument && error.code != Errc::refused) return false;
+    if (!narrowing_.refused(rows.size())) return true;
+    if (error.code == Errc::invalid_argument) {
+      rows[0].reject(error.message);
+    } else if (batch_->may_skip(rows[0].index)) {
+      report(rows_[first_++], quoted_error(error.message), rule::Outcome::failed);
+    } else {
+      // The pool connects again, which finds the new primary after a switchover.
+      refused_alone_ = first_;
+      return false;
+    }
+    return true;
+  }
+
+  void report(const db::Write& row, std::string error, rule::Outcome outcome) {
+    reject(result, row.index, std::move(error),
+           Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}}),
+           outcome);
+  }
+
   /// Moves the rows that are no longer pending to the front, and past them.
   void settle(std::span<db::Write> rows) {
     const auto is_settled = [](const db::Write& row) { return row.state != db::Write::State::pending; };
@@ -70,9 +103,7 @@ class BatchWriter {
       ++first_;
       result.outcomes[row.index] = rule::Outcome::written;
       if (row.state == db::Write::State::rejected)
-        reject(
-            result, row.index, quoted_error(row.error),
-            Json::object({{"statement", row.statement}, {"values", Json::array(row.values, field_as_json)}}));
+        report(row, quoted_error(row.error), rule::Outcome::rejected);
     }
   }
 
@@ -80,6 +111,7 @@ class BatchWriter {
   Narrowing narrowing_;
   std::vector<db::Write> rows_;
   std::size_t first_ = 0;  ///< the rows before it are settled
+  std::optional<std::size_t> refused_alone_;
 };
 
 class DatabaseDestination final : public Destination {
@@ -99,18 +131,41 @@ class DatabaseDestination final : public Destination {
     submit([](db::Connection& connection) { return connection.ping(); }, std::move(done));
   }
 
+  void check(const std::string& statement, Tested done) override {
+    submit([statement](db::Connection& connection) { return connection.check(statement); }, std::move(done));
+  }
+
   void write(BatchPtr batch, Written done) override {
-    const std::size_t count = batch->records.size();
-    const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, first_attempt_);
-    submit([writer](db::Connection& connection) { return writer->run(connection); },
-           [this, writer, count, written = std::move(done)](const Result<void>& result) {
-             note(result, count);
-             if (!result) writer->result.error = result.error().message;
-             written(std::move(writer->result));
-           });
+    queued_.emplace_back(std::move(batch), std::move(done));
+    start_writes();
   }
 
  private:
+  /// Lanes that update the same rows deadlock each other again and again, so they then take turns.
+  bool is_serialized() const { return std::chrono::steady_clock::now() < serialized_until_; }
+
+  void start_writes() {
+    for (; !queued_.empty() && (writing_ == 0 || !is_serialized()); queued_.pop_front())
+      start_write(std::move(queued_.front().first), std::move(queued_.front().second));
+  }
+
+  void start_write(BatchPtr batch, Written done) {
+    const std::size_t count = batch->records.size();
+    const auto writer = std::make_shared<BatchWriter>(std::move(batch), kind_, first_attempt_);
+    writer->serialized = is_serialized();
+    ++writing_;
+    submit([writer](db::Connection& connection) { return writer->run(connection); },
+           [this, writer, count, written = std::move(done)](const Result<void>& result) {
+             --writing_;
+             note(result, count);
+             if (writer->deadlocked)
+               serialized_until_ = std::chrono::steady_clock::now() + std::chrono::minutes(10);
+             if (!result) writer->note_error(result.error());
+             written(std::move(writer->result));
+             start_writes();
+           });
+  }
+
   /// The callback stays on this thread, where its captures belong.
   void submit(std::function<Result<void>(db::Connection&)> work, Tested done) {
     const std::uint64_t id = ++last_job_;
@@ -137,8 +192,9 @@ class DatabaseDestination final : public Destination {
     if (!result && result.error().code == Errc::timed_out)
       first_attempt_.refused(first_attempt_.next(count) / 4);
     if (result) first_attempt_.succeeded();
-    result || result.error().code == Errc::refused ? health_.answered()
-                                                   : health_.unreachable(result.error().message);
+    result || result.error().code == Errc::refused || result.error().code == db::deadlock
+        ? health_.answered()
+        : health_.unreachable(result.error().message);
   }
 
   const std::shared_ptr<Host> host_;
@@ -147,6 +203,9 @@ class DatabaseDestination final : public Destination {
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
   HealthCheck health_;
   Narrowing first_attempt_;
+  std::deque<std::pair<BatchPtr, Written>> queued_;
+  std::size_t writing_ = 0;
+  std::chrono::steady_clock::time_point serialized_until_{};
   std::uint64_t last_job_ = 0;
   std::map<std::uint64_t, Tested> waiting_;
   const std::unique_ptr<db::Pool> pool_;  ///< last, so that its threads end first
@@ -214,6 +273,17 @@ Result<DestinationPtr> make_redis_destination(const Setup& setup) {
   options.group = setup.config["sentinel"].text();
   options.sentinel_password = setup.config["sentinel_password"].text();
   return make_database(setup, rule::redis_kind, std::move(options));
+}
+
+Result<DestinationPtr> make_mongo_destination(const Setup& setup) {
+  db::Options options = database_options(setup.config, rule::mongo_kind);
+  options.group = setup.config["replica_set"].text();
+  options.type = options.group.empty() ? "single" : "rs";
+  options.mongo = {.auth_source = std::string(setup.config["auth_source"].text()),
+                   .connect_timeout = options.timeout,
+                   .heartbeat = std::chrono::seconds(10),
+                   .local_threshold = Duration(15)};
+  return make_database(setup, rule::mongo_kind, std::move(options));
 }
 
 Result<DestinationPtr> make_kafka_destination(const Setup& setup) {

@@ -8,6 +8,7 @@ namespace meshmq::sinks {
 Result<DestinationPtr> make_pgsql_destination(const Setup& setup);
 Result<DestinationPtr> make_mysql_destination(const Setup& setup);
 Result<DestinationPtr> make_redis_destination(const Setup& setup);
+Result<DestinationPtr> make_mongo_destination(const Setup& setup);
 Result<DestinationPtr> make_kafka_destination(const Setup& setup);
 
 }  // namespace meshmq::sinks

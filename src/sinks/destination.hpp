@@ -34,7 +34,7 @@ class Host {
   virtual boost::asio::io_context& io() const = 0;
   virtual Logger log() const = 0;
   virtual const std::string& node() const = 0;
-  /// Repeating the same state costs nothing.
+  /// Repeating the same state costs nothing. While connected, `error` is what does not work nonetheless.
   virtual void set_connected(bool connected, const std::string& error) = 0;
   /// See node::Integration::receive(). Messages keep their order, and cross threads in batches.
   virtual void receive(const std::string& source, mqtt::MessagePtr message,
@@ -49,6 +49,9 @@ struct Batch {
   std::uint16_t lane = 0;
   std::vector<mqtt::MessagePtr> messages{};
   std::vector<rule::Record> records{};  ///< one for each message, from which it borrows
+  std::vector<bool> skippable{};        ///< see node::SinkWrite
+
+  bool may_skip(std::size_t index) const { return index < skippable.size() && skippable[index]; }
 };
 using BatchPtr = std::shared_ptr<const Batch>;
 
@@ -65,8 +68,11 @@ class Destination {
   virtual void start() = 0;
   /// Called instead of start(): one connection attempt that writes nothing, and takes over no session.
   virtual void test(Tested done) = 0;
+  /// Called instead of start(): has the server check a statement without running it.
+  virtual void check(const std::string& /*statement*/, Tested done) { test(std::move(done)); }
   /// Calls `done` once, within a bounded time, possibly from within the call. A lane has one batch
-  /// outstanding at most. After a `retry`, the later records with the same key must be `retry` too.
+  /// outstanding at most. After a record that is neither written, rejected nor skippable, the later ones
+  /// with its key must be `retry`.
   virtual void write(BatchPtr batch, Written done) = 0;
 };
 using DestinationPtr = std::shared_ptr<Destination>;

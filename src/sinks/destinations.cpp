@@ -19,7 +19,7 @@ constexpr std::pair<std::string_view, Result<DestinationPtr> (*)(const Setup&)> 
     {rule::mysql_kind.type, make_mysql_destination}, {rule::pgsql_kind.type, make_pgsql_destination},
     {rule::redis_kind.type, make_redis_destination}, {rule::kafka_kind.type, make_kafka_destination},
     {rule::bridge_type_name, make_mqtt_destination}, {"influxdb", make_influxdb_destination},
-    {"web_hook", make_web_hook_destination},
+    {"web_hook", make_web_hook_destination},         {rule::mongo_kind.type, make_mongo_destination},
 };
 
 }  // namespace

@@ -11,9 +11,11 @@
 #include <vector>
 
 #include "http/client.hpp"
+#include "net/io/clock.hpp"
 #include "rule/sql/value.hpp"
 #include "sinks/client_tls.hpp"
 #include "sinks/health_check.hpp"
+#include "sinks/http_pacing.hpp"
 #include "sinks/narrowing.hpp"
 #include "sinks/rejection.hpp"
 
@@ -23,8 +25,10 @@ namespace {
 
 /// No request of a batch begins after this time, so that a slow server's progress is committed.
 constexpr std::chrono::seconds batch_time_max{20};
-/// Of the records in one request. Common proxies refuse larger bodies.
-constexpr std::size_t request_bytes_max = 1 << 20;
+/// Of the target and the headers. libcurl cannot build a larger request.
+constexpr std::size_t request_head_bytes_max = 1'000'000;
+/// A request with several records is first repeated unchanged, with the same Idempotency-Key.
+constexpr unsigned repeats_before_narrowing = 3;
 
 struct HttpJob {
   BatchPtr batch{};
@@ -34,6 +38,8 @@ struct HttpJob {
   std::size_t open_sequences = 1;
   std::size_t failures = 0;
   bool abandoned = false;
+  bool narrows = false;  ///< a request that fails is divided, to find the record that is the cause
+  bool repeats = false;  ///< one has failed undivided
 };
 
 /// Records of a batch that must be sent one after the other: those of one key, or of one group.
@@ -47,7 +53,13 @@ struct HttpSequence {
   std::size_t index_of(const rule::Record* record) const {
     return static_cast<std::size_t>(record - job->batch->records.data());
   }
-  HttpProtocol::Records next() const {
+  std::size_t bytes_of(HttpProtocol::Records some) const {
+    std::size_t bytes = 0;
+    for (const rule::Record* record : some) bytes += job->batch->messages[index_of(record)]->payload().size();
+    return bytes;
+  }
+
+  HttpProtocol::Records next(std::size_t request_bytes_max) const {
     const std::size_t limit = shares_requests ? narrowing.next(records.size() - first) : 1;
     std::size_t count = 0;
     for (std::size_t bytes = 0; count < limit; ++count) {
@@ -64,6 +76,17 @@ std::string status_error(const http::Response& response) {
                      quoted_error(response.body));
 }
 
+std::size_t head_bytes(const http::Request& request) {
+  std::size_t bytes = request.target.size();
+  for (const auto& [name, value] : request.headers) bytes += name.size() + value.size();
+  return bytes;
+}
+
+Duration pause_asked_by(const http::Response& response) {
+  const auto header = std::ranges::find(response.headers, "retry-after", &http::Headers::value_type::first);
+  return header == response.headers.end() ? Duration(0) : retry_after(header->second, net::read_clock().wall);
+}
+
 class HttpDestination final : public Destination {
  public:
   HttpDestination(const Setup& setup, std::unique_ptr<const HttpProtocol> protocol, http::Url url,
@@ -74,6 +97,7 @@ class HttpDestination final : public Destination {
         files_(std::move(files)),
         client_(std::move(client)),
         pool_size_(static_cast<std::size_t>(setup.config["pool_size"].integer())),
+        request_size_(Duration(setup.config["request_timeout"].integer())),
         health_(*host_, Duration(setup.config["health_check_interval"].integer()),
                 [this](Tested done) { test(std::move(done)); }) {
     for (const rule::Value& status : setup.config["retry_statuses"].items())
@@ -96,6 +120,7 @@ class HttpDestination final : public Destination {
     const auto job = std::make_shared<HttpJob>(
         HttpJob{std::move(batch), std::move(done), std::chrono::steady_clock::now() + batch_time_max});
     job->result.outcomes.assign(job->batch->records.size(), rule::Outcome::retry);
+    job->narrows = repeats_[job->batch->lane] >= repeats_before_narrowing || !job->batch->skippable.empty();
     std::unordered_map<std::string, HttpSequencePtr> sequences;
     std::string name;
     for (std::size_t i = 0; i < job->batch->records.size(); ++i) {
@@ -147,17 +172,63 @@ class HttpDestination final : public Destination {
         end_sequence(job);
         continue;
       }
-      ++running_;
-      const auto records = sequence->next();
-      send(protocol_->request(records), [this, sequence, records](const Result<http::Response>& response) {
-        --running_;
-        response ? health_.answered() : health_.unreachable(response.error().message);
-        const bool continues =
-            settle(*sequence, records, response) && sequence->first < sequence->records.size();
-        continues ? waiting_.push_back(sequence) : end_sequence(*sequence->job);
-        send_waiting();
-      });
+      send_next(sequence);
     }
+  }
+
+  void send_next(const HttpSequencePtr& sequence) {
+    const auto records = sequence->next(request_size_.limit());
+    http::Request request = protocol_->request(records);
+    if (head_bytes(request) > request_head_bytes_max) {
+      reject(sequence->job->result, sequence->index_of(records[0]),
+             fmt::format("the path and headers exceed {} bytes", request_head_bytes_max),
+             protocol_->describe(*records[0]));
+      ++sequence->first;
+      return proceed(sequence, true);
+    }
+    ++running_;
+    send(std::move(request), [this, sequence, records, began = std::chrono::steady_clock::now()](
+                                 const Result<http::Response>& response) {
+      --running_;
+      response ? health_.answered() : health_.unreachable(response.error().message);
+      if (sequence->shares_requests && (response || response.error().code == Errc::io)) {
+        const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
+        request_size_.note(sequence->bytes_of(records), time, response.has_value());
+      }
+      proceed(sequence, settle(*sequence, records, response));
+      send_waiting();
+    });
+  }
+
+  void proceed(const HttpSequencePtr& sequence, bool may_continue) {
+    may_continue && sequence->first < sequence->records.size() ? waiting_.push_back(sequence)
+                                                               : end_sequence(*sequence->job);
+  }
+
+  /// As settle(), for an error that does not blame a record.
+  bool settle_failure(HttpSequence& sequence, HttpProtocol::Records records,
+                      const Result<http::Response>& response) const {
+    HttpJob& job = *sequence.job;
+    job.result.error = response ? status_error(*response) : response.error().message;
+    if (response) job.result.pause = std::max(job.result.pause, pause_asked_by(*response));
+    if (response ? response->status == 429 || job.result.pause != Duration(0)
+                 : response.error().code != Errc::io) {
+      job.abandoned = true;
+      return false;
+    }
+    if (!sequence.narrowing.refused(records.size())) {
+      if (job.narrows) return true;
+      job.repeats = true;
+    } else {
+      const std::size_t index = sequence.index_of(records[0]);
+      reject(job.result, index, job.result.error, protocol_->describe(*records[0]),
+             response ? rule::Outcome::failed : rule::Outcome::unanswered);
+      ++sequence.first;
+      if (response && job.batch->may_skip(index)) return true;
+    }
+    // One failing record holds up only its own key, but a failing server is not sent the whole batch.
+    if (!response || ++job.failures >= pool_size_) job.abandoned = true;
+    return false;
   }
 
   /// False if the rest of the sequence must be retried.
@@ -165,12 +236,8 @@ class HttpDestination final : public Destination {
               const Result<http::Response>& response) const {
     HttpJob& job = *sequence.job;
     const unsigned status = response ? response->status : 0;
-    if (!response || (is_retried(status) && !(status == 404 && protocol_->has_own_url(*records[0])))) {
-      job.result.error = response ? status_error(*response) : response.error().message;
-      // One failing record holds up only its own key, but a failing server is not sent the whole batch.
-      if (!response || status == 429 || ++job.failures >= pool_size_) job.abandoned = true;
-      return false;
-    }
+    if (!response || (is_retried(status) && !(status == 404 && protocol_->has_own_url(*records[0]))))
+      return settle_failure(sequence, records, response);
     if (status >= 200 && status < 300) {
       for (const rule::Record* record : records)
         job.result.outcomes[sequence.index_of(record)] = rule::Outcome::written;
@@ -184,8 +251,11 @@ class HttpDestination final : public Destination {
     return true;
   }
 
-  static void end_sequence(HttpJob& job) {
-    if (--job.open_sequences == 0) job.done(std::move(job.result));
+  void end_sequence(HttpJob& job) {
+    if (--job.open_sequences != 0) return;
+    unsigned& repeats = repeats_[job.batch->lane];
+    repeats = job.repeats ? repeats + 1 : 0;
+    job.done(std::move(job.result));
   }
 
   const std::shared_ptr<Host> host_;
@@ -195,6 +265,8 @@ class HttpDestination final : public Destination {
   const std::unique_ptr<http::Client> client_;
   const std::size_t pool_size_;
   std::set<unsigned> retry_statuses_;
+  RequestSize request_size_;
+  std::map<std::uint16_t, unsigned> repeats_;  ///< by lane, in a row
   HealthCheck health_;
   std::deque<HttpSequencePtr> waiting_;
   std::size_t running_ = 0;

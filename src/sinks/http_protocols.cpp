@@ -142,11 +142,10 @@ class InfluxProtocol final : public HttpProtocol {
 
  private:
   /// A point replaces another with the same series and time. That makes a retry harmless, but two messages
-  /// within a millisecond need different times, so the digits below it come from the record's id.
+  /// within a millisecond need different times, which Record::nanos provides.
   static void append_lines(std::string& out, const rule::Record& record) {
     constexpr std::uint64_t ns_per_ms = 1'000'000;
-    const fmt::format_int arrival(static_cast<std::uint64_t>(record.created_at) * ns_per_ms +
-                                  record.id % ns_per_ms);
+    const fmt::format_int arrival(static_cast<std::uint64_t>(record.created_at) * ns_per_ms + record.nanos);
     for (std::size_t i = 1; i < record.fields.size(); i += 2) {
       out.append(field_of(record, i)).append(1, ' ');
       out.append(record.fields[i + 1].value_or(std::string_view(arrival.data(), arrival.size())))

@@ -121,7 +121,6 @@ class MqttDestination final : public Destination, public std::enable_shared_from
     cancel_step();
     failover_.connected();
     host_->log().info("bridge {}: connected to {}", setup_.name, address_text());
-    host_->set_connected(true, {});
     notify("1");
     fetch_retained();
     schedule_primary_check();
@@ -196,6 +195,7 @@ class MqttDestination final : public Destination, public std::enable_shared_from
     bridge::Client::Events events = client_.advance(now);
     if (events.connected && tested_) return finish_test({});
     if (events.connected) connected();
+    if (client_.connected()) host_->set_connected(true, client_.problem());
     if (events.failure) disconnected(*events.failure, events.try_again || std::exchange(returning_, false));
     for (bridge::Offer& offer : events.offers) {
       host_->receive(offer.source, std::move(offer.message), [this, number = offer.number](bool accepted) {

@@ -19,8 +19,9 @@ std::string quoted_error(std::string_view text) {
   return printable(shortened(text.substr(0, text.find_last_not_of("\r\n ") + 1), bytes_max));
 }
 
-void reject(rule::BatchResult& result, std::size_t index, std::string error, const Json& description) {
-  result.outcomes[index] = rule::Outcome::rejected;
+void reject(rule::BatchResult& result, std::size_t index, std::string error, const Json& description,
+            rule::Outcome outcome) {
+  result.outcomes[index] = outcome;
   result.rejections.push_back({index, std::move(error), description.text()});
 }
 

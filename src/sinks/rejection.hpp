@@ -15,7 +15,8 @@ namespace meshmq::sinks {
 Json field_as_json(std::optional<std::string_view> field);
 /// A server's answer as one short line.
 std::string quoted_error(std::string_view text);
-void reject(rule::BatchResult& result, std::size_t index, std::string error, const Json& description);
+void reject(rule::BatchResult& result, std::size_t index, std::string error, const Json& description,
+            rule::Outcome outcome = rule::Outcome::rejected);
 /// For a record from the time when the resource's id belonged to another kind of destination.
 void reject_foreign(rule::BatchResult& result, std::size_t index);
 

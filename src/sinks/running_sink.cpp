@@ -10,6 +10,8 @@ namespace {
 
 constexpr std::chrono::seconds remake_interval{1};
 constexpr std::chrono::seconds test_time_max{15};
+/// Saving a rule waits for it.
+constexpr std::chrono::seconds check_time_max{2};
 
 }  // namespace
 
@@ -27,10 +29,12 @@ void RunningSink::start() {
   });
 }
 
-void RunningSink::test(const Destination::Tested& done) {
+void RunningSink::test(const std::string& statement, const Destination::Tested& done) {
+  const std::chrono::seconds limit = statement.empty() ? test_time_max : check_time_max;
   // The timer ends the test in any case, so that the destination is not destroyed within its own call.
-  const auto result = std::make_shared<Result<void>>(fail(Errc::timed_out, "no answer within 15 seconds"));
-  timer_.expires_after(test_time_max);
+  const auto result = std::make_shared<Result<void>>(
+      fail(Errc::timed_out, fmt::format("no answer within {} seconds", limit.count())));
+  timer_.expires_after(limit);
   timer_.async_wait([self = shared_from_this(), result, done](boost::system::error_code) { done(*result); });
   const auto tested = [this, result](Result<void> outcome) {
     *result = std::move(outcome);
@@ -39,13 +43,14 @@ void RunningSink::test(const Destination::Tested& done) {
   auto made = make_destination(resource_, shared_from_this());
   if (!made) return tested(tl::unexpected(std::move(made.error())));
   destination_ = std::move(*made);
-  destination_->test(tested);
+  statement.empty() ? destination_->test(tested) : destination_->check(statement, tested);
 }
 
-void RunningSink::write(node::SinkWriteId id, std::uint16_t lane, std::vector<mqtt::MessagePtr> messages) {
+void RunningSink::write(node::SinkWriteId id, node::SinkWrite work) {
   writes_.insert(id.value);
   if (!destination_) return finish(id, {.error = state_ ? state_->second : ""});
-  const auto batch = std::make_shared<Batch>(Batch{lane, std::move(messages)});
+  const auto batch =
+      std::make_shared<Batch>(Batch{work.lane, std::move(work.records), {}, std::move(work.skippable)});
   batch->records.resize(batch->messages.size());
   for (std::size_t i = 0; i < batch->messages.size(); ++i) {
     rule::Record& record = batch->records[i];

@@ -36,8 +36,8 @@ class RunningSink final : public Host, public std::enable_shared_from_this<Runni
   /// If the destination cannot be made, this is repeated: a missing certificate file may appear.
   void start();
   /// Instead of start(). `done` is called once, from the loop, unless it is closed first.
-  void test(const Destination::Tested& done);
-  void write(node::SinkWriteId id, std::uint16_t lane, std::vector<mqtt::MessagePtr> messages);
+  void test(const std::string& statement, const Destination::Tested& done);
+  void write(node::SinkWriteId id, node::SinkWrite work);
   /// Outstanding batches are retried.
   void close();
 

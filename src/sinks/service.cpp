@@ -100,22 +100,22 @@ void Service::close(const std::string& resource) {
   impl_->post([&impl = *impl_, resource] { impl.close(resource); });
 }
 
-void Service::write(node::SinkWriteId id, const std::string& resource, std::uint16_t lane,
-                    std::vector<mqtt::MessagePtr> records) {
-  impl_->post([&impl = *impl_, id, resource, lane, messages = std::move(records)]() mutable {
+void Service::write(node::SinkWriteId id, const std::string& resource, node::SinkWrite batch) {
+  impl_->post([&impl = *impl_, id, resource, work = std::move(batch)]() mutable {
     if (const auto sink = impl.sinks.find(resource); sink != impl.sinks.end())
-      return sink->second->write(id, lane, std::move(messages));
+      return sink->second->write(id, std::move(work));
     impl.runtime.to_control.post(
         [&impl, id] { impl.runtime.side.written(id, {.error = "the resource is closed"}); });
   });
 }
 
-void Service::test(const rule::Resource& resource, std::function<void(Result<void>)> done) {
+void Service::test(const rule::Resource& resource, const std::string& statement,
+                   std::function<void(Result<void>)> done) {
   const auto callback = std::make_shared<std::function<void(Result<void>)>>(std::move(done));
-  impl_->post([&impl = *impl_, resource, callback] {
+  impl_->post([&impl = *impl_, resource, statement, callback] {
     const auto sink = std::make_shared<RunningSink>(impl.runtime, resource);
     impl.tests.insert(sink);
-    sink->test([&impl, sink, callback](const Result<void>& result) {
+    sink->test(statement, [&impl, sink, callback](const Result<void>& result) {
       sink->close();
       impl.tests.erase(sink);
       // Taken out, so that its captures are destroyed on the control thread.

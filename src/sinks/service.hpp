@@ -42,10 +42,10 @@ class Service final : public node::SinkPort {
 
   void open(const rule::Resource& resource) override;
   void close(const std::string& resource) override;
-  void write(node::SinkWriteId id, const std::string& resource, std::uint16_t lane,
-             std::vector<mqtt::MessagePtr> records) override;
+  void write(node::SinkWriteId id, const std::string& resource, node::SinkWrite batch) override;
   /// One connection attempt that writes nothing. `done` comes from the loop.
-  void test(const rule::Resource& resource, std::function<void(Result<void>)> done);
+  void test(const rule::Resource& resource, const std::string& statement,
+            std::function<void(Result<void>)> done);
   /// Breaks off all writes and ends the thread. Nothing is reported afterwards.
   void stop();
 

@@ -121,6 +121,26 @@ await run({
     assert.deepEqual(requests, [["Bearer s3cret", { temp: 34 }]]);
   },
 
+  async "shows, replays and drops dead letters"({ page, browser, hand, scene }) {
+    const rejects = (_, response) => {
+      response.statusCode = 422;
+    };
+    webhook.prependListener("request", rejects);
+    await publish(scene, [41, 42]);
+    await hand.pressUntil(hand.button("Refresh"), cell(hand, "hook", "Dead letters", "2"));
+    webhook.off("request", rejects);
+    await browser.go("/sinks/hook");
+    await page.getByRole("row").filter({ hasText: ":41}" }).getByRole("button", { name: "Replay" }).click();
+    await hand.pressUntil(hand.button("Refresh"), page.getByText("Dead letters: 1."));
+    await browser.picture("dead-letters");
+    await browser.axe("dead-letters");
+    await hand.button("Drop all").click();
+    await hand.confirm("Drop all");
+    await browser.go("/sinks");
+    await hand.pressUntil(hand.button("Refresh"), cell(hand, "hook", "Dead letters", "0"));
+    await hand.pressUntil(hand.button("Refresh"), cell(hand, "hook", "Written", "2"));
+  },
+
   async "is read-only for a viewer"({ page, browser, hand, scene }) {
     hand.ctl(scene.ctl, "admins", "add", "vera", "her-password");
     hand.ctl(scene.ctl, "admins", "role", "vera", "viewer");

@@ -20,7 +20,8 @@ ACCESS_AND_HISTORY_OPERATIONS = set(
 RULE_OPERATIONS = set(
     """list_rules create_rule show_rule update_rule delete_rule reset_metrics list_actions show_action list_events
     list_resources create_resource show_resource update_resource start_resource delete_resource get_resource_status
-    list_resource_types show_resource_type list_resources_by_type list_sinks show_sink discard_backlog""".split()
+    list_resource_types show_resource_type list_resources_by_type list_sinks show_sink discard_backlog
+    list_sink_dead_letters replay_sink_dead_letters drop_sink_dead_letters""".split()
 )
 
 

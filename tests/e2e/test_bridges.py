@@ -179,7 +179,7 @@ class ToMosquitto(BridgeTest):
         node.ctl("rules", "create", 'SELECT clientid, payload.t AS t FROM "t" WHERE t > 20', actions)
         node.client("oven").publish_all("t", ['{"t": 3}', '{"t": 21.5}'])
         self.assertEqual(watcher.receive()[:4], ("site/hot/oven", b"21.5", 1, True))
-        self.assertIn("resources update", node.ctl("bridges", "stop", "b", code=1).out)
+        node.ctl("bridges", "stop", "b")
 
     def test_commands_change_the_topics(self):
         far = Mosquitto(self.scene)

@@ -21,7 +21,7 @@ SETTINGS = {
 }
 # Said once more here, so that a route cannot be opened to viewers unnoticed.
 OPEN_BESIDES_GET = {"auth_user", "logout_user", "change_pwd", "explain_delivery", "v5_login", "v5_change_pwd"}
-SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "list_audit"}
+SHUT_GETS = {"list_apps", "lookup_app", "list_exported_data", "download_data", "list_audit", "list_sink_dead_letters"}
 OPEN_BESIDES_GET |= {"v5_logout"}
 SHUT_GETS |= {"v5_list_api_keys", "v5_show_api_key", "v5_list_exports", "v5_peek_queue", "v5_peek_session"}
 

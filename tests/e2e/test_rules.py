@@ -142,6 +142,9 @@ class Version4(RulesTest):
         self.status = 200
         api.data("start_resource", id="api")
         eventually_equal(lambda: api.data("show_sink", id="api")["written"], 9, "all are written")
+        self.assertEqual(api.data("list_sink_dead_letters", id="api"), [])
+        for order in ("replay_sink_dead_letters", "drop_sink_dead_letters"):
+            self.assertEqual(api.data(order, id="api"), {"count": 0})
         api.data("update_resource", id="api", body={"enabled": False})
         queue(3)
         self.assertEqual(api.data("discard_backlog", id="api"), {"discarded": 3})

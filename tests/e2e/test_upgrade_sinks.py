@@ -4,6 +4,7 @@ import unittest
 
 from harness import BIN, eventually_equal, main, wait_running
 from sink_servers import GOOD, WebServer, create_sink
+from sink_situations import wait_figure
 from test_upgrade import EARLIER, FROM_0_1, MixedCluster
 
 DEVICES = [f"device{number}" for number in range(8)]
@@ -46,6 +47,26 @@ class SinkBacklog(MixedCluster):
 
     def test_survives_an_upgrade(self):
         self.roll(EARLIER, BIN)
+
+    def test_dead_letters_survive_a_downgrade_and_an_upgrade(self):
+        nodes = self.begin(BIN)
+        nodes[0].ctl("rules", "update", "out", "-s", 'SELECT payload, \'x y\' AS level FROM "t/#"')
+        self.server.start()
+        self.addCleanup(self.server.stop)
+        nodes[0].client("device").publish(GOOD, "rejected", qos=1)
+        wait_figure(nodes[0], "dead_letters", 1)
+        wait_figure(nodes[0], "backlog", 0)
+        for programs in (EARLIER, BIN):
+            for node in nodes:
+                self.switch(node, programs)
+                wait_running(nodes)
+        self.server.answer = lambda request: 200
+
+        def replayed():
+            nodes[0].ctl("sinks", "replay", "out", code=None)
+            return set(self.server.stored())
+
+        eventually_equal(replayed, {b"rejected"}, "what has arrived")
 
     def test_survives_a_downgrade(self):
         self.roll(BIN, EARLIER)

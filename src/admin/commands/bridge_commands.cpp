@@ -1,4 +1,4 @@
-// EMQ X's `bridges`. A change is saved as cluster-wide values of the bridge's keys.
+// EMQ X's `bridges`. A change is saved in the resource, or as cluster-wide values of the bridge's keys.
 
 #include <fmt/format.h>
 
@@ -86,9 +86,7 @@ class BridgeEditor {
     const std::string& verb = call_.words[0];
     if (!values_.contains("address")) {
       call_.refuse(
-          fmt::format("{}address is not set on this node. Run the command on a node that has it, or use "
-                      "`resources update` for a bridge that was created as a resource.",
-                      prefix_));
+          fmt::format("{}address is not set on this node. Run the command on a node that has it.", prefix_));
     } else if (verb == "start") {
       save({{prefix_ + "start_type", "auto"}}, "Start bridge");
     } else if (verb == "stop") {
@@ -150,6 +148,42 @@ class BridgeEditor {
   std::map<std::string, std::string> values_;  ///< by the key below the prefix
 };
 
+/// `verb`: add-forward, del-subscription and so on.
+Result<void> change_bridge_topics(rule::Resource& bridge, const std::string& verb, const Call& call) {
+  const std::string kind = verb.substr(4);
+  const std::string& topic = call.words[2];
+  const rule::Value effective =
+      rule::effective_config(bridge).and_then(rule::parse_json).value_or(rule::Value());
+  const rule::Value& before = effective[kind + "s"];
+  rule::Value topics = rule::Value::list();
+  for (const rule::Value& one : before.items()) {
+    if (one.text(one["topic"].text()) != topic) topics.push(one);
+  }
+  const bool adds = verb.starts_with("add-");
+  if (adds != (topics.size() == before.size()))
+    return fail(Errc::refused,
+                fmt::format("The bridge {} {} {}.", adds ? "already has the" : "has no", kind, topic));
+  rule::Value added = rule::Value::object({{"topic", topic}});
+  if (call.words.size() > 3) added.set("qos", rule::parse_number(call.words[3]).value_or(rule::Value(-1)));
+  if (adds) topics.push(std::move(added));
+  rule::Value config = rule::parse_json(bridge.config).value_or(rule::Value());
+  config.set(kind + "s", std::move(topics));
+  bridge.config = rule::to_json(config);
+  return {};
+}
+
+/// For a bridge that no configuration file defines.
+void change_stored_bridge(Context& context, rule::Resource bridge, const Call& call) {
+  std::string verb = call.words[0];
+  const bool switches = verb == "start" || verb == "stop";
+  if (switches) bridge.enabled = verb == "start";
+  Result<void> done = switches ? Result<void>() : change_bridge_topics(bridge, verb, call);
+  if (done) done = integration_of(context).put(bridge, call.now);
+  if (!done) return call.refuse(done.error().message);
+  verb[0] = static_cast<char>(verb[0] - 'a' + 'A');
+  call.answer(fmt::format("{} {} successfully.\n", verb, switches ? "bridge" : "topic"), Json("ok"));
+}
+
 bool run_bridges(Context& context, const Call& call) {
   if (call.is("list", 0)) {
     list_bridges(context, call);
@@ -166,6 +200,8 @@ bool run_bridges(Context& context, const Call& call) {
     call.refuse(fmt::format("There is no bridge {}.", call.words[1]));
   } else if (lists) {
     list_bridge_topics(bridge->second, call);
+  } else if (!integration_of(context).is_configured(rule::DefinitionKind::resource, bridge->first)) {
+    change_stored_bridge(context, bridge->second, call);
   } else {
     BridgeEditor(context, call).run();
   }

@@ -5,6 +5,7 @@
 #include "admin/rules/operations.hpp"
 #include "admin/rules/views.hpp"
 #include "rule/actions/registry.hpp"
+#include "rule/catalog/warnings.hpp"
 
 namespace meshmq::admin {
 
@@ -19,7 +20,8 @@ constexpr UsageLine resources_usage[] = {
     {"resources test <Type> -c <Config>", "Connect to a destination without creating a resource"},
     {"resources update <ResourceId> -c <Config>", "Replace a resource's config; also takes -d and -e"},
     {"resources restart <ResourceId>", "Connect again now, on all nodes"},
-    {"resources delete <ResourceId> [--force]", "Delete a resource; --force also discards its backlog"},
+    {"resources delete <ResourceId> [--force]",
+     "Delete a resource; --force also erases its backlog and dead letters"},
 };
 constexpr UsageLine resource_types_usage[] = {
     {"resource-types list", "List the types of resources"},
@@ -29,6 +31,9 @@ constexpr UsageLine sinks_usage[] = {
     {"sinks list", "List the state and backlog of each resource, summed over all nodes"},
     {"sinks show <ResourceId>", "Show them for each node"},
     {"sinks discard <ResourceId>", "Erase the records that have not been delivered"},
+    {"sinks dead-letters <ResourceId>", "List the 100 oldest dead letters, with their errors"},
+    {"sinks replay <ResourceId> [<RecordId>]", "Queue all dead letters again, or a listed one"},
+    {"sinks drop <ResourceId> [<RecordId>]", "Erase all dead letters, or a listed one"},
 };
 
 constexpr RequestOption resource_options[] = {{"-i", "--id", "id"},
@@ -54,7 +59,8 @@ std::string sink_fields(const rule::Value& row) {
   for (const char* name : {"backlog", "backlog_bytes", "oldest_age_ms", "full", "written", "retried",
                            "rejected", "dropped", "received"})
     text += format_row(", {}={}", name, rule::to_json(row[name]));
-  return text + format_row(", last_error={})\n", row["last_error"].text());
+  return text + format_row(", dead_letters={}, last_error={})\n", row["dead_letters"].integer(),
+                           row["last_error"].text());
 }
 
 std::string sink_line(const rule::Value& row) {
@@ -70,17 +76,34 @@ std::string sink_lines(const rule::Value& row) {
   return text;
 }
 
+std::string dead_letter_line(const rule::Value& row) {
+  return format_row("DeadLetter({}, rule={}, clientid={}, timestamp={}, error={}, record={})\n",
+                    row["id"].text(), row["rule_id"].text(), row["clientid"].text(),
+                    row["timestamp"].integer(), row["error"].text(), rule::to_json(row["record"]));
+}
+
+Call with_resource_warnings(Context& context, const Call& call, const std::string& id) {
+  const auto& resources = integration_of(context).catalog().resources;
+  const auto found = resources.find(id);
+  if (found == resources.end()) return call;
+  std::vector<std::string> warnings = rule::warnings_of(found->second);
+  for (std::string& warning : warnings) warning = format_row("resource {}: {}", id, warning);
+  return warnings.empty() ? call : with_warnings(call, warnings);
+}
+
 /// All resources, those of a type, or the one with an id.
 void print_resources(Context& context, const Call& call, const std::string& type, const std::string& only) {
   gather_figures(context, {}, call.now, [&context, call, type, only](const NodeAnswers& figures) {
+    Call warned = call;
     rule::Value rows = rule::Value::list();
     for (const auto& [id, resource] : integration_of(context).catalog().resources) {
       if ((!type.empty() && resource.type != type) || (!only.empty() && id != only)) continue;
       rule::Value row = resource_view(context, resource, rule::Hide::nothing);
       row.set("status", alive_by_node(sink_summary(id, figures)));
       rows.push(std::move(row));
+      warned = with_resource_warnings(context, warned, id);
     }
-    answer_rows(call, rows, resource_line, !only.empty(), figures.unanswered);
+    answer_rows(warned, rows, resource_line, !only.empty(), figures.unanswered);
   });
 }
 
@@ -91,14 +114,16 @@ bool write_resource(Context& context, const Call& call, CommandRequest& request)
   if (!request.error.empty()) {
     call.refuse("Error: " + request.error);
   } else if (verb == "update") {
-    answer_outcome(call, update_resource(context, request.arguments[0], request.members, call.now),
+    const Result<void> updated = update_resource(context, request.arguments[0], request.members, call.now);
+    answer_outcome(with_resource_warnings(context, call, request.arguments[0]), updated,
                    "Resource update successfully");
   } else if (verb == "test") {
     test_resource(context, request.members, [call](const Result<void>& outcome) {
       answer_outcome(call, outcome, "Test creating resource successfully (dry-run)");
     });
   } else if (const auto id = create_resource(context, request.members, call.now)) {
-    call.answer("Resource " + *id + " created\n", Json::object({{"id", *id}}));
+    with_resource_warnings(context, call, *id)
+        .answer("Resource " + *id + " created\n", Json::object({{"id", *id}}));
   } else {
     call.refuse("Error: " + id.error().message);
   }
@@ -139,7 +164,29 @@ bool run_resource_types(Context&, const Call& call) {
   return true;
 }
 
+bool run_dead_letters(Context& context, const Call& call) {
+  if (call.is("dead-letters", 1)) {
+    list_dead_letters(context, call.words[1], call.now, [call](const Result<rule::Value>& rows) {
+      rows ? answer_rows(call, *rows, dead_letter_line, false)
+           : call.refuse("Error: " + rows.error().message);
+    });
+    return true;
+  }
+  const bool replays = call.is("replay", 1) || call.is("replay", 2);
+  if ((!replays && !call.is("drop", 1) && !call.is("drop", 2)) || call.words.back().empty()) return false;
+  const auto answer = [call, replays](const Result<std::int64_t>& count) {
+    if (!count) return call.refuse("Error: " + count.error().message);
+    call.answer(format_row("{} {} dead letters\n", replays ? "Replaying" : "Dropping", *count),
+                Json::object({{"count", *count}}));
+  };
+  order_dead_letters(context, call.words[1],
+                     replays ? node::DeadLetterOrder::replay : node::DeadLetterOrder::drop,
+                     call.words.size() > 2 ? call.words[2] : "", call.now, answer);
+  return true;
+}
+
 bool run_sinks(Context& context, const Call& call) {
+  if (run_dead_letters(context, call)) return true;
   const bool single = (call.is("show", 1) || call.is("discard", 1)) && !call.words[1].empty();
   if (!single && !call.is("list", 0)) return false;
   show_sinks(
@@ -159,7 +206,7 @@ constexpr SecretArguments resources_secrets[] = {{SecretArguments::Kind::definit
 constexpr Command resource_command_rows[] = {
     {"resources", resources_usage, run_resources, resources_secrets, "list,show"},
     {"resource-types", resource_types_usage, run_resource_types, {}, "list,show"},
-    {"sinks", sinks_usage, run_sinks, {}, "list,show"}};
+    {"sinks", sinks_usage, run_sinks, {}, "list,show,dead-letters"}};
 
 }  // namespace
 

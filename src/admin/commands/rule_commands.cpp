@@ -62,14 +62,20 @@ bool write_rule(Context& context, const Call& call, bool creates) {
   }
   if (!request->error.empty()) {
     call.refuse("Error: " + request->error);
-  } else if (!creates) {
-    answer_outcome(call, update_rule(context, first, request->members, call.now),
-                   "Rule " + first + " updated");
-  } else if (const auto id = create_rule(context, request->members, call.now)) {
-    call.answer("Rule " + *id + " created\n", Json::object({{"id", *id}}));
-  } else {
-    call.refuse("Error: " + id.error().message);
+    return true;
   }
+  const Result<std::string> id =
+      creates ? create_rule(context, request->members, call.now)
+              : update_rule(context, first, request->members, call.now).map([&] { return first; });
+  if (!id) {
+    call.refuse("Error: " + id.error().message);
+    return true;
+  }
+  check_rule(context, *id, [call, creates, saved = *id](const std::vector<std::string>& warnings) {
+    with_warnings(call, warnings)
+        .answer("Rule " + saved + (creates ? " created\n" : " updated\n"),
+                creates ? Json::object({{"id", saved}}) : Json("ok"));
+  });
   return true;
 }
 

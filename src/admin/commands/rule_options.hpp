@@ -59,6 +59,15 @@ inline void answer_outcome(const Call& call, const Result<void>& outcome, const 
   outcome ? call.answer(line + "\n", Json("ok")) : call.refuse("Error: " + outcome.error().message);
 }
 
+/// The call's answer will have the warnings for standard error.
+inline Call with_warnings(Call call, const std::vector<std::string>& warnings) {
+  call.done = [warnings, done = std::move(call.done)](Answer answer) {
+    for (const std::string& warning : warnings) answer.notice.append("Warning: ").append(warning) += '\n';
+    done(std::move(answer));
+  };
+  return call;
+}
+
 /// `rows` is a list. With `single` it has the one that was asked for, or is empty.
 inline void answer_rows(const Call& call, const rule::Value& rows, std::string (*line_of)(const rule::Value&),
                         bool single, const std::vector<std::string>& unanswered = {}) {

@@ -98,7 +98,9 @@ class Host {
     offload(std::move(work), std::move(done));
   }
   /// Connects to the destination and writes nothing. `done` is called once, on the control thread.
-  virtual void test_resource(const rule::Resource&, std::function<void(Result<void>)> done) {
+  /// `statement`: SQL that the destination also checks, unless it is empty.
+  virtual void test_resource(const rule::Resource&, const std::string& /*statement*/,
+                             std::function<void(Result<void>)> done) {
     std::exchange(done, {})(fail(Errc::unsupported, "this node cannot connect to sinks"));
   }
   virtual RuntimeInfo runtime() const = 0;

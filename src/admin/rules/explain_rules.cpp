@@ -30,6 +30,8 @@ std::string describe_sink(const rule::Value& sink) {
   text += backlog == 0 ? ", and has no backlog"
                        : fmt::format("; {} records are waiting, the oldest for {} s", backlog,
                                      sink["oldest_age_ms"].integer() / 1000);
+  if (const std::int64_t letters = sink["dead_letters"].integer(); letters != 0)
+    text += fmt::format("; it has {} dead letters", letters);
   if (sink["full"].boolean()) text += "; the backlog is full, so publishers are refused (max_backlog_bytes)";
   return text;
 }
@@ -42,7 +44,7 @@ void explain_rules(Context& context, const std::string& topic, Now now,
   std::vector<broker::ExplainStep> steps;
   std::set<std::string> sinks;
   for (const std::string& id : integration.rules_for(topic)) {
-    const rule::Rule& one = integration.catalog().rules.at(id);
+    const rule::Rule one = integration.catalog().find_rule(id).value_or(rule::Rule());
     steps.push_back({"rule", true,
                      fmt::format("'{}' reads the topic; each result goes to {}", id, describe_actions(one))});
     for (std::string& resource : integration.catalog().resources_of(one)) sinks.insert(std::move(resource));

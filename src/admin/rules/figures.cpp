@@ -35,6 +35,7 @@ rule::Value sink_figures(const node::SinkStatus& sink) {
                               {"backlog_bytes", sink.backlog_bytes},
                               {"oldest_age_ms", sink.oldest.count()},
                               {"full", sink.full},
+                              {"dead_letters", sink.dead_letters},
                               {"written", sink.written},
                               {"retried", sink.retried},
                               {"rejected", sink.rejected},
@@ -115,6 +116,15 @@ std::optional<rule::Value> answer_locally(Context& context, std::span<const std:
     integration.restart(words[1], now);
   } else if (is("discard")) {
     answer.set("discarded", discard_here(integration, words[1], now));
+  } else if (is("dead-letters")) {
+    rule::Value letters = rule::Value::list();
+    for (const std::string& letter : integration.dead_letters(words[1])) {
+      if (auto parsed = rule::parse_json(letter)) letters.push(*std::move(parsed));
+    }
+    answer.set("letters", std::move(letters));
+  } else if (words.size() == 3 && (words[0] == "replay" || words[0] == "drop")) {
+    const auto order = words[0] == "replay" ? node::DeadLetterOrder::replay : node::DeadLetterOrder::drop;
+    answer.set("count", integration.order_dead_letters(words[1], order, words[2]));
   } else {
     return std::nullopt;
   }
@@ -156,7 +166,7 @@ rule::Value sink_summary(std::string_view id, const NodeAnswers& figures) {
   rule::Value summary = sink_figures({.id = std::string(id)});
   summary.erase("lanes");
   for (const char* name :
-       {"backlog", "backlog_bytes", "written", "retried", "rejected", "dropped", "received"})
+       {"backlog", "backlog_bytes", "dead_letters", "written", "retried", "rejected", "dropped", "received"})
     summary.set(name, sum_of(nodes.items(), name));
   constexpr std::string_view worst_first[] = {"failing", "connecting", "connected", "stopped", "undefined"};
   const auto rank = [&](const rule::Value& row) {

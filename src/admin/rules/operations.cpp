@@ -10,6 +10,7 @@
 #include "node/access/access_admin.hpp"
 #include "rule/catalog/secrets.hpp"
 #include "rule/catalog/stored.hpp"
+#include "rule/catalog/warnings.hpp"
 #include "rule/sql/statement.hpp"
 
 namespace meshmq::admin {
@@ -66,6 +67,48 @@ Result<void> check_together(const rule::Catalog& stored, const rule::Definitions
     if (auto checked = trial.check(one); !checked) return checked;
   }
   return {};
+}
+
+/// For a request that has found no dead letter.
+Result<void> check_has_no_letters(Context& context, const std::string& id, const NodeAnswers& result) {
+  if (!result.unanswered.empty())
+    return fail(Errc::unreachable,
+                fmt::format("the dead letters may be on {}, which did not answer or runs an older version",
+                            fmt::join(result.unanswered, ", ")));
+  if (!integration_of(context).catalog().resources.contains(id)) return no_such_definition("resource", id);
+  return {};
+}
+
+struct RuleCheck {
+  std::function<void(const std::vector<std::string>&)> done;
+  std::vector<std::string> warnings{};
+  std::size_t open = 1;
+
+  void finish_one() {
+    if (--open == 0) done(warnings);
+  }
+};
+
+void check_statements(Context& context, const std::vector<rule::CompiledAction>& actions,
+                      const std::shared_ptr<RuleCheck>& check) {
+  for (const rule::CompiledAction& action : actions) {
+    check_statements(context, action.fallbacks, check);
+    if (!action.format || action.format->statement().empty()) continue;
+    const rule::Resource& resource = integration_of(context).catalog().resources.at(action.resource);
+    if (!resource.enabled) continue;
+    ++check->open;
+    context.host.test_resource(resource, std::string(action.format->statement()),
+                               [check, id = action.id](const Result<void>& result) {
+                                 if (!result) {
+                                   const bool answered = result.error().code == Errc::refused ||
+                                                         result.error().code == Errc::invalid_argument;
+                                   check->warnings.push_back(fmt::format(
+                                       "the statement of action {} {}: {}", id,
+                                       answered ? "fails" : "could not be checked", result.error().message));
+                                 }
+                                 check->finish_one();
+                               });
+  }
 }
 
 }  // namespace
@@ -153,7 +196,7 @@ Result<void> update_resource(Context& context, std::string_view id, const rule::
 void test_resource(Context& context, const rule::Resource& resource, const OperationDone& done) {
   if (const auto options = rule::sink_options(resource); !options)
     return done(tl::unexpected<Error>(options.error()));
-  context.host.test_resource(resource, done);
+  context.host.test_resource(resource, {}, done);
 }
 
 void test_resource(Context& context, const rule::Value& request, const OperationDone& done) {
@@ -188,6 +231,7 @@ void delete_resource(Context& context, const std::string& id, bool force, Now no
     });
   }
   if (auto removed = remove_resource(context, id, now); !removed) return done(removed);
+  ask_all_nodes(context, {"drop", id, ""}, now, [](const NodeAnswers&) {});
   ask_all_nodes(context, {"discard", id}, now, [done](const NodeAnswers&) { done({}); });
 }
 
@@ -199,6 +243,47 @@ void discard_backlog(Context& context, const std::string& id, Now now,
         fail(Errc::unreachable, fmt::format("no answer from {}; the other nodes have discarded their backlog",
                                             fmt::join(result.unanswered, ", "))));
   });
+}
+
+void list_dead_letters(Context& context, const std::string& id, Now now,
+                       std::function<void(const Result<rule::Value>&)> done) {
+  ask_all_nodes(context, {"dead-letters", id}, now,
+                [&context, id, done = std::move(done)](const NodeAnswers& result) {
+                  rule::Value letters = rule::Value::list();
+                  for (const rule::Value& answer : result.answers) {
+                    for (const rule::Value& letter : answer["letters"].items()) letters.push(letter);
+                  }
+                  if (letters.size() != 0) return done(letters);
+                  done(check_has_no_letters(context, id, result).map([&] { return letters; }));
+                });
+}
+
+void order_dead_letters(Context& context, const std::string& id, node::DeadLetterOrder order,
+                        const std::string& record, Now now,
+                        std::function<void(const Result<std::int64_t>&)> done) {
+  const bool replays = order == node::DeadLetterOrder::replay;
+  if (replays && !integration_of(context).catalog().resources.contains(id))
+    return done(no_such_definition("resource", id));
+  ask_all_nodes(
+      context, {replays ? "replay" : "drop", id, record}, now,
+      [&context, id, record, done = std::move(done)](const NodeAnswers& result) {
+        if (const std::int64_t count = sum_of(result.answers, "count"); count != 0) return done(count);
+        if (auto none = check_has_no_letters(context, id, result); !none)
+          return done(tl::unexpected(none.error()));
+        if (record.empty()) return done(0);
+        done(fail(Errc::not_found, fmt::format("{} is not among the listed dead letters of {}", record, id)));
+      });
+}
+
+void check_rule(Context& context, const std::string& id,
+                std::function<void(const std::vector<std::string>&)> done) {
+  const rule::Catalog& catalog = integration_of(context).catalog();
+  const auto check = std::make_shared<RuleCheck>(RuleCheck{std::move(done)});
+  if (const auto compiled = catalog.compile(catalog.find_rule(id).value_or(rule::Rule()))) {
+    check->warnings = rule::warnings_of(**compiled);
+    check_statements(context, (*compiled)->actions, check);
+  }
+  check->finish_one();
 }
 
 Result<void> store_definitions(Context& context, const rule::Definitions& definitions, Now now) {

@@ -7,6 +7,7 @@
 
 #include "rule/catalog/params.hpp"
 #include "rule/catalog/stored.hpp"
+#include "rule/catalog/warnings.hpp"
 #include "rule/sql/events.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/statement.hpp"
@@ -175,6 +176,7 @@ void show_sinks(Context& context, const std::string& id, Now now, RowsDone done)
 rule::Value resource_view(Context& context, const rule::Resource& resource, rule::Hide hide) {
   rule::Value view = rule::to_value(resource);
   view.set("config", rule::without_secrets(view["config"], hide));
+  view.set("warnings", text_list(rule::warnings_of(resource)));
   view.set("configured", integration_of(context).is_configured(rule::DefinitionKind::resource, resource.id));
   return view;
 }

@@ -2,13 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include <fmt/ranges.h>
 #include "base/text.hpp"
 #include "config/rules/collector.hpp"
 #include "config/schema/schema.hpp"
@@ -39,13 +37,10 @@ class BridgeKeys {
                                           .config = rule::to_json(config),
                                           .enabled = start.empty() || start == "auto"});
     if (!collector_.has_resource(name_) || forwards.size() == 0) return;
-    const rule::Action action{.name = std::string(rule::bridge_forward_action),
-                              .params = rule::to_json(rule::Value::object({{"$resource", name_}}))};
-    collector_.add(group_, rule::Rule{.id = "bridge:" + name_,
-                                      .sql = select_from(forwards),
-                                      .actions = {action},
-                                      .enabled = start != "manual",
-                                      .description = "The forwards of " + group_});
+    rule::Rule forwarding = rule::forwarding_rule(name_, filters_of(forwards));
+    forwarding.enabled = start != "manual";
+    forwarding.description = "The forwards of " + group_;
+    collector_.add(group_, std::move(forwarding));
   }
 
  private:
@@ -106,15 +101,13 @@ class BridgeKeys {
     return all;
   }
 
-  static std::string select_from(const rule::Value& forwards) {
-    std::set<std::string> filters;
+  static std::vector<std::string> filters_of(const rule::Value& forwards) {
+    std::vector<std::string> filters;
     for (const rule::Value& forward : forwards.items()) {
       const auto shared = topic::parse_shared(forward["topic"].text());
-      const std::string_view filter = shared ? shared->filter : forward["topic"].text();
-      filters.insert(
-          fmt::format("{0}{1}{0}", filter.find('"') == std::string_view::npos ? '"' : '\'', filter));
+      filters.emplace_back(shared ? shared->filter : forward["topic"].text());
     }
-    return fmt::format("SELECT * FROM {}", fmt::join(filters, ", "));
+    return filters;
   }
 
   RuleCollector& collector_;

@@ -13,6 +13,13 @@ namespace meshmq::node {
 
 using SinkWriteId = StrongId<struct SinkWriteIdTag, std::uint64_t>;
 
+struct SinkWrite {
+  std::uint16_t lane = 0;
+  std::vector<mqtt::MessagePtr> records{};
+  /// For each record, whether later ones are written although it has failed. Empty: for none.
+  std::vector<bool> skippable{};
+};
+
 /// Never calls back from within a call.
 class SinkPort {
  public:
@@ -23,8 +30,7 @@ class SinkPort {
   virtual void close(const std::string& resource) = 0;
   /// Writes a batch of rule::Record. A lane has one outstanding at most. Integration::written() follows
   /// exactly once and within a bounded time, also if the resource is closed or opened again meanwhile.
-  virtual void write(SinkWriteId id, const std::string& resource, std::uint16_t lane,
-                     std::vector<mqtt::MessagePtr> records) = 0;
+  virtual void write(SinkWriteId id, const std::string& resource, SinkWrite batch) = 0;
 };
 
 }  // namespace meshmq::node

@@ -1,6 +1,7 @@
 #include "node/integration/definition_table.hpp"
 
 #include "base/bytes.hpp"
+#include "rule/catalog/warnings.hpp"
 
 namespace meshmq::node {
 
@@ -121,6 +122,7 @@ void DefinitionTable::erase_rows_of_former_members(Now now) {
 
 void DefinitionTable::apply() {
   if (dirty_.empty()) return;
+  changes_.any = true;
   const std::set<Name> names = std::exchange(dirty_, {});
   std::set<std::string> affected;
   for (const Name& name : names) {
@@ -139,6 +141,8 @@ void DefinitionTable::apply() {
     if (name.first == DefinitionKind::rule && names.begin()->first != DefinitionKind::rule)
       affected.insert(name.second);
   }
+  for (const auto& [id, one] : std::exchange(implied_, catalog_.implied_rules())) affected.insert(id);
+  for (const auto& [id, one] : implied_) affected.insert(id);
   for (const std::string& id : affected) compile(id);
 }
 
@@ -162,18 +166,25 @@ void DefinitionTable::update_sink(const std::string& id) {
   Result<rule::SinkOptions> options = rule::sink_options(resource->second);
   if (!options) return note_problem(name, options.error());
   sinks_.emplace(id, std::move(*options));
+  for (const std::string& warning : rule::warnings_of(resource->second))
+    log_.warning("resource '{}': {}", id, warning);
 }
 
 void DefinitionTable::compile(const std::string& id) {
-  const auto found = catalog_.rules.find(id);
+  const auto& rules = implied_.contains(id) ? implied_ : catalog_.rules;
+  const auto found = rules.find(id);
   rule::CompiledRulePtr compiled;
-  if (found != catalog_.rules.end()) problems_.erase({DefinitionKind::rule, id});
-  if (found != catalog_.rules.end() && found->second.enabled) {
+  if (found != rules.end()) problems_.erase({DefinitionKind::rule, id});
+  if (found != rules.end() && found->second.enabled) {
     const Result<rule::CompiledRulePtr> result = catalog_.compile(found->second);
     result ? (void)(compiled = *result) : note_problem({DefinitionKind::rule, id}, result.error());
   }
   if (running_.erase(id) == 0 && !compiled) return;
-  if (compiled) running_.emplace(id, compiled);
+  if (compiled) {
+    running_.emplace(id, compiled);
+    for (const std::string& warning : rule::warnings_of(*compiled))
+      log_.warning("rule '{}': {}", id, warning);
+  }
   changes_.rules.rules.emplace_back(id, std::move(compiled));
 }
 

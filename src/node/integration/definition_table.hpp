@@ -28,6 +28,7 @@ class DefinitionTable {
   struct Changes {
     RulesChanged rules{};
     bool resources = false;
+    bool any = false;
   };
 
   DefinitionTable(const cluster::Cluster& cluster, SharedTables& shared, SharedWriter& writer, Logger log);
@@ -72,6 +73,7 @@ class DefinitionTable {
   bool own_rows_differ_ = false;
 
   rule::Catalog catalog_;
+  rule::Catalog::ById<rule::Rule> implied_;
   std::map<std::string, rule::SinkOptions, std::less<>> sinks_;
   std::map<std::string, rule::CompiledRulePtr, std::less<>> running_;
   std::map<Name, std::string> problems_;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "broker/contract/home_worker.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/rule_meters.hpp"
@@ -55,6 +56,13 @@ class IntegrationPart::Implementation final : public Integration {
   void reset_counters(std::string_view rule_id) override { meters_.reset(rule_id); }
   std::vector<SinkStatus> sinks(Now now) const override { return sinks_.statuses(now); }
   void discard_backlog(std::string_view resource) override { sinks_.discard_backlog(resource); }
+  std::vector<std::string> dead_letters(std::string_view resource) const override {
+    return sinks_.dead_letters(resource);
+  }
+  std::uint64_t order_dead_letters(std::string_view resource, DeadLetterOrder order,
+                                   std::string_view id) override {
+    return sinks_.order_dead_letters(resource, order, id);
+  }
   void restart(std::string_view resource, Now now) override {
     if (SinkWriter* writer = sinks_.find(resource)) writer->restart(now);
   }
@@ -74,6 +82,8 @@ class IntegrationPart::Implementation final : public Integration {
   }
   void handle(const RulesCounted& m, Now now);
   void handle(const ReceivedDone& m, Now now);
+  void handle(const PresenceChanged& m, Now now);
+  void connect(PresencePort& presence);
 
   void publish_changes(Now now);
   void tick(Now now);
@@ -90,6 +100,7 @@ class IntegrationPart::Implementation final : public Integration {
   DefinitionTable definitions_;
   RuleMeters meters_;
   Sinks sinks_;
+  PresencePort* presence_ = nullptr;
   std::unordered_map<std::uint64_t, std::function<void(bool)>> receiving_;
   std::uint64_t last_received_ = 0;
 };
@@ -159,6 +170,7 @@ std::vector<std::string> IntegrationPart::Implementation::rules_for(std::string_
 void IntegrationPart::Implementation::publish_changes(Now now) {
   definitions_.apply();
   DefinitionTable::Changes changes = definitions_.take_changes();
+  if (changes.any) sinks_.definitions_changed();
   if (changes.resources) sinks_.update(now);
   if (!changes.rules.rules.empty()) tell_all_workers(context_, {std::move(changes.rules)});
 }
@@ -180,6 +192,21 @@ void IntegrationPart::Implementation::handle(const ReceivedDone& m, Now) {
     const auto waiting = receiving_.extract(token);
     if (waiting && waiting.mapped()) waiting.mapped()(committed);
   }
+}
+
+void IntegrationPart::Implementation::connect(PresencePort& presence) {
+  presence_ = &presence;
+  presence.raise = [this](mqtt::EventKind kind, std::string_view client_id, std::string_view description,
+                          std::function<void(bool)> done) {
+    receiving_.emplace(++last_received_, std::move(done));
+    tell_worker(context_.ports, broker::home_worker(client_id, context_.config.workers),
+                {RemoteClientEvent{last_received_, kind, std::string(client_id), std::string(description)}});
+  };
+}
+
+void IntegrationPart::Implementation::handle(const PresenceChanged& m, Now) {
+  if (m.cleared) presence_->clear(m.worker);
+  for (const auto& [client_id, description] : m.clients) presence_->set(client_id, description);
 }
 
 void IntegrationPart::Implementation::handle(const RulesCounted& m, Now now) {
@@ -236,6 +263,9 @@ Integration& IntegrationPart::managed() {
   return *implementation_;
 }
 
+void IntegrationPart::connect(PresencePort& presence) {
+  implementation_->connect(presence);
+}
 void IntegrationPart::handle(ToControlIntegration& m, Now now) {
   implementation_->dispatch(*m.report, now);
 }

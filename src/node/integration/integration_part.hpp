@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "node/contract/control_part.hpp"
+#include "node/contract/presence_port.hpp"
 #include "node/integration/integration.hpp"
 #include "node/integration/integration_context.hpp"
 
@@ -16,6 +17,8 @@ class IntegrationPart final : public ControlPart {
   ~IntegrationPart() override;
 
   Integration& managed();
+  /// `presence` must outlive it.
+  void connect(PresencePort& presence);
   void handle(ToControlIntegration& m, Now now);
   void tick(Now now) override;
   void write_rows(Now now) override;

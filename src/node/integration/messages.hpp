@@ -43,11 +43,26 @@ struct DiscardLane {
   std::string lane;
   bool if_empty = false;
 };
-/// Answer to a LaneBatch.
-struct LaneBatchDone {
+/// A record that leaves its lane without having been written.
+struct SetAside {
+  mqtt::MessagePtr record{};
+  std::string error{};
+  std::string description{};  ///< rule::BatchResult::Rejection::record
+};
+/// What has become of records that LaneBatches have lent to the control thread.
+struct LaneProgress {
+  std::string lane{};
+  std::uint64_t lease = 0;
+  std::vector<mqtt::MessagePtr> finished{};
+  std::vector<SetAside> set_aside{};
+  bool wants_more = false;
+  bool released = false;  ///< the lease ends, and its other records stay in the lane
+};
+/// See Integration::order_dead_letters().
+struct OrderDeadLetters {
   std::string lane;
-  bool written = false;  ///< false: it was given up, and stays in the lane
-  std::vector<rule::BatchResult::Rejection> rejections{};
+  DeadLetterOrder order = DeadLetterOrder::replay;
+  std::vector<mqtt::MessagePtr> only{};  ///< empty: all
 };
 /// See Integration::receive(). Answered by ReceivedDone.
 struct Received {
@@ -56,6 +71,13 @@ struct Received {
   std::string source;
   mqtt::MessagePtr message;
 };
+/// See PresencePort::raise. Answered by ReceivedDone.
+struct RemoteClientEvent {
+  std::uint64_t token = 0;
+  mqtt::EventKind kind = mqtt::EventKind::client_disconnected;
+  std::string client_id;
+  std::string description;
+};
 struct AlarmChanged {
   mqtt::EventKind kind = mqtt::EventKind::alarm_activated;
   std::string name;
@@ -63,7 +85,9 @@ struct AlarmChanged {
 };
 
 struct IntegrationCommand {
-  std::variant<RulesChanged, SinksChanged, OpenLane, DiscardLane, LaneBatchDone, Received, AlarmChanged> what;
+  std::variant<RulesChanged, SinksChanged, OpenLane, DiscardLane, LaneProgress, OrderDeadLetters, Received,
+               RemoteClientEvent, AlarmChanged>
+      what;
 };
 
 // ---------------------------------------------------------------- worker -> control
@@ -78,6 +102,8 @@ struct LaneState {
   std::size_t records = 0;
   std::size_t bytes = 0;
   WallMillis oldest_at = 0;  ///< 0: unknown, or empty
+  bool storing_dead_letters = false;
+  std::vector<mqtt::MessagePtr> oldest_letters{};  ///< of a dead-letter lane
 
   friend bool operator==(const LaneState&, const LaneState&) = default;
 };
@@ -88,14 +114,21 @@ struct LanesListed {
 };
 struct LaneBatch {
   std::string lane;
+  std::uint64_t lease = 0;  ///< rises whenever the worker starts again at the front of the lane
   std::vector<mqtt::MessagePtr> records;
+};
+/// See PresencePort.
+struct PresenceChanged {
+  broker::WorkerIndex worker{};
+  bool cleared = false;  ///< before these changes
+  std::vector<std::pair<std::string, std::string>> clients{};
 };
 struct ReceivedDone {
   std::vector<std::pair<std::uint64_t, bool>> committed;  ///< by token
 };
 
 struct IntegrationReport {
-  std::variant<RulesCounted, LanesListed, LaneBatch, ReceivedDone> what;
+  std::variant<RulesCounted, LanesListed, LaneBatch, ReceivedDone, PresenceChanged> what;
 };
 
 }  // namespace meshmq::node

@@ -2,12 +2,18 @@
 
 #include <algorithm>
 #include <chrono>
-#include <numeric>
 #include <utility>
 
 #include "broker/contract/lane_name.hpp"
 
 namespace meshmq::node {
+
+SinkWriter::SinkWriter(SinkContext& context, std::string id) : context_(context) {
+  status_.id = std::move(id);
+  evidence_.is_orphan = [this](const mqtt::Message& record) {
+    return context_.corrections.is_orphan(status_.id, record);
+  };
+}
 
 void SinkWriter::run(const rule::Resource* resource, Now now) {
   if (resource != nullptr && resource_ && resource_->type == resource->type &&
@@ -18,14 +24,21 @@ void SinkWriter::run(const rule::Resource* resource, Now now) {
     return restart(now);
   }
   if (std::exchange(resource_, std::nullopt)) context_.port->close(status_.id);
-  for (auto it = batches_.begin(); it != batches_.end();) give_up((it++)->first);
+  for (auto it = lanes_.begin(); it != lanes_.end();) give_up((it++)->first);
 }
 
 void SinkWriter::restart(Now now) {
   if (!resource_) return;
   connected_ = unreachable_ = false;
   context_.port->open(*resource_);
-  for (auto& [lane, batch] : batches_) batch.retry_at = now.mono;
+  paused_until_ = now.mono;
+  for (auto& [name, lane] : lanes_) lane.triage.start_over();
+}
+
+bool SinkWriter::is_failing() const {
+  return is_running() && (unreachable_ || std::ranges::any_of(lanes_, [](const auto& lane) {
+                            return lane.second.triage.is_failing();
+                          }));
 }
 
 SinkStatus SinkWriter::status() const {
@@ -43,9 +56,10 @@ void SinkWriter::set_connected(bool connected, std::string error, Now now) {
   if (!connected && !unreachable_) context_.log.warning("sink '{}' is unreachable: {}", status_.id, error);
   connected_ = connected;
   unreachable_ = !connected;
-  if (!connected) note_error(std::move(error), now);
+  status_.problem = connected ? error : "";
+  if (!connected || !error.empty()) note_error(std::move(error), now);
   if (!is_back) return;
-  for (auto& [lane, batch] : batches_) batch.retry_at = now.mono;
+  for (auto& [name, lane] : lanes_) lane.triage.retry_now();
   tick(now);
 }
 
@@ -56,67 +70,65 @@ void SinkWriter::note_error(std::string error, Now now) {
 
 // ---------------------------------------------------------------- batches
 
-void SinkWriter::write(LaneBatch batch) {
-  if (!is_running()) return context_.answer({std::move(batch.lane)});
-  Batch& added = batches_[batch.lane];
-  added.records = std::move(batch.records);
-  added.open.resize(added.records.size());
-  std::iota(added.open.begin(), added.open.end(), 0);
-  send(batch.lane, added);
+void SinkWriter::write(LaneBatch batch, Now now) {
+  if (batch.lease <= released_[batch.lane]) return;
+  Lane& lane = lanes_.try_emplace(batch.lane, evidence_).first->second;
+  lane.lease = batch.lease;
+  if (!is_running() || lane.given_up) return give_up(batch.lane);
+  lane.has_asked = false;
+  lane.triage.add(std::move(batch.records));
+  advance(batch.lane, lane, now);
 }
 
-void SinkWriter::send(const std::string& lane, Batch& batch) {
-  std::vector<mqtt::MessagePtr> records;
-  records.reserve(batch.open.size());
-  for (const std::size_t index : batch.open) records.push_back(batch.records[index]);
+void SinkWriter::advance(const std::string& name, Lane& lane, Now now) {
+  if (!lane.given_up && now.mono >= paused_until_) {
+    if (std::optional<SinkWrite> batch = lane.triage.next(now.mono)) send(name, *std::move(batch));
+  }
+  report_progress(name, lane, now);
+}
+
+void SinkWriter::send(const std::string& lane, SinkWrite batch) {
+  batch.lane = broker::index_of_lane(lane);
+  for (mqtt::MessagePtr& record : batch.records) record = context_.corrections.apply(status_.id, record);
   const SinkWriteId id(++context_.last_write.value);
   context_.writes.emplace(id, lane);
-  batch.writing = true;
-  context_.port->write(id, status_.id, broker::index_of_lane(lane), std::move(records));
+  context_.port->write(id, status_.id, std::move(batch));
 }
 
 void SinkWriter::written(const std::string& lane, rule::BatchResult result, Now now) {
-  const auto it = batches_.find(lane);
-  Batch& batch = it->second;
-  batch.writing = false;
-  const std::size_t offered = batch.open.size();
-  settle(batch, result, now);
-  if (batch.open.size() < offered) connected_ = true;
-  if (batch.open.empty() || batch.given_up) return end(it);
-  status_.retried += batch.open.size();
-  note_error(std::move(result.error), now);
-  if (batch.backoff == Duration(0)) ++retrying_;
-  const bool progress = batch.open.size() < offered;
-  batch.backoff = progress ? backoff_min : std::clamp(batch.backoff * 2, backoff_min, backoff_max);
-  batch.retry_at = now.mono + batch.backoff;
+  constexpr Duration pause_max = std::chrono::hours(1);
+  Lane& state = lanes_.at(lane);
+  const auto is_answered = [](rule::Outcome outcome) { return outcome != rule::Outcome::retry; };
+  if (std::ranges::any_of(result.outcomes, is_answered)) connected_ = true;
+  if (!result.rejections.empty()) {
+    note_error(result.rejections.back().error, now);
+  } else if (!result.error.empty() || result.outcomes.empty()) {
+    note_error(result.error, now);
+  }
+  paused_until_ = std::max(paused_until_, now.mono + std::min(result.pause, pause_max));
+  state.triage.settle(std::move(result), now.mono);
+  advance(lane, state, now);
+  if (state.given_up) give_up(lane);
 }
 
-/// Leaves those records open that must be written again.
-void SinkWriter::settle(Batch& batch, rule::BatchResult& result, Now now) {
-  result.outcomes.resize(batch.open.size(), rule::Outcome::retry);
-  std::ranges::sort(result.rejections, {}, &rule::BatchResult::Rejection::index);
-  auto rejection = result.rejections.begin();
-  std::vector<std::size_t> open;
-  for (std::size_t i = 0; i < batch.open.size(); ++i) {
-    const mqtt::Message& message = *batch.records[batch.open[i]];
-    const rule::Outcome outcome = result.outcomes[i];
-    if (outcome == rule::Outcome::retry) {
-      message.qos() == mqtt::QoS::at_most_once ? (void)++status_.dropped : open.push_back(batch.open[i]);
-      continue;
-    }
-    count(message, outcome == rule::Outcome::written);
-    if (outcome == rule::Outcome::written) continue;
-    while (rejection != result.rejections.end() && rejection->index < i) ++rejection;
-    const bool is_explained = rejection != result.rejections.end() && rejection->index == i;
-    batch.rejections.push_back(is_explained ? std::move(*rejection) : rule::BatchResult::Rejection{});
-    batch.rejections.back().index = batch.open[i];
-    note_error(batch.rejections.back().error, now);
+void SinkWriter::report_progress(const std::string& name, Lane& lane, Now now) {
+  LaneTriage::Settled settled = lane.triage.take_settled();
+  status_.retried += settled.retried;
+  status_.dropped += settled.dropped.size();
+  for (const mqtt::MessagePtr& record : settled.written) count(*record, true);
+  for (const SetAside& one : settled.set_aside) {
+    count(*one.record, false);
     if (now.mono < log_at_) continue;
     log_at_ = now.mono + std::chrono::minutes(1);
-    context_.log.warning("sink '{}' rejected a record of client '{}': {}", status_.id, message.publisher(),
-                         status_.last_error);
+    context_.log.warning("sink '{}' rejected a record of client '{}': {}", status_.id,
+                         one.record->publisher(), one.error);
   }
-  batch.open = std::move(open);
+  const bool asks = !lane.has_asked && !lane.given_up && lane.triage.wants_more();
+  lane.has_asked = lane.has_asked || asks;
+  std::vector<mqtt::MessagePtr> finished = std::move(settled.written);
+  finished.insert(finished.end(), settled.dropped.begin(), settled.dropped.end());
+  if (asks || !finished.empty() || !settled.set_aside.empty())
+    context_.answer({name, lane.lease, std::move(finished), std::move(settled.set_aside), asks});
 }
 
 void SinkWriter::count(const mqtt::Message& message, bool written) {
@@ -126,24 +138,18 @@ void SinkWriter::count(const mqtt::Message& message, bool written) {
   ++(written ? counters.success : counters.failed);
 }
 
-void SinkWriter::end(Batches::iterator batch) {
-  Batch& ended = batch->second;
-  if (ended.backoff != Duration(0)) --retrying_;
-  context_.answer({batch->first, ended.open.empty(), std::move(ended.rejections)});
-  batches_.erase(batch);
-}
-
 void SinkWriter::give_up(const std::string& lane) {
-  const auto it = batches_.find(lane);
-  if (it == batches_.end()) return;
+  const auto it = lanes_.find(lane);
+  if (it == lanes_.end()) return;
   it->second.given_up = true;
-  if (!it->second.writing) end(it);
+  if (it->second.triage.is_writing()) return;
+  released_[lane] = it->second.lease;
+  context_.answer({.lane = lane, .lease = it->second.lease, .released = true});
+  lanes_.erase(it);
 }
 
 void SinkWriter::tick(Now now) {
-  for (auto& [lane, batch] : batches_) {
-    if (!batch.writing && batch.retry_at <= now.mono) send(lane, batch);
-  }
+  for (auto& [name, lane] : lanes_) advance(name, lane, now);
 }
 
 }  // namespace meshmq::node

@@ -1,5 +1,5 @@
 #pragma once
-// Writes the batches of one sink's lanes to its destination, and retries until each record has an outcome.
+// Writes the batches of one sink's lanes to its destination, as their LaneTriage decides.
 
 #include <cstddef>
 #include <cstdint>
@@ -11,8 +11,10 @@
 
 #include "base/log.hpp"
 #include "node/contract/sink_port.hpp"
+#include "node/integration/lane_triage.hpp"
 #include "node/integration/messages.hpp"
 #include "node/integration/rule_meters.hpp"
+#include "rule/catalog/corrections.hpp"
 
 namespace meshmq::node {
 
@@ -20,7 +22,8 @@ namespace meshmq::node {
 struct SinkContext {
   RuleMeters& meters;
   Logger log;
-  std::function<void(LaneBatchDone)> answer;
+  rule::Corrections corrections;
+  std::function<void(LaneProgress)> answer{};
   SinkPort* port = nullptr;
   SinkWriteId last_write{};
   std::map<SinkWriteId, std::string> writes{};  ///< the lane of each outstanding write
@@ -29,22 +32,21 @@ struct SinkContext {
 /// Thread rule: one owner.
 class SinkWriter {
  public:
-  static constexpr Duration backoff_min{100};
-  /// Delivery resumes this soon after the destination is back.
-  static constexpr Duration backoff_max{1000};
-
-  SinkWriter(SinkContext& context, std::string id) : context_(context) { status_.id = std::move(id); }
+  SinkWriter(SinkContext& context, std::string id);
+  SinkWriter(const SinkWriter&) = delete;
+  SinkWriter& operator=(const SinkWriter&) = delete;
 
   /// Connects to this resource, or disconnects and gives its batches back.
   void run(const rule::Resource* resource, Now now);
+  void set_options(const rule::SinkOptions& options) { evidence_.options = options; }
   bool is_running() const { return resource_.has_value(); }
-  bool is_failing() const { return is_running() && (unreachable_ || retrying_ != 0); }
-  bool is_idle() const { return !is_running() && batches_.empty(); }
+  bool is_failing() const;
+  bool is_idle() const { return !is_running() && lanes_.empty(); }
   /// Without the backlog, which the workers know.
   SinkStatus status() const;
   SinkStatus& counters() { return status_; }
 
-  void write(LaneBatch batch);
+  void write(LaneBatch batch, Now now);
   void written(const std::string& lane, rule::BatchResult result, Now now);
   /// The lane has left this node or was discarded, so its batch must not be written again.
   void give_up(const std::string& lane);
@@ -53,30 +55,31 @@ class SinkWriter {
   void tick(Now now);
 
  private:
-  struct Batch {
-    std::vector<mqtt::MessagePtr> records{};
-    std::vector<std::size_t> open{};  ///< the records that have no outcome yet
-    std::vector<rule::BatchResult::Rejection> rejections{};
-    bool writing = false;
-    bool given_up = false;
-    Duration backoff{0};  ///< 0: nothing has failed
-    TimePoint retry_at{};
-  };
-  using Batches = std::map<std::string, Batch>;
+  struct Lane {
+    explicit Lane(SinkEvidence& evidence) : triage(evidence) {}
 
-  void send(const std::string& lane, Batch& batch);
-  void settle(Batch& batch, rule::BatchResult& result, Now now);
+    LaneTriage triage;
+    std::uint64_t lease = 0;
+    bool has_asked = false;  ///< for another batch
+    bool given_up = false;
+  };
+
+  void advance(const std::string& name, Lane& lane, Now now);
+  void send(const std::string& lane, SinkWrite batch);
+  void report_progress(const std::string& name, Lane& lane, Now now);
   void count(const mqtt::Message& message, bool written);
   void note_error(std::string error, Now now);
-  void end(Batches::iterator batch);
 
   SinkContext& context_;
   std::optional<rule::Resource> resource_;
-  Batches batches_;  ///< by lane
+  SinkEvidence evidence_;
+  std::map<std::string, Lane> lanes_;
+  /// The last lease of each lane that has ended; one of its batches may still be on its way.
+  std::map<std::string, std::uint64_t> released_;
   SinkStatus status_;
   bool connected_ = false;
   bool unreachable_ = false;
-  std::size_t retrying_ = 0;  ///< batches with a backoff
+  TimePoint paused_until_{};
   TimePoint log_at_{};
   rule::Record record_;  ///< scratch
 };

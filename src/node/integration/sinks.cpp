@@ -10,6 +10,7 @@
 #include "base/hash.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "broker/contract/lane_name.hpp"
+#include "node/integration/dead_letter.hpp"
 #include "node/sessions/session_directory.hpp"
 #include "node/sessions/store_limit.hpp"
 
@@ -39,8 +40,10 @@ void tell_all_workers(const IntegrationContext& context, IntegrationCommand comm
 }
 
 Sinks::Sinks(const IntegrationContext& context, const DefinitionTable& definitions, RuleMeters& meters)
-    : context_(context), definitions_(definitions), shared_{meters, context.log, {}} {
-  shared_.answer = [this](LaneBatchDone done) {
+    : context_(context),
+      definitions_(definitions),
+      shared_{meters, context.log, {definitions.catalog(), context.config.name}} {
+  shared_.answer = [this](LaneProgress done) {
     const std::string lane = done.lane;
     tell_lane(lane, {std::move(done)});
   };
@@ -73,7 +76,7 @@ void Sinks::handle(LanesListed& m, Now now) {
   for (const std::string& lane : before) {
     if (std::ranges::binary_search(names, lane)) continue;
     lanes_.erase(lane);
-    writer(broker::resource_of_lane(lane)).give_up(lane);
+    writer(sink_of_lane(lane)).give_up(lane);
   }
   before = std::move(names);
   update(now);
@@ -82,9 +85,11 @@ void Sinks::handle(LanesListed& m, Now now) {
 void Sinks::update(Now now) {
   active_ = shared_.port != nullptr && context_.is_ready();
   std::set<std::string_view> here;
-  for (const auto& [lane, state] : lanes_) here.insert(broker::resource_of_lane(lane));
+  for (const auto& [lane, state] : lanes_) {
+    if (!is_dead_letter_lane(lane)) here.insert(sink_of_lane(lane));
+  }
   for (const std::string_view id : here) (void)writer(id);
-  for (const auto& [id, options] : definitions_.sinks()) (void)writer(id);
+  for (const auto& [id, options] : definitions_.sinks()) writer(id).set_options(options);
   for (auto& [id, one] : writers_) {
     const rule::Resource* resource =
         definitions_.sinks().contains(id) ? &definitions_.catalog().resources.at(id) : nullptr;
@@ -117,15 +122,15 @@ void Sinks::send_plans(bool always) {
   tell_all_workers(context_, {std::move(changed)});
 }
 
-void Sinks::handle(LaneBatch& m, Now) {
-  SinkWriter& one = writer(broker::resource_of_lane(m.lane));
-  one.write(std::move(m));
+void Sinks::handle(LaneBatch& m, Now now) {
+  SinkWriter& one = writer(sink_of_lane(m.lane));
+  one.write(std::move(m), now);
 }
 
 void Sinks::written(SinkWriteId id, rule::BatchResult result, Now now) {
   const auto write = shared_.writes.extract(id);
   if (!write) return;
-  SinkWriter& one = writer(broker::resource_of_lane(write.mapped()));
+  SinkWriter& one = writer(sink_of_lane(write.mapped()));
   const bool was_failing = one.is_failing();
   one.written(write.mapped(), std::move(result), now);
   if (one.is_failing() != was_failing) send_plans(false);
@@ -140,11 +145,36 @@ void Sinks::set_connected(std::string_view resource, bool connected, std::string
 
 void Sinks::discard_backlog(std::string_view resource) {
   for (const auto& [lane, state] : lanes_) {
-    if (broker::resource_of_lane(lane) != resource) continue;
+    if (sink_of_lane(lane) != resource || is_dead_letter_lane(lane)) continue;
     context_.log.warning("sink '{}': an operator has discarded {} records", resource, state.records);
     tell_lane(lane, {DiscardLane{lane}});
     writer(resource).give_up(lane);
   }
+}
+
+std::vector<std::string> Sinks::dead_letters(std::string_view resource) const {
+  std::vector<std::string> letters;
+  const auto lane = lanes_.find(dead_letter_lane(resource));
+  if (lane == lanes_.end()) return letters;
+  for (const mqtt::MessagePtr& letter : lane->second.oldest_letters)
+    letters.push_back(describe_dead_letter(letter));
+  return letters;
+}
+
+std::uint64_t Sinks::order_dead_letters(std::string_view resource, DeadLetterOrder order,
+                                        std::string_view id) {
+  const auto lane = lanes_.find(dead_letter_lane(resource));
+  if (lane == lanes_.end()) return 0;
+  OrderDeadLetters command{lane->first, order};
+  for (const mqtt::MessagePtr& letter : lane->second.oldest_letters) {
+    if (dead_letter_id(*letter) == id) command.only.push_back(letter);
+  }
+  const std::size_t count = id.empty() ? lane->second.records : command.only.size();
+  if (count == 0) return 0;
+  if (order == DeadLetterOrder::drop)
+    context_.log.warning("sink '{}': an operator has dropped {} dead letters", resource, count);
+  tell_lane(lane->first, {std::move(command)});
+  return count;
 }
 
 std::vector<SinkStatus> Sinks::statuses(Now now) const {
@@ -158,7 +188,12 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
     }
   }
   for (const auto& [lane, state] : lanes_) {
-    SinkStatus& status = all[broker::resource_of_lane(lane)];
+    const std::string_view id = sink_of_lane(lane);
+    SinkStatus& status = all.try_emplace(id, SinkStatus{std::string(id), SinkState::undefined}).first->second;
+    if (is_dead_letter_lane(lane)) {
+      status.dead_letters = state.records;
+      continue;
+    }
     ++status.lanes;
     status.backlog += state.records;
     status.backlog_bytes += state.bytes;
@@ -167,7 +202,8 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
   }
   std::vector<SinkStatus> result;
   for (auto& [id, status] : all) {
-    if (status.state != SinkState::undefined || status.backlog != 0) result.push_back(std::move(status));
+    if (status.state != SinkState::undefined || status.backlog + status.dead_letters != 0)
+      result.push_back(std::move(status));
   }
   return result;
 }
@@ -175,13 +211,14 @@ std::vector<SinkStatus> Sinks::statuses(Now now) const {
 // ---------------------------------------------------------------- time
 
 void Sinks::tick(Now now) {
-  if (writers_.empty() && alarms_.empty()) return;
+  if (writers_.empty() && lanes_.empty() && alarms_.empty()) return;
   if (active_ != (shared_.port != nullptr && context_.is_ready())) update(now);
   for (auto& [id, one] : writers_) one.tick(now);
   send_plans(false);
   limit_backlogs();
   if (!active_) return;
   if (!context_.is_leaving()) create_missing_lanes(now);
+  if (!context_.is_leaving()) create_dead_letter_lanes();
   end_unused_lanes(now);
   update_alarms(now);
 }
@@ -201,6 +238,15 @@ void Sinks::create_missing_lanes(Now now) {
   missing_since_ = std::move(missing);
 }
 
+/// Most sinks never need one, so it is created when its first letters are waiting for it.
+void Sinks::create_dead_letter_lanes() {
+  for (const auto& [lane, state] : lanes_) {
+    if (!state.storing_dead_letters) continue;
+    const std::string wanted = dead_letter_lane(sink_of_lane(lane));
+    if (context_.directory.holders(wanted).empty()) tell_lane(wanted, {OpenLane{wanted}});
+  }
+}
+
 /// Spreads the lanes of a resource evenly over the running nodes.
 bool Sinks::is_first_choice_for(const std::string& lane) const {
   std::vector<std::string> nodes = context_.cluster.lasting();
@@ -209,7 +255,7 @@ bool Sinks::is_first_choice_for(const std::string& lane) const {
   });
   nodes.push_back(context_.config.name);
   std::ranges::sort(nodes);
-  const std::size_t first = hash_bytes(broker::resource_of_lane(lane)) % nodes.size();
+  const std::size_t first = hash_bytes(sink_of_lane(lane)) % nodes.size();
   return nodes[(first + broker::index_of_lane(lane)) % nodes.size()] == context_.config.name;
 }
 
@@ -217,8 +263,7 @@ bool Sinks::is_first_choice_for(const std::string& lane) const {
 void Sinks::end_unused_lanes(Now now) {
   std::map<std::string, TimePoint> unused;
   for (const auto& [lane, state] : lanes_) {
-    if (state.records != 0 || definitions_.catalog().resources.contains(broker::resource_of_lane(lane)))
-      continue;
+    if (state.records != 0 || definitions_.catalog().resources.contains(sink_of_lane(lane))) continue;
     const auto known = unused_since_.find(lane);
     const TimePoint since = unused[lane] = known == unused_since_.end() ? now.mono : known->second;
     if (since + unused_lifetime <= now.mono && context_.cluster.everybody_runs())
@@ -231,8 +276,8 @@ void Sinks::end_unused_lanes(Now now) {
 void Sinks::limit_backlogs() {
   std::set<std::string> full;
   for (const auto& [lane, state] : lanes_) {
-    const auto sink = definitions_.sinks().find(broker::resource_of_lane(lane));
-    if (sink == definitions_.sinks().end()) continue;
+    const auto sink = definitions_.sinks().find(sink_of_lane(lane));
+    if (sink == definitions_.sinks().end() || is_dead_letter_lane(lane)) continue;
     const std::uint64_t share = sink->second.backlog_bytes_max / sink->second.lanes;
     if (state.bytes > (full_.contains(lane) ? share / 10 * 9 : share)) full.insert(lane);
   }
@@ -249,6 +294,12 @@ void Sinks::update_alarms(Now now) {
   };
   std::map<std::string, TimePoint, std::less<>> failing_since;
   for (const SinkStatus& status : statuses(now)) {
+    if (status.dead_letters != 0) {
+      raise(fmt::format("sink/{}/dead_letters", status.id),
+            fmt::format("sink {0} has {1} dead letters; see `meshmq_ctl sinks dead-letters {0}`", status.id,
+                        status.dead_letters));
+    }
+    if (status.state == SinkState::undefined && status.backlog == 0) continue;
     const auto sink = definitions_.sinks().find(status.id);
     const std::string backlog = fmt::format("sink/{}/backlog", status.id);
     if (sink == definitions_.sinks().end()) {
@@ -260,6 +311,9 @@ void Sinks::update_alarms(Now now) {
                         status.oldest.count() / 1000,
                         status.full ? "; max_backlog_bytes is reached, so publishers are refused" : ""));
     }
+    if (status.state == SinkState::connected && !status.problem.empty())
+      raise(fmt::format("sink/{}/degraded", status.id),
+            fmt::format("sink {}: {}", status.id, status.problem));
     if (status.state != SinkState::failing) continue;
     const auto known = failing_since_.find(status.id);
     const TimePoint since = failing_since[status.id] =

@@ -28,6 +28,7 @@ class Sinks {
   void handle(LaneBatch& m, Now now);
   /// Starts and stops writers, and tells the workers, after resources or lanes have changed.
   void update(Now now);
+  void definitions_changed() { shared_.corrections.catalog_changed(); }
   void tick(Now now);
 
   void set_port(SinkPort& port) { shared_.port = &port; }
@@ -37,6 +38,8 @@ class Sinks {
   SinkWriter* find(std::string_view resource);
   std::vector<SinkStatus> statuses(Now now) const;
   void discard_backlog(std::string_view resource);
+  std::vector<std::string> dead_letters(std::string_view resource) const;
+  std::uint64_t order_dead_letters(std::string_view resource, DeadLetterOrder order, std::string_view id);
 
  private:
   SinkWriter& writer(std::string_view resource);
@@ -44,6 +47,7 @@ class Sinks {
   void send_plans(bool always);
   std::vector<std::string> failing() const;
   void create_missing_lanes(Now now);
+  void create_dead_letter_lanes();
   bool is_first_choice_for(const std::string& lane) const;
   void end_unused_lanes(Now now);
   void limit_backlogs();

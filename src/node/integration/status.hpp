@@ -44,21 +44,25 @@ enum class SinkState : std::uint8_t {
   undefined,  ///< a backlog without a resource
 };
 
+enum class DeadLetterOrder : std::uint8_t { replay, drop };
+
 struct SinkStatus {
   std::string id{};
   SinkState state = SinkState::standby;
   std::uint16_t lanes = 0;  ///< that this node runs
   std::uint64_t backlog = 0;
   std::uint64_t backlog_bytes = 0;
-  Duration oldest{0};  ///< the age of the oldest record that waits
-  bool full = false;   ///< publishers are refused
+  Duration oldest{0};              ///< the age of the oldest record that waits
+  bool full = false;               ///< publishers are refused
+  std::uint64_t dead_letters = 0;  ///< that this node stores
   std::uint64_t written = 0;
   std::uint64_t retried = 0;
   std::uint64_t rejected = 0;
-  std::uint64_t dropped = 0;   ///< results of QoS 0 messages and of events, while the backlog was full
+  std::uint64_t dropped = 0;   ///< results of QoS 0 messages and events, and dead letters, over their limits
   std::uint64_t received = 0;  ///< by a bridge
   std::string last_error{};
   WallMillis last_error_at = 0;
+  std::string problem{};  ///< what does not work although it is connected
 };
 
 }  // namespace meshmq::node

@@ -8,6 +8,7 @@
 #include "broker/lanes.hpp"
 #include "broker/observe/observation.hpp"
 #include "node/contract/hand_out.hpp"
+#include "node/integration/event_client.hpp"
 #include "node/integration/worker_lanes.hpp"
 #include "node/integration/worker_rules.hpp"
 
@@ -25,6 +26,7 @@ struct WorkerIntegration::Parts {
     worker.broker.observation().events.raise({.kind = m.kind, .name = m.name, .text = m.text});
   }
   void handle(const Received& m, Now now);
+  void handle(const RemoteClientEvent& m, Now now);
 
   const WorkerContext worker;
   WorkerRules rules;
@@ -65,6 +67,24 @@ void WorkerIntegration::Parts::handle(const Received& m, Now now) {
   publishing.submit(outputs, parts.qos != mqtt::QoS::at_most_once, done, now);
 }
 
+void WorkerIntegration::Parts::handle(const RemoteClientEvent& m, Now now) {
+  broker::RuleOutputs outputs;
+  if (const auto client = decode_event_client(m.client_id, m.description))
+    (void)rules.evaluate({.kind = m.kind, .client = *client, .reason = "node_down"}, {}, outputs);
+  const auto done = [this, token = m.token](broker::PublishRefusal) {
+    received.committed.emplace_back(token, true);
+  };
+  // As for any event, a full sink drops its own record and no other.
+  broker::Publishing& publishing = worker.broker.publishing();
+  publishing.submit(
+      outputs, true,
+      [&publishing, outputs, done, now](broker::PublishRefusal refusal) {
+        refusal == broker::PublishRefusal::sink_backlog ? publishing.submit(outputs, false, done, now)
+                                                        : done(refusal);
+      },
+      now);
+}
+
 WorkerIntegration::WorkerIntegration(const WorkerContext& worker, const Now& now, std::uint64_t seed)
     : worker_(worker), now_(now), seed_(seed) {}
 WorkerIntegration::~WorkerIntegration() = default;
@@ -85,6 +105,10 @@ void WorkerIntegration::handle(const ShutDown&, Now) {
 
 void WorkerIntegration::send_batches(Now now) {
   parts_->lanes.end_of_turn(now);
+  if (PresenceChanged& presence = parts_->rules.presence(); presence.cleared || !presence.clients.empty()) {
+    presence.worker = worker_.self;
+    report(worker_.ports, {std::exchange(presence, {})});
+  }
   if (!parts_->received.committed.empty()) report(worker_.ports, {std::exchange(parts_->received, {})});
 }
 

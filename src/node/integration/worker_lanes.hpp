@@ -9,22 +9,24 @@
 
 #include "node/contract/worker_context.hpp"
 #include "node/integration/messages.hpp"
-#include "node/integration/worker_rules.hpp"
+#include "node/integration/worker_dead_letters.hpp"
 
 namespace meshmq::node {
 
 void report(WorkerPorts& ports, IntegrationReport what);
 
-/// A lane has one batch outstanding, which keeps its order. The first record after a pause leaves at
+/// A lane lends its next batch when the sink asks for it. The first record after a pause leaves at
 /// once; under load a lane waits SinkOptions::batch_time between batches. Thread rule: one owner.
 class WorkerLanes {
  public:
-  WorkerLanes(const WorkerContext& worker, WorkerRules& rules) : worker_(worker), rules_(rules) {}
+  WorkerLanes(const WorkerContext& worker, WorkerRules& rules)
+      : worker_(worker), transfers_(worker), dead_letters_(worker, rules, transfers_) {}
 
   void handle(const SinksChanged& m, Now now);
   void handle(const OpenLane& m, Now now);
   void handle(const DiscardLane& m, Now now);
-  void handle(const LaneBatchDone& m, Now now);
+  void handle(const LaneProgress& m, Now now);
+  void handle(const OrderDeadLetters& m, Now now);
   /// The node is shutting down, and its lanes are about to move.
   void stop() { stopped_ = true; }
   void end_of_turn(Now now);
@@ -32,22 +34,21 @@ class WorkerLanes {
 
  private:
   struct Lane {
-    std::vector<mqtt::MessagePtr> batch{};  ///< outstanding
+    std::uint64_t lease = 0;  ///< 0: none
+    std::size_t lent = 0;     ///< records that the sink has not finished
+    bool wanted = true;
     TimePoint next_batch_at{};
-    /// What replaces the rejected records of the batch, if it still has to be published.
-    std::optional<broker::RuleOutputs> dead_letters{};
   };
 
   const SinkPlan* plan_of(const std::string& name) const;
   void send_batch(const std::string& name, Lane& lane, Now now);
-  void add_dead_letter(const mqtt::Message& message, const rule::BatchResult::Rejection& rejection,
-                       broker::RuleOutputs& outputs, Now now);
-  void publish_dead_letters(const std::string& name, Lane& lane, Now now);
-  void finish(const std::string& name);
-  void list_lanes();
+  const rule::SinkOptions* options_of(const std::string& name) const;
+  void list_lanes(Now now);
 
   const WorkerContext worker_;
-  WorkerRules& rules_;
+  LaneTransfers transfers_;
+  WorkerDeadLetters dead_letters_;
+  std::uint64_t last_lease_ = 0;
   SinksChanged sinks_;
   std::map<std::string, Lane, std::less<>> lanes_;
   std::vector<LaneState> listed_;

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
-#include "broker/contract/lane_name.hpp"
+#include "node/integration/dead_letter.hpp"
+#include "node/integration/event_client.hpp"
 #include "topic/filter.hpp"
+#include "topic/system_topic.hpp"
 
 namespace meshmq::node {
 
@@ -45,6 +47,7 @@ void update_ids(std::multiset<std::string, std::less<>>& ids, const std::string&
 
 void WorkerRules::change(const RulesChanged& changes) {
   for (Active* active : std::exchange(counted_, {})) collect(*active);
+  const bool tracked = tracks_presence();
   for (const auto& [id, compiled] : changes.rules) {
     if (const auto old = rules_.find(id); old != rules_.end()) {
       index(old->second, false);
@@ -54,6 +57,14 @@ void WorkerRules::change(const RulesChanged& changes) {
   }
   // They would miss the next births.
   if (birth_readers_ == 0) births_.clear();
+  if (tracked && !tracks_presence()) presence_ = {.cleared = true};
+}
+
+void WorkerRules::note_presence(const mqtt::Event& event) {
+  const bool connected = event.kind == mqtt::EventKind::client_connected;
+  if ((connected || event.kind == mqtt::EventKind::client_disconnected) && tracks_presence())
+    presence_.clients.emplace_back(event.client.client_id,
+                                   connected ? encode_event_client(event.client) : "");
 }
 
 void WorkerRules::index(Active& active, bool add) {
@@ -81,6 +92,7 @@ mqtt::EventMask WorkerRules::wanted_events() const {
   mqtt::EventMask wanted =
       by_topic_.size() == 0 && birth_readers_ == 0 ? 0 : mqtt::mask_of(mqtt::EventKind::message_publish);
   for (const auto& [kind, rules] : by_event_) wanted |= mqtt::mask_of(kind);
+  if (tracks_presence()) wanted |= mqtt::mask_of(mqtt::EventKind::client_connected);
   return wanted;
 }
 
@@ -155,7 +167,7 @@ RulesCounted WorkerRules::take_counts() {
 }
 
 void WorkerRules::dropped(const mqtt::Message& record) {
-  ++unreported_.dropped[std::string(broker::resource_of_lane(record.topic()))];
+  ++unreported_.dropped[std::string(sink_of_lane(record.topic()))];
 }
 
 }  // namespace meshmq::node

@@ -17,6 +17,7 @@
 #include "node/contract/config.hpp"
 #include "node/integration/messages.hpp"
 #include "rule/actions/republish.hpp"
+#include "rule/catalog/corrections.hpp"
 #include "rule/functions/sparkplug_births.hpp"
 #include "rule/sql/statement.hpp"
 #include "topic/topic_table.hpp"
@@ -41,10 +42,13 @@ class WorkerRules final : public broker::RulePort {
   mqtt::EventMask wanted_events() const;
   /// The increments since the last call.
   RulesCounted take_counts();
+  /// The connections that have begun or ended while a rule reads client_disconnected. The owner empties it.
+  PresenceChanged& presence() { return presence_; }
 
   // --- broker::RulePort
   bool matches(std::string_view topic) override;
   bool evaluate(const mqtt::Event& event, broker::RuleOutputs& outputs) override {
+    if (event.kind != mqtt::EventKind::message_publish) note_presence(event);
     return evaluate(event, {}, outputs);
   }
   void predict(const mqtt::Event& event, broker::RuleOutputs& outputs) override;
@@ -80,6 +84,8 @@ class WorkerRules final : public broker::RulePort {
     std::string_view event_root{};
   };
 
+  bool tracks_presence() const { return by_event_.contains(mqtt::EventKind::client_disconnected); }
+  void note_presence(const mqtt::Event& event);
   void index(Active& active, bool add);
   void select(const mqtt::Event& event);
   void observe_births(const mqtt::Event& event);
@@ -95,6 +101,7 @@ class WorkerRules final : public broker::RulePort {
                        const rule::ActionInput& input, const Step& step);
   Result<void> republish(const Active& active, const rule::CompiledAction& action,
                          const rule::ActionInput& input, const Step& step);
+  std::uint32_t next_nanos();
   Result<void> add_output(mqtt::MessagePtr message);
   RuleCounters& counts(Active& active);
   ActionCounters& counts(Active& active, const rule::CompiledAction& action);
@@ -116,6 +123,7 @@ class WorkerRules final : public broker::RulePort {
   std::multiset<std::string, std::less<>> event_republishers_;  ///< those of rules on events
   Rules counted_;
   RulesCounted unreported_;
+  PresenceChanged presence_;
 
   // --- of the current evaluation
   broker::RuleOutputs* outputs_ = nullptr;
@@ -126,8 +134,10 @@ class WorkerRules final : public broker::RulePort {
   Active uncounted_;
   Rules selected_;
   std::vector<Pending> pending_;
-  std::string payload_;
-  std::string columns_;
+  bool has_several_results_ = false;
+  /// Of the last record that got RecordNotes::nanos.
+  std::pair<WallMillis, std::uint32_t> last_instant_;
+  rule::RecordRenderer renderer_;
   std::string lane_;
   rule::Republished republished_;
 };

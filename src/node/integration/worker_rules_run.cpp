@@ -131,7 +131,9 @@ bool WorkerRules::run_rule(Active& active, const Step& step) {
   if (!results) counted.last_error = results.error().message;
   ++(!results ? counted.exception : results->empty() ? counted.no_result : counted.passed);
   if (!results || results->empty()) return false;
-  std::uint64_t index = 0;
+  has_several_results_ = results->size() > 1;
+  // The hop counts too, or rule A after B would give the same sum as B after A.
+  std::uint64_t index = static_cast<std::uint64_t>(step.hops) << 32;
   for (const rule::Value& columns : *results) {
     for (const rule::CompiledAction& action : compiled.actions) {
       const rule::ActionInput input{columns, step.event, derived_id(step.id, compiled.id, ++index),
@@ -173,18 +175,25 @@ Result<void> WorkerRules::perform(const Active& active, const rule::CompiledActi
   return {};
 }
 
+/// Rises within a millisecond, from a random start that keeps workers apart.
+std::uint32_t WorkerRules::next_nanos() {
+  constexpr std::uint64_t starts = 900'000;
+  if (last_instant_.first != now_.wall)
+    last_instant_ = {now_.wall, static_cast<std::uint32_t>(random_.next() % starts)};
+  return ++last_instant_.second;
+}
+
 Result<void> WorkerRules::enqueue(const Active& active, const rule::CompiledAction& action,
                                   const rule::ActionInput& input, const Step& step) {
-  payload_.clear();
-  columns_.clear();
-  if (!action.fallbacks.empty()) columns_ = rule::to_json(input.columns);
-  rule::RecordWriter writer(payload_, active.rule->id, action.id, columns_);
-  const Result<mqtt::QoS> qos = action.format->render(input, writer);
+  rule::RecordNotes notes;
+  if (has_several_results_) notes.nanos = next_nanos();
+  const Result<mqtt::QoS> qos = renderer_.render(active.rule->id, action, input, notes);
   if (!qos) return tl::unexpected<Error>(qos.error());
   broker::write_lane_name(lane_, action.resource,
                           static_cast<std::uint16_t>(hash_bytes(step.key) % action.lanes));
   return add_output(mqtt::Message::make({.topic = lane_,
-                                         .payload = payload_,
+                                         .payload = renderer_.payload(),
+                                         .properties = renderer_.properties(),
                                          .publisher = step.key,
                                          .qos = mqtt::min_qos(*qos, mqtt::QoS::at_least_once),
                                          .created_at = now_.wall,
@@ -235,12 +244,15 @@ Result<void> WorkerRules::republish(const Active& active, const rule::CompiledAc
 }
 
 Result<void> WorkerRules::add_output(mqtt::MessagePtr message) {
-  if (output_count_ == outputs_max || output_bytes_ + message->footprint() > output_bytes_max) {
+  // A record's notes are about as large as its fields at most.
+  const std::size_t bytes =
+      message->footprint() - (broker::is_lane(message->topic()) ? message->properties().size() : 0);
+  if (output_count_ == outputs_max || output_bytes_ + bytes > output_bytes_max) {
     return fail(Errc::limit_exceeded, fmt::format("one message causes at most {} results, of {} MB together",
                                                   outputs_max, output_bytes_max >> 20));
   }
   ++output_count_;
-  output_bytes_ += message->footprint();
+  output_bytes_ += bytes;
   outputs_->push_back(std::move(message));
   return {};
 }

@@ -242,6 +242,9 @@ void DeadWills::publish_due(const Life& life, DeadNode& dead_node, Now now) {
     taken.push_back(key);
     const std::string* value = find(dead_node, client_id);
     const auto will = value == nullptr ? std::nullopt : decode_will(*value);
+    if (value != nullptr && !will &&
+        ports_.report_gone(client_id, *value, dead_node.replaced ? "" : life.first))
+      ++published_;
     if (!will || ports_.lives(client_id)) continue;
     ports_.publish(presumed_will(*will->message, broker::process_tag(life.first, life.second), now));
     ++published_;

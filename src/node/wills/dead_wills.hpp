@@ -41,6 +41,11 @@ class DeadWillsPorts {
   /// A running node has the session of this client.
   virtual bool lives(std::string_view client_id) const = 0;
   virtual void publish(const mqtt::MessagePtr& will) = 0;
+  /// For a row that is no will: see Presence::report_gone(). True: it counts as a published one.
+  virtual bool report_gone(const std::string& /*key*/, const std::string& /*value*/,
+                           const std::string& /*presumed_on*/) {
+    return false;
+  }
   /// At least this many wills, in the order of publication, are committed.
   virtual std::uint64_t committed() const { return UINT64_MAX; }
   /// To all running nodes.

@@ -32,7 +32,15 @@ void Wills::hear_row(ClientKey key, std::string_view node, RowStamp row) {
   if (dead_.dead_nodes() == 0) return;
   const auto peer = peers_.find(node);
   if (peer != peers_.end() && row < peer->second.crashed) restored_[key] = peer->second.crashed;
-  if (!is_restored(key, row)) dead_.came_back(key);
+  if (is_restored(key, row)) return;
+  dead_.came_back(key);
+  dead_.came_back(~key);
+}
+
+/// A client's row of Presence has the complement of its key.
+ClientKey Wills::key_of(std::string_view client_id) const {
+  const auto present = Presence::client_of(client_id);
+  return present ? ~moves_.key_of(*present) : moves_.key_of(client_id);
 }
 
 bool Wills::is_restored(ClientKey key, RowStamp row) const {
@@ -71,6 +79,7 @@ void Wills::set_running(const std::string& node, bool runs) {
 void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
   PeerLife& life = peers_[node];
   running_.tags.erase(broker::process_tag(node, life.incarnation));
+  presence_.peer_up(node, peer.slot, life.incarnation == peer.incarnation);
   if (std::exchange(life.incarnation, peer.incarnation) != peer.incarnation) life.crashed = life.lost;
   set_running(node, true);
   dead_.peer_up(peer.slot, node, peer.incarnation, now);
@@ -127,6 +136,15 @@ void Wills::publish(const mqtt::MessagePtr& will) {
   submissions_.submit(
       will, broker::Origin::will, [this, number](broker::PublishRefusal, Now) { uncommitted_.erase(number); },
       now_);
+}
+
+bool Wills::report_gone(const std::string& key, const std::string& value, const std::string& presumed_on) {
+  const auto client_id = Presence::client_of(key);
+  if (!client_id || lives(*client_id)) return false;
+  const std::uint64_t number = dead_.published();
+  uncommitted_.insert(number);
+  presence_.report_gone(key, value, presumed_on, [this, number](bool) { uncommitted_.erase(number); });
+  return true;
 }
 
 void Wills::broadcast(const std::string& bytes) {

@@ -17,6 +17,7 @@
 #include "node/contract/submissions.hpp"
 #include "node/sessions/session_moves.hpp"
 #include "node/wills/dead_wills.hpp"
+#include "node/wills/presence.hpp"
 #include "node/wills/will_rows.hpp"
 
 namespace meshmq::node {
@@ -28,6 +29,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   /// The arguments must outlive it. Must be constructed before any peer is up.
   Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnation, Submissions& submissions,
         cluster::Cluster& cluster, SessionMoves& moves, Logger log);
+
+  PresencePort& presence() { return presence_; }
 
   /// A replicated will must not replace the retained message `previous`, which may be null: it presumes
   /// this process dead, or the client has published `previous` on a connection that is still open here.
@@ -41,6 +44,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   void tick(Now now) override {
     now_ = now;
     dead_.tick(now);
+    presence_.tick();
     if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
   }
 
@@ -62,9 +66,10 @@ class Wills final : public ControlPart, private DeadWillsPorts {
     return at.incarnation == incarnation ? at.seq : 0;
   }
   cluster::ClusterId cluster_id() const override { return cluster_.membership().id(); }
-  ClientKey key_of(std::string_view client_id) const override { return moves_.key_of(client_id); }
+  ClientKey key_of(std::string_view client_id) const override;
   bool lives(std::string_view client_id) const override;
   void publish(const mqtt::MessagePtr& will) override;
+  bool report_gone(const std::string& key, const std::string& value, const std::string& presumed_on) override;
   std::uint64_t committed() const override {
     return uncommitted_.empty() ? UINT64_MAX : *uncommitted_.begin();
   }
@@ -91,6 +96,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   SessionMoves& moves_;
   Logger log_;
   WillRows rows_;
+  Presence presence_{config_, cluster_, rows_, log_};
   DeadWills dead_;
   struct PeerLife {
     std::uint64_t incarnation = 0;

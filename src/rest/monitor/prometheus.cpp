@@ -240,10 +240,14 @@ void add_sinks(Exposition& page, const Exposed& exposed) {
       &Sink::backlog_bytes);
   add("meshmq_sink_oldest_record_age_seconds", "Age of the oldest record on this node that waits for a sink",
       [](const Sink& sink) { return std::chrono::duration<double>(sink.oldest).count(); });
+  add("meshmq_sink_dead_letters", "Dead letters of a sink that this node stores", &Sink::dead_letters);
   add("meshmq_sink_written_total", "Records that a sink has accepted", &Sink::written);
   add("meshmq_sink_retried_total", "Failed attempts to write a record that are repeated", &Sink::retried);
-  add("meshmq_sink_rejected_total", "Records that a sink has refused for good", &Sink::rejected);
-  add("meshmq_sink_dropped_total", "Results of QoS 0 messages and events that found a sink's backlog full",
+  add("meshmq_sink_rejected_total", "Records that went to a fallback or became dead letters",
+      &Sink::rejected);
+  add("meshmq_sink_dropped_total",
+      "Results of QoS 0 messages and events that found a sink's backlog full, and dead letters over their "
+      "limit",
       &Sink::dropped);
   add("meshmq_sink_received_total", "Messages that a bridge has received from the remote broker",
       &Sink::received);

@@ -26,6 +26,7 @@ inline constexpr Field rule[] = {
     configured,
     {"problem", "string", "Why the rule does not run; empty if it does"},
     {"metrics", "[RuleMetrics]", ""},
+    {"warnings", "[string]", "After saving: what is probably wrong with it", true},
 };
 inline constexpr Field rule_request[] = {
     {"rawsql", "string", "Required for a new rule", true},
@@ -92,6 +93,7 @@ inline constexpr Field resource[] = {
     {"enabled", "boolean", "false: records are queued, but not sent"},
     {"created_at", "integer", "Unix time in milliseconds"},
     configured,
+    {"warnings", "[string]", "What is probably wrong with it"},
     {"status", "any", "In lists, whether it is connected; for one resource, a list of {node, is_alive}",
      true},
 };
@@ -112,12 +114,15 @@ inline constexpr Field backlog = {"backlog", "integer", "Records that have not b
 inline constexpr Field backlog_bytes = {"backlog_bytes", "integer", ""};
 inline constexpr Field oldest = {"oldest_age_ms", "integer", "Age of the oldest of them"};
 inline constexpr Field full = {"full", "boolean", "Whether the backlog is at max_backlog_bytes"};
+inline constexpr Field dead_letters = {"dead_letters", "integer",
+                                       "Stored dead letters; absent for an older node", true};
 inline constexpr Field written = {"written", "integer", "Records that the destination has accepted"};
 inline constexpr Field retried = {"retried", "integer", ""};
 inline constexpr Field rejected = {"rejected", "integer",
                                    "Records that went to a fallback or the dead-letter topic"};
-inline constexpr Field dropped = {"dropped", "integer",
-                                  "Results of QoS 0 messages and events, while the backlog was full"};
+inline constexpr Field dropped = {
+    "dropped", "integer",
+    "Results of QoS 0 messages and events, while the backlog was full; dead letters over their limit"};
 inline constexpr Field received = {"received", "integer", "Messages that a bridge has received"};
 inline constexpr Field last_error = for_viewers(ForViewers::hidden, {"last_error", "string", ""});
 inline constexpr Field last_error_at = {"last_error_at", "integer", "Unix time in milliseconds"};
@@ -128,6 +133,7 @@ inline constexpr Field sink[] = {{"id", "string", "ID of the resource"},
                                  backlog_bytes,
                                  oldest,
                                  full,
+                                 dead_letters,
                                  written,
                                  retried,
                                  rejected,
@@ -144,6 +150,7 @@ inline constexpr Field sink_node[] = {{"node", "string", ""},
                                       backlog_bytes,
                                       oldest,
                                       full,
+                                      dead_letters,
                                       written,
                                       retried,
                                       rejected,
@@ -151,6 +158,16 @@ inline constexpr Field sink_node[] = {{"node", "string", ""},
                                       received,
                                       last_error,
                                       last_error_at};
+inline constexpr Field dead_letter[] = {
+    {"id", "string", "ID of the record"},
+    {"resource", "string", ""},
+    {"rule_id", "string", ""},
+    {"action_id", "string", ""},
+    {"clientid", "string", ""},
+    {"timestamp", "integer", "When the record was made, in Unix milliseconds"},
+    {"error", "string", ""},
+    {"record", "any", "What was sent; only its size if that exceeds 4 KB"}};
+inline constexpr Field dead_letter_count[] = {{"count", "integer", "Number of dead letters"}};
 inline constexpr Field discarded[] = {{"discarded", "integer", "Number of records"}};
 
 }  // namespace meshmq::rest::rule_shapes

@@ -127,8 +127,30 @@ void discard_sink_backlog(ApiServer& api, const Call& call) {
                     });
 }
 
+void fail_for_letters(const Call& call, const Error& error) {
+  error.code == Errc::unreachable ? call.fail(Code::badrpc, error.message) : fail_with(call, error);
+}
+
+void list_sink_letters(ApiServer& api, const Call& call) {
+  admin::list_dead_letters(api.context(), std::string(call.get("id")), call.now,
+                           [call](const Result<rule::Value>& rows) {
+                             rows ? call.ok(admin::as_json(*rows)) : fail_for_letters(call, rows.error());
+                           });
+}
+
+template <node::DeadLetterOrder Order>
+void order_sink_letters(ApiServer& api, const Call& call) {
+  const auto answer = [call](const Result<std::int64_t>& count) {
+    count ? call.ok(Json::object({{"count", *count}})) : fail_for_letters(call, count.error());
+  };
+  admin::order_dead_letters(api.context(), std::string(call.get("id")), Order,
+                            std::string(call.get("record")), call.now, answer);
+}
+
+constexpr Parameter dead_letter_parameters[] = {
+    {"record", "string", "Only the listed dead letter with this ID"}};
 constexpr Parameter connection_test_parameters[] = {{"test", "boolean", "Only connect to the destination"}};
-constexpr Parameter force_parameters[] = {{"force", "boolean", "Also discard its backlog"}};
+constexpr Parameter force_parameters[] = {{"force", "boolean", "Also erase its backlog and dead letters"}};
 
 constexpr Endpoint resource_rows[] = {
     {.method = "GET",
@@ -211,6 +233,27 @@ constexpr Endpoint resource_rows[] = {
      .help = "Erase the records of a sink that have not been delivered",
      .run = discard_sink_backlog,
      .data = "Discarded"},
+    {.method = "GET",
+     .path = "/sinks/:id/dead_letters",
+     .name = "list_sink_dead_letters",
+     .help = "List the 100 oldest dead letters of a sink",
+     .run = list_sink_letters,
+     .data = "[SinkDeadLetter]",
+     .credentials = Credentials::administrator},
+    {.method = "POST",
+     .path = "/sinks/:id/replay",
+     .name = "replay_sink_dead_letters",
+     .help = "Queue the dead letters of a sink again",
+     .run = order_sink_letters<node::DeadLetterOrder::replay>,
+     .data = "SinkDeadLetterCount",
+     .query = dead_letter_parameters},
+    {.method = "DELETE",
+     .path = "/sinks/:id/dead_letters",
+     .name = "drop_sink_dead_letters",
+     .help = "Erase the dead letters of a sink",
+     .run = order_sink_letters<node::DeadLetterOrder::drop>,
+     .data = "SinkDeadLetterCount",
+     .query = dead_letter_parameters},
 };
 
 }  // namespace

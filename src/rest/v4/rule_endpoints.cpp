@@ -7,12 +7,22 @@ namespace meshmq::rest {
 
 namespace {
 
-void answer_rule(ApiServer& api, const Call& call, const std::string& id) {
+void answer_rule(ApiServer& api, const Call& call, const std::string& id, const rule::Value& warnings = {}) {
   admin::show_rules(api.context(), {id}, hidden_from(call), call.now,
-                    [call](const rule::Value& rows, const std::vector<std::string>& unanswered) {
+                    [call, warnings](const rule::Value& rows, const std::vector<std::string>& unanswered) {
                       if (rows.size() == 0) return call.fail(Code::not_found, "Not Found");
-                      call.ok(admin::as_json(rows.items().front()), unanswered_meta(unanswered));
+                      rule::Value row = rows.items().front();
+                      if (warnings.size() != 0) row.set("warnings", warnings);
+                      call.ok(admin::as_json(row), unanswered_meta(unanswered));
                     });
+}
+
+void answer_saved_rule(ApiServer& api, const Call& call, const std::string& id) {
+  admin::check_rule(api.context(), id, [&api, call, id](const std::vector<std::string>& warnings) {
+    rule::Value list = rule::Value::list();
+    for (const std::string& warning : warnings) list.push(warning);
+    answer_rule(api, call, id, list);
+  });
 }
 
 void list_sql_rules(ApiServer& api, const Call& call) {
@@ -50,7 +60,7 @@ void create_sql_rule(ApiServer& api, const Call& call) {
   if (!request) return;
   if (call.get("test") == "true") return test_sql_rule(api, call, *request);
   const auto id = admin::create_rule(api.context(), *request, call.now);
-  id ? answer_rule(api, call, *id) : call.fail(Code::bad_request, id.error().message);
+  id ? answer_saved_rule(api, call, *id) : call.fail(Code::bad_request, id.error().message);
 }
 
 void show_sql_rule(ApiServer& api, const Call& call) {
@@ -61,7 +71,7 @@ void update_sql_rule(ApiServer& api, const Call& call) {
   const auto request = request_object(call);
   if (!request) return;
   const auto updated = admin::update_rule(api.context(), call.get("id"), *request, call.now);
-  updated ? show_sql_rule(api, call) : fail_with(call, updated.error());
+  updated ? answer_saved_rule(api, call, std::string(call.get("id"))) : fail_with(call, updated.error());
 }
 
 void delete_sql_rule(ApiServer& api, const Call& call) {

@@ -108,6 +108,15 @@ Result<void> check_redis(const Value& config) {
   return check_database<redis_kind>(config);
 }
 
+Result<RecordFormatPtr> compile_mongo(const Value& params, const Value& /*config*/, Dialect dialect) {
+  const auto document = FieldTemplate::document(params["payload_tmpl"].text(), dialect, false);
+  if (!document.renders_json() && !document.source().is_placeholder())
+    return bad_param("payload_tmpl", "expected a JSON object, or a single placeholder");
+  std::vector<FieldTemplate> words = {
+      {params["collection"].text(), dialect}, document, {"${record_id}", dialect}};
+  return std::make_shared<WordsFormat>(mongo_kind.driver, std::move(words));
+}
+
 Result<RecordFormatPtr> compile_kafka(const Value& params, const Value& /*config*/, Dialect dialect) {
   const FieldTemplate topic(params["topic"].text(), dialect);
   const auto is_invalid = [](const Template::Segment& segment) {
@@ -178,6 +187,27 @@ ResourceType redis_type() {
           .params = database_params(redis_kind, "4", own),
           .actions = {action},
           .check = check_redis};
+}
+
+ResourceType mongo_type() {
+  using enum Param::Type;
+  const std::vector<Param> own = {
+      {"database", string, "", "The database.", true},
+      {"replica_set", string, "", "The name of the replica set, if the servers form one."},
+      {"auth_source", string, R"("admin")", "The database that defines the user."}};
+  const ActionType action{
+      .name = "data_to_mongo",
+      .title = "Data to MongoDB",
+      .description = "Inserts a document for each result.",
+      .params = {{"collection", string, "", "A template.", true},
+                 {"payload_tmpl", string, R"("")", "A template. Default: all columns as JSON."}},
+      .compile = compile_mongo};
+  return {.name = mongo_kind.type,
+          .title = "MongoDB",
+          .description = "A MongoDB server, replica set or sharded cluster.",
+          .params = database_params(mongo_kind, "4", own),
+          .actions = {action},
+          .check = check_database<mongo_kind>};
 }
 
 ResourceType kafka_type() {

@@ -111,6 +111,7 @@ Result<void> FieldTemplate::write(RecordWriter& out, const ActionInput& input, s
   scratch.clear();
   auto rendered = render(scratch, input);
   if (rendered) out.add(scratch);
+  if (rendered && all_columns_) out.mark_all_columns(scratch.size());
   return rendered;
 }
 

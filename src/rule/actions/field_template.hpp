@@ -33,6 +33,7 @@ class FieldTemplate {
   static FieldTemplate document(std::string_view text, Dialect dialect, bool expects_json);
 
   const Template& source() const { return template_; }
+  bool is_all_columns() const { return all_columns_; }
   bool renders_json() const { return all_columns_ || !in_string_.empty(); }
   /// Appends to `out`. Fails at limits::result_bytes.
   Result<void> render(std::string& out, const ActionInput& input) const;

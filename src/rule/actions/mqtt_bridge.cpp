@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,6 +15,7 @@
 #include "rule/actions/field_template.hpp"
 #include "rule/actions/params.hpp"
 #include "rule/actions/republish.hpp"
+#include "rule/sql/json.hpp"
 #include "topic/filter.hpp"
 
 namespace meshmq::rule {
@@ -41,6 +44,11 @@ Result<mqtt::QoS> write_with_properties(Republished message, const Value& proper
   const mqtt::Message* original = message_to_bridge(input);
   if (original != nullptr && message.expiry_s != mqtt::Message::no_expiry)
     record.expires_at = original->created_at() + WallMillis{message.expiry_s} * 1000;
+  // No parameter of the action affects these, and their column may not have been kept.
+  if (const auto earlier = input.earlier == nullptr ? std::nullopt : BridgeRecord::read(*input.earlier)) {
+    record.publish.properties = earlier->publish.properties;
+    record.expires_at = earlier->expires_at;
+  }
   return write_bridge_record(record, out);
 }
 
@@ -60,6 +68,7 @@ class ForwardFormat final : public RecordFormat {
     return write_bridge_record(record, out);
   }
   bool uses_columns() const override { return false; }
+  bool uses_message() const override { return true; }
 
  private:
   std::vector<BridgeTopic> forwards_;
@@ -124,10 +133,14 @@ class PublishFormat final : public RecordFormat {
     if (!retained) return bad_param("retain", fmt::format("expected true or false, not {:.20}", retain));
     // EMQ X 4.3 forwards no properties.
     const Value properties = dialect_ == Dialect::v5 ? input.columns["pub_props"].view() : Value();
-    return write_with_properties(
+    const std::size_t payload_bytes = payload.size();
+    auto written = write_with_properties(
         {.topic = std::move(topic), .payload = std::move(payload), .qos = *level, .retain = *retained},
         properties, input, out);
+    if (written && payload_.is_all_columns()) out.mark_all_columns(payload_bytes);
+    return written;
   }
+  bool uses_message() const override { return true; }
 
  private:
   std::string mountpoint_;
@@ -201,7 +214,7 @@ std::vector<Param> bridge_message_params() {
   using enum Param::Type;
   return {
       {"mountpoint", string, R"("bridge/aws/${node}/")", "The prefix of the topics of data_to_mqtt_broker."},
-      {"forwards", array, "", "What bridge_forward sends: objects with topic, qos, strip and add."},
+      {"forwards", array, "", "What is sent: topic filters, or objects with topic, qos, strip and add."},
       {"subscriptions", array, "",
        "What is received: objects with topic, qos, strip, add, source and no_local."},
       {"retry_interval", duration, R"("20s")",
@@ -227,6 +240,17 @@ std::vector<Param> bridge_message_params() {
 }
 
 }  // namespace
+
+Rule forwarding_rule(const std::string& resource, const std::vector<std::string>& filters) {
+  std::set<std::string> quoted;
+  for (const std::string& filter : filters)
+    quoted.insert(fmt::format("{0}{1}{0}", filter.find('"') == std::string::npos ? '"' : '\'', filter));
+  const Action action{.name = std::string(bridge_forward_action),
+                      .params = to_json(Value::object({{"$resource", resource}}))};
+  return {.id = "bridge:" + resource,
+          .sql = fmt::format("SELECT * FROM {}", fmt::join(quoted, ", ")),
+          .actions = {action}};
+}
 
 ResourceType mqtt_bridge_type() {
   using enum Param::Type;

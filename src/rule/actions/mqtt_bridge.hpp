@@ -12,5 +12,7 @@ inline constexpr std::string_view bridge_type_name = "bridge_mqtt";
 inline constexpr std::string_view bridge_forward_action = "bridge_forward";
 
 ResourceType mqtt_bridge_type();
+/// The rule `bridge:<resource>`, which gives a bridge the messages of its forwards.
+Rule forwarding_rule(const std::string& resource, const std::vector<std::string>& filters);
 
 }  // namespace meshmq::rule

@@ -11,9 +11,9 @@
 namespace meshmq::rule {
 
 std::span<const ResourceType> resource_types() {
-  static const std::vector<ResourceType> types = {mysql_type(),   pgsql_type(),       redis_type(),
-                                                  kafka_type(),   mqtt_bridge_type(), influxdb_type(),
-                                                  web_hook_type()};
+  static const std::vector<ResourceType> types = {mongo_type(),    mysql_type(),   pgsql_type(),
+                                                  redis_type(),    kafka_type(),   mqtt_bridge_type(),
+                                                  influxdb_type(), web_hook_type()};
   return types;
 }
 

@@ -43,6 +43,8 @@ class SqlFormat final : public RecordFormat {
     return mqtt::QoS::at_least_once;
   }
 
+  std::string_view statement() const override { return statement_; }
+
  private:
   std::string statement_;
   std::vector<Template::Segment> parameters_;

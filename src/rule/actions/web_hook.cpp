@@ -94,6 +94,7 @@ class WebHookFormat final : public RecordFormat {
     if (done && has_body()) done = render_body(scratch, input);
     if (!done) return tl::unexpected(std::move(done.error()));
     out.add(scratch);
+    if (body_.is_all_columns()) out.mark_all_columns(scratch.size());
     return mqtt::QoS::at_least_once;
   }
 

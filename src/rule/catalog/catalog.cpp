@@ -9,9 +9,13 @@
 
 #include "base/hash.hpp"
 #include "base/printable.hpp"
+#include "rule/actions/bridge_settings.hpp"
+#include "rule/actions/mqtt_bridge.hpp"
+#include "rule/actions/record_values.hpp"
 #include "rule/actions/registry.hpp"
 #include "rule/actions/republish.hpp"
 #include "rule/catalog/action_types.hpp"
+#include "rule/catalog/corrections.hpp"
 #include "rule/catalog/params.hpp"
 #include "rule/sql/json.hpp"
 #include "rule/sql/statement.hpp"
@@ -147,7 +151,11 @@ struct ActionCompiler {
     params.erase(resource_param);
     rename_payload_tmpl(params, *known.type);
     return resolve_params(params, known.type->params)
-        .and_then([&](const Value& resolved) { return known.type->compile(resolved, *config, dialect); })
+        .and_then([&](const Value& resolved) {
+          out.values = std::make_shared<const RecordValues>(resolved, dialect);
+          out.revision = begin_revision(known.type->name, resolved, *config, dialect);
+          return known.type->compile(resolved, *config, dialect);
+        })
         .map([&](const RecordFormatPtr& format) { out.format = format; });
   }
 };
@@ -184,6 +192,21 @@ References references_of(const Catalog& catalog, const Rule& rule) {
   References references;
   for (const Action& action : rule.actions) collect_references(catalog, action, references);
   return references;
+}
+
+bool forwards_to(const Action& action, std::string_view resource) {
+  if (action.name == bridge_forward_action &&
+      parse_json(action.params).value_or(Value())[resource_param].text() == resource)
+    return true;
+  return std::ranges::any_of(action.fallbacks, [&](const Action& one) { return forwards_to(one, resource); });
+}
+
+bool has_forwarding_rule(const Catalog& catalog, std::string_view resource) {
+  const auto forwards = [&](const Action& action) { return forwards_to(action, resource); };
+  return std::ranges::any_of(
+             catalog.rules,
+             [&](const auto& one) { return std::ranges::any_of(one.second.actions, forwards); }) ||
+         std::ranges::any_of(catalog.actions, [&](const auto& one) { return forwards(one.second.action); });
 }
 
 void assign_ids(std::vector<Action>& actions, std::string_view owner, std::set<std::string>& taken) {
@@ -248,6 +271,28 @@ Result<void> Catalog::check(const Rule& rule) const {
   return {};
 }
 
+Catalog::ById<Rule> Catalog::implied_rules() const {
+  ById<Rule> implied;
+  for (const auto& [id, resource] : resources) {
+    if (resource.type != bridge_type_name || rules.contains("bridge:" + id)) continue;
+    const auto settings =
+        resolved_config(resource).and_then([](const Value& config) { return read_bridge_settings(config); });
+    if (!settings || settings->forwards.empty() || has_forwarding_rule(*this, id)) continue;
+    std::vector<std::string> filters;
+    for (const BridgeTopic& forward : settings->forwards) filters.push_back(forward.filter);
+    const Rule made = forwarding_rule(id, filters);
+    implied.emplace(made.id, made);
+  }
+  return implied;
+}
+
+std::optional<Rule> Catalog::find_rule(std::string_view id) const {
+  if (const auto stored = rules.find(id); stored != rules.end()) return stored->second;
+  const ById<Rule> implied = implied_rules();
+  const auto found = implied.find(id);
+  return found == implied.end() ? std::nullopt : std::optional(found->second);
+}
+
 Result<CompiledRulePtr> Catalog::compile(const Rule& rule) const {
   auto statement = Statement::parse(rule.sql, rule.dialect);
   if (!statement) return fail(statement.error().code, "sql: " + statement.error().message);
@@ -265,6 +310,7 @@ Result<CompiledRulePtr> Catalog::compile(const Rule& rule) const {
   ActionCompiler compiler{.catalog = *this, .dialect = rule.dialect};
   if (auto added = compiler.add_all(named.actions, compiled.actions); !added)
     return tl::unexpected<Error>(added.error());
+  complete_revisions(compiled);
   return std::make_shared<const CompiledRule>(std::move(compiled));
 }
 

@@ -43,6 +43,11 @@ struct Catalog {
   Result<void> check(const Resource& resource) const;
   Result<void> check(const SharedAction& action) const;
   Result<void> check(const Rule& rule) const;
+  /// The rules that feed the `forwards` of those bridges for which no stored rule does.
+  ById<Rule> implied_rules() const;
+  /// A stored or implied rule.
+  std::optional<Rule> find_rule(std::string_view id) const;
+
   /// Also compiles a disabled rule.
   Result<CompiledRulePtr> compile(const Rule& rule) const;
   /// The ids of the rules that use this resource or shared action, directly or not.

@@ -155,20 +155,25 @@ class ResourceParams {
     const SinkOptions& queue = type.defaults;
     const std::uint64_t megabytes = queue.backlog_bytes_max >> 20;
     std::vector<Param>& all = params_[type.name] = type.params;
-    all.insert(all.end(), {{"lanes", number, keep("{}", type.single_lane ? 1 : queue.lanes),
-                            "Number of queues that are written in parallel; it cannot be changed later"},
-                           {"batch_size", number, keep("{}", queue.batch_size),
-                            "Maximum number of records in one write"},
-                           {"batch_time", duration, keep(R"("{}ms")", queue.batch_time.count()),
-                            "Minimum time between two writes of a lane"},
-                           {"max_backlog_bytes", bytes, keep(R"("{}MB")", megabytes),
-                            "Size of the backlog at which publishers are refused"},
-                           {"alarm_after", duration, keep(R"("{}s")", queue.alarm_after.count() / 1000),
-                            "Age of the oldest waiting record that raises an alarm"},
-                           {"dead_letter_topic",
-                            string,
-                            {},
-                            "Topic for rejected records; empty: $SYS/sinks/<id>/dead_letter"}});
+    all.insert(
+        all.end(),
+        {{"lanes", number, keep("{}", type.single_lane ? 1 : queue.lanes),
+          "Number of queues that are written in parallel; it cannot be changed later"},
+         {"batch_size", number, keep("{}", queue.batch_size), "Maximum number of records in one write"},
+         {"batch_time", duration, keep(R"("{}ms")", queue.batch_time.count()),
+          "Minimum time between two writes of a lane"},
+         {"max_backlog_bytes", bytes, keep(R"("{}MB")", megabytes),
+          "Size of the backlog at which publishers are refused"},
+         {"alarm_after", duration, keep(R"("{}s")", queue.alarm_after.count() / 1000),
+          "Age of the oldest waiting record that raises an alarm"},
+         {"reject_after", duration, keep(R"("{}s")", queue.reject_after.count() / 1000),
+          "How long the backlog is kept while the destination rejects every record"},
+         {"max_dead_letter_bytes", bytes, keep(R"("{}MB")", queue.dead_letter_bytes_max >> 20),
+          "Size of the stored dead letters above which the oldest are dropped"},
+         {"dead_letter_topic",
+          string,
+          {},
+          "Topic for rejected records; empty: $SYS/sinks/<id>/dead_letter"}});
   }
   template <class Number>
   std::string_view keep(std::string_view format, Number value) {
@@ -248,17 +253,22 @@ Result<SinkOptions> queue_options(const ResourceType& type, const Value& config)
       return fail(Errc::invalid_argument, fmt::format("{0}: expected {1}{3} to {2}{3}", bounds.name,
                                                       bounds.min, bounds.max, bounds.unit));
   }
-  if (config["max_backlog_bytes"].integer() < queue_bytes_min)
-    return fail(Errc::invalid_argument, "max_backlog_bytes: expected at least 64KB");
+  for (const std::string_view name : {"max_backlog_bytes", "max_dead_letter_bytes"}) {
+    if (config[name].integer() < queue_bytes_min)
+      return fail(Errc::invalid_argument, fmt::format("{}: expected at least 64KB", name));
+  }
   const std::string_view dead_letters = config["dead_letter_topic"].text();
   if (!dead_letters.empty() && !topic::is_valid_name(dead_letters))
     return fail(Errc::invalid_argument, "dead_letter_topic: expected a topic without wildcards");
-  return SinkOptions{.lanes = static_cast<std::uint16_t>(config["lanes"].integer()),
-                     .batch_size = static_cast<std::size_t>(config["batch_size"].integer()),
-                     .batch_time = Duration(config["batch_time"].integer()),
-                     .backlog_bytes_max = static_cast<std::uint64_t>(config["max_backlog_bytes"].integer()),
-                     .alarm_after = Duration(config["alarm_after"].integer()),
-                     .dead_letter_topic = std::string(dead_letters)};
+  return SinkOptions{
+      .lanes = static_cast<std::uint16_t>(config["lanes"].integer()),
+      .batch_size = static_cast<std::size_t>(config["batch_size"].integer()),
+      .batch_time = Duration(config["batch_time"].integer()),
+      .backlog_bytes_max = static_cast<std::uint64_t>(config["max_backlog_bytes"].integer()),
+      .alarm_after = Duration(config["alarm_after"].integer()),
+      .dead_letter_topic = std::string(dead_letters),
+      .dead_letter_bytes_max = static_cast<std::uint64_t>(config["max_dead_letter_bytes"].integer()),
+      .reject_after = Duration(config["reject_after"].integer())};
 }
 
 }  // namespace meshmq::rule

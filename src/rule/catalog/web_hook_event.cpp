@@ -5,9 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "rule/actions/web_hook.hpp"
 #include "rule/catalog/action_types.hpp"
 #include "rule/catalog/params.hpp"
 #include "rule/sql/events.hpp"
+#include "rule/sql/json.hpp"
 #include "sasl/base64.hpp"
 
 namespace meshmq::rule {
@@ -69,6 +71,12 @@ class WebHookEventFormat final : public RecordFormat {
       : request_(std::move(request)), encoding_(encoding) {}
 
   Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const override {
+    if (input.earlier != nullptr && input.earlier->fields.size() == web_hook_record::field_count) {
+      return parse_json(input.earlier->fields[web_hook_record::body].value_or(""))
+          .and_then([&](const Value& sent) {
+            return request_->render({sent, nullptr, input.id, input.node}, out);
+          });
+    }
     if (input.event == nullptr) return fail(Errc::unsupported, "web_hook_event cannot be a fallback");
     const mqtt::Event& event = *input.event;
     std::string action(event_type(event.kind).name);

@@ -13,6 +13,7 @@
 
 namespace meshmq::rule {
 
+class RecordValues;
 class Republish;
 class Statement;
 
@@ -26,6 +27,9 @@ struct CompiledAction {
   std::string resource{};
   std::uint16_t lanes = 1;
   std::vector<CompiledAction> fallbacks{};
+  /// The rest is set for sinks.
+  std::shared_ptr<const RecordValues> values{};
+  std::string revision{};  ///< identifies this version of the action: see rule::Corrections
 };
 
 struct CompiledRule {

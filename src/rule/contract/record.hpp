@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/time.hpp"
@@ -21,10 +22,41 @@ class RecordWriter {
 
   void add(std::string_view field);
   void add_null();
+  /// The field that was added last, of `size` bytes, is all columns as JSON.
+  void mark_all_columns(std::size_t size) { all_columns_ = {out_.size() - size, size}; }
+
+  std::string_view encoded() const { return out_; }
+  /// A part of encoded(); empty if no field was marked.
+  std::string_view all_columns() const { return encoded().substr(all_columns_.first, all_columns_.second); }
 
  private:
   std::string& out_;
+  std::pair<std::size_t, std::size_t> all_columns_;
 };
+
+/// What a record carries besides its fields. It is stored as the properties of the message, which version 0.2
+/// preserves and ignores. Each part may be empty. The views are borrowed.
+struct RecordNotes {
+  /// Of a record that has been queued again, as a message with another id and time.
+  struct Identity {
+    std::uint64_t id = 0;
+    WallMillis created_at = 0;
+  };
+
+  std::string_view revision{};  ///< CompiledAction::revision
+  std::string_view values{};    ///< what the fields were rendered from
+  std::string_view source{};    ///< the QoS, retain flag and topic of the message that caused it
+  std::optional<std::uint32_t> nanos{};
+  std::optional<Identity> identity{};
+  std::string_view error{};        ///< of a dead letter
+  std::string_view description{};  ///< of a dead letter: BatchResult::Rejection::record
+
+  static RecordNotes of(const mqtt::Message& message);
+  void write(std::string& out) const;
+};
+
+/// Equal for the records of one action.
+std::uint64_t action_key(const mqtt::Message& record);
 
 /// A record is self-contained: it is still delivered after its rule has been changed or deleted. The views
 /// borrow from the message.
@@ -32,6 +64,7 @@ struct Record {
   std::uint64_t id = 0;    ///< the same for every attempt, so that the destination can deduplicate
   std::string_view key{};  ///< the publisher's client id; records with one key are written in order
   WallMillis created_at = 0;
+  std::uint32_t nanos = 0;  ///< below a million; keeps apart the records of one millisecond
   std::string_view rule_id{};
   std::string_view action_id{};
   std::string_view columns{};
@@ -45,8 +78,11 @@ struct Record {
 /// What became of one record of a batch.
 enum class Outcome : std::uint8_t {
   written,
-  retry,     ///< not written, or not known to be; it is offered again after a backoff
-  rejected,  ///< the destination will never accept it; it goes to the fallbacks or the dead-letter topic
+  retry,  ///< not written, or not known to be; it is offered again after a backoff
+  // The rest have a Rejection. They are observations, on which node::LaneTriage decides.
+  rejected,    ///< the destination blames the record
+  failed,      ///< the destination answered with an error that may or may not concern the record
+  unanswered,  ///< the destination was reached, but did not answer
 };
 
 struct BatchResult {
@@ -59,6 +95,7 @@ struct BatchResult {
   std::vector<Outcome> outcomes{};  ///< one for each record; missing ones count as `retry`
   std::vector<Rejection> rejections{};
   std::string error{};  ///< why records must be retried
+  Duration pause{0};    ///< the destination asks not to be written to for this long
 };
 
 }  // namespace meshmq::rule

@@ -38,6 +38,8 @@ struct ActionInput {
   const mqtt::Event* event;  ///< nullptr in a fallback that runs after the sink rejected a record
   std::uint64_t id = 0;      ///< of the record
   std::string_view node{};
+  /// The record that is being rendered again. Only a format that uses_message() then has an event.
+  const Record* earlier = nullptr;
 };
 
 /// A compiled action of a sink. Immutable, and shared by all workers.
@@ -48,6 +50,10 @@ class RecordFormat {
   virtual Result<mqtt::QoS> render(const ActionInput& input, RecordWriter& out) const = 0;
   /// False if render() looks at the event alone. A plain `SELECT *` is then not evaluated.
   virtual bool uses_columns() const { return true; }
+  /// True if it writes a BridgeRecord that depends on the topic, QoS and retain flag of the event's message.
+  virtual bool uses_message() const { return false; }
+  /// The SQL that each record runs, if any.
+  virtual std::string_view statement() const { return {}; }
 };
 using RecordFormatPtr = std::shared_ptr<const RecordFormat>;
 
@@ -68,6 +74,8 @@ struct SinkOptions {
   std::uint64_t backlog_bytes_max = std::uint64_t{4} << 30;  ///< max_backlog_bytes, of all lanes together
   Duration alarm_after = std::chrono::seconds(30);           ///< alarm_after: the age of the oldest record
   std::string dead_letter_topic{};  ///< dead_letter_topic; empty: `$SYS/sinks/<id>/dead_letter`
+  std::uint64_t dead_letter_bytes_max = std::uint64_t{4} << 30;  ///< max_dead_letter_bytes
+  Duration reject_after = std::chrono::minutes(5);               ///< reject_after
 };
 
 struct ResourceType {

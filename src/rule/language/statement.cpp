@@ -154,6 +154,15 @@ bool Statement::reads_births() const {
   return query_->reads_births;
 }
 
+bool Statement::may_select(std::string_view column) const {
+  const auto names = [&](const Field& field) { return field.target.root == column; };
+  const std::vector<Field>& fields = query_->foreach ? query_->do_fields : query_->fields;
+  if (std::ranges::any_of(fields, names) || column == "metadata") return true;
+  if (!fields.empty() && std::ranges::none_of(fields, &Field::all)) return false;
+  return column_named(column) != Column::none ||
+         (query_->foreach && (column == "item" || std::ranges::any_of(query_->fields, names)));
+}
+
 bool Statement::is_foreach() const {
   return query_->foreach;
 }

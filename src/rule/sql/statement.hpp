@@ -44,6 +44,8 @@ class Statement {
   bool is_foreach() const;
   /// Whether it needs Environment::births.
   bool reads_births() const;
+  /// False if no result can have a column of this name.
+  bool may_select(std::string_view column) const;
   const Query& query() const { return *query_; }
 
  private:

@@ -75,8 +75,9 @@ class ProcessHost final : public admin::Host {
   void offload_response(std::function<void()> work, std::function<void()> done) override {
     management_->responses().run(std::move(work), std::move(done));
   }
-  void test_resource(const rule::Resource& resource, std::function<void(Result<void>)> done) override {
-    sinks_->test(resource, std::move(done));
+  void test_resource(const rule::Resource& resource, const std::string& statement,
+                     std::function<void(Result<void>)> done) override {
+    sinks_->test(resource, statement, std::move(done));
   }
   admin::RuntimeInfo runtime() const override;
   admin::SystemLoad system_load() const override { return read_system_load(); }

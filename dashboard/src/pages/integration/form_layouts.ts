@@ -9,9 +9,10 @@ const LOGIN = ["username", "password", "ssl"];
 /** By type. Required parameters are always shown. */
 const MAIN: Record<string, string[]> = {
   web_hook: ["headers"],
-  bridge_mqtt: [...LOGIN, "clientid", "subscriptions"],
+  bridge_mqtt: [...LOGIN, "forwards", "subscriptions"],
   backend_pgsql: LOGIN,
   backend_mysql: LOGIN,
+  backend_mongo: [...LOGIN, "replica_set"],
   backend_redis: [...LOGIN, "redis_type", "database"],
   bridge_kafka: [...LOGIN, "sasl_mechanism"],
   influxdb: ["bucket", "org", "token"],
@@ -41,6 +42,8 @@ const BACKLOG = [
   "batch_time",
   "max_backlog_bytes",
   "alarm_after",
+  "reject_after",
+  "max_dead_letter_bytes",
   "dead_letter_topic",
 ];
 

@@ -6,6 +6,7 @@ import { path, post, put } from "../../api";
 import { useServerText, useText } from "../../i18n";
 import { ActButton, Card, ErrorNote, Loading, Note, Page, useAct } from "../../parts/basics";
 import { Inputs, ParamFields, typedParams } from "../../parts/params";
+import { tellFailed } from "../../parts/told";
 import { useViewer } from "../../session";
 import type { ActionType, Params, Rule, RuleAction, RuleEvent } from "../../types";
 import { KEYS, NEW, useFixedList, useResources, useStored } from "./common";
@@ -139,7 +140,14 @@ function RuleForm({
   const save = useMutation({
     mutationFn: async () => {
       const body = { ...rule, actions: actions.map(request) };
-      await attempt(() => (stored ? put(path("rules", stored.id), body) : post("rules", body)));
+      await attempt(async () => {
+        type Saved = { warnings?: string[] };
+        const saved = await (stored
+          ? put<Saved>(path("rules", stored.id), body)
+          : post<Saved>("rules", body));
+        for (const warning of saved.data.warnings ?? [])
+          tellFailed(t("rules.savedWithWarning"), warning, t("common.close"));
+      });
       navigate("/rules");
     },
     networkMode: "always",

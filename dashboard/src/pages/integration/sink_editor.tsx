@@ -14,12 +14,14 @@ import { DataTable } from "../../parts/table";
 import { useViewer } from "../../session";
 import type { Resource, ResourceType, SinkNode } from "../../types";
 import { KEYS, NEW, useFixedList, useStored } from "./common";
+import { DeadLetters } from "./dead_letters";
 import { groupParams, presets, usesUnverifiedTls } from "./form_layouts";
 import { counterColumn, useFigureColumns, useSinks } from "./sinks";
 
 function SinkNodes({ id }: { id: string }) {
   const t = useText();
   const sinks = useSinks();
+  const viewer = useViewer();
   const figures = useFigureColumns();
   const sink = sinks.data?.data.find((one) => one.id === id);
   return (
@@ -48,6 +50,7 @@ function SinkNodes({ id }: { id: string }) {
           ))}
         </div>
       )}
+      {!viewer && !!sink?.dead_letters && <DeadLetters sink={id} total={sink.dead_letters} />}
     </>
   );
 }

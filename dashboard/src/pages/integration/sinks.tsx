@@ -57,6 +57,12 @@ export function useFigureColumns(): Column<SinkFigures>[] {
     },
     ...(["written", "rejected"] as const).map((name) => counterColumn(t(`sinks.${name}`), name)),
     {
+      title: t("sinks.deadLetters"),
+      kind: "num",
+      sort: (row) => row.dead_letters ?? 0,
+      cell: (row) => (row.dead_letters ? <Tag tone="warn">{count(row.dead_letters)}</Tag> : count(0)),
+    },
+    {
       title: t("sinks.lastError"),
       kind: "wrap",
       cell: (row) => (

@@ -1,0 +1,142 @@
+#pragma once
+// Decides whether a failure is a record's or the destination's, by comparing it with what became of other
+// records: docs/adr/0029-sink-failures.md.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "base/time.hpp"
+#include "node/contract/sink_port.hpp"
+#include "node/integration/messages.hpp"
+
+namespace meshmq::node {
+
+/// What the lanes of one sink on a node know together. Stamps are values of `clock`.
+struct SinkEvidence {
+  /// More failures in a row than this are taken for a fault of the destination.
+  static constexpr std::size_t streak_max = 10;
+
+  rule::SinkOptions options{};
+  /// Whether no correction can reach the record any more.
+  std::function<bool(const mqtt::Message&)> is_orphan{};
+
+  std::uint64_t clock = 0;
+  std::uint64_t success = 0;                   ///< the stamp of the last written record
+  std::uint64_t success_began = 0;             ///< when the latest write began that had one
+  std::size_t streak = 0;                      ///< records that have begun to fail since
+  std::uint64_t general_failure = 0;           ///< when the streak was last too long
+  std::optional<TimePoint> rejecting_since{};  ///< within such a streak
+  /// Actions that have had a failing record set aside. Until this time their failures count as rejections.
+  std::map<std::uint64_t, TimePoint> faulty_actions{};
+};
+
+/// The records that one lane has lent to its sink, and which of them to write next. Thread rule: one owner.
+class LaneTriage {
+ public:
+  static constexpr Duration backoff_min{100};
+  /// Delivery resumes this soon after the destination is back.
+  static constexpr Duration backoff_max{1000};
+  /// How long a record may fail while others succeed, and before a later one of its client is tried.
+  static constexpr Duration patience{5000};
+  /// How long a rejection waits for records to compare it with.
+  static constexpr Duration rejection_wait{1000};
+  /// How far it looks beyond a failing record.
+  static constexpr std::size_t records_max = 5000;
+  static constexpr std::size_t bytes_max = std::size_t{8} << 20;
+  static constexpr std::size_t batch_bytes_max = std::size_t{2} << 20;
+
+  struct Settled {
+    std::vector<mqtt::MessagePtr> written{};
+    std::vector<mqtt::MessagePtr> dropped{};  ///< of QoS 0
+    std::vector<SetAside> set_aside{};
+    std::size_t retried = 0;
+  };
+
+  /// `evidence` must outlive it.
+  explicit LaneTriage(SinkEvidence& evidence) : evidence_(evidence) {}
+
+  void add(std::vector<mqtt::MessagePtr> records);
+  /// The write that is due, if any. Its result must be passed to settle() before there is another.
+  std::optional<SinkWrite> next(TimePoint now);
+  void settle(rule::BatchResult result, TimePoint now);
+  /// The records that have left since the last call.
+  Settled take_settled() { return std::exchange(settled_, {}); }
+  /// Ends the backoff.
+  void retry_now() { resume_at_ = retry_at_ = {}; }
+  /// The destination has been replaced, so earlier failures mean nothing.
+  void start_over();
+
+  bool is_writing() const { return !writing_.empty(); }
+  bool is_empty() const { return entries_.empty(); }
+  /// Writes fail, and no success shows that single records are the cause.
+  bool is_failing() const;
+  bool wants_more() const;
+
+ private:
+  enum class Step : std::uint8_t {
+    in_order,  ///< write the front of the lane
+    retry,     ///< write the oldest failing record alone, after the backoff
+    probe,     ///< write one other record, to have a comparison
+    bypass,    ///< write the records of the clients that have no failing one
+  };
+  struct Failure {
+    rule::Outcome outcome = rule::Outcome::failed;
+    rule::BatchResult::Rejection why{};
+    /// Rejected once, and set aside without another attempt unless everything turns out to fail.
+    bool parked = false;
+    std::uint64_t first = 0;  ///< stamps
+    std::uint64_t last = 0;
+    TimePoint since{};
+    std::optional<TimePoint> others_succeed_since{};
+  };
+  struct Entry {
+    mqtt::MessagePtr record{};  ///< null: it has left
+    std::unique_ptr<Failure> failure{};
+
+    bool is_parked() const { return failure && failure->parked; }
+    bool is_suspect() const { return failure && !failure->parked; }
+  };
+
+  void review(TimePoint now);
+  void choose(TimePoint now);
+  void choose_batch(const std::function<bool(const Entry&)>& fits);
+  void choose_bypass();
+  void choose_probe(std::size_t oldest, TimePoint now);
+  bool may_overtake(const Entry& oldest, TimePoint now) const;
+
+  void note_success(Entry& entry);
+  void note_failure(Entry& entry, rule::Outcome outcome, rule::BatchResult::Rejection why, TimePoint now);
+  bool is_proven_bad(const Entry& entry, TimePoint now) const;
+  bool has_waited_enough(const Entry& entry, TimePoint now) const;
+  bool counts_as_rejected(const Entry& entry) const;
+  void set_aside(Entry& entry, TimePoint now);
+  void plan(TimePoint now);
+
+  SinkEvidence& evidence_;
+  std::vector<Entry> entries_;  ///< in the order of the lane
+  Settled settled_;
+
+  Step step_ = Step::in_order;
+  std::vector<std::size_t> writing_;  ///< indexes of entries_
+  /// When the write began: the clock, SinkEvidence::success, and whether the streak was empty.
+  std::uint64_t began_ = 0;
+  std::uint64_t success_before_ = 0;
+  bool healthy_before_ = false;
+  std::uint64_t last_retry_ = 0;  ///< a stamp
+
+  Duration backoff_{0};
+  bool interrupted_ = false;  ///< the last write ended without an answer about some record
+  TimePoint resume_at_{};     ///< after that
+  TimePoint retry_at_{};
+  TimePoint overtake_at_{};
+  /// How many candidates the next probe skips: of other clients, and behind a record of the same client.
+  std::size_t probe_skips_[2] = {};
+};
+
+}  // namespace meshmq::node
