@@ -28,7 +28,8 @@ class MosquittoTest : public testing::Test {
     EXPECT_EQ(load(merge(layers), {}).errors, Lines()) << got.text;
     std::map<std::string, std::string> result;
     for (const Setting& setting : layers.file.settings) result[setting.key] = setting.value;
-    for (const char* key : {"mqtt.max_packet_size", "retainer.max_payload_size", "mqtt.check_property_text"})
+    for (const char* key : {"mqtt.max_packet_size", "retainer.max_payload_size", "mqtt.check_property_text",
+                            "broker.sys_interval", "broker.sys_heartbeat", "broker.sys_mosquitto_topics"})
       result.erase(key);
     for (const char* zone : {"external", "external2", "external3"}) {
       for (const char* key : {"mqueue_store_qos0", "session_expiry_interval", "retry_interval"})
@@ -78,6 +79,13 @@ TEST_F(MosquittoTest, WithoutListenerThisMachineIsServed) {
   files["m.conf"] = "listener 1883 localhost\n";
   const Translation named = translate_mosquitto("m.conf", read, {.ipv6 = true, .localhost_ipv6 = false});
   EXPECT_EQ(named.text.find("[::1]"), std::string::npos) << "where localhost has one address, that is served";
+}
+
+TEST_F(MosquittoTest, SysTopicsAreOnUnlessTheirIntervalIsZero) {
+  for (const char* line : {"broker.sys_mosquitto_topics = on\n", "broker.sys_interval = 10s\n"}) {
+    EXPECT_NE(translate("listener 1883\n").text.find(line), std::string::npos) << line;
+    EXPECT_EQ(translate("listener 1883\nsys_interval 0\n").text.find(line), std::string::npos) << line;
+  }
 }
 
 TEST_F(MosquittoTest, TheListenerOfPortHasWhatStandsBeforeOthers) {
