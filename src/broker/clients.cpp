@@ -38,7 +38,7 @@ ClientInfo describe(const World& world, const Session& session) {
                   .inflight_max = session.inflight.window(),
                   .awaiting_rel_max = zone.awaiting_rel_max,
                   .queued = session.queue ? session.queue->size() : 0,
-                  .queue_max = zone.queue_messages_max,
+                  .queue_max = session.journal && zone.keeps_surplus() ? 0 : zone.queue_messages_max,
                   .traffic = session.traffic};
   if (session.online) info.socket = world.output.traffic(session.conn);
   info.durable = session.journal != nullptr;

@@ -28,6 +28,14 @@ std::vector<std::string> differing_keys(const SettingHashes& ours, const Setting
   return keys;
 }
 
+/// Version 0.2 reports no defaults, so the same file would differ during an upgrade.
+SettingHashes comparable_with(const std::string& node, const cluster::Cluster& cluster,
+                              SettingHashes settings) {
+  if (!cluster.has_feature(node, cluster::wire::feature_identity))
+    std::erase_if(settings, [](const auto& item) { return item.second == Profiles::explicit_default; });
+  return settings;
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------- exchange
@@ -48,8 +56,9 @@ void Profiles::send(const std::string& node) {
     w.u64(mask.id);
     w.u64(directory_.key_seed() ^ mask.bits);
   }
-  w.varint(settings_->size());
-  for (const auto& [key, hash] : *settings_) {
+  const SettingHashes settings = comparable_with(node, cluster_, *settings_);
+  w.varint(settings.size());
+  for (const auto& [key, hash] : settings) {
     w.bytes16(key);
     w.u64(hash);
   }
@@ -112,7 +121,8 @@ Profiles::Drift Profiles::drift() const {
   Drift result;
   if (!settings_) return result;
   for (const auto& [node, profile] : peers_) {
-    if (auto keys = differing_keys(*settings_, profile.settings); !keys.empty())
+    if (auto keys = differing_keys(comparable_with(node, cluster_, *settings_), profile.settings);
+        !keys.empty())
       result[node] = std::move(keys);
   }
   return result;

@@ -34,6 +34,8 @@ class Profiles final : public ControlPart {
   static constexpr Duration drift_settle = std::chrono::seconds(3);
   static constexpr Duration check_interval = std::chrono::seconds(1);
   static constexpr std::uint64_t any_value = 0;
+  /// For a key that has another effect if it is set to its default than if it is not set.
+  static constexpr std::uint64_t explicit_default = 2;
 
   Profiles(const Config& config, cluster::Cluster& cluster, SessionDirectory& directory, Alarms& alarms)
       : config_(config), cluster_(cluster), directory_(directory), alarms_(alarms) {}

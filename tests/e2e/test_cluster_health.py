@@ -46,6 +46,14 @@ class Absences(SceneTest):
 
 
 class Drift(SceneTest):
+    def test_an_explicit_queue_length_differs_from_the_default(self):
+        key = "zone.external.max_mqueue_len"
+        first, second = self.scene.node(settings={key: "1000"}).start(), self.scene.node().start()
+        second.ctl("cluster", "join", first.name)
+        eventually(lambda: key in second.ctl("cluster", "verify", code=None).out, "the drift")
+        second.ctl("conf", "set", f"{key}=1000")
+        eventually(lambda: key not in second.ctl("cluster", "verify", code=None).out, "the end of the drift")
+
     def test_settings_and_acl_files_that_differ_are_reported(self):
         rules = [self.scene.directory / name for name in ("a.conf", "b.conf")]
         rules[0].write_text("{allow, all}.\n")

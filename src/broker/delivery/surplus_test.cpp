@@ -24,6 +24,7 @@ TEST_F(QueueSurplus, HoldsAcknowledgedMessagesButNoQos0) {
   publish(1200);
   publish(50, 0);
   EXPECT_EQ(queued("a"), 1200U);
+  EXPECT_EQ(h->broker.clients().list("a").at(0).queue_max, 0U);
   EXPECT_EQ(h->metrics().messages_evicted_acknowledged, 0U);
   EXPECT_EQ(h->broker.take_surplus_growth(), 200U);
 }
@@ -35,6 +36,7 @@ TEST_F(QueueSurplus, NeedsADurableSessionAndAnUnsetLength) {
     reader("a").vanishes();
     publish(1010);
     EXPECT_EQ(queued("a"), 1000U);
+    EXPECT_EQ(h->broker.clients().list("a").at(0).queue_max, 1000U);
   }
 }
 

@@ -45,6 +45,8 @@ inline constexpr std::uint64_t feature_rules = 128;
 inline constexpr std::uint64_t feature_queues = 262144;
 /// ACL lists, and bans by regular expression or network.
 inline constexpr std::uint64_t feature_acl_lists = 256;
+/// The frame Cleared, and settings whose default differs from the same value set explicitly.
+inline constexpr std::uint64_t feature_identity = 1048576;
 /// Takes over the hints of a node that stops or leaves.
 inline constexpr std::uint64_t feature_handover = 4096;
 /// Wills and delayed messages may carry the attributes of their client.
@@ -52,7 +54,7 @@ inline constexpr std::uint64_t feature_client_attributes = 1U << 23;
 inline constexpr std::uint64_t features = feature_client_attributes | feature_handover | feature_acl_lists |
                                           feature_rules | feature_profile | feature_backlog |
                                           feature_attributes | feature_heard | feature_kept | feature_copies |
-                                          feature_resume | feature_queues;
+                                          feature_resume | feature_queues | feature_identity;
 
 /// The first frame from each side.
 struct Hello {

@@ -105,7 +105,11 @@ node::SettingHashes setting_hashes(const config::Merged& merged, std::string_vie
     const config::Key* row = is_cluster_wide(key) ? config::find_key(key) : nullptr;
     if (row == nullptr) continue;
     const std::string value = canonical_value(*row, setting.value);
-    if (value != canonical_value(*row, row->fallback)) hashes[key] = one_way_hash(value);
+    if (value != canonical_value(*row, row->fallback)) {
+      hashes[key] = one_way_hash(value);
+    } else if (config::matches("zone.*.max_mqueue_len", key)) {
+      hashes[key] = node::Profiles::explicit_default;
+    }
   }
   const std::vector<std::string> patterns = split_list(ignore);
   for (auto& [key, hash] : hashes) {
