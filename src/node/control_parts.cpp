@@ -68,7 +68,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     report.config_drift = profiles.describe_drift();
     copies.verify(operation, report, at);
   };
-  messages.is_refuted = std::bind_front(&Wills::refutes, &wills);
+  messages.undo_refuted(wills);
   opening.on_ready = [this] { journal.resume_qos2_records(); };
   integration.connect(wills.presence());
   clean_stop.is_needed = [this] { return copies.wind_up(); };

@@ -1,9 +1,11 @@
 #include "node/retained_and_delayed.hpp"
 
+#include <functional>
 #include <string>
 
 #include "node/cluster_status.hpp"
 #include "node/tables/deferred_message.hpp"
+#include "node/wills/wills.hpp"
 
 namespace meshmq::node {
 
@@ -43,9 +45,17 @@ RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports
       retaining_(store) {
   tables.add(SharedTable::retained, retained_);
   tables.add(SharedTable::delayed, delayed_.rows());
-  retained_.on_will = [this](const mqtt::MessagePtr& will, const mqtt::MessagePtr& previous,
-                             cluster::RowStamp of_previous) {
-    if (!is_refuted || !is_refuted(*will, previous.get(), of_previous)) return;
+}
+
+void RetainedAndDelayed::undo_refuted(Wills& wills) {
+  retained_.on_clearing_will = std::bind_front(&Wills::cleared, &wills);
+  retained_.on_deletion = std::bind_front(&Wills::deleted, &wills);
+  wills.on_wrongly_deleted = [this](const mqtt::MessagePtr& previous) {
+    refuted_[std::string(previous->topic())] = {{}, previous};
+  };
+  retained_.on_will = [this, &wills](const mqtt::MessagePtr& will, const mqtt::MessagePtr& previous,
+                                     cluster::RowStamp of_previous) {
+    if (!wills.refutes(*will, previous.get(), of_previous)) return;
     RefutedWill& refuted = refuted_[std::string(will->topic())];
     // Several nodes may have published the same will.
     if (refuted.will.get() != previous.get()) refuted.previous = previous;
@@ -107,7 +117,8 @@ void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
 void RetainedAndDelayed::write_rows(Now now) {
   for (const auto& [topic, refuted] : refuted_) {
     if (retained_.find(topic).get() != refuted.will.get()) continue;
-    log_.info("Undoing the retained will of client '{}' on '{}'", refuted.will->publisher(), topic);
+    log_.info("Undoing the retained will of client '{}' on '{}'",
+              (refuted.will ? refuted.will : refuted.previous)->publisher(), topic);
     retainer_.retain(
         refuted.previous ? refuted.previous : mqtt::Message::make({.topic = topic, .retain = true}), now);
   }

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -27,6 +26,8 @@
 
 namespace meshmq::node {
 
+class Wills;
+
 /// Workers submit the messages. A publisher is acknowledged when its delayed message is on the disk and on
 /// all peers, or its retained message is on the disk. Thread rule: one owner.
 class RetainedAndDelayed final : public ControlPart {
@@ -36,9 +37,8 @@ class RetainedAndDelayed final : public ControlPart {
                      SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
                      const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
 
-  /// See Wills::refutes(). Such a will is replaced again with the message that was retained before it.
-  std::function<bool(const mqtt::Message& will, const mqtt::Message* previous, cluster::RowStamp of_previous)>
-      is_refuted;
+  /// A retained will that Wills refutes is replaced again with the message that was retained before it.
+  void undo_refuted(Wills& wills);
 
   void handle(const DelayRequest& m, Now now);
   void handle(const RetainRequest& m, Now now);
@@ -71,7 +71,7 @@ class RetainedAndDelayed final : public ControlPart {
     TimePoint deadline{};
   };
   struct RefutedWill {
-    mqtt::MessagePtr will;
+    mqtt::MessagePtr will;  ///< null: it has deleted the topic
     mqtt::MessagePtr previous;
   };
 

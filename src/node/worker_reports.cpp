@@ -83,11 +83,9 @@ void WorkerReports::count(QueryReply& reply) {
   const Histogram* turns = worker_.ports.turn_times();
   reply.stats = worker_.broker.clients().stats();
   reply.metrics = worker_.broker.metrics();
-  reply.metrics.messages_dropped += routing_.dropped();
-  reply.metrics.messages_dropped_no_subscribers += routing_.dropped();
+  routing_.count_discards(reply.metrics);
   reply.metrics.messages_forward = links.counters().sent;
   reply.metrics.messages_forward_received = links.counters().received;
-  reply.metrics.messages_forward_dropped = links.counters().dropped;
   reply.times = std::make_shared<const WorkerTimes>(WorkerTimes{worker_.broker.observation().delivery,
                                                                 links.acknowledgement_times(),
                                                                 turns == nullptr ? Histogram() : *turns});

@@ -259,7 +259,7 @@ void WorkerRouting::distribute(const Envelope& envelope) {
   });
   if (own) shared ? deliver_own(envelope_for(*own, envelope.message, shared)) : deliver_own(envelope);
   // The subscriber has unsubscribed, or has left this node since the hint for it was stored.
-  if (envelope.ordinary() && match_.slots.empty()) ++unclaimed_;
+  if (envelope.ordinary() && match_.slots.empty()) discards_.add(broker::Discard::subscriber_gone);
 }
 
 /// The backpressure signal is for a client of this node.
@@ -310,6 +310,12 @@ void WorkerRouting::tick() {
   waits_.tick(now_);
   watch_slow_links();
   resume_if_uncongested();
+}
+
+void WorkerRouting::count_discards(broker::Metrics& metrics) const {
+  for (const auto* counts : {&discards_, &links_.discards(), &handoff_.discards(), &shared_.discards()})
+    broker::count_discards(metrics, *counts);
+  broker::count_discard(metrics, broker::Discard::refuted_will, refuted_wills_.dropped());
 }
 
 // ---------------------------------------------------------------- messages queued for offline members
@@ -410,7 +416,11 @@ void WorkerRouting::handle(const PublishRequest& m, Now now) {
   const auto done = [this, token = m.token](broker::PublishRefusal refusal) {
     if (token != 0) worker_.ports.to_control(PublishDone{token, refusal});
   };
+  // A delayed message that waits for room must be buffered while its subscribers still have routes.
+  const bool last_chance = m.origin == broker::Origin::delayed && links_.autoclean_is_near(now);
+  if (last_chance) publishing.set_hints_near_limit(false);
   publishing.submit(m.message->parts(), m.origin, done, now);
+  if (last_chance) watch_hint_limit();
 }
 
 void WorkerRouting::handle(const EnableWorkerAcks& m, Now) {

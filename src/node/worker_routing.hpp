@@ -85,10 +85,8 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
 
   ForwardLinks& links() { return links_; }
   WorkerQueues& queues() { return queues_; }
-  /// Messages whose subscriber was no longer here when they arrived, and refuted wills.
-  std::uint64_t dropped() const {
-    return shared_.dropped() + handoff_.dropped() + unclaimed_ + refuted_wills_.dropped();
-  }
+  /// Adds what routing and forwarding have discarded.
+  void count_discards(broker::Metrics& metrics) const;
 
  private:
   /// One destination of a message.
@@ -100,6 +98,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   // --- EnvelopePort
   bool send(Slot slot, Envelope envelope, Token token) override;
   bool usable(Slot slot) const override;
+  bool lags(Slot slot) const override { return links_.lags(slot); }
 
   /// Calls visit(Destination) for each destination of match_ and, if wanted, of shared_.
   template <class Visit>
@@ -166,7 +165,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   std::vector<std::string> slow_nodes_;  ///< as last reported
   RefutedWills refuted_wills_{worker_.config.net_ticktime};
   FlushBarrierCount flush_barriers_;
-  std::uint64_t unclaimed_ = 0;     ///< forwarded here without a subscriber
+  broker::DiscardCounts discards_;
   bool complete_ = true;            ///< all other nodes are reachable
   bool mailbox_congested_ = false;  ///< a worker of this node has a full mailbox
 };

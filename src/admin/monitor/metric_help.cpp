@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <span>
+#include "broker/contract/discards.hpp"
 
 namespace meshmq::admin {
 
@@ -157,11 +158,21 @@ std::string family_help(std::string_view name) {
   return fmt::format("{} {}", member, packet);
 }
 
+std::string discard_help(std::string_view name) {
+  for (std::size_t i = 0; i < broker::discard_reasons; ++i) {
+    const auto why = static_cast<broker::Discard>(i);
+    if (broker::counter_name(why) == name)
+      return fmt::format("A message was discarded: {}", broker::explanation(why));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string counter_help(std::string_view name) {
   std::string text(help_in(counter_texts, name));
   if (name.starts_with("webhook.")) text = "Events of this kind that were queued for the webhook";
+  if (text.empty()) text = discard_help(name);
   if (text.empty()) text = family_help(name);
   return text.empty() ? std::string(name) : text + "; counted since the node started";
 }

@@ -145,6 +145,14 @@ Counters metrics_of(const std::vector<node::QueryReply>& replies) {
     for (const node::QueryReply& reply : replies) sum += reply.metrics.*named.field;
     counters.emplace_back(named.name, sum);
   }
+  for (std::size_t i = 0; i < broker::discard_reasons; ++i) {
+    const auto why = static_cast<broker::Discard>(i);
+    std::uint64_t sum = 0;
+    for (const node::QueryReply& reply : replies) sum += reply.metrics.discards.of(why);
+    const std::string_view name = broker::counter_name(why);
+    const auto follows = [name](const auto& counter) { return counter.first > name; };
+    counters.emplace(std::ranges::find_if(counters, follows), name, sum);
+  }
   return counters;
 }
 

@@ -204,8 +204,7 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
   if (world_.observation.events.wants(mqtt::EventKind::message_publish) && !entry.seen_by_rules) [[unlikely]]
     apply_rules(*message, entry, token, result, now);
   if (!result.matched) {
-    ++metrics.messages_dropped;
-    ++metrics.messages_dropped_no_subscribers;
+    count_discard(metrics, Discard::no_subscribers);
     if (world_.observation.watching()) note_dropped(*message, entry);
   }
   return result;

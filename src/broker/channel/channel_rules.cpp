@@ -78,6 +78,7 @@ RouteResult Publishing::republish(const mqtt::MessagePtr& message, PublishToken 
   if (!checks_.take_delay(target, now)) {
     world_.log.warning("message of '{}' dropped: '{}' is not a valid delayed topic", message->publisher(),
                        message->topic());
+    count_discard(world_.metrics, Discard::invalid_topic);
     return {};
   }
   if (!target.due) return enter(message, {}, token, {.seen_by_rules = true}, now);

@@ -9,19 +9,19 @@
 
 namespace meshmq::broker {
 
-namespace {
-
-void identify_submitted(mqtt::MessageParts& parts, Origin origin, std::uint64_t id) {
-  if (origin == Origin::will && parts.will == mqtt::WillKind::presumed) {
+/// In a cluster, a will's id names the process that had its connection: see RunningProcesses.
+void Publishing::identify(mqtt::MessageParts& parts, Origin origin) {
+  const std::uint64_t id = world_.next_message_id();
+  if (parts.will == mqtt::WillKind::presumed && (origin == Origin::will || origin == Origin::delayed)) {
     parts.id = (parts.id & process_tag_mask) | (id & ~process_tag_mask);
     return;
   }
-  parts.id = id;
-  parts.sequenced = true;
+  const std::uint64_t process = world_.delivery.running().self;
   parts.will = origin == Origin::will ? mqtt::WillKind::observed : mqtt::WillKind::none;
+  parts.sequenced = origin != Origin::will || process == 0;
+  parts.id =
+      parts.sequenced ? id : process | (++wills_published_ * world_.config.worker_count + world_.self.value);
 }
-
-}  // namespace
 
 void Publishing::submit(mqtt::MessageParts parts, Origin origin, Completion done, Now now) {
   if (hooking_ == nullptr || !hooking_->holds(parts, origin, done, now))
@@ -36,6 +36,7 @@ void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion 
   if (!checks_.take_delay(target, now)) {
     world_.log.info("message of client '{}' dropped: '{}' is not a valid delayed topic", parts.publisher,
                     parts.topic);
+    if (!has_caller(origin)) discard(Discard::invalid_topic);
     return done(PublishRefusal::invalid_delay);
   }
   const bool acknowledged = parts.qos != mqtt::QoS::at_most_once;
@@ -49,12 +50,16 @@ void Publishing::submit_now(mqtt::MessageParts parts, Origin origin, Completion 
   parts.topic = target.topic;
   // Also a delayed message that a crash publishes again gets a new id. Under its old one a node would take it
   // for a duplicate, although a session that has moved there since may lack it.
-  identify_submitted(parts, origin, world_.next_message_id());
+  identify(parts, origin);
   if (kept.id != 0) {
     parts.id = kept.id;
     parts.sequenced = kept.sequenced;
   }
   const mqtt::MessagePtr message = mqtt::Message::make(parts);
+  if (origin == Origin::delayed && world_.delivery.running().refute(*message)) {
+    discard(Discard::refuted_will);
+    return done(PublishRefusal::none);
+  }
   const PublishToken token = acknowledged ? tokens_.next() : PublishToken();
   const Session* publisher = origin == Origin::will ? world_.sessions.find(parts.publisher) : nullptr;
   if (enter(message, target.due, token, {.publisher = publisher, .attributes = &attributes, .former = former},

@@ -174,7 +174,7 @@ Publishing::KeptId Hooking::kept_id(const mqtt::Message& message) {
 void Hooking::note_stopped(const HookAnswer& answer) {
   const mqtt::Message& message = *answer.message;
   const bool dropped = answer.action == HookAnswer::Action::drop;
-  if (dropped) ++world_.metrics.messages_dropped;
+  if (dropped) count_discard(world_.metrics, Discard::hook);
   world_.observation.tracing.write(LogLevel::info, {message.publisher(), {}, message.topic()},
                                    "PUBLISH {} by ExHook: {}", dropped ? "dropped" : "refused", answer.why);
 }

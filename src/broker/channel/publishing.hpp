@@ -80,6 +80,8 @@ class Publishing {
   void resume_publishers(std::uint32_t bottleneck = 0);
   /// [MQTT-3.3.4-7] How many publishes a client may have outstanding without PUBACK or PUBCOMP.
   static std::uint16_t receive_maximum(const Config& config);
+  /// For a message that its caller gives up instead of submitting it.
+  void discard(Discard why) { count_discard(world_.metrics, why); }
 
   // --- for Hooking
   struct KeptId {
@@ -143,6 +145,7 @@ class Publishing {
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
   /// For traces and topic metrics.
   void note_received(const Session& session, const mqtt::Message& message, const mqtt::Publish& packet);
+  void identify(mqtt::MessageParts& parts, Origin origin);
   void note_dropped(const mqtt::Message& message, const Entry& entry);
   /// Refuses through the acknowledgement, if the QoS has one.
   void refuse(Channel& channel, const mqtt::Publish& packet, mqtt::ReasonCode reason);
@@ -217,6 +220,7 @@ class Publishing {
   AckTokens tokens_;
   std::unique_ptr<topic::TopicTable<PublishRefusal>> full_queues_;
   bool hints_near_limit_ = false;
+  std::uint32_t wills_published_ = 0;
   std::unordered_map<PublishToken, Submitted> submitted_;
   RuleOutputs outputs_;                                               ///< scratch
   std::map<std::string, std::vector<HeldRecord>, std::less<>> held_;  ///< by lane

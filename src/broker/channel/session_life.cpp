@@ -32,6 +32,14 @@ std::vector<Outgoing> take_unacknowledged(Session& session) {
   return left;
 }
 
+/// What take_unacknowledged() has left.
+std::size_t count_undelivered(Session& session) {
+  std::size_t count = session.queue ? session.queue->size() : 0;
+  for (const InflightEntry* entry : session.inflight.in_order())
+    count += entry->state != InflightState::awaiting_pubcomp && entry->outgoing.message ? 1 : 0;
+  return count;
+}
+
 /// Calls visit(filter, options), also for shared subscriptions.
 template <class Visit>
 void for_each_subscription(const Session& session, Visit&& visit) {
@@ -166,6 +174,9 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   if (how == SessionEnd::terminated && world_.observation.watching())
     world_.observation.events.raise(session, {.kind = mqtt::EventKind::session_terminated,
                                               .reason = session.expiry_s == 0 ? "normal" : "expired"});
+  // The paged-out messages of a group member may still go to other members.
+  const std::size_t paged =
+      session.queue && !session.shared ? session.queue->size() - session.queue->resident_size() : 0;
   world_.journal.abandon_paged(session, 0);
   close_journal(session);
   const bool done = unsubscribe_some(session);
@@ -173,6 +184,8 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   if (!done) session.moving = Moving::ending;
   leave_groups(session);
   give_back(take_unacknowledged(session));
+  if (how != SessionEnd::failed_over)
+    count_discard(world_.metrics, Discard::session_ended, paged + count_undelivered(session));
   publish_will(session, now);
   if (done && !session.has_waiting()) {
     world_.sessions.destroy(session);
@@ -276,6 +289,13 @@ void SessionLife::drop_will(Session& session) {
   session.will.reset();
   world_.journal.change_head(session);
   world_.node.wills.drop(session.client_id);
+}
+
+void SessionLife::drop_replaced_will(std::string_view client_id) {
+  Session* session = world_.sessions.find(client_id);
+  if (session == nullptr || !session->will) return;
+  count_discard(world_.metrics, Discard::refuted_will);
+  drop_will(*session);
 }
 
 void SessionLife::publish_will(Session& session, Now now) {

@@ -20,8 +20,9 @@ enum class WillAction : std::uint8_t {
 
 /// Named as in the metrics.
 enum class SessionEnd : std::uint8_t {
-  terminated,  ///< it expired
-  discarded,   ///< a new connection with the same client id requested a clean start
+  terminated,   ///< it expired
+  discarded,    ///< a new connection with the same client id requested a clean start
+  failed_over,  ///< its replica has taken its place, with its messages
 };
 
 /// Attaches sessions to channels, detaches them, and tracks the deadlines of detached ones. Thread rule: one
@@ -53,6 +54,8 @@ class SessionLife {
   void leave_will(const Session& session);
   /// [MQTT-3.1.2-10], [MQTT-3.1.3-9]
   void drop_will(Session& session);
+  /// The client has connected to another node, with a new will, while this one was unreachable.
+  void drop_replaced_will(std::string_view client_id);
   /// Call before the session moves to a place that would treat the will as its own.
   void drop_delegated_will(Session& session) {
     if (session.will && session.will->owner == WillOwner::peers) drop_will(session);

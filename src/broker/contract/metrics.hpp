@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include "broker/contract/discards.hpp"
+
 namespace meshmq::broker {
 
 /// Plain integers: one worker writes them, others get copies by mailbox.
@@ -105,6 +107,8 @@ struct Metrics {
   std::uint64_t quota_overall_messages_routing = 0;
   std::uint64_t rate_limit_conn_bytes_in = 0;
   std::uint64_t rate_limit_conn_messages_in = 0;
+  /// Only count_discard() writes these, and the counters of dropped messages and deliveries.
+  DiscardCounts discards;
 };
 
 }  // namespace meshmq::broker

@@ -30,7 +30,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
   PublishFrames::Slot& slot =
       session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
   if (slot.size > session.packet_bytes_max) {
-    drop(session, *message, Drop::too_large);
+    drop(session, *message, Discard::too_large);
     return false;
   }
   send(session, slot.frame, put_in_flight(session, grant.copy_of(message, ids), now));
@@ -50,7 +50,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
       return true;
     }
     if (keep_last_value(session, grant.copy_of(message, ids))) return true;
-    drop(session, *message, Drop::qos0);
+    drop(session, *message, session.online ? Discard::slow_client : Discard::qos0);
     return false;
   }
   outdate_retained(session, message->topic());
@@ -60,7 +60,7 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
       session.view ? seen_slot(session, *message, form, ids, frames) : frames.get(form, ids);
   // [MQTT-3.1.2-25]
   if (slot.size > session.packet_bytes_max) {
-    drop(session, *message, Drop::too_large);
+    drop(session, *message, Discard::too_large);
     return false;
   }
   send(session, slot.frame, 0);
@@ -72,13 +72,13 @@ bool Delivery::deliver(Session& session, const mqtt::MessagePtr& message, Grant 
 
 void Delivery::deliver_late(Session& session, Outgoing outgoing, Now now) {
   if (journal_.is_repetition(session, outgoing)) return;
-  if (running_.refute(*outgoing.message)) return (void)++metrics_.delivery_dropped;
+  if (running_.refute(*outgoing.message)) return count_discard(metrics_, Discard::refuted_will);
   const bool qos0 = outgoing.qos == QoS::at_most_once;
   const bool at_once = qos0 ? has_room(session) && !qos0_waits(session) : window_open(session);
   outdate_retained(session, outgoing.message->topic(), outgoing.message->created_at());
   if (at_once) return send_fresh(session, std::move(outgoing), now);
   if (qos0 && !queues_qos0(session, MessageQueue::bytes_of(*outgoing.message)))
-    return drop(session, *outgoing.message, Drop::qos0);
+    return drop(session, *outgoing.message, session.online ? Discard::slow_client : Discard::qos0);
   enqueue(session, outgoing, now);
 }
 
@@ -110,8 +110,7 @@ bool Delivery::takes_retained(Session& session, std::size_t count) {
   const bool takes = limit == 0 || !session.retained_backlog || session.retained_backlog->size() < limit;
   if (takes) return true;
   session.dropped_count += count;
-  metrics_.delivery_dropped += count;
-  metrics_.delivery_dropped_queue_full += count;
+  count_discard(metrics_, Discard::retained_backlog, count);
   return false;
 }
 
@@ -170,7 +169,7 @@ bool Delivery::is_filtered_out(Session& session, const mqtt::Message& message) {
   const TopicView& view = *session.view;
   if (!view.filter || view.filter->allows(session, message.topic().substr(view.hidden(message.topic()))))
     return false;
-  drop(session, message, Drop::not_authorized);
+  drop(session, message, Discard::not_authorized);
   return true;
 }
 
@@ -214,7 +213,7 @@ void Delivery::send_deferred(Session& session, Now now) {
 
 void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   if (outgoing.message->expired(now.wall)) {
-    drop(session, outgoing, Drop::expired);
+    drop(session, outgoing, Discard::expired);
     return;
   }
   if (session.view && is_filtered_out(session, *outgoing.message)) return journal_.drop(session, outgoing);
@@ -224,7 +223,7 @@ void Delivery::send_fresh(Session& session, Outgoing outgoing, Now now) {
   const FramePtr frame = encode_publish(*outgoing.message, form, outgoing.subscription_ids, now.wall, topic);
   if (!frame || frame->size() > session.packet_bytes_max) {
     if (session.view) unsee(*session.view, topic);
-    return drop(session, outgoing, Drop::too_large);
+    return drop(session, outgoing, Discard::too_large);
   }
   note_sent(session, *outgoing.message, qos, now);
   mqtt::PacketId packet_id = 0;
@@ -305,7 +304,7 @@ void Delivery::pump_parked(Session& session, Now now) {
       journal_.drop(session, entry->outgoing);
     } else {
       if (send_again(session, *entry, now)) continue;
-      drop(session, entry->outgoing, Drop::too_large);
+      drop(session, entry->outgoing, Discard::too_large);
     }
     session.inflight.remove(*entry);
   }

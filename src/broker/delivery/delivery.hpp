@@ -116,6 +116,7 @@ class Delivery {
   Overload& overload() { return overload_; }
   const Overload& overload() const { return overload_; }
   void set_running(const RunningProcesses& running) { running_ = running; }
+  const RunningProcesses& running() const { return running_; }
   /// Set once, before any session moves.
   void set_diversion(Diversion& diversion) { diversion_ = &diversion; }
 
@@ -132,7 +133,7 @@ class Delivery {
   void retry(Session& session, TimePoint sent_before, Now now);
   /// The caller has removed a message from the session that its client may not receive.
   void drop_unauthorized(Session& session, const Outgoing& outgoing) {
-    drop(session, outgoing, Drop::not_authorized);
+    drop(session, outgoing, Discard::not_authorized);
   }
 
  private:
@@ -202,32 +203,20 @@ class Delivery {
   void pump_parked(Session& session, Now now);
   void pump_queue(Session& session, Now now);
   void pump_retained(Session& session, Now now);
-  /// Why a session does not get a message.
-  enum class Drop : std::uint8_t {
-    too_large,
-    qos0,
-    queue_full,
-    queue_bytes,
-    memory,
-    store,
-    disk,
-    expired,
-    not_authorized
-  };
   /// EMQ X's word for it.
-  static std::string_view name_of(Drop why);
+  static std::string_view name_of(Discard why);
   /// The limit behind an eviction, for operators.
-  static std::string_view limit_of(Drop why);
+  static std::string_view limit_of(Discard why);
   /// `message` is nullptr if it is paged out.
-  void count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Drop why);
-  void drop(Session& session, const mqtt::Message& message, Drop why) {
+  void count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Discard why);
+  void drop(Session& session, const mqtt::Message& message, Discard why) {
     count_drop(session, message.topic(), &message, why);
   }
-  void drop(Session& session, const Outgoing& outgoing, Drop why) {
+  void drop(Session& session, const Outgoing& outgoing, Discard why) {
     journal_.drop(session, outgoing);
     drop(session, *outgoing.message, why);
   }
-  void drop_evicted(Session& session, const Removed& removed, Drop why, Now now);
+  void drop_evicted(Session& session, const Removed& removed, Discard why, Now now);
   /// Adds it to the inflight window; returns its packet id.
   mqtt::PacketId put_in_flight(Session& session, Outgoing&& outgoing, Now now) {
     if (session.journal) return put_in_flight_durably(session, std::move(outgoing), now);

@@ -98,7 +98,7 @@ void Delivery::enqueue_offline(Session& session, Outgoing&& outgoing, Now now) {
 
 void Delivery::enforce_length(Session& session, std::uint16_t priority, bool spared, Now now) {
   if (session.queue->has_qos0(priority) || !(spared || keeps_surplus(session)))
-    return drop_evicted(session, session.queue->evict(priority), Drop::queue_full, now);
+    return drop_evicted(session, session.queue->evict(priority), Discard::queue_full, now);
   if (keeps_surplus(session)) ++surplus_growth_;
 }
 
@@ -112,9 +112,9 @@ Surplus Delivery::trim_surplus(std::uint64_t bytes_max, Shortage shortage, Now n
     longest.emplace_back(surplus.bytes, session.client_id.view());
   });
   std::ranges::sort(longest, std::greater());
-  const Drop why = shortage == Shortage::store  ? Drop::store
-                   : shortage == Shortage::disk ? Drop::disk
-                                                : Drop::memory;
+  const Discard why = shortage == Shortage::store  ? Discard::store
+                      : shortage == Shortage::disk ? Discard::disk
+                                                   : Discard::memory;
   std::size_t left = pages_per_call * config_.paging.bulk.messages;
   for (const auto& [bytes, client_id] : longest) {
     Session& session = *sessions_.find(client_id);
@@ -132,7 +132,7 @@ void Delivery::evict_bytes(Session& session, std::size_t new_bytes, mqtt::QoS ne
   MessageQueue& queue = *session.queue;
   const std::size_t twice = std::min(queue.bytes(), 2 * new_bytes);
   const std::size_t enough = std::max(queue_bytes_max(session), queue.bytes() - twice);
-  const Drop why = is_memory_limited(session) ? Drop::memory : Drop::queue_bytes;
+  const Discard why = is_memory_limited(session) ? Discard::memory : Discard::queue_bytes;
   while (queue.bytes() > enough && queue.size() > 1 &&
          (new_qos != mqtt::QoS::at_most_once || queue.has_qos0()))
     drop_evicted(session, queue.evict(), why, now);
@@ -142,7 +142,7 @@ void Delivery::slow_producers(Session& session, const mqtt::Message& newest, Now
   const Config& zone = *session.zone;
   MessageQueue& queue = *session.queue;
   // QoS 0 gives way before any publisher has to wait. The caller of deliver() keeps `newest` alive.
-  const Drop why = is_memory_limited(session) ? Drop::memory : Drop::queue_bytes;
+  const Discard why = is_memory_limited(session) ? Discard::memory : Discard::queue_bytes;
   while (queue.bytes() > queue_bytes_max(session) && queue.has_qos0())
     drop_evicted(session, queue.evict(), why, now);
   if (queue.bytes() <= queue_bytes_max(session)) return;
@@ -161,7 +161,7 @@ void Delivery::sweep(Session& session, Now now) {
   const std::vector<Removed> expired = queue.take_expired(now.wall, paged_max);
   for (const Removed& removed : expired) {
     journal_.discard(session, removed, true);
-    count_drop(session, removed.entry.topic, removed.message.get(), Drop::expired);
+    count_drop(session, removed.entry.topic, removed.message.get(), Discard::expired);
   }
   // What is left of a large number continues with the next tick.
   queue.set_sweep_at(queue.earliest_expiry() <= now.wall ? now.mono + Duration(1) : next_sweep(queue, now));
@@ -169,19 +169,19 @@ void Delivery::sweep(Session& session, Now now) {
 
 // ---------------------------------------------------------------- accounting
 
-void Delivery::drop_evicted(Session& session, const Removed& removed, Drop why, Now now) {
+void Delivery::drop_evicted(Session& session, const Removed& removed, Discard why, Now now) {
   const bool expired = removed.entry.expires_at <= now.wall;
   const bool acknowledged = !expired && removed.entry.qos != mqtt::QoS::at_most_once;
   journal_.discard(session, removed, !acknowledged);
-  count_drop(session, removed.entry.topic, removed.message.get(), expired ? Drop::expired : why);
+  count_drop(session, removed.entry.topic, removed.message.get(), expired ? Discard::expired : why);
   if (acknowledged) count_evicted(session, 1, limit_of(why));
 }
 
-std::string_view Delivery::limit_of(Drop why) {
-  if (why == Drop::memory) return "node.memory_mark";
-  if (why == Drop::store) return "node.session_store_max";
-  if (why == Drop::disk) return "free space in node.data_dir";
-  return why == Drop::queue_bytes ? "zone.*.max_mqueue_bytes" : "zone.*.max_mqueue_len";
+std::string_view Delivery::limit_of(Discard why) {
+  if (why == Discard::memory) return "node.memory_mark";
+  if (why == Discard::store) return "node.session_store_max";
+  if (why == Discard::disk) return "free space in node.data_dir";
+  return why == Discard::queue_bytes ? "zone.*.max_mqueue_bytes" : "zone.*.max_mqueue_len";
 }
 
 void Delivery::count_evicted(const Session& session, std::uint64_t count, std::string_view key) {
@@ -190,58 +190,21 @@ void Delivery::count_evicted(const Session& session, std::uint64_t count, std::s
   evictions_.count += count;
 }
 
-void Delivery::count_drop(Session& session, std::string_view topic, const mqtt::Message* message, Drop why) {
+void Delivery::count_drop(Session& session, std::string_view topic, const mqtt::Message* message,
+                          Discard why) {
   ++session.dropped_count;
-  ++metrics_.delivery_dropped;
-  std::string_view text;
-  switch (why) {
-    case Drop::too_large:
-      ++metrics_.delivery_dropped_too_large;
-      text = "larger than the client's Maximum Packet Size";
-      break;
-    case Drop::qos0:
-      ++metrics_.delivery_dropped_qos0_msg;
-      text = session.online
-                 ? "QoS 0, and the send buffer is full (listener.*.high_watermark) with no room in "
-                   "the queue (zone.*.max_mqueue_bytes, zone.*.mqueue_store_qos0)"
-                 : "QoS 0, and the client is offline (zone.*.mqueue_store_qos0)";
-      break;
-    case Drop::queue_full:
-      ++metrics_.delivery_dropped_queue_full;
-      text = "oldest message of a full queue (zone.*.max_mqueue_len)";
-      break;
-    case Drop::queue_bytes:
-      ++metrics_.delivery_dropped_queue_full;
-      text = "oldest message of a full queue (zone.*.max_mqueue_bytes)";
-      break;
-    case Drop::memory:
-      ++metrics_.delivery_dropped_queue_full;
-      text = "oldest message of a full queue: memory limit reached (node.memory_mark)";
-      break;
-    case Drop::store:
-    case Drop::disk:
-      ++metrics_.delivery_dropped_queue_full;
-      text = "oldest message of a long queue: the disk or node.session_store_max is nearly full";
-      break;
-    case Drop::not_authorized:
-      text = "the ACL does not let the client receive it";
-      break;
-    case Drop::expired:
-      ++metrics_.delivery_dropped_expired;
-      text = "expired in the queue";
-      break;
-  }
+  count_discard(metrics_, why);
   if (!observation_.watching()) return;
-  observation_.lost(session, topic, text);
+  observation_.lost(session, topic, explanation(why));
   if (message != nullptr)
     observation_.raise(mqtt::EventKind::delivery_dropped, session, *message, message->qos(), name_of(why));
 }
 
-std::string_view Delivery::name_of(Drop why) {
-  if (why == Drop::too_large) return "too_large";
-  if (why == Drop::qos0) return "qos0_msg";
-  if (why == Drop::expired) return "expired";
-  return why == Drop::not_authorized ? "not_authorized" : "queue_full";
+std::string_view Delivery::name_of(Discard why) {
+  if (why == Discard::too_large) return "too_large";
+  if (why == Discard::qos0 || why == Discard::slow_client) return "qos0_msg";
+  if (why == Discard::expired) return "expired";
+  return why == Discard::not_authorized ? "not_authorized" : "queue_full";
 }
 
 }  // namespace meshmq::broker

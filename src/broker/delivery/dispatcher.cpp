@@ -11,8 +11,7 @@ std::size_t Dispatcher::deliver(const mqtt::MessagePtr& message, Now now) {
   if (lists_.empty()) return 0;
   // [MQTT-3.3.2-5]
   if (message->expired(now.wall)) {
-    ++metrics_.messages_dropped;
-    ++metrics_.messages_dropped_expired;
+    count_discard(metrics_, Discard::expired_in_transit);
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;
   }
@@ -91,8 +90,7 @@ bool Dispatcher::reconsider(Session& session, Outgoing& outgoing) {
 
 bool Dispatcher::is_publisher(const mqtt::Message& message, const Subscriber& subscriber) {
   if (message.publisher() != subscriber.session->client_id) return false;
-  ++metrics_.delivery_dropped;
-  ++metrics_.delivery_dropped_no_local;
+  count_discard(metrics_, Discard::no_local);
   observation_.raise(mqtt::EventKind::delivery_dropped, *subscriber.session, message, message.qos(),
                      "no_local");
   return true;

@@ -21,8 +21,7 @@ std::size_t SharedDispatch::deliver(const mqtt::MessagePtr& message, std::span<c
   if (picks.empty()) return 0;
   // [MQTT-3.3.2-5]
   if (message->expired(now.wall)) {
-    ++metrics_.messages_dropped;
-    ++metrics_.messages_dropped_expired;
+    count_discard(metrics_, Discard::expired_in_transit);
     if (observation_.topics.any()) observation_.topics.dropped(message->topic());
     return 0;
   }
@@ -94,8 +93,7 @@ bool SharedDispatch::give(SharedGroup& group, const GroupMember& member, const m
   const SubscriptionOptions options = member.options;
   // Only an exclusive subscription can have No Local, and it has no other member.
   if (options.no_local && message->publisher() == member.session->client_id) {
-    ++metrics_.delivery_dropped;
-    ++metrics_.delivery_dropped_no_local;
+    count_discard(metrics_, Discard::no_local);
     return true;
   }
   const Delivery::Grant grant{delivery_.qos_for(*member.session, message->qos(), options.qos()),

@@ -167,9 +167,7 @@ bool ServedQueue::exceeds_limits(std::size_t more) const {
 }
 
 void ServedQueue::count_dropped(bool outdated) {
-  Metrics& metrics = world_.metrics;
-  ++metrics.delivery_dropped;
-  ++(outdated ? metrics.delivery_dropped_expired : metrics.delivery_dropped_queue_full);
+  count_discard(world_.metrics, outdated ? Discard::expired : Discard::work_queue);
   ++totals_.dropped;
   if (to_clear_ != 0) --to_clear_;
 }

@@ -50,7 +50,10 @@ void SessionTransfer::relayed(std::string_view client_id, std::string_view bytes
                               WallMillis clock_ahead) {
   ByteReader r(bytes);
   Outgoing outgoing = read_outgoing(r, clock_ahead);
-  if (!outgoing.message) return world_.log.error("Relayed message for '{}' is corrupt", client_id);
+  if (!outgoing.message) {
+    count_discard(world_.metrics, Discard::malformed);
+    return world_.log.error("Relayed message for '{}' is corrupt", client_id);
+  }
   world_.dispatcher.watermarks().observe(*outgoing.message);
   relayed(client_id, std::move(outgoing), how, now);
 }

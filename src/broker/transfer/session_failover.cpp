@@ -47,7 +47,7 @@ void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
       (void)session.queue->take_if(
           [&](const Outgoing& outgoing) { return outgoing.group && outgoing.row < first_row; });
     world_.journal.abandon_paged(session, first_row);
-    life_.end(session, SessionEnd::discarded, now);
+    life_.end(session, SessionEnd::failed_over, now);
   }
 }
 

@@ -15,6 +15,18 @@ bool is_same_session(const Session& a, const Session& b) {
   return a.id != 0 && b.id != 0 ? a.id == b.id : older_nodes::is_same_creation(a.created_at, b.created_at);
 }
 
+/// From the window and the resident queue. Returns the number of messages.
+template <class Which>
+std::size_t remove_messages(Session& session, const Which& which) {
+  std::size_t count = session.queue ? session.queue->take_if(which).size() : 0;
+  for (InflightEntry* entry : session.inflight.in_order()) {
+    if (!which(entry->outgoing)) continue;
+    count += entry->outgoing.message ? 1 : 0;
+    session.inflight.remove(*entry);
+  }
+  return count;
+}
+
 }  // namespace
 
 void SessionMerger::merge(Session& session, IncomingSession& incoming, Now now) {
@@ -31,12 +43,12 @@ SessionMerger::Unwanted SessionMerger::strip_unwanted(Session& session, Incoming
   // The messages of shared groups do not expire with a member.
   const auto is_its_own = [](const Outgoing& outgoing) { return !outgoing.group; };
   incoming.subscriptions.clear();
-  for (InflightEntry* entry : other.inflight.in_order()) {
-    if (is_its_own(entry->outgoing)) other.inflight.remove(*entry);
-  }
-  if (other.queue) (void)other.queue->take_if(is_its_own);
+  count_discard(world_.metrics, Discard::session_ended, remove_messages(other, is_its_own));
   *other.arrival = {};
-  return [is_its_own](Session&, const Outgoing& outgoing) { return is_its_own(outgoing); };
+  return [this, is_its_own](Session&, const Outgoing& outgoing) {
+    if (is_its_own(outgoing)) count_discard(world_.metrics, Discard::session_ended);
+    return is_its_own(outgoing);
+  };
 }
 
 SessionMerger::Unwanted SessionMerger::strip_if_same_session(Session& session, IncomingSession& incoming) {
@@ -91,12 +103,9 @@ bool SessionMerger::strip_if_other_identity(Session& session, IncomingSession& i
     return !may_inherit_subscription(world_, session, one.filter, one.options.qos());
   });
   const auto denied = [&](const Outgoing& outgoing) {
-    return !may_inherit_message(world_, session, outgoing);
+    return outgoing.message && !may_inherit_message(world_, session, outgoing);
   };
-  for (InflightEntry* entry : other.inflight.in_order()) {
-    if (entry->outgoing.message && denied(entry->outgoing)) other.inflight.remove(*entry);
-  }
-  if (other.queue) (void)other.queue->take_if(denied);
+  count_discard(world_.metrics, Discard::other_identity, remove_messages(other, denied));
   return true;
 }
 
@@ -239,7 +248,8 @@ void SessionMerger::merge_paged_message(Session& session, const PagedMerge& merg
   // Another user may have resumed the session since the merge began.
   const bool authorize = session.zone->reauthorize_sessions &&
                          (merging.other_identity || session.connected_at != merging.connected_at);
-  if (authorize && !may_inherit_message(world_, session, outgoing)) return;
+  if (authorize && !may_inherit_message(world_, session, outgoing))
+    return count_discard(world_.metrics, Discard::other_identity);
   Arrival& arrival = *session.arrival;
   for (const std::uint64_t id : {outgoing.message->id(), copy_id(outgoing)}) {
     if (!merging.delivered_earlier.contains(id)) arrival.received.by_merged().ids.erase(id);

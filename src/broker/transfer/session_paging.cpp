@@ -46,7 +46,7 @@ void SessionTransfer::cancel_stream(std::string_view client_id) {
 
 void SessionTransfer::page_in(const QueuePage& page, Now now) {
   const SessionJournal::PageResult result = world_.journal.page_in(page, now);
-  world_.metrics.delivery_dropped += result.lost;
+  count_discard(world_.metrics, Discard::unreadable, result.lost);
   if (Session* session = result.session) {
     session->dropped_count += result.lost;
     if (result.lost != 0)

@@ -171,6 +171,7 @@ void SessionTransfer::take_back(std::string_view client_id, bool arriving, Now n
   }
   if (leaving.departure == Departure::to_client) leaving.forwarder->detached_at = now.mono;
   Session& session = world_.sessions.adopt(std::move(leaving.forwarder));
+  count_discard(world_.metrics, Discard::move_cancelled, leaving.evicted);
   if (leaving.evicted != 0) world_.delivery.count_evicted(session, leaving.evicted, "zone.*.max_mqueue_len");
   if (session.journal) session.inflight.diverge(world_.random.next());
   for (const SavedSubscription& group : leaving.groups) join_group(session, group);

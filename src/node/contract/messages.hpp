@@ -416,6 +416,7 @@ struct SessionExport {
   bool discard = false;  ///< end the session instead
   broker::Departure departure = broker::Departure::to_client;
   Streaming streaming = Streaming::unsupported;
+  bool replaces_will = false;  ///< see wire::TakeOver
 };
 struct SessionImport {
   std::string client_id;

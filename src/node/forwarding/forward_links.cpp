@@ -62,6 +62,15 @@ bool ForwardLinks::usable(Slot slot) const {
   return it != outbound_.end() && it->second->peer_up;
 }
 
+bool ForwardLinks::autoclean_is_near(Now now) const {
+  // Another member may have noticed the failure sooner.
+  const Duration lead = config_.net_ticktime + std::chrono::seconds(5);
+  return config_.autoclean != Duration(0) && std::ranges::any_of(outbound_, [&](const auto& item) {
+           const TimePoint due = item.second->last_up + config_.autoclean;
+           return !item.second->peer_up && due - lead <= now.mono && now.mono <= due;
+         });
+}
+
 template <class Which>
 void ForwardLinks::hand_back(Outbound& out, Which&& which, std::vector<HandedBack>& back) {
   out.sender.withdraw_shared([&](cluster::ForwardSender::Queued& queued, std::uint64_t number, bool sent) {
@@ -95,7 +104,7 @@ std::vector<Token> ForwardLinks::peer_gone(Slot slot, std::vector<HandedBack>& b
     outbound_by_link_.erase(out->link);
   }
   std::vector<Token> tokens = out->sender.clear();
-  counters_.dropped += tokens.size();
+  discards_.add(broker::Discard::node_removed, tokens.size());
   // Nothing more is received from that node either.
   for (const auto& [link, in] : inbound_) {
     if (in.from.first == out->node) ports_.link_close(link);
@@ -116,7 +125,7 @@ Forwarded ForwardLinks::forward(Slot slot, const mqtt::MessagePtr& message, std:
                                 Token token, Now now) {
   Outbound* out = outbound(slot);
   if (out == nullptr || (out->backlog() > config_.link_bytes_max / 2 && !admit(*out, message->qos(), now))) {
-    ++counters_.dropped;
+    discards_.add(out == nullptr ? broker::Discard::node_removed : broker::Discard::link_congested);
     return Forwarded::dropped;
   }
   out->dirty = true;
@@ -158,7 +167,7 @@ void ForwardLinks::take_tokens_of_down_nodes(
 bool ForwardLinks::keep(Slot slot, const Envelope& envelope, Now now, bool guaranteed) {
   Outbound* out = outbound(slot);
   if (out == nullptr || (!guaranteed && out->sender.queued_bytes() >= config_.forward_keep_bytes)) {
-    ++counters_.dropped;
+    discards_.add(out == nullptr ? broker::Discard::node_removed : broker::Discard::buffer_full);
     if (out != nullptr && !std::exchange(out->keeps_no_more, true)) {
       log_.warning(
           "{} is unreachable and its buffer is full (cluster.forward_keep_bytes): further messages are "
@@ -181,7 +190,7 @@ void ForwardLinks::tell(Slot slot, const Envelope& word) {
 }
 
 void ForwardLinks::count_sent(Outbound& out) {
-  ++counters_.sent;
+  ++sent_;
   ++out.sent;
 }
 
@@ -194,6 +203,12 @@ std::vector<NodeTraffic> ForwardLinks::traffic() const {
 
 bool ForwardLinks::congested(Slot slot) const {
   return usable(slot) && outbound_.at(slot)->backlog() > config_.link_bytes_max;
+}
+
+bool ForwardLinks::lags(Slot slot) const {
+  const auto it = outbound_.find(slot);
+  return it != outbound_.end() &&
+         (it->second->pressure.is_slow() || it->second->backlog() > config_.link_bytes_max);
 }
 
 std::vector<std::string> ForwardLinks::slow_nodes() const {
@@ -334,11 +349,11 @@ void ForwardLinks::receive(Inbound& in, const cluster::ForwardFrame& frame, std:
         decode_envelope(bytes, shared, in.clock_ahead.value_or(0), static_cast<std::uint16_t>(in.slot.value));
     if (!envelope) {
       log_.error("From {}: {}", in.from.first, envelope.error().message);
-      ++counters_.dropped;
+      discards_.add(broker::Discard::malformed);
       continue;
     }
     if (!take_once(origin, *envelope)) continue;
-    if (!is_flush_barrier(*envelope)) ++counters_.received;
+    if (!is_flush_barrier(*envelope)) ++received_;
     received.push_back(std::move(*envelope));
   }
 }
@@ -403,6 +418,7 @@ void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<Handed
                         HintRetention retention) {
   for (auto& [slot, out] : outbound_) {
     out->pressure.observe(out->backlog(), config_.link_bytes_max, now.mono);
+    if (out->peer_up) out->last_up = now.mono;
     const bool failed_over = !out->peer_up && std::ranges::count(retention.promoted, out->node) != 0;
     const auto is_late = [&](const auto& queued, bool) {
       return failed_over || queued.since + config_.forward_keep <= now.mono;
@@ -411,7 +427,7 @@ void ForwardLinks::tick(Now now, std::vector<Token>& dropped, std::vector<Handed
     if (out->peer_up && !out->connected && !out->dialing && out->next_dial <= now.mono) dial(*out, now);
     if (retention.any_durable && !failed_over) continue;
     for (const Token token : out->sender.expire(now)) {
-      ++counters_.dropped;
+      discards_.add(broker::Discard::buffer_expired);
       if (token != 0) dropped.push_back(token);
     }
   }

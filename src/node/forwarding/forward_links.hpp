@@ -16,6 +16,7 @@
 #include "base/histogram.hpp"
 #include "base/log.hpp"
 #include "base/time.hpp"
+#include "broker/contract/discards.hpp"
 #include "broker/explain.hpp"
 #include "cluster/forwarding/forward.hpp"
 #include "node/contract/config.hpp"
@@ -69,6 +70,8 @@ class ForwardLinks {
   std::vector<Token> peer_gone(Slot slot, std::vector<HandedBack>& back);
   /// Whether a message forwarded there now is likely to arrive soon.
   bool usable(Slot slot) const;
+  /// An unreachable node is about to be autocleaned, which ends its routes.
+  bool autoclean_is_near(Now now) const;
 
   // --- outgoing
   /// `token` 0: nobody waits.
@@ -92,6 +95,8 @@ class ForwardLinks {
   bool congested() const { return bottleneck_ != Slot() && congested(bottleneck_); }
   /// Whether the publishers of this link must still wait. An unreachable node causes no backpressure.
   bool congested(Slot slot) const;
+  /// The link is congested, or has been so lastingly.
+  bool lags(Slot slot) const;
   /// The nodes whose links are slow, and drop QoS 0: see LinkPressure.
   std::vector<std::string> slow_nodes() const;
   void link_up(LinkId link, Slot slot, Now now);
@@ -119,7 +124,8 @@ class ForwardLinks {
   void tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
             HintRetention retention = {});
 
-  const ForwardCounters& counters() const { return counters_; }
+  ForwardCounters counters() const { return {sent_, received_, discards_.total()}; }
+  const broker::DiscardCounts& discards() const { return discards_; }
   /// What has been sent to each node.
   std::vector<NodeTraffic> traffic() const;
   /// The time until the other node's acknowledgement, for the oldest message that each one covers.
@@ -142,6 +148,7 @@ class ForwardLinks {
     std::size_t transport_bytes = 0;  ///< waiting in the socket's queue
     std::uint64_t sent = 0;           ///< messages
     TimePoint next_dial{};
+    TimePoint last_up{};
     Duration pause{0};
     LinkPressure pressure{};
 
@@ -190,7 +197,9 @@ class ForwardLinks {
     ForwardOrigin* origin = nullptr;
     std::uint64_t seq_before = 0;
   } last_frame_;
-  ForwardCounters counters_;
+  std::uint64_t sent_ = 0;
+  std::uint64_t received_ = 0;
+  broker::DiscardCounts discards_;
   Histogram times_;
   Slot bottleneck_{};
   std::size_t bottleneck_bytes_ = 0;

@@ -92,7 +92,13 @@ bool HintedHandoff::lacks_room(const cluster::RouteMatch& match) const {
   const auto is_full_destination = [&](const auto& item) {
     return item.second.slot && match.away.contains(*item.second.slot) && is_full(item.first);
   };
-  return std::ranges::any_of(unmet_, is_full) || std::ranges::any_of(hint_replay_.stale_routes(), is_full) ||
+  const auto is_full_of_unrouted = [&](const std::string& node) {
+    const auto box = boxes_.find(node);
+    return is_full(node) && box != boxes_.end() &&
+           box->second.unrouted_bytes >= worker_.config.forward_keep_bytes;
+  };
+  return std::ranges::any_of(unmet_, is_full) ||
+         std::ranges::any_of(hint_replay_.stale_routes(), is_full_of_unrouted) ||
          std::ranges::any_of(boxes_, is_full_destination);
 }
 
@@ -157,6 +163,7 @@ bool HintedHandoff::keep_for_unmet(const mqtt::MessagePtr& message, const cluste
   if (!enabled()) return false;
   bool saved = false;
   for (const std::string& node : hint_replay_.stale_routes()) {
+    boxes_[node].unrouted_bytes += message->footprint();
     if (hint_replay_.keep(node, message)) saved = true;
   }
   for (const std::string& node : unmet_) {
@@ -179,7 +186,8 @@ bool HintedHandoff::keep_unrouted(const std::string& node, const mqtt::MessagePt
 
 bool HintedHandoff::keep_unsent(const std::string& node, Box& box, const mqtt::MessagePtr& message) {
   if (box.unsent_bytes >= worker_.config.forward_keep_bytes && !hint_replay_.is_guaranteed(node)) {
-    if (dropped_++ == 0)
+    discards_.add(broker::Discard::unmet_node);
+    if (discards_.total() == 1)
       worker_.log.warning(
           "{} has not connected yet and its buffer is full (cluster.forward_keep_bytes): further messages "
           "are dropped",
@@ -211,6 +219,9 @@ void HintedHandoff::copy_to(std::vector<broker::JournalHint>& hints) const {
 
 void HintedHandoff::tick(Now now) {
   for (auto& [node, box] : boxes_) {
+    if (box.unrouted_bytes != 0)
+      box.unrouted_bytes =
+          std::min(box.unrouted_bytes, std::max(hint_replay_.bytes(node), guaranteed_bytes(node)));
     const WallMillis oldest =
         hint_replay_.is_guaranteed(node) ? 0 : now.wall - worker_.config.forward_keep.count();
     const bool is_member = box.slot || std::ranges::count(unmet_, node) != 0;
@@ -218,7 +229,7 @@ void HintedHandoff::tick(Now now) {
          box.unsent.pop_front()) {
       erase(box.unsent.front().first);
       box.unsent_bytes -= box.unsent.front().second->footprint();
-      ++dropped_;
+      discards_.add(broker::Discard::unmet_node);
     }
     while (!box.saved.empty() && box.saved.front().first < links_.sender(*box.slot).first_unacknowledged()) {
       erase(box.saved.front().second);

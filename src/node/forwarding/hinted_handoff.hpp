@@ -39,7 +39,9 @@ class HintedHandoff {
   bool keep(Slot slot, const mqtt::MessagePtr& message, Now now);
   /// The largest backlog that must not be dropped.
   std::size_t guaranteed_bytes_max() const;
-  /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes.
+  /// A message with this match would join such a backlog beyond cluster.forward_keep_bytes. What is
+  /// stored for stale routes has that limit to itself, or a node that returns to a full backlog would stop
+  /// all publishers.
   bool lacks_room(const cluster::RouteMatch& match) const;
   /// The picks of this message were withdrawn from the link.
   void erase_group_rows(Slot slot, std::uint64_t number);
@@ -56,7 +58,7 @@ class HintedHandoff {
   void copy_to(std::vector<broker::JournalHint>& hints) const;
   /// Erases hints that are acknowledged or too old, and offers overdue ones for replay.
   void tick(Now now);
-  std::uint64_t dropped() const { return dropped_; }
+  const broker::DiscardCounts& discards() const { return discards_; }
 
  private:
   struct Box {
@@ -66,6 +68,7 @@ class HintedHandoff {
     std::deque<std::pair<std::uint64_t, broker::RowNumber>> saved;  ///< by sequence number
     std::multimap<std::uint64_t, broker::RowNumber> group_rows;     ///< of picks, by the same numbers
     std::uint64_t saved_until = 0;
+    std::size_t unrouted_bytes = 0;  ///< stored while its routes were stale
   };
 
   std::size_t guaranteed_bytes(const std::string& node) const;
@@ -82,7 +85,7 @@ class HintedHandoff {
   HintReplay& hint_replay_;
   std::map<std::string, Box> boxes_;  ///< by node
   std::vector<std::string> unmet_;
-  std::uint64_t dropped_ = 0;
+  broker::DiscardCounts discards_;
 };
 
 }  // namespace meshmq::node

@@ -38,6 +38,7 @@ void WorkerIntegration::Parts::handle(const Received& m, Now now) {
   const std::string_view fault = broker::topic_fault(worker.config.broker, m.message->topic());
   if (m.source.empty() && !fault.empty()) {
     worker.log.warning("bridge {}: message on '{:.200}' dropped: {}", m.resource, m.message->topic(), fault);
+    worker.broker.publishing().discard(broker::Discard::invalid_topic);
     // A refusal would be retried forever, and hold up the messages after it.
     received.committed.emplace_back(m.token, true);
     return;

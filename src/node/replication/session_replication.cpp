@@ -404,7 +404,7 @@ void SessionReplication::tick(Now now) {
   if (std::exchange(has_room_, room) != room) context_.changed = true;
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     receive({}, replica_wire::Duplicates{}, now);
-  doubt_.tick(now);
+  doubt_.tick(streams_.replica_nodes(), streams_.lag(), now);
   watch_replicas(now);
   lookups_.tick(now);
 }

@@ -97,11 +97,18 @@ bool RetainedStore::put(std::string_view topic, cluster::RowStamp stamp, mqtt::M
 }
 
 bool RetainedStore::store(const mqtt::MessagePtr& message, cluster::RowStamp stamp) {
+  if (message->will() != mqtt::WillKind::none && message->payload().empty() && on_clearing_will)
+    on_clearing_will(*message, stamp);
   return put(message->topic(), stamp, message->payload().empty() ? mqtt::MessagePtr() : message);
 }
 
 bool RetainedStore::apply(std::string_view key, cluster::RowStamp stamp, std::string_view value) {
-  if (value.empty()) return put(key, stamp, {});
+  if (value.empty()) {
+    const auto it = on_deletion ? messages_.find(key) : messages_.end();
+    if (it != messages_.end() && it->second.message && it->second.stamp < stamp)
+      on_deletion(it->second.message, it->second.stamp, stamp);
+    return put(key, stamp, {});
+  }
   auto message = mqtt::Message::decode(value);
   if (message && (*message)->will() != mqtt::WillKind::none && on_will) {
     const auto it = messages_.find(key);

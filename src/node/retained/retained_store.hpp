@@ -41,6 +41,11 @@ class RetainedStore final : public cluster::SharedRows {
   std::function<void(const mqtt::MessagePtr& will, const mqtt::MessagePtr& previous,
                      cluster::RowStamp of_previous)>
       on_will;
+  /// Called when a will of this node deletes a topic, and before another node's deletion removes a message.
+  std::function<void(const mqtt::Message& will, cluster::RowStamp deletion)> on_clearing_will;
+  std::function<void(const mqtt::MessagePtr& previous, cluster::RowStamp of_previous,
+                     cluster::RowStamp deletion)>
+      on_deletion;
 
   /// Stores the message, or deletes the topic if the payload is empty [MQTT-3.3.1-6]. False: the stored row
   /// is newer and stays.

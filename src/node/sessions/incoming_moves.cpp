@@ -144,6 +144,7 @@ void IncomingMoves::send_request(Claim& claim, const std::string& node, wire::Ta
   if (claim.asks(node)) return;
   // Unique across restarts: a node of version 0.1 may still answer a request of the previous process.
   frame.request = context_.last_request = std::max(context_.last_request + 1, claim.stamp.time);
+  frame.replaces_will = !claim.for_client && context_.directory.has_open_will(frame.client_id);
   const RowStamp row = context_.directory.row_at(node, frame.client_id).value_or(unknown_row);
   if (!context_.ports.send_to_peer(node, encode(frame))) return;
   claim.asked[frame.request] = {node, claim.stamp, row, {}};

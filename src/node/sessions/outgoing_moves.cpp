@@ -61,6 +61,7 @@ void OutgoingMoves::begin_export(const std::string& node, const wire::TakeOver& 
   const bool ends = f.clean_start && (f.void_before == 0 || begun < f.void_before);
   const Phase phase = !ends && context_.arrivals.is_behind(f.client_id, now) ? Phase::waiting : Phase::asked;
   exports_[f.client_id] = {{node, f.request}, departure, phase, now.mono};
+  exports_[f.client_id].replaces_will = f.replaces_will;
   clients_[{node, f.request}] = f.client_id;
   if (phase == Phase::asked) ask_worker(exports_.find(f.client_id), ends);
 }
@@ -72,7 +73,8 @@ void OutgoingMoves::ask_worker(Exports::iterator it, bool discard) {
       context_.ports.supports_backlogs(out.to.node) ? Streaming::if_long : Streaming::unsupported;
   if (out.streams) streaming = Streaming::next_page;
   out.phase = Phase::asked;
-  context_.ports.to_home(client_id, SessionExport{client_id, discard, out.departure, streaming});
+  context_.ports.to_home(client_id,
+                         SessionExport{client_id, discard, out.departure, streaming, out.replaces_will});
 }
 
 void OutgoingMoves::start_if_waiting(const std::string& client_id, Now now) {

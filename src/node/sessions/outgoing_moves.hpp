@@ -99,6 +99,7 @@ class OutgoingMoves {
     bool awaits_commit = false;
     std::uint64_t flush_barrier = 0;  ///< the entry of a durable session stays until this one has passed
     bool streams = false;             ///< a page has been sent
+    bool replaces_will = false;
 
     bool has_left() const { return phase >= Phase::sent; }
   };

@@ -34,6 +34,8 @@ class SessionDirectory {
   std::function<void(std::string_view client_id)> on_change;
   /// Called with each row that is set; the node is empty for our own.
   std::function<void(ClientKey, std::string_view node, RowStamp)> on_row;
+  /// Whether the client is connected to this node, with a will.
+  std::function<bool(std::string_view client_id)> has_open_will = [](std::string_view) { return false; };
 
   ClientKey key_of(std::string_view client_id) const { return hash_bytes(client_id, key_seed_); }
   std::uint64_t key_seed() const { return key_seed_; }

@@ -18,7 +18,8 @@ struct Encoder {
     w.u64(f.stamp.writer);
     w.u8(f.clean_start ? 1 : 0);
     w.bytes16(f.client_id);
-    if (f.void_before != 0) w.u64(f.void_before);
+    if (f.void_before != 0 || f.replaces_will) w.u64(f.void_before);
+    if (f.replaces_will) w.u8(1);
   }
   void operator()(const Answer& f) const {
     w.u64(f.request);
@@ -61,6 +62,7 @@ void read(ByteReader& r, TakeOver& f) {
   f.clean_start = r.u8() != 0;
   f.client_id = r.bytes16();
   if (!r.at_end()) f.void_before = r.u64();
+  if (!r.at_end()) f.replaces_will = r.u8() != 0;
 }
 void read(ByteReader& r, Answer& f) {
   f.request = r.u64();

@@ -25,6 +25,8 @@ struct TakeOver {
   std::string client_id;
   /// A clean start ends only a session from before this time; 0: any.
   std::uint64_t void_before = 0;
+  /// A merge for a client that is already connected, with a will. The older will would come too late.
+  bool replaces_will = false;
 };
 enum class Outcome : std::uint8_t {
   none,        ///< there is no session (any more)

@@ -84,6 +84,8 @@ void WorkerSessions::handle(const SessionKnown& m, Now) {
 
 void WorkerSessions::handle(SessionExport& m, Now now) {
   broker::SessionTransfer& transfer = worker_.broker.transfer();
+  if (std::exchange(m.replaces_will, false) && !frozen_)
+    worker_.broker.life().drop_replaced_will(m.client_id);
   if (!m.discard && !put_off_.contains(m.client_id) && !transfer.cancel_inbound_qos2(m.client_id, now)) {
     put_off_.try_emplace(m.client_id);
     cancelling_.push_back(m.client_id);

@@ -19,12 +19,26 @@ SharedRouting::SharedRouting(const Config& config, Slot self, const cluster::Rou
       port_(port),
       chooser_(config.broker.shared_strategy, config.workers, seed) {}
 
+SharedChoice SharedRouting::avoid_congestion(const cluster::RouteMatch::Group& group,
+                                             const SharedChoice& choice) {
+  if (choice.slot.value < config_.workers || !port_.lags(choice.slot)) return choice;
+  // These strategies keep related messages in order, which matters more than speed.
+  const broker::SharedStrategy strategy = config_.broker.shared_strategy;
+  if (strategy == broker::SharedStrategy::hash_clientid || strategy == broker::SharedStrategy::hash_topic ||
+      strategy == broker::SharedStrategy::sticky)
+    return choice;
+  const auto other =
+      chooser_.any(group, choice.pick, [this](Slot slot) { return port_.usable(slot) && !port_.lags(slot); });
+  return other && !other->pick.last_resort ? *other : choice;
+}
+
 void SharedRouting::pick(const cluster::RouteMatch& match, const mqtt::MessagePtr& message, Now now) {
   choices_.clear();
   const auto usable = [this](Slot slot) { return port_.usable(slot); };
   for (std::size_t i = 0; i < match.group_count(); ++i) {
     const auto choice = chooser_.choose(match.group(i), *message, usable);
-    choice ? choices_.push_back(*choice) : park(message, match.group(i).name, now);
+    choice ? choices_.push_back(avoid_congestion(match.group(i), *choice))
+           : park(message, match.group(i).name, now);
   }
 }
 
@@ -77,7 +91,9 @@ void SharedRouting::send(const SharedChoice& choice, GroupHints::Hint hint) {
 
 std::optional<SharedChoice> SharedRouting::any_member(const cluster::RouteMatch& match) {
   if (!match.has_groups()) return std::nullopt;
-  return chooser_.any(match.group(0), {.requeued = true}, [this](Slot slot) { return port_.usable(slot); });
+  const auto choice =
+      chooser_.any(match.group(0), {.requeued = true}, [this](Slot slot) { return port_.usable(slot); });
+  return choice ? avoid_congestion(match.group(0), *choice) : choice;
 }
 
 bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& pick, bool has_members,
@@ -92,7 +108,7 @@ bool SharedRouting::pass_on(const mqtt::MessagePtr& message, const SharedPick& p
   const auto others = [this](Slot slot) { return slot != self_ && port_.usable(slot); };
   std::optional<SharedChoice> choice;
   if (again && group_match_.has_groups()) choice = chooser_.any(group_match_.group(0), next, others);
-  if (has_members && (!choice || choice->pick.last_resort)) return false;
+  if (has_members && (!choice || choice->pick.last_resort || port_.lags(choice->slot))) return false;
   if (!choice) {
     park(message, pick.group, now);
   } else if (choice->slot.value < config_.workers || message->qos() == mqtt::QoS::at_most_once) {
@@ -129,7 +145,7 @@ void SharedRouting::park(const mqtt::MessagePtr& message, std::string_view group
   // For durable sessions the limit is enforced by refusing publishers.
   const bool has_room = hints_.durable() || hints_.bytes() < config_.forward_keep_bytes;
   if (message->qos() == mqtt::QoS::at_most_once || !has_room) {
-    ++dropped_;
+    discards_.add(broker::Discard::no_member);
     return;
   }
   hints_.wait(group, hints_.create(group, message, now));
@@ -150,7 +166,7 @@ void SharedRouting::retry(const std::string& group, std::deque<GroupHints::Hint>
     if (sessions_are_missing_ || now.mono < std::max(hints.front().since, missing_at_) + lifetime) return;
     if (sessions_may_return_ && hints.front().since <= missing_at_) return;
     hints_.erase(hints.front());
-    ++dropped_;
+    discards_.add(broker::Discard::no_member);
   }
 }
 

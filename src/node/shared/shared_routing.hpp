@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "broker/contract/discards.hpp"
 #include "broker/contract/ports.hpp"
 #include "cluster/routing/routes.hpp"
 #include "node/contract/config.hpp"
@@ -27,6 +28,8 @@ class EnvelopePort {
   virtual bool send(cluster::Slot slot, Envelope envelope, broker::Token token) = 0;
   /// False: the node is unreachable, although the route table does not show that yet.
   virtual bool usable(cluster::Slot slot) const = 0;
+  /// The link to that node is congested.
+  virtual bool lags(cluster::Slot) const { return false; }
 };
 
 /// Chooses destinations, and chooses again if one has lost its members while the message was in transit. The
@@ -78,12 +81,15 @@ class SharedRouting {
                         const std::function<void(cluster::RouteMatch&)>& narrow = {});
 
   /// Messages for which no member was found.
-  std::uint64_t dropped() const { return dropped_; }
+  std::uint64_t dropped() const { return discards_.total(); }
+  const broker::DiscardCounts& discards() const { return discards_; }
 
  private:
   bool send(const SharedChoice& choice, const mqtt::MessagePtr& message, broker::Token token);
   void send(const SharedChoice& choice, GroupHints::Hint hint);
   std::optional<SharedChoice> any_member(const cluster::RouteMatch& match);
+  /// Prefers a connected member that no congested link leads to.
+  SharedChoice avoid_congestion(const cluster::RouteMatch::Group& group, const SharedChoice& choice);
   void retry(const std::string& group, std::deque<GroupHints::Hint>& hints, bool complete, Now now);
 
   const Config& config_;
@@ -99,7 +105,7 @@ class SharedRouting {
   bool sessions_may_return_ = false;
   bool sessions_are_missing_ = false;
   TimePoint missing_at_{};  ///< when durable sessions were last missing
-  std::uint64_t dropped_ = 0;
+  broker::DiscardCounts discards_;
 };
 
 }  // namespace meshmq::node

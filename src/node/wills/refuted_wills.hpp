@@ -1,5 +1,5 @@
 #pragma once
-// Stops presumed wills that arrive from the other side of a partition.
+// Stops false and outdated wills that arrive from the other side of a partition.
 
 #include <cstdint>
 #include <deque>
@@ -14,15 +14,19 @@
 namespace meshmq::node {
 
 /// A will is refuted if the process that it presumes dead is running. That process may have failed a moment
-/// ago, so the will is held until this node would have noticed. Thread rule: one owner.
+/// ago, so the will is held until this node would have noticed. A will that a newer connection replaces is
+/// held briefly, in case that one has just ended. Thread rule: one owner.
 class RefutedWills {
  public:
+  static constexpr Duration replaced_hold_time = std::chrono::seconds(1);
+
   explicit RefutedWills(Duration net_ticktime) : hold_time_(2 * net_ticktime + DeadWills::noticed_by_all) {}
 
   /// Hot path. False: the caller delivers the message.
   bool hold(const Envelope& envelope, TimePoint now) {
     if (!running_.refute(*envelope.message)) return false;
-    held_.emplace_back(now + hold_time_, envelope);
+    const bool presumed = running_.are_presumed_dead_by(*envelope.message);
+    held_.emplace_back(now + (presumed ? hold_time_ : replaced_hold_time), envelope);
     return true;
   }
   /// Returns the wills that have turned out to be true.
@@ -35,7 +39,7 @@ class RefutedWills {
     return confirmed;
   }
   void tick(TimePoint now) {
-    for (; !held_.empty() && held_.front().first <= now; held_.pop_front()) ++dropped_;
+    dropped_ += std::erase_if(held_, [now](const auto& item) { return item.first <= now; });
   }
   std::uint64_t dropped() const { return dropped_; }
 

@@ -24,4 +24,12 @@ std::optional<LeftWill> decode_will(std::string_view value) {
   return will;
 }
 
+bool has_open_will(const WillRows& rows, Slot owner, std::string_view client_id) {
+  const WillRows::Rows* own = rows.of(owner);
+  if (own == nullptr) return false;
+  const auto row = own->find(client_id);
+  const std::optional<LeftWill> will = row == own->end() ? std::nullopt : decode_will(row->second);
+  return will && will->detached_at == 0;
+}
+
 }  // namespace meshmq::node

@@ -26,4 +26,7 @@ std::optional<LeftWill> decode_will(std::string_view value);
 /// Key: the client id.
 using WillRows = PlainRows;
 
+/// The client is connected to that node, with a will.
+bool has_open_will(const WillRows& rows, Slot owner, std::string_view client_id);
+
 }  // namespace meshmq::node

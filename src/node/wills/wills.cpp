@@ -1,5 +1,6 @@
 #include "node/wills/wills.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 #include "node/tables/deferred_message.hpp"
@@ -21,7 +22,21 @@ Wills::Wills(const Config& config, ControlPorts& ports, std::uint64_t incarnatio
       cluster_(cluster),
       moves_(moves),
       log_(log),
-      dead_(config.name, incarnation, config.dead_node_wills, rows_, *this, log) {
+      dead_(config.name, incarnation, config.dead_node_wills, rows_, *this, log),
+      reconnections_(rows_, config.client_key_seed,
+                     std::max<Duration>(config.forward_keep, std::chrono::hours(1))) {
+  running_.self = broker::process_tag(config.name, incarnation);
+  rows_.on_set = [this](Slot owner, std::string_view client_id, std::string_view) {
+    reconnections_.row_set(owner, client_id);
+  };
+  rows_.on_erase = [this, of_dead_wills = rows_.on_erase](Slot owner, const std::string& client_id,
+                                                          std::string value) {
+    of_dead_wills(owner, client_id, std::move(value));
+    reconnections_.row_erased(client_id);
+  };
+  moves_.directory().has_open_will = [this](std::string_view client_id) {
+    return is_connected_with_will(client_id);
+  };
   cluster_.replicator().add_table(cluster::LogEntry::Table::wills, rows_);
   moves_.directory().on_row = [this](ClientKey key, std::string_view node, RowStamp row) {
     hear_row(key, node, row);
@@ -53,11 +68,8 @@ bool Wills::lives(std::string_view client_id) const {
   return newest && !is_restored(key_of(client_id), *newest);
 }
 
-bool Wills::is_connected_with_will(const std::string& client_id) const {
-  const WillRows::Rows* rows = rows_.of(own_slot);
-  if (rows == nullptr || !rows->contains(client_id)) return false;
-  const std::optional<LeftWill> will = decode_will(rows->at(client_id));
-  return will && will->detached_at == 0;
+bool Wills::is_connected_with_will(std::string_view client_id) const {
+  return has_open_will(rows_, own_slot, client_id);
 }
 
 bool Wills::refutes(const mqtt::Message& will, const mqtt::Message* previous, RowStamp of_previous) const {
@@ -68,6 +80,43 @@ bool Wills::refutes(const mqtt::Message& will, const mqtt::Message* previous, Ro
   // If the connection here is only half open, its own will follows.
   if (!is_connected_with_will(client_id) || moves_.directory().newer_elsewhere(client_id)) return false;
   return moves_.directory().row_of(client_id).stamp < of_previous;
+}
+
+void Wills::cleared(const mqtt::Message& will, RowStamp deletion) {
+  if (!peers_.empty()) clearing_.published(will, deletion, now_.mono);
+}
+
+void Wills::deleted(const mqtt::MessagePtr& previous, RowStamp of_previous, RowStamp deletion) {
+  if (reconnections_.empty() || !is_connected_with_will(previous->publisher())) return;
+  // Only what the client's own will could have deleted is worth the memory.
+  const mqtt::MessagePtr will =
+      decode_will(rows_.of(own_slot)->find(previous->publisher())->second).value_or(LeftWill()).message;
+  if (!will->payload().empty() || !will->topic().ends_with(previous->topic())) return;
+  if (const auto match = clearing_.deleted(previous, of_previous, deletion, now_.mono))
+    undo_if_refuted(*match);
+}
+
+void Wills::undo_if_refuted(const ClearingWills::Match& match) const {
+  if (refutes(*match.will, match.previous.get(), match.of_previous)) on_wrongly_deleted(match.previous);
+}
+
+void Wills::frame(const std::string& node, std::string_view bytes, Now now) {
+  if (static_cast<PeerFrame>(bytes.front()) != PeerFrame::cleared) return dead_.message(node, bytes);
+  for (const ClearingWills::Match& match : clearing_.receive(bytes, now.mono)) undo_if_refuted(match);
+}
+
+void Wills::tick(Now now) {
+  now_ = now;
+  dead_.tick(now);
+  presence_.tick();
+  if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
+  clearing_.tick(!reconnections_.empty(), now.mono);
+  const auto is_absent = [this](const std::string& node) {
+    return cluster_.membership().is_member(node) && !in_sync_with(node);
+  };
+  if (!reconnections_.tick(is_absent, now.mono)) return;
+  running_.reconnected = reconnections_.lists();
+  tell_workers(ports_, config_.workers, ProcessesChanged{running_});
 }
 
 void Wills::set_running(const std::string& node, bool runs) {
@@ -83,6 +132,9 @@ void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
   if (std::exchange(life.incarnation, peer.incarnation) != peer.incarnation) life.crashed = life.lost;
   set_running(node, true);
   dead_.peer_up(peer.slot, node, peer.incarnation, now);
+  reconnections_.peer_up(peer.slot);
+  if (!cluster_.has_feature(node, cluster::wire::feature_identity)) return;
+  for (const std::string& bytes : clearing_.frames()) send(node, bytes);
 }
 
 void Wills::peer(const PeerEvent& event, Now now) {
@@ -91,7 +143,9 @@ void Wills::peer(const PeerEvent& event, Now now) {
 
 void Wills::hear(const std::string& node, const PeerWent& peer, Now now) {
   set_running(node, false);
+  reconnections_.peer_down(peer.slot);
   if (!peer.lost) return dead_.peer_left(node);
+  reconnections_.peer_lost(peer.slot, node, broker::process_tag(node, peers_[node].incarnation));
   peers_[node].lost = cluster_.row_stamp(now);
   // Converted to that node's clock, which its clients' times use.
   dead_.peer_lost(peer.slot, node, {now.mono, now.wall - cluster_.clocks().ahead_of(node)});

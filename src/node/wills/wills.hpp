@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -16,8 +17,10 @@
 #include "node/contract/ports.hpp"
 #include "node/contract/submissions.hpp"
 #include "node/sessions/session_moves.hpp"
+#include "node/wills/clearing_wills.hpp"
 #include "node/wills/dead_wills.hpp"
 #include "node/wills/presence.hpp"
+#include "node/wills/reconnections.hpp"
 #include "node/wills/will_rows.hpp"
 
 namespace meshmq::node {
@@ -35,18 +38,19 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   /// A replicated will must not replace the retained message `previous`, which may be null: it presumes
   /// this process dead, or the client has published `previous` on a connection that is still open here.
   bool refutes(const mqtt::Message& will, const mqtt::Message* previous, RowStamp of_previous) const;
+  /// A will has deleted a retained message here.
+  void cleared(const mqtt::Message& will, RowStamp deletion);
+  /// Another node has deleted this retained message.
+  void deleted(const mqtt::MessagePtr& previous, RowStamp of_previous, RowStamp deletion);
+  /// Called with a retained message that a refuted will has deleted.
+  std::function<void(const mqtt::MessagePtr&)> on_wrongly_deleted;
 
   void handle(const WillLeft& m, Now now);
   void handle(const WillDropped& m, Now now);
   FrameOwner frames() const override { return FrameOwner::wills; }
-  void frame(const std::string& node, std::string_view bytes, Now) override { dead_.message(node, bytes); }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
-  void tick(Now now) override {
-    now_ = now;
-    dead_.tick(now);
-    presence_.tick();
-    if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
-  }
+  void tick(Now now) override;
 
  private:
   void hear(const std::string& node, const PeerCame& peer, Now now);
@@ -80,7 +84,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
 
   /// The row belongs to a session that was restored from a crashed node's disk and has had no client since.
   bool is_restored(ClientKey key, RowStamp row) const;
-  bool is_connected_with_will(const std::string& client_id) const;
+  bool is_connected_with_will(std::string_view client_id) const;
+  void undo_if_refuted(const ClearingWills::Match& match) const;
   void set_running(const std::string& node, bool runs);
   void hear_row(ClientKey key, std::string_view node, RowStamp row);
   /// The size of this client's row; 0: there is none.
@@ -98,6 +103,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   WillRows rows_;
   Presence presence_{config_, cluster_, rows_, log_};
   DeadWills dead_;
+  Reconnections reconnections_;
+  ClearingWills clearing_{config_.wills_bytes};
   struct PeerLife {
     std::uint64_t incarnation = 0;
     RowStamp lost{};     ///< when it was last lost
