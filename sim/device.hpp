@@ -49,6 +49,8 @@ class Device final : public ConnectionEvents, public std::enable_shared_from_thi
   const std::string& filter() const { return filter_; }
   bool idle() const { return connection_ == nullptr; }
   bool ready() const { return ready_; }
+  /// The broker has not begun to close the connection either.
+  bool is_served() const { return ready_ && connection_->open && !connection_->closing; }
   bool subscribed() const { return subscribed_; }
   /// Packet ids of QoS 2 that it has received and that no PUBREL has freed.
   std::size_t unreleased() const { return unreleased_.size(); }

@@ -27,6 +27,7 @@ class Disk {
   void read(node::StoreQuery query, std::function<void(node::StorePage)> done);
   /// No write or read ends for so long.
   void hang(Micros time) { last_ = std::max(last_, scheduler_.now_us() + time); }
+  bool hangs() const { return last_ > scheduler_.now_us(); }
   /// As hang(), from the next read on.
   void hang_next_read(Micros time) { read_hang_ = time; }
   /// The process is gone: of what it had handed over, the first few batches are written, or all, or none.

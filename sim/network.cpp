@@ -41,6 +41,24 @@ void Network::send(std::uint64_t id, const std::string& from, std::string bytes)
   push(id, 1 - self, {scheduler_.now_us() + delay(from, other.node), std::move(bytes)});
 }
 
+Network::Backlog Network::forward(std::uint64_t id, const std::string& from, std::string bytes) {
+  const auto it = throttles_.empty() ? links_.end() : links_.find(id);
+  const int to = it == links_.end() ? 0 : 1 - side_of(it->second, from);
+  const auto limit =
+      it == links_.end() ? throttles_.end() : throttles_.find({from, it->second.sides[to].node});
+  if (limit == throttles_.end() || limit->second.until <= scheduler_.now_us()) {
+    send(id, from, std::move(bytes));
+    return {};
+  }
+  const std::deque<Frame>& queue = it->second.sides[to].to_here;
+  const Micros begins = queue.empty() ? scheduler_.now_us() : queue.back().ready;
+  const Micros takes = static_cast<Micros>(bytes.size()) * 1_s / limit->second.bytes_per_s;
+  push(id, to, {std::min(begins + takes, limit->second.until), std::move(bytes)});
+  Backlog backlog{.drained_at = queue.back().ready};
+  for (const Frame& frame : queue) backlog.bytes += frame.bytes.size();
+  return backlog;
+}
+
 void Network::hang_up(std::uint64_t id, const std::string& from) {
   const auto it = links_.find(id);
   if (it == links_.end()) return;

@@ -42,6 +42,17 @@ class Network {
   /// Frames between the two take long.
   void slow_down(const std::string& a, const std::string& b) { slow_.insert(key(a, b)); }
   void speed_up(const std::string& a, const std::string& b) { slow_.erase(key(a, b)); }
+  /// For this time, each forwarding link carries at most so many bytes per second from `from` to `to`.
+  void throttle(const std::string& from, const std::string& to, Micros bytes_per_s, Micros time) {
+    throttles_[{from, to}] = {bytes_per_s, scheduler_.now_us() + time};
+  }
+  /// What a throttle holds back on a link.
+  struct Backlog {
+    std::size_t bytes = 0;
+    Micros drained_at = 0;
+  };
+  /// As send(), on a forwarding link.
+  Backlog forward(std::uint64_t link, const std::string& from, std::string bytes);
   /// A process stands still: those at the other ends of its links hear nothing for `time`.
   void pause(const std::string& node, Micros time);
 
@@ -84,6 +95,10 @@ class Network {
   struct Link {
     Side sides[2];
   };
+  struct Throttle {
+    Micros bytes_per_s = 0;
+    Micros until = 0;
+  };
   static constexpr Micros slow_delay_max = 400_ms;
 
   static Key key(const std::string& a, const std::string& b) { return a < b ? Key(a, b) : Key(b, a); }
@@ -101,6 +116,7 @@ class Network {
   Random& random_;
   std::set<Key> cuts_;
   std::set<Key> slow_;
+  std::map<Key, Throttle> throttles_;  ///< by sender and receiver
   std::map<std::uint64_t, Link> links_;
   std::uint64_t last_link_ = 0;
   std::uint64_t frames_ = 0;

@@ -97,8 +97,15 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
     process_.dial_forward(index_, slot, node);
   }
   std::size_t link_send(node::LinkId link, Gathered frame) override {
-    process_.network_.send(link.value, process_.name(), in_one_piece(frame));
-    return 0;
+    const Network::Backlog backlog =
+        process_.network_.forward(link.value, process_.name(), in_one_piece(frame));
+    if (backlog.bytes == 0) return 0;
+    drained_at_[link.value] = backlog.drained_at;
+    process_.at(backlog.drained_at, [this, link] {
+      if (drained_at_[link.value] > process_.universe_.scheduler.now_us()) return;
+      run([link](node::Worker& w, Now now) { w.link_drained(link, now); });
+    });
+    return backlog.bytes;
   }
   void turn_at(TimePoint time) override {
     process_.after((time - process_.now().mono).count() * 1_ms, [this] { run([](node::Worker&, Now) {}); });
@@ -176,6 +183,7 @@ class Process::Shell final : public broker::Output, public node::WorkerPorts {
   std::uint16_t index_;
   node::Worker worker_;
   std::map<broker::ConnId, std::shared_ptr<Connection>> connections_;
+  std::map<std::uint64_t, Micros> drained_at_;  ///< of throttled links
   std::uint32_t last_connection_ = 0;
   bool turn_due_ = false;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include "sim/combined/queues.hpp"
 
+#include "sim/combined/troubles.hpp"
+
 namespace meshmq::sim {
 
 namespace {
@@ -93,6 +95,7 @@ Outcome Combined::run() {
     if (plan_.faults == FaultKind::none) bound_acknowledgements(latency_max);
     if (plan_.faults == FaultKind::crashes) next_overlapping_fault();
     if (plan_.faults == FaultKind::losses) next_single_fault();
+    if (plan_.faults == FaultKind::troubles) Troubles(*this).any();
     while (scheduler.now_us() < faults_until_) scheduler.run_until(faults_until_);
   });
 }

@@ -23,7 +23,8 @@ namespace meshmq::sim {
 /// - Without faults, CONNACK, PUBACK and deliveries come within `latency_max`.
 /// - A client finds its session, receives QoS 2 once and each publisher's messages in order, unless a running
 ///   node was unreachable or a session and its replicas could fail together.
-/// - The will of a connected client does not reach the other clients of its node.
+/// - The will of a connected client does not reach the other clients of its node, nor those on its side of a
+///   lasting partition.
 /// - At rest the disks hold the sessions and nothing else, and replicas equal their journals.
 class Combined final : public Scenario {
  public:
@@ -78,6 +79,8 @@ class Combined final : public Scenario {
   void bound_acknowledgements(Micros time) { acknowledgement_max_ = time; }
 
  private:
+  friend class Troubles;
+
   struct Client {
     ClientPlan plan;
     std::string node;
@@ -166,6 +169,10 @@ class Combined final : public Scenario {
   bool disks_survive_ = true;
   bool verifiable_ = true;  ///< after a partition shared tables differ for a moment, which verify reports
   bool wills_survive_ = true;
+  /// With FaultKind::troubles: the nodes that are never separated from each other.
+  std::set<std::string> same_side_;
+  Micros pace_ = 30_ms;  ///< the longest pause between two actions of clients
+  bool quiet_ = false;   ///< clients only reconnect
   Micros last_crash_ = 0;
   Micros acknowledgement_max_ = 0;  ///< 0: no bound
   Micros faults_until_ = 0;

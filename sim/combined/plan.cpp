@@ -60,6 +60,8 @@ constexpr Feature all_features[] = {
        p.clients.push_back({any_topic(r), ClientRole::persistent, true});
      },
      nullptr},
+    {"shipped_limits", 50, [](Plan& p, Random&) { p.shipped_limits = true; }, nullptr},
+    {"small_links", 40, [](Plan& p, Random& r) { p.config.link_bytes_max = 500 + r.below(2000); }, nullptr},
     {"small_hints", 25, shrink_hint_limits, nullptr},
     {"delayed", 35, [](Plan& p, Random&) { p.delaying = true; },
      [](Publication& p, Random& r) { p.delay_s = r.percent(25) ? 1 + r.percent(50) : 0; }},
@@ -97,10 +99,12 @@ FaultKind draw_faults(const std::string& wanted, Random& random) {
   const std::vector<std::string> names = fault_kind_names();
   if (!wanted.empty()) return static_cast<FaultKind>(std::ranges::find(names, wanted) - names.begin());
   if (random.percent(10)) return FaultKind::none;
+  if (random.percent(12)) return FaultKind::troubles;
   return random.percent(45) ? FaultKind::crashes : FaultKind::losses;
 }
 
 std::size_t draw_nodes(FaultKind faults, Random& random) {
+  if (faults == FaultKind::troubles) return 3 + random.percent(25);
   if (faults != FaultKind::losses) return 1 + random.below(4);
   return 3 + (random.percent(70) ? 0 : random.below(random.percent(85) ? 3 : 7));
 }
@@ -108,7 +112,7 @@ std::size_t draw_nodes(FaultKind faults, Random& random) {
 /// Comes after the features, because a zone is a whole copy of the broker's settings.
 void add_zones(Plan& plan, Random& random) {
   broker::Config& first = plan.config.broker;
-  first.queue_messages_max = 100'000;
+  if (!plan.shipped_limits) first.queue_messages_max = 100'000;
   first.zone_name = "external";
   first.more_zones = std::vector<broker::Config>(2, first);
   first.more_zones[0].zone_name = "large";
@@ -128,14 +132,14 @@ std::vector<std::string> feature_names() {
 }
 
 std::vector<std::string> fault_kind_names() {
-  return {"none", "crashes", "losses"};
+  return {"none", "crashes", "losses", "troubles"};
 }
 
 Plan draw_plan(const PlanRequest& request, Random& random) {
   Plan plan;
   plan.faults = draw_faults(request.faults, random);
   plan.nodes = request.nodes != 0 ? request.nodes : draw_nodes(plan.faults, random);
-  plan.config.session_copies = plan.faults == FaultKind::losses ? 1 + random.percent(20) : random.below(3);
+  plan.config.session_copies = plan.faults >= FaultKind::losses ? 1 + random.percent(20) : random.below(3);
   if (request.replicas) plan.config.session_copies = *request.replicas;
   for (const Feature& feature : all_features) {
     const bool chosen = request.features.empty() ? random.percent(feature.percent)

@@ -14,9 +14,10 @@
 namespace meshmq::sim {
 
 enum class FaultKind : std::uint8_t {
-  none,     ///< latency is bounded
-  crashes,  ///< overlapping crashes, stops, partitions and disk trouble; every disk survives
-  losses,   ///< one fault at a time, while all journals are replicated; nodes and disks are lost too
+  none,      ///< latency is bounded
+  crashes,   ///< overlapping crashes, stops, partitions and disk trouble; every disk survives
+  losses,    ///< one fault at a time, while all journals are replicated; nodes and disks are lost too
+  troubles,  ///< one lasting fault, which must stay local: see Troubles
 };
 
 struct ClientPlan {
@@ -70,7 +71,8 @@ struct Plan {
   /// A second sink begins with a wrong path, and has rejected and failing records that are replayed.
   bool mistakes = false;
   bool bridge = false;
-  bool clocks = false;  ///< wall clocks drift and jump
+  bool clocks = false;          ///< wall clocks drift and jump
+  bool shipped_limits = false;  ///< zone.*.max_mqueue_len is not set
   bool republishing = false;
   bool delaying = false;         ///< rules delay what they republish
   bool restricted_zone = false;  ///< the default zone, which no client uses, would lose messages

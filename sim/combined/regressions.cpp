@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sim/combined/combined.hpp"
+#include "sim/combined/troubles.hpp"
 
 namespace meshmq::sim {
 
@@ -388,12 +389,25 @@ void isolate_bystander(Combined& run) {
   run.wait(85_s);
 }
 
+template <void (Troubles::*Trouble)()>
+void suffer(Combined& run) {
+  (Troubles(run).*Trouble)();
+}
+
 std::vector<Regression> regressions() {
   return {
       {"clock_set_back", {{"qos2"}, "none", 2}, set_clock_back_after_move},
       {"handover_to_fast_clock", {{"api", "sink"}, "losses", 3}, hand_over_to_fast_clock},
       {"wills_of_connected_clients", {{"wills", "shared"}, "losses", 3}, isolate_bystander},
       {"order_after_moves_and_failover", {{"qos2"}, "losses", 3, 1}, fail_over_after_two_moves},
+      {"slow_link", {{"small_links", "qos0"}, "troubles"}, suffer<&Troubles::slow_link>},
+      {"hanging_disk", {{"small_links", "wandering"}, "troubles"}, suffer<&Troubles::hanging_disk>},
+      {"return_to_full_buffers", {{"small_hints"}, "troubles", 3}, suffer<&Troubles::return_to_full_buffers>},
+      {"delayed_before_autoclean",
+       {{"delayed", "small_hints"}, "troubles", 3},
+       suffer<&Troubles::partition_beyond_autoclean>},
+      {"leave", {{"shared", "sink"}, "troubles"}, suffer<&Troubles::leave>},
+      {"backlog_at_failover", {{"shipped_limits"}, "troubles"}, suffer<&Troubles::backlog>},
       {"order_after_restart", {{"qos2"}, "crashes", 4, 0}, switch_nodes_during_outage<false>},
       {"order_after_failover", {{"qos2"}, "losses", 4, 1}, switch_nodes_during_outage<true>},
       {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},

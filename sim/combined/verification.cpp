@@ -22,7 +22,8 @@ std::size_t unequal_replicas(const cluster::VerifyReport& report) {
 void Combined::log(const std::string& node, LogLevel level, std::string_view text) {
   const bool expected = (!verifiable_ || last_crash_ != 0) &&
                         text.find("found that shared tables differ") != std::string_view::npos;
-  Scenario::log(node, expected ? LogLevel::warning : level, text);
+  const bool fences = text.starts_with("A disk write has hung") && disk(node).hangs();
+  Scenario::log(node, expected || fences ? LogLevel::warning : level, text);
 }
 
 void Combined::begin_verify(Process& process) {

@@ -53,11 +53,11 @@ void Combined::add_client(const ClientPlan& plan) {
 }
 
 void Combined::act() {
-  scheduler.after(over_ ? 40_ms : up_to(30_ms), [this] { act(); });
+  scheduler.after(over_ ? 40_ms : up_to(pace_), [this] { act(); });
   Client& client = clients_[random_.below(clients_.size())];
   if (client.gone) return;
   if (client.device->idle()) return connect(client);
-  if (over_ || !publishing_ || !client.device->ready()) return;
+  if (over_ || quiet_ || !publishing_ || !client.device->ready()) return;
   const bool transient = client.plan.role == ClientPlan::Role::transient;
   if (disconnecting_ && random_.percent(transient ? 30 : 4)) return disconnect(client);
   const bool publishes = !transient && client.plan.role != ClientPlan::Role::will;
@@ -213,10 +213,13 @@ void Combined::check_order(const Client& client, MessageId message) {
 
 /// The other side of a partition may presume the client dead, and tell its own subscribers and rules.
 void Combined::check_will(const Client& receiver, MessageId message) {
-  if (receiver.visited.size() != 1 || !receiver.plan.source.empty()) return;
+  if (!receiver.plan.source.empty()) return;
+  const bool stayed_on_side = std::ranges::includes(same_side_, receiver.visited);
   for (const Client& owner : clients_) {
-    const bool connected = owner.device->ready() && serving(owner.node) != nullptr;
-    if (owner.device->settings.will == message && connected && owner.node == receiver.node)
+    const bool connected = owner.device->is_served() && serving(owner.node) != nullptr;
+    const bool is_near = (receiver.visited.size() == 1 && owner.node == receiver.node) ||
+                         (stayed_on_side && same_side_.contains(owner.node));
+    if (owner.device->settings.will == message && connected && is_near)
       violated(fmt::format("{} receives the will of {}, which is connected", receiver.device->id(),
                            owner.device->id()));
   }
