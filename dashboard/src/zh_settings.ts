@@ -367,6 +367,8 @@ export const zhSettings: Record<string, string> = {
     "etcd 的 API 版本；auto：etcd 3.4 及以上用 v3，更早用 v2",
   "Use an etcd lock so that nodes starting together join one at a time; not required for correctness":
     "同时启动的节点依次加入；并非必需，因为所有节点都按同一顺序加入",
+  "What a node does while it cannot reach a majority of the members: keep serving, or disconnect its clients and acknowledge nothing; set it alike on all nodes":
+    "节点无法连通多数成员时的行为：继续服务，或断开其客户端且不再确认任何消息；所有节点应设置相同的值",
   "Prefix of the etcd keys, followed by cluster.name": "键的前缀；其后是 cluster.name",
   "TTL of a node's registration in etcd; a node that does not renew it is removed":
     "节点超过此时间未续约其键即被移除",

@@ -36,7 +36,7 @@ Combined::~Combined() {
 std::shared_ptr<Process> Combined::serving(const std::string& node) {
   const auto process = find(node);
   const bool serves = process != nullptr && !process->paused() && process->control().ready();
-  return serves && !stopping_.contains(node) ? process : nullptr;
+  return serves && !process->control().paused() && !stopping_.contains(node) ? process : nullptr;
 }
 
 void Combined::form_cluster() {

@@ -80,6 +80,7 @@ class Combined final : public Scenario {
 
  private:
   friend class Troubles;
+  friend class Minority;
 
   struct Client {
     ClientPlan plan;

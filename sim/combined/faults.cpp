@@ -3,8 +3,18 @@
 #include <algorithm>
 
 #include "sim/combined/combined.hpp"
+#include "sim/combined/minority.hpp"
 
 namespace meshmq::sim {
+
+namespace {
+
+/// A failover begins this much later, so a fault is over this much later.
+Micros lease_wait(const Plan& plan) {
+  return plan.config.pauses_minority() ? 5_s : 0;
+}
+
+}  // namespace
 
 // ---------------------------------------------------------------- steps
 
@@ -21,7 +31,8 @@ void Combined::start(const std::string& node) {
 void Combined::crash(const std::string& node) {
   note("crash " + node);
   ++outcome_.faults;
-  const bool follows_closely = plan_.faults == FaultKind::crashes || scheduler.now_us() < last_crash_ + 4_s;
+  const bool follows_closely =
+      plan_.faults == FaultKind::crashes || scheduler.now_us() < last_crash_ + 4_s + lease_wait(plan_);
   if (last_crash_ != 0 && follows_closely && plan_.nodes > 1) wills_survive_ = false;
   last_crash_ = scheduler.now_us();
   add_counted(*find(node), counted_);
@@ -43,6 +54,7 @@ void Combined::power_off(const std::string& node, Micros time) {
   }
   crash(node);
   scheduler.after(time + 1_ms, [this, node] { start(node); });
+  Minority::interrupt_moves(*this, time);
 }
 
 void Combined::stop(const std::string& node, std::function<void()> stopped) {
@@ -83,7 +95,7 @@ void Combined::partition(const std::string& a, const std::string& b, Micros time
   if (a == b || network_.is_cut(a, b)) return;
   note("partition between " + a + " and " + b);
   ++outcome_.faults;
-  exact_ = false;
+  plan_.config.pauses_minority() ? Minority::watch_partition(*this, a, b, time) : expect_duplicates();
   calm_at_ = std::max(calm_at_, scheduler.now_us() + time);
   network_.cut(a, b);
   scheduler.after(time, [this, a, b] {
@@ -109,7 +121,8 @@ void Combined::make_unreachable(const std::string& node, Micros time) {
 void Combined::pause(const std::string& node, Micros time) {
   note("pause " + node);
   ++outcome_.faults;
-  exact_ = exact_ && names_.size() == 1;
+  exact_ = exact_ && (names_.size() == 1 || plan_.config.pauses_minority());
+  Minority::interrupt_moves(*this, time);
   find(node)->pause(time);
 }
 
@@ -205,6 +218,8 @@ void Combined::next_single_fault() {
   if (over_) return;
   scheduler.after(up_to(1_s), [this] { next_single_fault(); });
   if (scheduler.now_us() < calm_at_ || names_.size() < 2 || !all_are_replicated()) return;
+  if (outcome_.faults != 0 && scheduler.now_us() < calm_at_ + lease_wait(plan_)) return;
+  if (outcome_.faults == 0) faults_until_ += lease_wait(plan_);
   const std::string node = clients_[random_.below(clients_.size())].node;
   if (find(node) == nullptr) return;
   const std::uint64_t dice = random_.below(100);

@@ -42,6 +42,7 @@ class Ledger {
   bool receive(MessageId message, Subscriptions by);
   bool matches(MessageId message, Subscriptions subscription) const;
   void forgive(MessageId message) { entries_[message].owed = 0; }
+  void waive_order(MessageId message) { entries_[message].publication.publisher.clear(); }
   /// The subscription has ended with its session, and is owed nothing any more.
   void cancel(Subscriptions subscription);
 

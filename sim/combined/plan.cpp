@@ -92,6 +92,7 @@ constexpr Feature all_features[] = {
     {"republish", 15, add_republishing, nullptr},
     {"bridge", 15, [](Plan& p, Random&) { p.bridge = true; },
      [](Publication& p, Random& r) { p.through_bridge = r.percent(20); }},
+    {"pause_minority", 30, [](Plan& p, Random&) { p.config.partition_handling = "pause_minority"; }, nullptr},
     {"clocks", 25, [](Plan& p, Random&) { p.clocks = true; }, nullptr},
 };
 

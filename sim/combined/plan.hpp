@@ -34,6 +34,7 @@ struct ClientPlan {
   bool persistent_will = false;
   /// If rules feed its subscription: the filter of the messages from which they do.
   std::string source{};
+  bool late = false;  ///< subscribes in the middle of the run
 };
 
 struct Publication {

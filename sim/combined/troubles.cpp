@@ -81,6 +81,7 @@ void Troubles::hanging_disk() {
 void Troubles::isolate(Micros time) {
   run_.same_side_.insert(run_.nodes().begin(), run_.nodes().end());
   run_.same_side_.erase(node_);
+  if (run_.plan_.config.pauses_minority()) local_.erase(node_);
   if (run_.random_.percent(50)) run_.keep_connections();
   run_.isolate(node_, time);
 }
@@ -97,6 +98,7 @@ void Troubles::partition_beyond_autoclean() {
   // A clock that is set back prolongs a delay.
   const Micros guaranteed = run_.plan_.clocks ? 230_s : 280_s;
   isolate(time);
+  if (run_.plan_.config.pauses_minority()) return watch_at_leisure(time + 6_s);
   watch_at_leisure(guaranteed);
   // The routes of an autocleaned node are gone, so the guarantee ends for what is accepted later.
   run_.quiet_ = true;
@@ -121,6 +123,8 @@ void Troubles::leave() {
   local_.erase(node_);
   if (run_.random_.percent(50)) return evacuate_and_leave();
   const std::string absent = other_node();
+  // The last two members of three are no majority if one of them is down.
+  if (run_.plan_.config.pauses_minority() && run_.nodes().size() == 3) local_.clear();
   local_.erase(absent);
   run_.expect_duplicates();
   const Micros outage = 10_s + run_.up_to(10_s);

@@ -118,7 +118,7 @@ void Combined::owe_will(Client& client) {
   // The will may have been published already, so only subscriptions that have existed all along are owed it.
   Ledger::Subscriptions lasting = 0;
   for (const Client& other : clients_) {
-    if (other.plan.role == ClientPlan::Role::persistent) lasting |= other.subscription;
+    if (other.plan.role == ClientPlan::Role::persistent && !other.plan.late) lasting |= other.subscription;
   }
   ledger_.publish(will, lasting, scheduler.now_us());
   ledger_.acknowledge(will, scheduler.now_us());
@@ -136,6 +136,10 @@ Ledger::Subscriptions Combined::existing_subscriptions() const {
 void Combined::publish(Client& client) {
   Publication publication = plan_.next_publication(random_);
   if (!publication.through_api && !publication.through_bridge) publication.publisher = client.device->id();
+  // A clean start moves no session, so nothing makes it wait for the messages of the last connection.
+  if (plan_.config.pauses_minority() && client.plan.role == ClientPlan::Role::clean &&
+      !publication.publisher.empty())
+    publication.publisher += fmt::format("/{}", client.connecting_since);
   const MessageId message = ledger_.add(publication);
   const Ledger::Subscriptions origin = publication.through_bridge ? bridge_ : 0;
   ledger_.publish(message, existing_subscriptions() & ~origin, scheduler.now_us());
@@ -190,6 +194,10 @@ void Combined::bound_latency(const Client& client, std::string_view what, Micros
 void Combined::acknowledged(const Client& client, MessageId message) {
   if (verbose_) note(fmt::format("{} is acknowledged", message));
   ledger_.acknowledge(message, scheduler.now_us());
+  // A node that paused without acknowledging it may have buffered later ones, which overtake the retry.
+  if (plan_.config.pauses_minority() &&
+      ledger_.entries()[message].published_at + 3_s < client.connecting_since)
+    ledger_.waive_order(message);
   if (acknowledgement_max_ != 0)
     bound_latency(client, "an acknowledgement", ledger_.entries()[message].published_at,
                   acknowledgement_max_);
@@ -235,6 +243,8 @@ void Combined::received(const Client& client, MessageId message) {
   const Ledger::Entry& entry = ledger_.entries()[message];
   const Publication& publication = entry.publication;
   if (first && is_ordered_job(plan_, client.plan, message)) check_order(client, message);
+  // Nothing is promised about messages from before a subscription.
+  if (client.plan.late && (entry.owed & client.subscription) == 0) return;
   // A retained message is delivered again with every new subscription.
   if (publication.retain || !client.plan.source.empty()) return;
   const bool healthy = outcome_.faults == 0;

@@ -206,6 +206,18 @@ void Clients::review(std::string_view client_id, const Review& judge, Now now) {
   if (Channel* channel = connected(client_id)) look_at(*channel);
 }
 
+void Clients::pause(bool on, Now now) {
+  world_.paused = on;
+  if (!on) return;
+  for (const Session* session : world_.sessions.sorted()) {
+    if (session->will) life_.drop_will(*world_.sessions.find(session->client_id));
+  }
+  world_.channels.for_each([&](Channel& channel) {
+    if (is_open(channel.state) || channel.state == ChannelState::waiting)
+      closing_.close(channel, CloseReason::evacuated, ReasonCode::use_another_server, now);
+  });
+}
+
 void Clients::turn_away(bool on) {
   world_.turns_away = on;
 }

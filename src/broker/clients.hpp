@@ -47,6 +47,8 @@ class Clients {
   void review(std::string_view client_id, const Review& judge, Now now);
   /// Starts or stops refusing CONNECT with 0x9C (Use another server).
   void turn_away(bool on);
+  /// Drops all wills, closes all connections and refuses new ones, or ends that.
+  void pause(bool on, Now now);
   /// Closes up to `count` connections, with 0x9C for MQTT 5 clients. Returns how many; sessions are kept.
   std::size_t send_away(std::size_t count, Now now);
   /// Closes all connections; MQTT 5 clients receive 0x8B ([MQTT5 3.14.2.1]).

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/hash.hpp"
+#include "cluster/members/quorum.hpp"
 
 namespace meshmq::cluster {
 
@@ -32,9 +33,10 @@ Cluster::Cluster(const Settings& settings, std::string_view image, RouteWriter& 
       contact_(world_, members_, now),
       joining_(world_, links_, members_, contact_),
       healing_(world_),
-      verification_(world_) {
+      verification_(world_),
+      quorum_(std::make_unique<Quorum>(world_, links_, members_, healing_, now)) {
   world_.clocks.set(now.wall);
-  links_.observe(healing_);
+  links_.observe(*quorum_);
   for (std::uint32_t slot = 0; slot < settings.own_slots; ++slot) routes.set_live(Slot(slot), true);
   routes.commit();
   for (const auto& [name, record] : world_.membership.records()) world_.clock.observe(record.stamp);
@@ -42,18 +44,28 @@ Cluster::Cluster(const Settings& settings, std::string_view image, RouteWriter& 
   links_.dial_members(now);
 }
 
+Cluster::~Cluster() = default;
+
 // ---------------------------------------------------------------- events
+
+void Cluster::link_up(const std::string& node, Now now) {
+  world_.clocks.set(now.wall);
+  links_.up(node, now);
+  quorum_->link_ended(node, now);
+}
 
 void Cluster::link_down(const std::string& node, LinkError error, std::string_view detail, Now now) {
   links_.down(node, error, detail, now);
+  quorum_->link_ended(node, now);
   joining_.link_down(node, error, detail, now);
 }
 
 void Cluster::link_frame(const std::string& node, std::string_view bytes, Now now) {
   bytes_received_ += bytes.size();
   world_.clocks.set(now.wall);
+  quorum_->check_lease(now);
   Peer& p = world_.peer(node);
-  if (!p.is_linked() || world_.fenced) return;
+  if (!p.is_linked() || world_.fenced || (quorum_->enabled() && p.hanging_up && !p.is_up())) return;
   auto frame = wire::decode(bytes);
   if (!frame) {
     // Unknown frames of a later version are skipped; only a malformed frame closes the link.
@@ -66,15 +78,18 @@ void Cluster::link_frame(const std::string& node, std::string_view bytes, Now no
 
 void Cluster::tick(Now now) {
   world_.clocks.set(now.wall);
+  quorum_->check_lease(now);
+  quorum_->tick(now);
   links_.dial_members(now);
   const std::vector<std::string> apart = healing_.status().apart;
   for (auto& [node, p] : world_.peers) {
     const bool unknown_peer = p.link == LinkState::linked && p.non_member_until <= now.mono;
     const bool expected = joining_.is_joining(node) || joining_.is_asked_by(node) ||
+                          (quorum_->enabled() && world_.membership.is_member(node)) ||
                           std::find(apart.begin(), apart.end(), node) != apart.end();
     if (unknown_peer && !expected) links_.hang_up(node, p);
   }
-  members_.clean(now);
+  members_.clean(std::bind_front(&Quorum::may_clean, quorum_.get()), now);
   contact_.tick(now);
   world_.replicator.tick(now);
   world_.shared_sync.tick(now);
@@ -89,13 +104,14 @@ bool Cluster::end_of_turn(Now now) {
   again |= verification_.end_of_turn(now);
   joining_.check_join(now);
   healing_.end_of_turn();
-  return again;
+  return again || quorum_->has_work();
 }
 
 void Cluster::shut_down() {
   world_.shutting_down = true;
-  if (!world_.membership.alone()) {
+  if (!world_.membership.alone() && quorum_->may_resign()) {
     world_.membership.set_stopped(true, world_.clock.next(world_.clocks.wall()));
+    if (quorum_->enabled()) world_.save();
     world_.broadcast(world_.view());
   }
   world_.broadcast(wire::Goodbye{});
@@ -123,6 +139,7 @@ void Cluster::handle(const std::string& node, const wire::Hello& frame, Now now)
   p.rack = frame.rack;
   p.rejection.reset();
   p.features = frame.features & wire::features;
+  quorum_->greeted(node, (frame.features & wire::feature_quorum) != 0);
   if (frame.sent_at != 0) world_.clocks.told(node, frame.sent_at);
   for (const auto& [name, record] : frame.records) world_.clock.observe(record.stamp);
   if (frame.cluster == world_.membership.id())
@@ -165,6 +182,21 @@ Meeting Cluster::meeting(const wire::Hello& hello) const {
 }
 
 // ---------------------------------------------------------------- other frames
+
+void Cluster::handle(const std::string& node, const wire::JoinRequest& frame, Now now) {
+  // New members could turn a minority into a second majority.
+  if (!quorum_->active() && !world_.membership.is_member(node))
+    return world_.send(node, wire::JoinRefuse{"it is paused (cluster.partition_handling)"});
+  joining_.handle(node, frame, now);
+}
+
+void Cluster::handle(const std::string& node, const wire::LeaseRequest& frame, Now now) {
+  quorum_->handle(node, frame, now);
+}
+
+void Cluster::handle(const std::string& node, const wire::LeaseReply& frame, Now now) {
+  quorum_->handle(node, frame, now);
+}
 
 void Cluster::handle(const std::string& node, const wire::SyncRequest& frame, Now) {
   Peer& p = world_.peer(node);
@@ -223,6 +255,11 @@ void Cluster::stay_out() {
 }
 
 // ---------------------------------------------------------------- inspection
+
+bool Cluster::must_wait_for(std::uint64_t entry) const {
+  if (!quorum_->enabled() || !quorum_->active() || world_.shutting_down) return false;
+  return !quorum_->settled() || world_.replicator.acknowledged_by_all() < entry;
+}
 
 bool Cluster::everybody_runs() const {
   const MemberRecords& records = world_.membership.records();

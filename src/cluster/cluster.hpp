@@ -26,18 +26,18 @@
 
 namespace meshmq::cluster {
 
+class Quorum;
+
 /// Dispatches events and frames to Links (reachability), Members (membership), Joining (operator commands),
 /// Healing (partitions), and Replicator and SharedSync (rows). Thread rule: one owner.
 class Cluster {
  public:
   Cluster(const Settings& settings, std::string_view image, RouteWriter& routes, ClientRows& clients,
           SharedRows& shared, ClusterPorts& ports, Logger log, std::uint64_t seed, Now now);
+  ~Cluster();
 
   // --- events
-  void link_up(const std::string& node, Now now) {
-    world_.clocks.set(now.wall);
-    links_.up(node, now);
-  }
+  void link_up(const std::string& node, Now now);
   void link_frame(const std::string& node, std::string_view bytes, Now now);
   void link_down(const std::string& node, LinkError error, std::string_view detail, Now now);
   void tick(Now now);
@@ -84,6 +84,14 @@ class Cluster {
     world_.settings.autoclean = settings.autoclean;
     world_.settings.autoheal = settings.autoheal;
   }
+
+  // --- cluster.partition_handling
+  Quorum& quorum() { return *quorum_; }
+  const Quorum& quorum() const { return *quorum_; }
+  /// Under pause_minority: a member that may be serving clients lacks this entry of our log.
+  bool must_wait_for(std::uint64_t entry) const;
+  /// This node and all running members have each other's tables.
+  bool is_in_sync() const { return healing_.is_in_sync(); }
 
   // --- automatic discovery
   /// Asks a non-member which cluster it belongs to. ClusterPorts::met() reports the result.
@@ -175,9 +183,9 @@ class Cluster {
   void handle(const std::string& node, const wire::Left& frame, Now now) {
     members_.handle(node, frame, now);
   }
-  void handle(const std::string& node, const wire::JoinRequest& frame, Now now) {
-    joining_.handle(node, frame, now);
-  }
+  void handle(const std::string& node, const wire::JoinRequest& frame, Now now);
+  void handle(const std::string& node, const wire::LeaseRequest& frame, Now now);
+  void handle(const std::string& node, const wire::LeaseReply& frame, Now now);
   void handle(const std::string& node, const wire::JoinAccept& frame, Now now) {
     joining_.handle(node, frame, now);
   }
@@ -233,6 +241,7 @@ class Cluster {
   Joining joining_;
   Healing healing_;
   Verification verification_;
+  std::unique_ptr<Quorum> quorum_;
   std::uint64_t bytes_received_ = 0;
 };
 

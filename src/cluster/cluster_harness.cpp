@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/members/quorum.hpp"
+
 namespace meshmq::cluster {
 
 Now TestNode::now() const {
@@ -16,6 +18,7 @@ void TestNode::start() {
   settings.log_entries_max = 50;
   settings.autoclean = autoclean;
   settings.autoheal = autoheal;
+  settings.pause_minority = pause_minority;
   settings.finds_others = finds_others;
   settings.wire_version_max = wire_version_max;
   routes = std::make_unique<RouteTable>();
@@ -177,6 +180,7 @@ void TestCluster::settle(Duration time) {
       if (on_turn) on_turn();
       again = false;
       for (auto& [name, node] : nodes_) {
+        if (node->machine) node->machine->quorum().advance(node->now());
         if (node->machine && node->machine->end_of_turn(now)) again = true;
       }
     } while (again || !deliveries_.empty() || !dials_.empty());

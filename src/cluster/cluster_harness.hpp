@@ -170,6 +170,7 @@ class TestNode final : public ClusterPorts {
   // Settings of the next start.
   Duration autoclean{0};
   bool autoheal = true;
+  bool pause_minority = false;
   bool finds_others = false;
   std::uint16_t wire_version_max = wire::version_max;
   WallMillis clock_ahead = 0;

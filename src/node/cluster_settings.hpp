@@ -19,7 +19,9 @@ inline cluster::Settings cluster_settings(const Config& config, std::uint64_t in
           .autoclean = config.autoclean,
           .autoheal = config.autoheal,
           .finds_others = config.discovery.enabled(),
-          .rack = config.rack};
+          .rack = config.rack,
+          .pause_minority = config.pauses_minority(),
+          .net_ticktime = config.net_ticktime};
 }
 
 }  // namespace meshmq::node

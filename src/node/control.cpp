@@ -17,6 +17,7 @@ Control::~Control() = default;
 // ---------------------------------------------------------------- events
 
 void Control::pass_on(Now now) {
+  parts_->pause.follow_lease(now);
   parts_->events.pass_on(parts_->list, now);
 }
 void Control::load(StoreArea area, std::string_view key, std::string_view value) {
@@ -74,12 +75,17 @@ void Control::memory(MemoryReading reading, Now now) {
 void Control::tick(Now now) {
   parts_->upkeep.watch_clock(now);
   parts_->cluster.tick(now);
+  if (parts_->cluster.quorum().enabled()) pass_on(now);
   parts_->list.tick(now);
   pass_on(now);
 }
 
 /// The order is that described at ControlPart; the guarantee of SUBACK depends on it.
 bool Control::end_of_turn(Now now) {
+  if (cluster::Quorum& quorum = parts_->cluster.quorum(); quorum.enabled()) {
+    quorum.advance(now);
+    pass_on(now);
+  }
   parts_->jobs.run_slice(now);
   parts_->list.write_rows(now);
   const bool acknowledges = parts_->cluster.end_of_turn(now);
@@ -132,10 +138,21 @@ bool Control::stopped() const {
   return parts_->clean_stop.over();
 }
 bool Control::ready() const {
+  // A node without a majority completes its start, and refuses its clients.
+  if (paused()) return parts_->opening.has_waited() && parts_->pause.is_stalled();
   return parts_->opening.ready() && !parts_->queues.delays_start();
+}
+bool Control::paused() const {
+  return parts_->pause.paused();
+}
+Result<std::vector<std::string>> Control::recover(bool confirmed, Now now) {
+  auto nodes = parts_->pause.recover(confirmed, now);
+  pass_on(now);
+  return nodes;
 }
 std::string Control::hindrance() const {
   if (parts_->disk_fence.refuses_clients()) return "a disk write is stalled";
+  if (paused() && parts_->opening.has_waited()) return parts_->pause.reason();
   if (parts_->opening.ready() && parts_->queues.delays_start()) return "queues are being created";
   return parts_->opening.hindrance();
 }

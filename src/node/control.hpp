@@ -83,6 +83,10 @@ class Control {
   bool stopped() const;
   /// The disk is loaded and the node has rejoined its cluster: clients may connect.
   bool ready() const;
+  /// [cluster.partition_handling] The node refuses clients, messages and changes.
+  bool paused() const;
+  /// Returns the members that a node without a majority cannot reach, and removes them if `confirmed`.
+  Result<std::vector<std::string>> recover(bool confirmed, Now now);
   /// Why load balancers should send no clients at the moment; empty: the node is ready.
   std::string hindrance() const;
   /// See Opening::set_copy_of().

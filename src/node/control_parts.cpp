@@ -55,6 +55,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       restoring(config, ports, cluster, durable, sessions.shutdown_snapshots(), journal, copies, quarantine,
                 log),
       opening(config, cluster, restoring, quarantine, discovery, evacuation, alarms, log, now),
+      pause({config, ports, cluster, discovery, copies, submissions, wills, alarms, log}, now),
       clean_stop(config, ports, cluster, sessions, journal, store, disk, alarms, log),
       upkeep(cluster, durable, messages.delayed(), jobs, alarms, log, now),
       integration(lane_context()),
@@ -90,7 +91,7 @@ IntegrationContext ControlParts::lane_context() {
           store_limit,
           alarms,
           log,
-          [this] { return opening.ready(); },
+          [this] { return opening.ready() && !pause.paused(); },
           [this] { return clean_stop.begun() || leave.is_active() || evacuation.refuses_clients(); }};
 }
 

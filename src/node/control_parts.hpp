@@ -24,6 +24,7 @@
 #include "node/integration/integration_part.hpp"
 #include "node/managed_parts.hpp"
 #include "node/memory_guard.hpp"
+#include "node/minority_pause.hpp"
 #include "node/opening.hpp"
 #include "node/part_list.hpp"
 #include "node/peer_alarms.hpp"
@@ -69,7 +70,7 @@ struct ControlParts {
                     store_limit, integration, opening, access, admissions, settings, watches, sessions,
                     subscribes, flush_barriers, calls, queries, wills, evacuation, discovery, disk,
                     quarantine, submissions, messages, operator_writes, quotas, evictions, peer_alarms,
-                    upkeep, succession, leave, disk_fence, queues);
+                    upkeep, succession, leave, disk_fence, pause, queues);
   }
 
   ManagedParts managed() {
@@ -130,6 +131,7 @@ struct ControlParts {
   // --- start and shutdown
   Restoring restoring;
   Opening opening;
+  MinorityPause pause;
   CleanStop clean_stop;
   Upkeep upkeep;
   IntegrationPart integration;

@@ -45,7 +45,9 @@ class Opening final : public ControlPart {
   /// Called once, when clients may connect.
   std::function<void()> on_ready;
 
-  bool ready() const { return restoring_.settled() && quarantine_.reason().empty() && over_; }
+  bool ready() const { return restoring_.settled() && has_waited(); }
+  /// As ready(), but the node need not know yet which of its sessions have failed over.
+  bool has_waited() const { return restoring_.over() && quarantine_.reason().empty() && over_; }
   /// Why the running node should get no clients; empty: it is ready.
   std::string hindrance() const;
   /// This node's data directory is a copy of that of `original`, which was running. Holds until an operator

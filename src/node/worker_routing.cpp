@@ -66,6 +66,7 @@ broker::RouteResult WorkerRouting::route(const mqtt::MessagePtr& message, broker
   // Last, because the result is valid only until the next call of picks_for().
   if (shared) result.groups = shared_.picks_for(Slot(worker_.self.value));
   result.settled = !waits_.wait_for(token.value, confirmations, stored, now_) && !in_handoff;
+  if (lasts && waits_.wait_for_lease(token.value)) result.settled = false;
   if (mailbox_congested_ || links_.congested()) [[unlikely]]
     apply_backpressure(result);
   return result;
@@ -441,6 +442,9 @@ void WorkerRouting::handle(const PeerUp& m, Now now) {
 }
 
 void WorkerRouting::handle(const SendFlushBarrier& m, Now) {
+  // A publisher that MoveGate let go now would overtake its own messages. The round is repeated.
+  if (m.slot.value < worker_.config.workers && worker_.config.pauses_minority() && links_.is_resending())
+    return;
   const Envelope flush_barrier = make_flush_barrier(m.round, worker_.config.name, worker_.config.workers);
   m.slot.value < worker_.config.workers ? to_workers(flush_barrier) : links_.tell(m.slot, flush_barrier);
 }

@@ -61,6 +61,7 @@ class WorkerRouting final : public broker::Router, private EnvelopePort {
   void handle(const ProcessesChanged& m, Now now);
   void handle(const PeerUp& m, Now now);
   void handle(const PeerDown& m, Now now);
+  void handle(const QuorumLease& m, Now now) { waits_.renew_lease(m.end, now); }
   void handle(const PeerGone& m, Now now);
   void handle(const SendFlushBarrier& m, Now now);
   void handle(JournalOpened& m, Now now);

@@ -71,6 +71,13 @@ class Chart(unittest.TestCase):
                 self.assertEqual({one["metadata"]["namespace"] for one in objects.values()}, {"mq"})
                 self.check_config(objects, next(name for kind, name in objects if kind == "StatefulSet"))
 
+    def test_pause_minority_is_offered_with_persistence(self):
+        chosen = "partitionHandling: pause_minority\n"
+        self.assertIn("cluster.partition_handling = pause_minority", self.settings(chosen))
+        self.check_config(self.render(COOKIE + chosen))
+        for conflict in ("persistence: {enabled: false}", "config: {cluster.partition_handling: keep_serving}"):
+            self.assertIn("partitionHandling", self.template(COOKIE + chosen + conflict).stderr)
+
     def test_the_plain_manifest_is_what_helm_renders(self):
         rendered, committed = check_chart.render_manifest(), check_chart.MANIFEST.read_text()
         self.assertEqual(check_chart.objects_of(rendered), check_chart.objects_of(committed))

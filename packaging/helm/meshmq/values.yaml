@@ -1,6 +1,9 @@
 # Number of MeshMQ nodes.
 replicaCount: 3
 
+# What a pod does while it cannot reach a majority: keep_serving, or pause_minority, which needs persistence.
+partitionHandling: keep_serving
+
 # Replaces `meshmq` in the label app.kubernetes.io/name, and is appended to the names of the objects.
 nameOverride: ""
 # The name of the objects. Default: the release's name. Neither override can change after the installation.

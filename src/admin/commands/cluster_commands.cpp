@@ -15,6 +15,7 @@ constexpr UsageLine cluster_usage[] = {
     {"cluster status", "Cluster status"},
     {"cluster heal", "Heal a network partition when cluster.autoheal = off"},
     {"cluster heal-log", "List healed network partitions"},
+    {"cluster recover [--force]", "Resume after losing the majority, by removing unreachable members"},
     {"cluster verify", "Compare the replicated tables of all running nodes"},
     {"cluster discovery", "Show the state of node discovery"},
     {"cluster evacuate start [--rate <N>]", "Move this node's clients to other nodes, N per second"},
@@ -137,6 +138,20 @@ void heal(const Context& context, const Call& call) {
               Json::object({{"nodes", Json::strings(nodes)}}));
 }
 
+void recover(const Context& context, const Call& call, bool confirmed) {
+  const auto nodes = context.control.recover(confirmed, call.now);
+  if (!nodes) return call.refuse("There is nothing to recover from: " + nodes.error().message + ".");
+  const std::string names = nodes->empty() ? "the other nodes" : fmt::format("{}", fmt::join(*nodes, ", "));
+  if (!confirmed) {
+    return call.refuse(fmt::format(
+        "The cluster would continue without {}, and lose what only they have stored. Make sure that they are "
+        "not running, then repeat the command with --force.",
+        names));
+  }
+  call.answer(fmt::format("The cluster continues without {}.\n", names),
+              Json::object({{"removed", Json::strings(*nodes)}}));
+}
+
 std::string describe(const cluster::HealRecord& heal) {
   std::string views;
   for (const auto& view : heal.views) views += fmt::format(" [{}]", fmt::join(view, ","));
@@ -218,6 +233,8 @@ bool run_cluster(Context& context, const Call& call) {
     heal(context, call);
   } else if (call.is("heal-log", 0)) {
     answer_heal_log(context, call);
+  } else if (call.is("recover", 0) || (call.is("recover", 1) && call.words[1] == "--force")) {
+    recover(context, call, call.words.size() == 2);
   } else if (call.is("verify", 0)) {
     verify(context, call);
   } else if (call.is("discovery", 0)) {

@@ -12,6 +12,12 @@ namespace meshmq::admin {
 /// in effect but the disk write fails.
 inline void when_committed(Context& context, Now now, std::function<void(const Result<void>&)> done) {
   context.when_known(now, [&context, done = std::move(done)] {
+    if (context.control.paused()) {
+      return done(
+          fail(Errc::unreachable,
+               "the change is not confirmed, and reaches the other nodes only when this one resumes: " +
+                   context.control.hindrance()));
+    }
     if (!context.control.stats().store_refusing) return done({});
     done(fail(Errc::io,
               "the change is in effect but was not written to disk, and is lost if this node stops (alarm "

@@ -74,12 +74,15 @@ constexpr Fatal no_room{ReasonCode::packet_too_large, "its Maximum Packet Size i
 
 }  // namespace
 
+constexpr Connecting::Refusal Connecting::node_paused{
+    ReasonCode::server_unavailable, to_string(PublishRefusal::paused), CloseReason::evacuated};
 constexpr Connecting::Refusal Connecting::turned_away{ReasonCode::use_another_server,
                                                       "this node is being evacuated", CloseReason::evacuated};
 constexpr Connecting::Refusal Connecting::no_memory{
     ReasonCode::server_busy, "memory limit reached (node.memory_mark): no new sessions", CloseReason::limit};
 constexpr Connecting::Refusal Connecting::session_busy{
-    ReasonCode::server_busy, "the session is still being transferred: try again", CloseReason::limit};
+    ReasonCode::server_busy, "the session is being transferred or its node is unavailable: try again",
+    CloseReason::limit};
 
 void Connecting::handle(Channel& channel, const mqtt::Connect& packet, std::string_view bytes, Now now) {
   connect(channel, packet, bytes, now);
@@ -96,6 +99,7 @@ void Connecting::connect(Channel& channel, mqtt::Connect packet, std::string_vie
   handled_id_ = packet.client_id;
   const Refusal refusal = check(*channel.zone, packet);
   if (refusal.reason != ReasonCode::success) return refuse(channel, refusal, packet.version, now);
+  if (world_.paused) return refuse(channel, node_paused, packet.version, now);
   if (world_.turns_away) return refuse(channel, turned_away, packet.version, now);
   if (!packet.client_id.empty() && home_of(packet.client_id) != world_.self) {
     channel.state = ChannelState::moved;

@@ -54,6 +54,7 @@ class Connecting {
     CloseReason close = CloseReason::protocol_error;
     bool told = false;  ///< the reason has been logged already
   };
+  static const Refusal node_paused;
   static const Refusal turned_away;
   static const Refusal no_memory;
   static const Refusal session_busy;

@@ -70,6 +70,7 @@ struct World {
   Random random;
   Metrics metrics;
   Observation observation;
+  bool paused = false;      ///< see Clients::pause()
   bool turns_away = false;  ///< new connections are refused
   Allowance allowance;      ///< memory allowance of each client
   ChannelTable channels;

@@ -14,6 +14,7 @@ enum class PublishRefusal : std::uint8_t {
   delayed_disk,  ///< a delayed message is not on disk
   session_store,
   session_store_max,
+  paused,
   hints_full,
   sink_backlog,
   queue_full,
@@ -40,6 +41,8 @@ constexpr std::string_view to_string(PublishRefusal why) {
              "are too few replicas (cluster.session_copies_min)";
     case PublishRefusal::session_store_max:
       return "a subscriber's queue has reached the disk limit (node.session_store_max)";
+    case PublishRefusal::paused:
+      return "this node is paused because it lacks a majority (cluster.partition_handling)";
     case PublishRefusal::hints_full:
       return "the messages stored for an unreachable node have reached cluster.forward_keep_bytes";
     case PublishRefusal::sink_backlog:

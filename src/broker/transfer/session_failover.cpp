@@ -38,7 +38,8 @@ void SessionTransfer::follow(const JournalHint& late, Now now) {
 
 void SessionTransfer::discard_restored(RowNumber first_row, Now now) {
   for (const Session* listed : world_.sessions.sorted()) {
-    if (!listed->journal || listed->journal->number >= first_row || listed->attached_here) continue;
+    if (!listed->journal || listed->journal->number >= first_row) continue;
+    if (listed->attached_here && first_row != all_rows) continue;
     Session& session = *world_.sessions.find(listed->client_id);
     life_.drop_will(session);
     // Shared groups get back only what the replica lacks.

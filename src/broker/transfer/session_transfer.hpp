@@ -127,6 +127,8 @@ class SessionTransfer final : public Diversion {
   void add_zones_of_forwarders(std::set<const Config*>& used) const {
     for (const auto& [client_id, leaving] : leaving_) used.insert(leaving.forwarder->zone);
   }
+  /// For discard_restored() after a pause, when the promoted replica has every session.
+  static constexpr RowNumber all_rows = UINT64_MAX;
 
  private:
   enum class Origin : std::uint8_t {

@@ -24,6 +24,8 @@ struct Settings {
   /// The newest protocol version to use; for tests of mixed clusters.
   std::uint16_t wire_version_max = wire::version_max;
   std::string rack{};
+  bool pause_minority = false;
+  Duration net_ticktime = std::chrono::seconds(8);
 };
 
 }  // namespace meshmq::cluster

@@ -231,6 +231,19 @@ struct Encoder {
     if (f.rows) write(w, *f.rows);
   }
   void operator()(const Resync& f) const { w.bytes16(f.owner); }
+  void operator()(const LeaseRequest& f) const {
+    w.u64(f.round);
+    w.u32(static_cast<std::uint32_t>(f.hold.count()));
+    w.u8(f.active ? 1 : 0);
+    w.u8(f.wants_vote ? 1 : 0);
+    write(w, f.unlinked);
+  }
+  void operator()(const LeaseReply& f) const {
+    w.u64(f.round);
+    w.u8(f.granted ? 1 : 0);
+    w.u8(f.active ? 1 : 0);
+    write(w, f.denied);
+  }
 };
 
 void read(ByteReader& r, VerifyRequest& f) {
@@ -251,6 +264,13 @@ void read(ByteReader& r, VerifyReply& f) {
 }
 void read(ByteReader& r, Resync& f) {
   f.owner = r.bytes16();
+}
+
+void read(ByteReader& r, LeaseRequest& f) {
+  f = {r.u64(), Duration(r.u32()), r.u8() != 0, r.u8() != 0, read_names(r)};
+}
+void read(ByteReader& r, LeaseReply& f) {
+  f = {r.u64(), r.u8() != 0, r.u8() != 0, read_names(r)};
 }
 
 void read(ByteReader& r, Sight& f) {

@@ -1,6 +1,7 @@
 #pragma once
 // The frames between the control threads of two nodes: docs/wire/control-v1.md. Frozen once released.
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -29,6 +30,8 @@ inline constexpr std::uint16_t version_max = 1;
 inline constexpr std::uint64_t feature_heard = 1;
 /// A session's new owner confirms when it has committed the session.
 inline constexpr std::uint64_t feature_kept = 2;
+/// The node has cluster.partition_handling = pause_minority. It is a setting, and so not among `features`.
+inline constexpr std::uint64_t feature_quorum = 134217728;
 /// Journal replication, snapshots with former owners, and hint replay.
 inline constexpr std::uint64_t feature_copies = 4;
 /// Snapshots of sessions with their attributes, such as the zone.
@@ -219,10 +222,27 @@ struct Resync {
   std::string owner;
 };
 
-using Frame =
-    OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,
-          SnapshotAck, Ack, Digest, SharedDigest, SharedRequest, SharedPart, Message, Sight, Goodbye,
-          HealReport, HealBegin, HealDone, HealOver, HealNow, VerifyRequest, VerifyReply, Resync>;
+// --- leases, between nodes with feature_quorum: see Quorum
+struct LeaseRequest {
+  std::uint64_t round = 0;
+  Duration hold{0};  ///< how long a vote binds the voter
+  bool active = false;
+  bool wants_vote = false;              ///< the sender is recorded as stopped
+  std::vector<std::string> unlinked{};  ///< the members to which it has no link
+
+  bool lacks(const std::string& node) const { return std::ranges::count(unlinked, node) != 0; }
+};
+struct LeaseReply {
+  std::uint64_t round = 0;
+  bool granted = false;
+  bool active = false;                ///< the voter itself
+  std::vector<std::string> denied{};  ///< the unlinked members that get no vote while this one holds
+};
+
+using Frame = OneOf<Hello, View, Left, JoinRequest, JoinAccept, JoinRefuse, SyncRequest, Append, SnapshotPart,
+                    SnapshotAck, Ack, Digest, SharedDigest, SharedRequest, SharedPart, Message, Sight,
+                    Goodbye, HealReport, HealBegin, HealDone, HealOver, HealNow, VerifyRequest, VerifyReply,
+                    Resync, LeaseRequest, LeaseReply>;
 
 std::string encode(const Frame& frame);
 Result<Frame> decode(std::string_view bytes);

@@ -78,6 +78,7 @@ class Healing final : public LinkObserver {
   const std::deque<HealRecord>& log() const { return log_; }
   /// The running member that started first.
   std::string oldest_running() const;
+  bool is_in_sync() const;
 
  private:
   struct Lost {
@@ -108,7 +109,6 @@ class Healing final : public LinkObserver {
   void check_done(Now now);
   void check_over(Now now);
   void finish(const HealRecord& heal);
-  bool is_in_sync() const;
   std::vector<std::vector<std::string>> different_views() const;
   /// Whether some running member sees different nodes than this one does.
   bool views_differ(Now now);

@@ -12,6 +12,8 @@ void Links::say_hello(const std::string& node) {
                                 .cluster = membership.id(),
                                 .records = membership.records(),
                                 .open = !membership.stays_out(),
+                                .features = wire::features |
+                                            (world_.settings.pause_minority ? wire::feature_quorum : 0),
                                 .sent_at = world_.clocks.wall(),
                                 .rack = world_.settings.rack});
 }

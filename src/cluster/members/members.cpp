@@ -14,7 +14,7 @@ void Members::handle(const std::string& node, const wire::View& frame, Now now) 
   Peer& p = w.peer(node);
   if (w.membership.is_cleaned(node) && p.is_linked()) {
     w.log.warning("Node {} has rejoined after being removed by autoclean", node);
-    w.membership.revive(node, w.stamp(now));
+    revive(node, now);
     changed({}, now);
   }
   if (!w.membership.is_member(node)) {
@@ -51,16 +51,23 @@ void Members::claimed_by_other(const std::string& node, const wire::Hello& hello
   links_.establish(node, w.peer(node), now);
 }
 
+/// Under pause_minority it returns like a stopped node: without a vote, until the voters readmit it.
+void Members::revive(const std::string& node, Now now) {
+  Stamp stamp = world_.stamp(now);
+  if (world_.settings.pause_minority) stamp.writer += MemberRecord::stopped_mark;
+  world_.membership.revive(node, std::move(stamp));
+}
+
 bool Members::stand_up_for_self(Now now) {
   World& w = world_;
   const MemberRecord record = w.membership.records().at(w.settings.self);
-  if (record.is_member() && record.was_stopped() && !w.shutting_down)
+  if (record.is_member() && record.was_stopped() && !w.shutting_down && !w.settings.pause_minority)
     w.membership.set_stopped(false, w.stamp(now));
   if (record.is_member()) return true;
   if (record.status == MemberStatus::cleaned) {
     w.log.warning("This node was removed by autoclean on {} while it was unreachable; it has rejoined",
                   record.stamp.writer);
-    w.membership.revive(w.settings.self, w.stamp(now));
+    revive(w.settings.self, now);
     return true;
   }
   // A node that had already been removed could not validly remove others.
@@ -135,14 +142,14 @@ bool Members::seen_by_any_peer(const std::string& node) const {
   });
 }
 
-void Members::clean(Now now) {
+void Members::clean(const std::function<bool(const std::string&)>& allowed, Now now) {
   World& w = world_;
   if (w.settings.autoclean <= Duration(0) || w.shutting_down || w.fenced) return;
   bool any = false;
   for (const std::string& node : w.membership.others()) {
     const Peer& p = w.peer(node);
     const bool due = p.away_since && *p.away_since + w.settings.autoclean <= now.mono;
-    if (!due || seen_by_any_peer(node)) continue;
+    if (!due || seen_by_any_peer(node) || !allowed(node)) continue;
     w.log.warning(
         "Removed node {} after it was unreachable for {} s (cluster.autoclean). It rejoins automatically "
         "when it returns",

@@ -2,6 +2,7 @@
 // Cluster membership: merging peers' records, and acting on changes.
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "cluster/members/links.hpp"
@@ -30,11 +31,12 @@ class Members {
   };
   void become_alone(Stamp when, Parting parting, Now now);
   /// Autocleans the members that no node has reached for cluster.autoclean.
-  void clean(Now now);
+  void clean(const std::function<bool(const std::string&)>& allowed, Now now);
   /// Whether a running peer has a link to `node`.
   bool seen_by_any_peer(const std::string& node) const;
 
  private:
+  void revive(const std::string& node, Now now);
   /// Returns true if this node is still, or again, a member.
   bool stand_up_for_self(Now now);
   void stand_up_for_others(Now now);

@@ -77,6 +77,9 @@ struct Config {
   std::uint64_t client_key_seed = 0;
   std::vector<CookieMask> cookie_masks;  ///< of node.cookie and node.previous_cookie
 
+  std::string partition_handling = "keep_serving";  ///< cluster.partition_handling
+  bool pauses_minority() const { return partition_handling == "pause_minority"; }
+
   Duration connack_wait = std::chrono::seconds(1);  ///< cluster.connack_wait
   Duration suback_wait = std::chrono::seconds(5);   ///< cluster.suback_wait
   bool forward_ack = true;                          ///< cluster.forward_ack: PUBACK waits for the other nodes

@@ -394,6 +394,14 @@ struct ShutDown {};
 struct FenceClients {
   bool on = false;
 };
+/// The same without wills: see MinorityPause.
+struct PauseClients {
+  bool on = false;
+};
+/// From this time on, publishers are acknowledged only after the next QuorumLease.
+struct QuorumLease {
+  TimePoint end{};
+};
 /// Disconnects this many clients.
 struct SendAway {
   std::size_t count = 0;
@@ -482,6 +490,7 @@ using ToWorker =
           SessionPromoted, HintsInherited, DiscardRestored, HoldForRestored, AssignWills, KeepExpired,
           ProcessesChanged, ExpectDuplicates, ExpectStragglers, PlacementChanged, ListLongQueues,
           StageBacklog, DiscardBacklog, CancelBacklogStream, FullQueues, TrimSurplus, HandOverHints,
-          FenceClients, ListMovableSessions, QuotaUsed, ToWorkerIntegration, ToWorkerQueues>;
+          FenceClients, PauseClients, QuorumLease, ListMovableSessions, QuotaUsed, ToWorkerIntegration,
+          ToWorkerQueues>;
 
 }  // namespace meshmq::node

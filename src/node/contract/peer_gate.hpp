@@ -13,7 +13,8 @@ namespace meshmq::node {
 
 /// A ticket waits until every live peer has this node's log up to the ticket's arrival. A peer that lets a
 /// ticket time out is marked late, and no gate of the node waits for it until it has caught up: a hung node
-/// costs one time-out, not one per answer. Thread rule: one owner.
+/// costs one time-out, not one per answer. Under pause_minority there is no time-out: a silent peer
+/// loses its lease. Thread rule: one owner.
 template <class Ticket, class Cluster = cluster::Cluster>
 class PeerGate {
  public:
@@ -60,6 +61,7 @@ class PeerGate {
 
   auto& log() const { return cluster_.replicator(); }
   bool may_pass(const Waiting& first, Now now) {
+    if (first.entry != 0 && cluster_.must_wait_for(first.entry)) return false;
     if (first.entry <= log().acknowledged_by_all()) return true;
     if (first.deadline > now.mono) return false;
     log().give_up(first.entry);

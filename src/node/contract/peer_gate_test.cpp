@@ -19,6 +19,7 @@ struct FakeCluster {
 
   FakeCluster& replicator() { return *this; }
   std::uint64_t last() const { return written; }
+  bool must_wait_for(std::uint64_t) const { return false; }
   std::uint64_t acknowledged_by_all() const {
     std::uint64_t least = written;
     for (const auto& [name, peer] : peers) {

@@ -23,6 +23,7 @@ class Submissions final : public ControlPart {
 
   /// `done` is called when a client would get its PUBACK, and at once for QoS 0.
   void submit(const mqtt::MessagePtr& message, broker::Origin origin, Done done, Now now) {
+    if (paused_) return done(broker::PublishRefusal::paused, now);
     const Token token = message->qos() == mqtt::QoS::at_most_once ? 0 : ++last_token_;
     ports_.to_worker(WorkerIndex(0), PublishRequest{message, false, origin, token});
     if (token == 0) return done(broker::PublishRefusal::none, now);
@@ -31,11 +32,18 @@ class Submissions final : public ControlPart {
   void handle(const PublishDone& m, Now now) {
     if (const auto found = waiting_.extract(m.token)) found.mapped()(m.refusal, now);
   }
+  /// A pause also refuses the messages that are still waiting.
+  void set_paused(bool paused, Now now) {
+    paused_ = paused;
+    for (const auto& [token, done] : std::exchange(waiting_, {})) done(broker::PublishRefusal::paused, now);
+  }
+  bool paused() const { return paused_; }
 
  private:
   ControlPorts& ports_;
   std::unordered_map<Token, Done> waiting_;
   Token last_token_ = 0;
+  bool paused_ = false;
 };
 
 }  // namespace meshmq::node

@@ -51,6 +51,7 @@ void ForwardLinks::peer_up(const PeerUp& peer, Now now) {
                            .link = {}});
   }
   out->peer_up = true;
+  out->buffered_until = out->sender.last_number();
   out->keeps_no_more = false;
   out->pressure = {};
   out->pause = Duration(0);
@@ -88,8 +89,9 @@ void ForwardLinks::peer_down(Slot slot, std::vector<HandedBack>& back) {
   out->peer_up = false;
   // A link to an unresponsive node is useless, even if TCP has not noticed yet.
   if (out->connected) ports_.link_close(out->link);
-  const auto another_may_get_it = [](const auto& queued, bool sent) {
-    return !sent || queued.message->qos() != mqtt::QoS::exactly_once;
+  // A node that returns from a pause acknowledges what it had received, even for sessions that it discards.
+  const auto another_may_get_it = [this](const auto& queued, bool sent) {
+    return !sent || queued.message->qos() != mqtt::QoS::exactly_once || config_.pauses_minority();
   };
   hand_back(*out, another_may_get_it, back);
 }
@@ -222,6 +224,14 @@ std::vector<std::string> ForwardLinks::slow_nodes() const {
 bool ForwardLinks::settled() const {
   return std::none_of(outbound_.begin(), outbound_.end(), [](const auto& item) {
     return item.second->peer_up && item.second->sender.unacknowledged() > 0;
+  });
+}
+
+bool ForwardLinks::is_resending() const {
+  return std::ranges::any_of(outbound_, [](const auto& item) {
+    const Outbound& out = *item.second;
+    return out.peer_up && out.sender.unacknowledged() != 0 &&
+           (!out.sender.ready() || out.sender.first_unacknowledged() <= out.buffered_until);
   });
 }
 

@@ -119,6 +119,8 @@ class ForwardLinks {
   void end_of_turn(Now now);
   /// No reachable node owes an acknowledgement.
   bool settled() const;
+  /// A node that is back has yet to confirm messages that were buffered for it.
+  bool is_resending() const;
   /// Appends the tokens of messages that have timed out waiting for their node, and hands back those for
   /// groups.
   void tick(Now now, std::vector<Token>& dropped, std::vector<HandedBack>& back,
@@ -142,8 +144,9 @@ class ForwardLinks {
     bool dialing = false;
     bool connected = false;
     bool dirty = false;
-    bool has_tokens = false;     ///< a publisher may be waiting
-    bool keeps_no_more = false;  ///< dropping has been logged
+    bool has_tokens = false;           ///< a publisher may be waiting
+    std::uint64_t buffered_until = 0;  ///< the last number when the node came up
+    bool keeps_no_more = false;        ///< dropping has been logged
     LinkId link;
     std::size_t transport_bytes = 0;  ///< waiting in the socket's queue
     std::uint64_t sent = 0;           ///< messages

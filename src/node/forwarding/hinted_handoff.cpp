@@ -154,7 +154,9 @@ void HintedHandoff::save_for_stale_routes(const std::vector<std::string>& stale_
   for (auto& [node, box] : boxes_) {
     const bool is_news = std::ranges::count(hint_replay_.stale_routes(), node) != 0 &&
                          std::ranges::count(stale_before, node) == 0;
-    if (is_news && box.slot && !links_.sender(*box.slot).ready()) save(node, box);
+    if (!is_news || !box.slot) continue;
+    // Under pause_minority a silent link ends in a failover, which replays the hints in the order of saving.
+    if (!links_.sender(*box.slot).ready() || worker_.config.pauses_minority()) save(node, box);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <deque>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "node/contract/worker_context.hpp"
 #include "node/forwarding/hinted_handoff.hpp"
@@ -40,6 +41,20 @@ class PublishWaits {
   /// Waits for the hints that have been written so far.
   void wait_for_handoff(Token token, Now now);
   void committed(Token token);
+  /// Without a lease the routes may be outdated. Workers check it themselves, because after a suspension
+  /// they can run before the control thread does. False: the lease is valid.
+  bool wait_for_lease(Token token) {
+    if (now_.mono < lease_end_ || token == 0) [[likely]]
+      return false;
+    wait_for_sessions(token, now_);
+    unleased_.push_back(token);
+    return true;
+  }
+  void renew_lease(TimePoint end, Now now) {
+    lease_end_ = end;
+    if (end <= now.mono) return;
+    for (const Token token : std::exchange(unleased_, {})) committed(token);
+  }
   bool is_pending(Token token) const { return pending_.contains(token); }
   void tick(Now now);
 
@@ -65,6 +80,8 @@ class PublishWaits {
   HintedHandoff& handoff_;
   const Now& now_;
   Pending pending_;
+  TimePoint lease_end_ = TimePoint::max();
+  std::vector<Token> unleased_;
   std::deque<std::pair<TimePoint, Token>> deadlines_;
 };
 

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "broker/contract/home_worker.hpp"
+#include "cluster/members/quorum.hpp"
 #include "node/contract/hand_out.hpp"
 #include "node/integration/definition_table.hpp"
 #include "node/integration/rule_meters.hpp"
@@ -181,8 +182,14 @@ void IntegrationPart::Implementation::publish_changes(Now now) {
 void IntegrationPart::Implementation::receive(std::string_view resource, std::string_view source,
                                               const mqtt::MessagePtr& message, std::function<void(bool)> done,
                                               Now) {
+  const cluster::Quorum& quorum = context_.cluster.quorum();
+  if (quorum.enabled() && !context_.is_ready()) return done ? done(false) : void();
   if (SinkWriter* writer = sinks_.find(resource)) ++writer->counters().received;
-  receiving_.emplace(++last_received_, std::move(done));
+  // After a pause, the sessions that have the message may be discarded in favour of their replica.
+  const auto unless_paused = [this, pauses = quorum.pauses(), done = std::move(done)](bool committed) {
+    if (done) done(committed && context_.cluster.quorum().pauses() == pauses);
+  };
+  receiving_.emplace(++last_received_, unless_paused);
   tell_worker(context_.ports, WorkerIndex(0),
               {Received{last_received_, std::string(resource), std::string(source), message}});
 }

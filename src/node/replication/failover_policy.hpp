@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "cluster/members/quorum.hpp"
 #include "node/contract/peer_event.hpp"
 #include "node/replication/replication_context.hpp"
 
@@ -47,11 +48,20 @@ class FailoverPolicy {
       node.seen = now.mono;
       return false;
     }
+    if (!context_.cluster.quorum().settled()) return false;
+    if (current && is_fenced(name)) return true;
     const Duration silence = context_.config.dead_node_wills;
     const bool silent =
         silence > Duration(0) && node.seen + silence <= now.mono && !context_.cluster.said_goodbye(name);
     return (node.dead && current) || silent || now.mono < node.requested_until ||
            !context_.cluster.membership().is_member(name);
+  }
+  /// Under pause_minority: an absent member that has failed or paused. Its current replica is promoted at
+  /// once, and an outdated one only when an operator removes it.
+  bool is_fenced(const std::string& name) const {
+    const cluster::Cluster& cluster = context_.cluster;
+    return cluster.quorum().enabled() && cluster.membership().is_member(name) &&
+           !cluster.membership().was_stopped(name) && !cluster.said_goodbye(name);
   }
   /// A member that this process has not met yet, and that may simply be slower to start.
   bool is_expected_back(const std::string& name, Now now) {

@@ -32,17 +32,32 @@ bool ReplicationStreams::load(ByteReader& r) {
 }
 
 void ReplicationStreams::begin(Now now) {
-  MESHMQ_ASSERT(!begun(), "a process continues its journal once");
-  next_ = start_;
-  // What was written before this is in no batch of the tail.
-  suspended_.clear();
+  MESHMQ_ASSERT(!begun(), "a journal is continued after a start or a pause");
+  if (next_.term == 0) next_ = start_;
   // A directory that was cloned for another node must not share its original's promotion status.
-  if (owner_ != context_.config.name) next_.log = context_.random.next();
+  if (std::exchange(owner_, context_.config.name) != context_.config.name) next_.log = context_.random.next();
   begin_term(now);
   first_term_change_ = term_change_;
 }
 
+void ReplicationStreams::pause() {
+  if (gate_.is_open()) confirmed_ = written_;
+  if (confirmed_.term != 0) start_ = confirmed_;
+  streams_.clear();
+  // What is written during the pause is in no batch, so no replica can catch up.
+  suspended_.clear();
+  first_term_change_ = 0;
+  settled_ = false;
+}
+
+void ReplicationStreams::confirm_term(Now now) {
+  if (gate_.may_begin()) begin_term(now);
+  gate_.advance(written_.term == next_.term && !context_.changed);
+  if (gate_.is_open()) confirmed_ = written_;
+}
+
 void ReplicationStreams::begin_term(Now now) {
+  gate_.begin();
   next_.term = std::max(next_.term + 1, context_.cluster.row_stamp(now).time);
   // writing() fills in the value.
   term_change_ = context_.journal.writer().write(StoreArea::journal, position_key(), {});
@@ -103,7 +118,7 @@ void ReplicationStreams::release(const std::string& node, Now now) {
   const auto stream = streams_.extract(node);
   if (!stream) return;
   context_.send(node, replica_wire::Released{stream.mapped().replica});
-  begin_term(now);
+  if (!gate_.propose()) begin_term(now);
 }
 
 void ReplicationStreams::peer_down(const std::string& node, Now now) {
@@ -120,6 +135,7 @@ bool ReplicationStreams::is_worth_waiting_for(const std::string& node, Duration 
 }
 
 void ReplicationStreams::advance(Now now) {
+  if (begun()) confirm_term(now);
   lag_ = Duration(0);
   for (auto it = streams_.begin(); it != streams_.end();) {
     auto& [node, stream] = *it++;
@@ -290,6 +306,7 @@ void ReplicationStreams::written(Now now) {
 
 std::uint64_t ReplicationStreams::committed() const {
   std::uint64_t committed = context_.journal.writer().durable();
+  if (!context_.cluster.quorum().active() || (begun() && !gate_.is_open())) return 0;
   if (!begun()) return committed;
   if (committed < term_change_) return 0;
   std::size_t complete = 0;

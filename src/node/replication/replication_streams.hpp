@@ -9,6 +9,7 @@
 
 #include "node/replication/journal_tail.hpp"
 #include "node/replication/replication_context.hpp"
+#include "node/replication/term_gate.hpp"
 
 namespace meshmq::node {
 
@@ -34,6 +35,8 @@ class ReplicationStreams final : public JournalReplication {
   const LogPosition& start() const { return start_; }
   /// Continues the journal from the disk's position. Nothing is replicated before this.
   void begin(Now now);
+  /// The node has paused. start() becomes the last position that may have been committed.
+  void pause();
   bool begun() const { return first_term_change_ != 0; }
   /// The first term of this process is committed.
   bool settled() const { return settled_; }
@@ -102,6 +105,7 @@ class ReplicationStreams final : public JournalReplication {
   void suspend(const std::string& node, Now now);
   void catch_up(const std::string& node, Stream& stream, Now now);
   void trim_tail(Now now);
+  void confirm_term(Now now);
   void read_page(const std::string& node, const Stream& stream);
   void send_page(const std::string& node, Stream& stream, const StorePage& page, Now now);
   void send(const std::string& node, Stream& stream, std::string_view rows, Now now);
@@ -112,6 +116,8 @@ class ReplicationStreams final : public JournalReplication {
   LogPosition next_;
   LogPosition writing_;
   LogPosition written_;
+  LogPosition confirmed_;  ///< the last position in a term that a majority knows
+  TermGate gate_{context_.cluster.quorum()};
   std::optional<std::string> rows_;  ///< of the batch being written, if any replica needs them
   std::uint64_t term_change_ = 0;    ///< nothing is committed before this is durable
   std::uint64_t first_term_change_ = 0;

@@ -10,6 +10,9 @@ SessionPlacement SessionReplication::placement(Now now) {
   found.stale_routes = found.partitioned = partitions_.partitioned();
   for (const auto& [node, record] : context_.cluster.membership().records())
     context_.cluster.running(node) ? locate_running(node, found, now) : locate_absent(node, found);
+  const Config& config = context_.config;
+  const Duration failover_time =
+      std::chrono::seconds(1) + (config.pauses_minority() ? config.net_ticktime : Duration(0));
   for (const auto& [replica_node, report] : replica_reports_.reports()) {
     for (const ReplicaInfo& replica : report.replicas) {
       if (replica.state >= ReplicaInfo::State::promoting) found.promoting = true;
@@ -19,7 +22,7 @@ SessionPlacement SessionReplication::placement(Now now) {
       // A node may be removed right after its crash, and its routes go before the workers are told.
       const bool is_lost =
           !context_.cluster.running(replica.primary) && !context_.cluster.said_goodbye(replica.primary);
-      if (is_lost && failover_.age_of(replica.primary, now) < std::chrono::seconds(1))
+      if (is_lost && failover_.age_of(replica.primary, now) < failover_time)
         found.stale_routes.push_back(replica.primary);
     }
   }

@@ -32,6 +32,7 @@ SessionReplication::SessionReplication(const ReplicationContext& context, std::u
       std::erase_if(client_ids, [](const std::string& id) { return broker::is_lane(id); });
     on_movable(client_ids, now);
   };
+  sessions.is_missing = std::bind_front(&SessionReplication::is_missing, this);
   promotion_.on_duplicates = [this](const replica_wire::Duplicates& duplicates, Now now) {
     context_.broadcast(duplicates);
     receive({}, duplicates, now);
@@ -63,14 +64,38 @@ void SessionReplication::loaded(bool damaged, Now now) {
   promotion_wait_ = context_.config.promotion_wait_per_session * static_cast<int>(context_.journal.size());
   stage_ = Stage::asking;
   moves_.suspend();
-  context_.cluster.contact().awaited(now).empty() ? serve(now)
-                                                  : hold_for_restored(context_.journal.size() != 0);
+  context_.cluster.quorum().settled() && context_.cluster.contact().awaited(now).empty()
+      ? serve(now)
+      : hold_for_restored(context_.journal.size() != 0);
   report();
   review(now);
 }
 
+void SessionReplication::pause() {
+  if (stage_ != Stage::serving) return;
+  stage_ = Stage::asking;
+  interrupted_ = promotion_.busy();
+  damaged_ = awaits_promotion_ = false;
+  streams_.pause();
+  moves_.suspend();
+  hold_for_restored(true);
+  context_.changed = true;
+}
+
+bool SessionReplication::is_missing(const std::string& node) const {
+  if (!replica_reports_.any_durable() || context_.cluster.running(node)) return false;
+  SessionPlacement found;
+  locate_absent(node, found);
+  return !found.missing.empty();
+}
+
 void SessionReplication::settle(Now now) {
   if (!asking_since_) return;
+  const cluster::Quorum& quorum = context_.cluster.quorum();
+  if (!quorum.settled() || (quorum.enabled() && !context_.cluster.is_in_sync())) {
+    asking_since_ = now.mono;
+    return;
+  }
   const Duration waited = now.mono - *asking_since_;
   const Duration timeout = context_.config.start_wait;
   const Duration longest = timeout + promotion_wait_;
@@ -78,12 +103,12 @@ void SessionReplication::settle(Now now) {
     if (waited >= longest + broker::SessionJournal::disk_timeout) serve(now);
     return;
   }
-  const bool all_known = context_.cluster.contact().awaited(now).empty() &&
+  const bool all_known = (quorum.enabled() || context_.cluster.contact().awaited(now).empty()) &&
                          replica_reports_.all_have_reported() &&
                          !replica_reports_.is_contested(context_.config.name);
   if (!all_known && waited < timeout) return;
   // Serving now would leave two of each session, to be merged one by one.
-  if (waited < longest && replica_reports_.is_being_promoted(context_.config.name)) {
+  if ((waited < longest || quorum.enabled()) && replica_reports_.is_being_promoted(context_.config.name)) {
     if (std::exchange(awaits_promotion_, true)) return;
     review_due_ = true;
     return context_.log.info("Waiting for the failover of this node's sessions to finish");
@@ -91,7 +116,7 @@ void SessionReplication::settle(Now now) {
   LogPosition start = streams_.start();
   // A damaged disk may still have what an inexact replica lacks.
   if (damaged_) start.batch = UINT64_MAX;
-  if (!replica_reports_.is_promoted(start)) {
+  if (interrupted_ || !replica_reports_.is_promoted(start)) {
     if (!holding_ || peers_buffers_.is_over(now)) serve(now);
     return;
   }
@@ -219,6 +244,8 @@ void SessionReplication::peer(const PeerEvent& event, Now now) {
     doubt_.replica_node_lost(event.node, now);
   replica_reports_.peer_down(event.node);
   lookups_.clear();
+  // The node with its replica may not have heard of its last term.
+  if (context_.cluster.quorum().enabled()) context_.changed = true;
   streams_.peer_down(event.node, now);
   held_.detach(event.node);
   // A node that leaves takes its sessions along. One that was removed by another may be dead.
@@ -362,6 +389,8 @@ void SessionReplication::judge(ReplicaId id, StoredReplica& replica, Now now) {
     if (primary->settled && !primary->syncing && !replica.awaits_report) held_.erase(id);
     return;
   }
+  if (primary == nullptr && replica_reports_.is_outdated(replica) && failover_.is_fenced(replica.primary))
+    return;
   // If the primary is running, its disk is behind the replica.
   const bool due = primary != nullptr ||
                    failover_.allows_promotion(replica.primary,
@@ -402,6 +431,11 @@ void SessionReplication::tick(Now now) {
                            std::max(context_.config.session_copies, context_.config.session_copies_min);
   const bool room = !ending_ && !avoided && context_.journal.disk().complaint().empty();
   if (std::exchange(has_room_, room) != room) context_.changed = true;
+  // A paused node sends the originals when it returns, however late.
+  if (context_.cluster.quorum().enabled() && !duplicates_.empty() &&
+      (!context_.cluster.everybody_runs() || !context_.cluster.membership().missing().empty())) {
+    for (auto& [id, until] : duplicates_) until = now.mono + context_.config.forward_keep;
+  }
   if (std::erase_if(duplicates_, [&](const auto& item) { return item.second <= now.mono; }) != 0)
     receive({}, replica_wire::Duplicates{}, now);
   doubt_.tick(streams_.replica_nodes(), streams_.lag(), now);

@@ -43,6 +43,10 @@ class SessionReplication final : public ControlPart {
   bool wind_up();
   /// Before this node leaves the cluster; to be polled. True while it holds a replica of a failed node.
   bool promote_held_replicas();
+  /// The node has lost the majority, and must ask again whether its sessions have failed over.
+  void pause();
+  /// That node is absent, and may have durable sessions that have not failed over.
+  bool is_missing(const std::string& node) const;
 
   void handle(const PromotionWanted& m, Now now);
   FrameOwner frames() const override { return FrameOwner::replicas; }
@@ -144,6 +148,7 @@ class SessionReplication final : public ControlPart {
   bool awaits_promotion_ = false;  ///< beyond cluster.start_wait
   bool holding_ = false;           ///< restored sessions wait for the messages that peers have buffered
   bool damaged_ = false;
+  bool interrupted_ = false;  ///< a pause has interrupted a promotion, whose sessions no replica may have
   bool wills_assigned_ = false;
   bool ending_ = false;
   bool has_room_ = true;

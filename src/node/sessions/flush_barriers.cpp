@@ -57,7 +57,9 @@ void FlushBarriers::end_if_passed() {
 }
 
 void FlushBarriers::write_rows(Now now) {
-  if (asked_ && now.mono - begun_ >= (waiting_.empty() ? interval : barrier_timeout)) begin(now);
+  // MoveGate delays a CONNACK until its round has passed, which therefore must not wait for the next tick.
+  const Duration gap = asked_ && config_.pauses_minority() ? Duration(0) : interval;
+  if (asked_ && now.mono - begun_ >= (waiting_.empty() ? gap : barrier_timeout)) begin(now);
 }
 
 bool FlushWait::is_over(Now now) {

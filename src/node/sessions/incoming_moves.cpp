@@ -265,7 +265,15 @@ void IncomingMoves::session_returned(const std::string& client_id, Now now) {
   if (!it->second.pending()) complete(it, now);
 }
 
+bool IncomingMoves::is_unavailable(const std::string& client_id) const {
+  if (!context_.ports.refuses_second_session()) return false;
+  const auto holders = context_.directory.holders(client_id);
+  return !holders.empty() &&
+         context_.ports.sessions_are_missing(std::string(context_.ports.node_of(holders.begin()->slot)));
+}
+
 void IncomingMoves::complete(Claims::iterator it, Now now) {
+  if (!it->second.clean_start && is_unavailable(it->first)) refuse_waiters(it->first, it->second);
   if (!it->second.wanted()) return end_claim(it, now);
   notify_waiters(it->second, it->first, false);
 }
@@ -381,7 +389,8 @@ void IncomingMoves::time_out(Claims::iterator it, Now now) {
   const bool is_here = !claim.received.empty() ||
                        (context_.directory.has_session(client_id) && !context_.outgoing.has_left(client_id));
   // [MQTT-3.2.2-5] Session Present 0 would make the client discard its own unacknowledged messages.
-  if (!is_here && !claim.clean_start && claim.wanted() && is_within_reach(client_id, claim))
+  if (!claim.clean_start && claim.wanted() &&
+      (context_.ports.refuses_second_session() || (!is_here && is_within_reach(client_id, claim))))
     refuse_waiters(client_id, claim);
   if (!claim.asked.empty()) {
     if (claim.for_client)

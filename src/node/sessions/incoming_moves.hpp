@@ -137,6 +137,7 @@ class IncomingMoves {
   /// A node that can be reached has the session, or a replica of it.
   bool is_within_reach(const std::string& client_id, const Claim& claim);
   void refuse_waiters(const std::string& client_id, Claim& claim);
+  bool is_unavailable(const std::string& client_id) const;
   void time_out(Claims::iterator it, Now now);
 
   /// The newest instance of the session is in a replica that will be promoted.

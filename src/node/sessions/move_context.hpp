@@ -54,6 +54,10 @@ class SessionMovesPorts {
   /// Durable sessions have left while messages for them may still be in transit to this node, ahead of
   /// this round of flush barriers.
   virtual void expect_stragglers(std::uint64_t) {}
+  /// A client whose session is unavailable is refused, and gets no new one to be merged later.
+  virtual bool refuses_second_session() const { return false; }
+  /// The node is absent, and its durable sessions have not failed over.
+  virtual bool sessions_are_missing(const std::string&) const { return false; }
   /// No member is unreachable.
   virtual bool everybody_runs() const = 0;
   virtual RowStamp next_stamp(Now now) = 0;

@@ -21,7 +21,9 @@ void OutgoingMoves::handle(const std::string& node, const wire::TakeOver& f, Now
   if (context_.incoming.contest(node, f, now)) return;
   if (const auto it = exports_.find(f.client_id); it != exports_.end()) {
     Export& out = it->second;
-    if (!out.has_left()) return (void)out.deferred.emplace_back(node, f);
+    // The new owner may yet refuse the snapshot, and the requester would then find the session nowhere.
+    const bool in_transit = out.phase == Phase::sent && context_.ports.refuses_second_session();
+    if (!out.has_left() || in_transit) return (void)out.deferred.emplace_back(node, f);
     // After a confirmed move, the new owner withdraws its row only if the session has ended there.
     const bool ended =
         out.phase >= Phase::adopted && !out.awaits_commit && !context_.directory.newer_elsewhere(f.client_id);
@@ -189,6 +191,7 @@ void OutgoingMoves::handle(const std::string& node, const wire::Adopted& f, Now 
   out.since = now.mono;
   unflushed_.emplace_back(context_.ports.request_flush_barrier(), out.to);
   if (out.awaits_commit) out.flush_barrier = unflushed_.back().first;
+  handle_all(std::exchange(out.deferred, {}), now);
 }
 
 void OutgoingMoves::flush_barrier_passed(std::uint64_t round) {
@@ -288,8 +291,10 @@ void OutgoingMoves::handle(const std::string& node, const wire::Refused& f, Now 
   if (it != exports_.end() && it->second.phase == Phase::streaming) return cancel_stream(it, now);
   if (it == exports_.end() || it->second.phase != Phase::sent) return;
   const std::string client_id = it->first;
+  const DeferredTakeOvers deferred = std::move(it->second.deferred);
   erase(it);
   take_back(client_id);
+  handle_all(deferred, now);
 }
 
 void OutgoingMoves::take_back(const std::string& client_id) {

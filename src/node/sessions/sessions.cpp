@@ -38,13 +38,32 @@ void Sessions::handle(SessionRegistered& m, Now now) {
 }
 
 void Sessions::peer(const PeerEvent& event, Now now) {
-  if (std::holds_alternative<PeerWent>(event.what)) moves_.peer_down(event.node, now);
+  if (!std::holds_alternative<PeerWent>(event.what)) return;
+  gate_.peer_down(event.node);
+  moves_.peer_down(event.node, now);
+}
+
+bool Sessions::is_gated(std::string_view frame) const {
+  return static_cast<PeerFrame>(frame.front()) == PeerFrame::take_over && config_.pauses_minority();
+}
+
+void Sessions::frame(const std::string& node, std::string_view bytes, Now now) {
+  if (!is_gated(bytes)) return moves_.message(node, bytes, now);
+  gate_.wait(node, [this, node, request = std::string(bytes)](Now at) { moves_.message(node, request, at); });
+}
+
+bool Sessions::send_to_peer(const std::string& node, std::string bytes) {
+  if (!is_gated(bytes) || node == config_.name || !cluster_.running(node))
+    return cluster_.send_message(node, std::move(bytes));
+  gate_.wait(node,
+             [this, node, request = std::move(bytes)](Now) { (void)cluster_.send_message(node, request); });
+  return true;
 }
 
 bool Sessions::answer_waiting(Now now) {
   connacks_.open(
       now, [this](const Client& client) { ports_.to_worker(client.worker, SessionKnown{client.token}); });
-  return false;
+  return gate_.open(now);
 }
 
 void Sessions::to_home(std::string_view client_id, ToWorker message) {

@@ -15,6 +15,7 @@
 #include "node/contract/peer_gate.hpp"
 #include "node/contract/ports.hpp"
 #include "node/sessions/flush_barriers.hpp"
+#include "node/sessions/move_gate.hpp"
 #include "node/sessions/session_moves.hpp"
 #include "node/sessions/shutdown_snapshots.hpp"
 #include "node/tables/store_writer.hpp"
@@ -35,6 +36,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   std::function<bool(const std::string& client_id)> is_being_promoted;
   /// See SessionMovesPorts::rows_are_missing().
   std::function<bool()> lacks_rows;
+  /// See SessionReplication::is_missing().
+  std::function<bool(const std::string&)> is_missing;
 
   SessionMoves& moves() { return moves_; }
   const SessionMoves& moves() const { return moves_; }
@@ -48,20 +51,18 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void handle(SessionRegistered& m, Now now);
 
   FrameOwner frames() const override { return FrameOwner::sessions; }
-  void frame(const std::string& node, std::string_view bytes, Now now) override {
-    moves_.message(node, bytes, now);
-  }
+  void frame(const std::string& node, std::string_view bytes, Now now) override;
   void peer(const PeerEvent& event, Now now) override;
   void tick(Now now) override { moves_.tick(now); }
   void write_rows(Now) override { moves_.end_of_turn(); }
   bool answer_waiting(Now now) override;
 
  private:
+  bool is_gated(std::string_view frame) const;
+
   // --- SessionMovesPorts
   void to_home(std::string_view client_id, ToWorker message) override;
-  bool send_to_peer(const std::string& node, std::string bytes) override {
-    return cluster_.send_message(node, std::move(bytes));
-  }
+  bool send_to_peer(const std::string& node, std::string bytes) override;
   std::string_view node_of(Slot slot) const override { return cluster_.node_of(slot); }
   bool running(const std::string& node) const override { return cluster_.running(node); }
   WallMillis clock_ahead_of(const std::string& node) const override {
@@ -91,6 +92,8 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   void expect_stragglers(std::uint64_t round) override {
     tell_workers(ports_, config_.workers, ExpectStragglers{round});
   }
+  bool refuses_second_session() const override { return config_.pauses_minority(); }
+  bool sessions_are_missing(const std::string& node) const override { return is_missing && is_missing(node); }
   bool everybody_runs() const override { return cluster_.everybody_runs(); }
   cluster::RowStamp next_stamp(Now now) override { return cluster_.row_stamp(now); }
   void observe(cluster::RowStamp stamp) override { cluster_.observe(stamp); }
@@ -116,6 +119,7 @@ class Sessions final : public ControlPart, private SessionMovesPorts {
   SessionMoves moves_;
   ShutdownSnapshots shutdown_snapshots_;
   PeerGate<Client> connacks_;
+  MoveGate gate_{cluster_, flush_barriers_};
 };
 
 }  // namespace meshmq::node

@@ -198,6 +198,12 @@ void WorkerSessions::handle(const FenceClients& m, Now now) {
   if (m.on) (void)worker_.broker.clients().send_away(SIZE_MAX, now);
 }
 
+void WorkerSessions::handle(const PauseClients& m, Now now) {
+  if (frozen_) return;
+  if (!m.on) first_row_ = broker::SessionTransfer::all_rows;
+  worker_.broker.clients().pause(m.on, now);
+}
+
 void WorkerSessions::handle(const ShutDown&, Now now) {
   worker_.broker.clients().shut_down(now);
   owes_goodbye_ = true;

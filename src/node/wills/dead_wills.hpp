@@ -101,6 +101,11 @@ class DeadWills {
   void came_back(ClientKey client);
   void tick(Now now);
 
+  /// The clients of a lost node whose wills are neither published nor void.
+  std::unordered_set<ClientKey> pending_of(const std::string& node) {
+    const DeadNode* dead_node = awaiting_wills(node);
+    return dead_node == nullptr ? std::unordered_set<ClientKey>() : dead_node->pending;
+  }
   std::size_t dead_nodes() const { return dead_nodes_.size(); }
   /// Wills that this node has published for others.
   std::uint64_t published() const { return published_; }

@@ -5,6 +5,8 @@
 #include <variant>
 #include "node/tables/deferred_message.hpp"
 
+#include "cluster/members/quorum.hpp"
+
 namespace meshmq::node {
 
 namespace {
@@ -101,13 +103,14 @@ void Wills::undo_if_refuted(const ClearingWills::Match& match) const {
 }
 
 void Wills::frame(const std::string& node, std::string_view bytes, Now now) {
+  if (static_cast<PeerFrame>(bytes.front()) == PeerFrame::outstanding) return held_.handle_outstanding(bytes);
   if (static_cast<PeerFrame>(bytes.front()) != PeerFrame::cleared) return dead_.message(node, bytes);
   for (const ClearingWills::Match& match : clearing_.receive(bytes, now.mono)) undo_if_refuted(match);
 }
 
 void Wills::tick(Now now) {
   now_ = now;
-  dead_.tick(now);
+  publish_due(now);
   presence_.tick();
   if (dead_.dead_nodes() == 0 && !restored_.empty()) restored_ = {};
   clearing_.tick(!reconnections_.empty(), now.mono);
@@ -127,6 +130,8 @@ void Wills::set_running(const std::string& node, bool runs) {
 
 void Wills::hear(const std::string& node, const PeerCame& peer, Now now) {
   PeerLife& life = peers_[node];
+  if (life.incarnation == peer.incarnation && cluster_.quorum().participates(node))
+    send(node, HeldWills::outstanding_frame(dead_.pending_of(node)));
   running_.tags.erase(broker::process_tag(node, life.incarnation));
   presence_.peer_up(node, peer.slot, life.incarnation == peer.incarnation);
   if (std::exchange(life.incarnation, peer.incarnation) != peer.incarnation) life.crashed = life.lost;
@@ -168,6 +173,7 @@ void Wills::write(const std::string& client_id, std::string value) {
 }
 
 void Wills::handle(const WillLeft& m, Now) {
+  if (!submissions_.paused()) held_.forget(m.client_id);
   std::string value = encode_will({readable_by_all(cluster_, m.message), m.delay_s, m.detached_at});
   const std::size_t bytes = m.client_id.size() + value.size();
   if (own_bytes_ - bytes_of(m.client_id) + bytes <= config_.wills_bytes) {
@@ -181,7 +187,17 @@ void Wills::handle(const WillLeft& m, Now) {
 }
 
 void Wills::handle(const WillDropped& m, Now) {
-  write(m.client_id, {});
+  if (!held_.contains(m.client_id)) write(m.client_id, {});
+}
+
+void Wills::hold(Now now) {
+  if (const WillRows::Rows* rows = rows_.of(own_slot)) held_.hold(*rows, now);
+}
+
+void Wills::publish_due(Now now) {
+  if (submissions_.paused() || !cluster_.quorum().settled()) return;
+  dead_.tick(now);
+  held_.publish_due(now);
 }
 
 void Wills::publish(const mqtt::MessagePtr& will) {

@@ -19,6 +19,7 @@
 #include "node/sessions/session_moves.hpp"
 #include "node/wills/clearing_wills.hpp"
 #include "node/wills/dead_wills.hpp"
+#include "node/wills/held_wills.hpp"
 #include "node/wills/presence.hpp"
 #include "node/wills/reconnections.hpp"
 #include "node/wills/will_rows.hpp"
@@ -45,6 +46,8 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   /// Called with a retained message that a refuted will has deleted.
   std::function<void(const mqtt::MessagePtr&)> on_wrongly_deleted;
 
+  /// The node pauses: its workers drop their wills, and HeldWills takes over.
+  void hold(Now now);
   void handle(const WillLeft& m, Now now);
   void handle(const WillDropped& m, Now now);
   FrameOwner frames() const override { return FrameOwner::wills; }
@@ -87,6 +90,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   bool is_connected_with_will(std::string_view client_id) const;
   void undo_if_refuted(const ClearingWills::Match& match) const;
   void set_running(const std::string& node, bool runs);
+  void publish_due(Now now);
   void hear_row(ClientKey key, std::string_view node, RowStamp row);
   /// The size of this client's row; 0: there is none.
   std::size_t bytes_of(const std::string& client_id) const;
@@ -105,6 +109,7 @@ class Wills final : public ControlPart, private DeadWillsPorts {
   DeadWills dead_;
   Reconnections reconnections_;
   ClearingWills clearing_{config_.wills_bytes};
+  HeldWills held_{submissions_, moves_, [this](const std::string& client_id) { write(client_id, {}); }};
   struct PeerLife {
     std::uint64_t incarnation = 0;
     RowStamp lost{};     ///< when it was last lost

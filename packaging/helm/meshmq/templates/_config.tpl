@@ -72,6 +72,9 @@ cluster.allow_plaintext = on
 {{- end }}
 {{- end }}
 cluster.name = {{ include "meshmq.name" . }}
+{{- if eq (toString .Values.partitionHandling) "pause_minority" }}
+cluster.partition_handling = pause_minority
+{{- end }}
 cluster.discovery = k8s
 cluster.k8s.service_name = {{ include "meshmq.headless" . }}
 cluster.k8s.namespace = {{ .Release.Namespace }}

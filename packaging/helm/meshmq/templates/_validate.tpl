@@ -14,6 +14,14 @@
 {{- if regexMatch "(?m)^node\\.(name|cookie) =" $settings -}}
 {{- fail "config cannot set node.name or node.cookie: the chart names the nodes, and the cookie is cookie.value" -}}
 {{- end -}}
+{{- if eq (toString $v.partitionHandling) "pause_minority" -}}
+{{- if regexMatch "(?m)^cluster\\.partition_handling =" $settings -}}
+{{- fail "set cluster.partition_handling in config, or partitionHandling, not both" -}}
+{{- end -}}
+{{- if not $v.persistence.enabled -}}
+{{- fail "partitionHandling: pause_minority needs persistence.enabled, or a new pod forgets who the members are" -}}
+{{- end -}}
+{{- end -}}
 {{- if and ($v.rack).from (regexMatch "(?m)^node\\.rack =" $settings) -}}
 {{- fail "set node.rack in config, or rack.from, not both" -}}
 {{- end -}}

@@ -1,0 +1,143 @@
+#include "sim/combined/minority.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+#include <vector>
+
+namespace meshmq::sim {
+
+namespace {
+
+/// A silent link is given up, and then the lease of one of its ends runs out.
+constexpr Micros pause_time_max = 10_s;
+constexpr std::size_t late_clients_max = 2;
+constexpr MessageId unordered = std::numeric_limits<MessageId>::max();
+
+}  // namespace
+
+void Minority::interrupt_moves(Combined& run, Micros time) {
+  if (!run.plan_.config.pauses_minority() || !run.plan_.wandering) return;
+  for (Combined::Client& client : run.clients_) {
+    const bool connecting = !client.device->idle() && !client.device->ready();
+    if (!connecting && client.connecting_since + 300_ms <= run.scheduler.now_us()) continue;
+    if (std::exchange(client.ordered_from, unordered) == unordered) continue;
+    run.scheduler.after(time + pause_time_max, [&run, &client] {
+      client.ordered_from = static_cast<MessageId>(run.ledger_.entries().size());
+    });
+  }
+}
+
+void Minority::watch_partition(Combined& run, const std::string& a, const std::string& b, Micros time) {
+  run.verifiable_ = false;
+  interrupt_moves(run, time);
+  run.scheduler.after(run.up_to(std::min(time + 1, pause_time_max)), [&run] {
+    if (!run.over_ && run.clients_.size() < run.plan_.clients.size() + late_clients_max)
+      run.add_client({.filter = "t/+", .late = true});
+  });
+  // Another fault can change which of the two has to pause.
+  const auto is_cut_off = [&](const std::string& node) {
+    return run.network_.is_cut(node, a) || run.network_.is_cut(node, b);
+  };
+  if (time <= pause_time_max || std::ranges::any_of(run.nodes(), is_cut_off)) return;
+  run.scheduler.after(1, [&run, a, b] {
+    run.scheduler.after(pause_time_max - 2, [&run, a, b, faults = run.outcome_.faults] {
+      if (run.outcome_.faults == faults && run.serving(a) != nullptr && run.serving(b) != nullptr)
+        run.violated(fmt::format("{} and {} both serve without a link", a, b));
+    });
+  });
+}
+
+void Minority::expect_serving(Combined& run, std::size_t count) {
+  const auto found = static_cast<std::size_t>(
+      std::ranges::count_if(run.nodes(), [&](const auto& node) { return run.serving(node) != nullptr; }));
+  if (found != count) run.violated(fmt::format("{} nodes serve instead of {}", found, count));
+}
+
+void Minority::isolate_one(Combined& run) {
+  run.isolate(run.any_node(), 8_s);
+  run.wait(7_s);
+  expect_serving(run, run.nodes().size() - 1);
+  run.wait(5_s);
+}
+
+void Minority::cut_one_link(Combined& run) {
+  const std::vector<std::string>& nodes = run.nodes();
+  const std::size_t first = run.random_.below(nodes.size());
+  run.partition(nodes[first], nodes[(first + 1) % nodes.size()], 13_s);
+  run.wait(12_s);
+  expect_serving(run, nodes.size() - 1);
+  run.wait(4_s);
+}
+
+/// Nodes fail one after another with undelivered buffers, which the guarantee of order does not cover.
+void Minority::cut_random_links(Combined& run) {
+  while (run.clients_.size() < run.plan_.clients.size() + late_clients_max)
+    run.add_client({.filter = "t/+", .late = true});
+  for (auto& client : run.clients_) client.ordered_from = unordered;
+  for (int left = 6; left > 0; --left) {
+    const std::string& one = run.any_node();
+    const std::string& other = run.any_node();
+    run.partition(one, other, run.up_to(14_s));
+    run.wait(run.up_to(4_s));
+  }
+}
+
+/// The node reads what has arrived, pauses, and is back before its failover has ended.
+void Minority::suspend_for_one_lease(Combined& run) {
+  run.pause(run.node_of(0), 3500_ms + run.up_to(1500_ms));
+  run.wait(7_s);
+}
+
+void Minority::outlast_autoclean(Combined& run) {
+  run.isolate(run.any_node(), 330_s);
+  run.wait(6_s);
+  run.stop_publishing();
+  run.wait(320_s);
+  expect_serving(run, run.nodes().size() - 1);
+  run.publishing_ = true;
+  run.wait(12_s);
+}
+
+/// The nodes that return are most of the members, but the last node has gone on without them.
+void Minority::scale_in_and_return_apart(Combined& run) {
+  run.expect_duplicates();
+  const std::vector<std::string> stopped(run.nodes().begin() + 1, run.nodes().end());
+  for (const std::string& node : stopped) {
+    run.stop(node);
+    while (run.find(node) != nullptr) run.wait(500_ms);
+  }
+  run.isolate(run.nodes().front(), 14_s);
+  for (const std::string& node : stopped) run.start(node);
+  run.wait(13_s);
+  expect_serving(run, 1);
+}
+
+void Minority::restart_all(Combined& run) {
+  run.expect_duplicates();
+  const Micros spread = run.random_.percent(50) ? 10_ms : 2_s;
+  for (const std::string& node : run.nodes()) {
+    run.stop(node);
+    run.wait(run.up_to(spread));
+  }
+  while (!run.processes_.empty()) run.wait(500_ms);
+  for (const std::string& node : run.nodes())
+    run.scheduler.after(run.up_to(8_s), [&run, node] { run.start(node); });
+  run.wait(9_s);
+}
+
+void Minority::recover_last_node(Combined& run) {
+  run.expect_duplicates();
+  run.disks_survive_ = false;
+  for (; run.names_.size() > 1; run.names_.pop_back()) run.crash(run.names_.back());
+  run.wait(6_s);
+  expect_serving(run, 0);
+  run.find(run.names_.front())->with_control([](node::Control& control, Now now) {
+    (void)control.recover(true, now);
+  });
+  run.wait(2_s);
+}
+
+}  // namespace meshmq::sim
