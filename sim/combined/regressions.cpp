@@ -395,8 +395,29 @@ void suffer(Combined& run) {
   (Troubles(run).*Trouble)();
 }
 
-std::vector<Regression> regressions() {
+std::vector<Regression> minority_regressions() {
   return {
+      {"minority_isolated",
+       {{"pause_minority", "qos2", "wandering", "wills", "sink"}, "losses", 3},
+       Minority::isolate_one},
+      {"minority_of_one_link",
+       {{"pause_minority", "qos2", "wandering"}, "losses", 3},
+       Minority::cut_one_link},
+      {"minority_shifting", {{"pause_minority", "qos2", "wandering"}, "losses"}, Minority::cut_random_links},
+      {"minority_autocleaned",
+       {{"pause_minority", "qos2", "wills"}, "crashes", 3},
+       Minority::outlast_autoclean},
+      {"minority_after_scale_in", {{"pause_minority"}, "losses", 3}, Minority::scale_in_and_return_apart},
+      {"minority_suspended",
+       {{"pause_minority", "qos2", "shared", "bridge"}, "losses", 3},
+       Minority::suspend_for_one_lease},
+      {"minority_restart", {{"pause_minority"}, "losses", 3}, Minority::restart_all},
+      {"minority_recovered", {{"pause_minority"}, "losses", 3, 2}, Minority::recover_last_node},
+  };
+}
+
+std::vector<Regression> regressions() {
+  std::vector<Regression> all{
       {"clock_set_back", {{"qos2"}, "none", 2}, set_clock_back_after_move},
       {"handover_to_fast_clock", {{"api", "sink"}, "losses", 3}, hand_over_to_fast_clock},
       {"wills_of_connected_clients", {{"wills", "shared"}, "losses", 3}, isolate_bystander},
@@ -414,22 +435,6 @@ std::vector<Regression> regressions() {
       {"group_hints_at_empty_node", {{"exclusive", "api"}, "losses", 3, 1}, crash_after_empty_start},
       {"answer_for_earlier_process", {{"exclusive"}, "crashes", 2, 0}, restart_with_request_pending},
       {"return_during_promotion", {{"large_journal", "api"}, "losses", 4, 1}, return_during_slow_promotion},
-      {"minority_isolated",
-       {{"pause_minority", "qos2", "wandering", "wills", "sink"}, "losses", 3},
-       Minority::isolate_one},
-      {"minority_of_one_link",
-       {{"pause_minority", "qos2", "wandering"}, "losses", 3},
-       Minority::cut_one_link},
-      {"minority_shifting", {{"pause_minority", "qos2", "wandering"}, "losses"}, Minority::cut_random_links},
-      {"minority_autocleaned",
-       {{"pause_minority", "qos2", "wills"}, "crashes", 3},
-       Minority::outlast_autoclean},
-      {"minority_after_scale_in", {{"pause_minority"}, "losses", 3}, Minority::scale_in_and_return_apart},
-      {"minority_suspended",
-       {{"pause_minority", "qos2", "shared", "bridge"}, "losses", 3},
-       Minority::suspend_for_one_lease},
-      {"minority_restart", {{"pause_minority"}, "losses", 3}, Minority::restart_all},
-      {"minority_recovered", {{"pause_minority"}, "losses", 3, 2}, Minority::recover_last_node},
       {"group_on_lost_node", {{"shared", "qos2"}, "losses", 3}, lose_subscribers_node},
       {"exclusive_on_lost_node", {{"exclusive", "qos2"}, "losses", 3}, lose_subscribers_node},
       {"group_behind_partition", {{"shared", "qos2"}, "losses", 3}, isolate_subscribers_node},
@@ -465,6 +470,8 @@ std::vector<Regression> regressions() {
        {{"exclusive", "delayed", "small_hints"}, "losses", 3},
        resume_with_due_messages},
   };
+  for (const Regression& one : minority_regressions()) all.push_back(one);
+  return all;
 }
 
 }  // namespace
