@@ -411,7 +411,8 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   char name[] = "fuzz";
   char* names[] = {name, nullptr};
   ::testing::InitGoogleTest(&one, names);
-  GTEST_FLAG_SET(break_on_failure, true);
+  // The abort that follows makes libFuzzer save the input.
+  GTEST_FLAG_SET(throw_on_failure, true);
   return 0;
 }
 
