@@ -37,7 +37,9 @@ std::string Troubles::other_node() {
 
 void Troubles::watch(Micros time) {
   for (const Micros end = run_.scheduler.now_us() + time; run_.scheduler.now_us() < end;) {
-    for (auto& [node, traffic] : local_) traffic.step(run_.scheduler.now_us(), may_refuse_);
+    // A hook server that fails refuses messages on any node.
+    for (auto& [node, traffic] : local_)
+      traffic.step(run_.scheduler.now_us(), may_refuse_ || run_.plan_.hooks);
     run_.wait(std::min(std::max(500_ms, run_.pace_), end - run_.scheduler.now_us()));
   }
 }
