@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/contract/lane_name.hpp"
+#include "broker/lanes.hpp"
 #include "broker/testing/moving_fixture.hpp"
 
 namespace meshmq::broker::testing {
@@ -47,6 +49,23 @@ TEST_F(SessionMergerTest, AMessageThatTheCutoverSkippedDoesNotCountAsDelivered) 
   h->advance(h->config.message_lateness_max + std::chrono::seconds(1));
   promote();
   EXPECT_EQ(resumed(), "a");
+}
+
+TEST_F(SessionMergerTest, AnUncommittedLaneGetsItsRouteWhenAnotherIsMergedWithIt) {
+  std::string lane;
+  write_lane_name(lane, "sink", 0);
+  h->broker.lanes().open(lane, h->now);
+  write();
+  const std::string other = transfer().export_snapshot(lane, h->now).value();
+  for (const bool newer : {false, true}) {
+    start_other_node();
+    h->broker.lanes().open(lane, h->now);
+    h->run();
+    ASSERT_FALSE(h->router.has_route(lane));
+    ASSERT_TRUE(transfer().import(other, h->now, newer));
+    h->run();
+    EXPECT_TRUE(h->router.has_route(lane)) << newer;
+  }
 }
 
 /// The session has expired while its replica was unreachable, and has queued a message since.

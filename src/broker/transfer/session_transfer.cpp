@@ -273,9 +273,14 @@ void SessionTransfer::add_subscriptions(Session& session, const std::vector<Save
                                         SubscribeToken token, std::vector<SubscribeFilter>& filters) {
   const auto own = session.arrival->received.filters_before_merge();
   const std::unordered_set<std::string_view> had(own.begin(), own.end());
+  // A new lane has no routes until it is committed, but the former owner stops relaying after the adoption.
+  const bool may_lack_routes = session.kind == SessionKind::lane;
   for (const SavedSubscription& wanted : subscriptions) {
     // The newer session's own subscription wins.
-    if (had.contains(wanted.filter)) continue;
+    if (had.contains(wanted.filter)) {
+      if (may_lack_routes) filters.push_back({wanted.filter, true, false});
+      continue;
+    }
     world_.journal.subscribe(session, wanted.filter, wanted.options.packed());
     if (topic::is_shared(wanted.filter)) {
       join_group(session, wanted);
@@ -285,7 +290,7 @@ void SessionTransfer::add_subscriptions(Session& session, const std::vector<Save
     if (session.journal) session.subscribed_at = world_.dispatcher.recent().end();
     const bool add_route =
         world_.subscriptions.subscribe(session, wanted.filter, wanted.options, token).add_route;
-    filters.push_back({wanted.filter, add_route, false});
+    filters.push_back({wanted.filter, add_route || may_lack_routes, false});
   }
 }
 
