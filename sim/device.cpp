@@ -97,6 +97,8 @@ void Device::handle(const mqtt::Connack& packet) {
 
 void Device::handle(const mqtt::Suback& packet) {
   subscribed_ = !mqtt::is_error(packet.codes[0]);
+  // A full disk refuses subscriptions. A consumer tries again, or its queue would never be read.
+  if (!subscribed_ && (filter_.starts_with("$queue/") || filter_.starts_with("$share/"))) vanish();
 }
 
 void Device::handle(const mqtt::Publish& packet) {
