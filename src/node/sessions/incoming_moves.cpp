@@ -141,7 +141,9 @@ void IncomingMoves::ask_for_row(const std::string& client_id, Claim& claim, cons
 }
 
 void IncomingMoves::send_request(Claim& claim, const std::string& node, wire::TakeOver frame) {
-  if (claim.asks(node)) return;
+  // A node may defer requests until its snapshot is imported, and the import waits for all answers.
+  const auto has_sent = [&](const auto& item) { return item.second.node == node && !item.second.lost; };
+  if (claim.asks(node) || std::ranges::any_of(claim.received, has_sent)) return;
   // Unique across restarts: a node of version 0.1 may still answer a request of the previous process.
   frame.request = context_.last_request = std::max(context_.last_request + 1, claim.stamp.time);
   frame.replaces_will = !claim.for_client && context_.directory.has_open_will(frame.client_id);

@@ -152,6 +152,19 @@ TEST_F(SessionMovesTest, ARefusedSessionIsAnnouncedAgainEvenIfNoNewerOneIsKnown)
   EXPECT_EQ(taken(), Log{"row 40 void 0"});
 }
 
+TEST_F(SessionMovesTest, ANodeThatHasSentItsSnapshotIsNotAskedAgain) {
+  told_row(c, 40);
+  told_row(b, 50);
+  SessionClaim claim{WorkerIndex(0), ++token, "x", false};
+  moves.handle(claim, now);
+  answer_with_image("b@h", "snapshot");
+  taken();
+  moves.message("c@h", wire::encode(wire::Answer{requests["c@h"], wire::Outcome::moved, "b@h"}), now);
+  const Log done = taken();
+  EXPECT_EQ(std::ranges::count(done, "b@h: take over"), 0);
+  EXPECT_EQ(std::ranges::count(done, "import snapshot"), 1);
+}
+
 TEST_F(SessionMovesTest, OfTwoCleanStartsAtTheSameTimeOneEndsTheOther) {
   time = 49;
   connect(true);
