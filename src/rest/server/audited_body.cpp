@@ -23,6 +23,10 @@ const Shape* shape_within(std::string_view type) {
   return found == known.end() ? nullptr : &*found;
 }
 
+bool has_object(const boost::json::value& value) {
+  return value.is_object() || (value.is_array() && std::ranges::any_of(value.get_array(), has_object));
+}
+
 /// Stops at the limit, because requests are audited before the caller's rights are checked.
 class BodyRecorder {
  public:
@@ -30,6 +34,8 @@ class BodyRecorder {
     if (holds == Holds::definitions && value.is_object()) return write_definitions(value);
     if (holds == Holds::settings && value.is_object()) return write_settings(value.get_object());
     if (holds != Holds::plain) return write_text(admin::audit_mask);
+    // No declaration says what an object holds in a body of plain values.
+    if (shape == nullptr && text_.empty() && has_object(value)) return write_text(admin::audit_mask);
     if (shape == nullptr) {
       text_ += boost::json::serialize(value);
     } else if (value.is_array()) {
