@@ -13,6 +13,7 @@
 #include "admin/context/context.hpp"
 #include "cluster/routing/route_table.hpp"
 #include "node/control.hpp"
+#include "node/queues/messages.hpp"
 
 namespace meshmq::admin::testing {
 
@@ -118,6 +119,7 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
       if (const node::Token token = publish->token; token != 0)
         queue_.push_back([this, token] { control_->handle(node::PublishDone{token}, now_); });
     }
+    if (const auto* queues = get_if<node::ToWorkerQueues>(&message)) answer_backlog(*queues->command);
     const auto* query = get_if<node::Query>(&message);
     if (query == nullptr) return;
     queue_.push_back([this, worker, query = *query] {
@@ -132,6 +134,13 @@ class ContextTest : public ::testing::Test, public node::ControlPorts, public Ho
           (changes || query.kind == node::QueryKind::kick) && query.client_id == "known" && worker.value == 1;
       control_->handle(std::make_unique<node::QueryReply>(std::move(reply)), now_);
     });
+  }
+  void answer_backlog(const node::QueueCommand& command) {
+    const auto* asked = std::get_if<node::AskBacklog>(&command.what);
+    if (asked == nullptr) return;
+    const auto report =
+        std::make_shared<node::QueueReport>(node::QueueReport{node::BacklogAnswered{asked->operation, {}}});
+    queue_.push_back([this, report] { control_->handle(node::ToControlQueues{report}, now_); });
   }
   void dial(const std::string& node) override { dialled_.push_back(node); }
   void hang_up(const std::string&) override {}
