@@ -39,7 +39,8 @@ Operation = tuple[str, Callable[[], object]]
 
 def get(node: MeshNode, target: str) -> bytes:
     with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.api_port, timeout=PATIENCE)) as connection:
-        connection.request("GET", target, headers={"Authorization": b"Basic " + base64.b64encode(b"admin:public")})
+        login = base64.b64encode(b"admin:public").decode()
+        connection.request("GET", target, headers={"Authorization": f"Basic {login}"})
         response = connection.getresponse()
         body = response.read()
     if response.status in (401, 403) or response.status >= 500 or b'"unanswered":["' in body:

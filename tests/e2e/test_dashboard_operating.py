@@ -41,7 +41,8 @@ class DashboardOperating(BrowserTest):
 class SqlCompletion(unittest.TestCase):
     def test_the_editor_knows_the_functions_of_the_broker(self):
         sources = (path for path in (ROOT / "src/rule/functions").glob("*.cpp") if not path.stem.endswith("_test"))
-        defined = {name for path in sources for name in re.findall(r'(?m)^    \{"(\w+)",\s+"', path.read_text())}
+        row = r'(?m)^    \{(?:\.name = )?"(\w+)",\s+(?:\.signature = )?"'
+        defined = {name for path in sources for name in re.findall(row, path.read_text())}
         listed = ROOT / "dashboard/src/pages/integration/sql_functions.json"
         self.assertEqual(set(json.loads(listed.read_text())), defined, f"update {listed}")
 
