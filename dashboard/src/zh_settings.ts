@@ -21,8 +21,7 @@ export const zhSettings: Record<string, string> = {
   "Do not publish the messages, but give them to the rules that select from $bridges/mqtt:<this name>":
     "不发布这些消息，而是交给从 $bridges/mqtt:<此名称> 选择的规则",
   "Another setting of the bridge: see the page MQTT bridges": "桥接的其他设置：参见 MQTT bridges 页面",
-  "Timeout of a call to a hook server":
-    "调用钩子服务器的超时时间",
+  "Timeout of a call to a hook server": "调用钩子服务器的超时时间",
   "What happens if a hook server fails to authenticate or authorize. deny: the client is refused; ignore: the server is skipped":
     "钩子服务器认证或授权失败时的处理。deny：拒绝客户端；ignore：跳过该服务器",
   "What happens if the hook message.publish fails. ignore: the message is published unchanged; refuse: it is not published or acknowledged":
@@ -33,32 +32,22 @@ export const zhSettings: Record<string, string> = {
     "大于 0 时，先于其他后端查询钩子服务器，除非 auth_order 或 acl_order 中列出了 exhook",
   "Address of the hook server: `http://host:port`, or `https://host:port` for TLS":
     "钩子服务器的地址：`http://host:port`，使用 TLS 时为 `https://host:port`",
-  "Call this hook server":
-    "调用此钩子服务器",
-  "Hook servers are called by ascending order, then by name":
-    "钩子服务器按 order 升序调用，相同时按名称排序",
-  "Overrides exhook.request_timeout for this server":
-    "为此服务器覆盖 exhook.request_timeout",
-  "Overrides exhook.request_failed_action for this server":
-    "为此服务器覆盖 exhook.request_failed_action",
-  "Overrides exhook.publish_failed_action for this server":
-    "为此服务器覆盖 exhook.publish_failed_action",
-  "Overrides exhook.auto_reconnect for this server":
-    "为此服务器覆盖 exhook.auto_reconnect",
+  "Call this hook server": "调用此钩子服务器",
+  "Hook servers are called by ascending order, then by name": "钩子服务器按 order 升序调用，相同时按名称排序",
+  "Overrides exhook.request_timeout for this server": "为此服务器覆盖 exhook.request_timeout",
+  "Overrides exhook.request_failed_action for this server": "为此服务器覆盖 exhook.request_failed_action",
+  "Overrides exhook.publish_failed_action for this server": "为此服务器覆盖 exhook.publish_failed_action",
+  "Overrides exhook.auto_reconnect for this server": "为此服务器覆盖 exhook.auto_reconnect",
   "CA certificates (PEM) for verifying the hook server; if unset, the system trust store is used":
     "用于验证钩子服务器的 CA 证书（PEM）；未设置时使用系统信任库",
   "Client certificate (PEM) that the node presents to the hook server":
     "节点向钩子服务器出示的客户端证书（PEM）",
-  "Private key (PEM) of the client certificate for the hook server":
-    "用于钩子服务器的客户端证书私钥（PEM）",
-  "Verify the TLS certificate of the hook server":
-    "验证钩子服务器的 TLS 证书",
+  "Private key (PEM) of the client certificate for the hook server": "用于钩子服务器的客户端证书私钥（PEM）",
+  "Verify the TLS certificate of the hook server": "验证钩子服务器的 TLS 证书",
   "Host name that the hook server's certificate must match, if it differs from the URL; `disable` accepts any name":
     "钩子服务器证书须匹配的主机名（与 URL 不同时设置）；`disable` 接受任何名称",
-  "Enable TCP keepalive on the connection to the hook server":
-    "在到钩子服务器的连接上启用 TCP keepalive",
-  "Set TCP_NODELAY on the connection to the hook server":
-    "在到钩子服务器的连接上设置 TCP_NODELAY",
+  "Enable TCP keepalive on the connection to the hook server": "在到钩子服务器的连接上启用 TCP keepalive",
+  "Set TCP_NODELAY on the connection to the hook server": "在到钩子服务器的连接上设置 TCP_NODELAY",
   "Receive buffer of the connection to the hook server; if unset, the kernel decides":
     "到钩子服务器的连接的接收缓冲区；未设置时由内核决定",
   "Send buffer of the connection to the hook server; if unset, the kernel decides":
@@ -236,7 +225,8 @@ export const zhSettings: Record<string, string> = {
   "Interval for publishing version, nodes, statistics and metrics under $SYS":
     "在 $SYS 下发布版本、节点、统计和指标的间隔",
   "Interval for publishing uptime and the current time under $SYS": "在 $SYS 下发布运行时间和当前时间的间隔",
-  "Also publish mosquitto's common topics under $SYS/broker": "同时在 $SYS/broker 下发布 mosquitto 的常用主题",
+  "Also publish mosquitto's common topics under $SYS/broker":
+    "同时在 $SYS/broker 下发布 mosquitto 的常用主题",
   "Actions when an alarm is activated or deactivated: log it, publish it under $SYS, both or none":
     "告警开始或结束时执行的动作",
   "Maximum number of deactivated alarms in the history; 0: unlimited": "保留的已结束告警数；0：不限",
@@ -565,7 +555,8 @@ export const zhSettings: Record<string, string> = {
   "Maximum number of cached results per backend on each node": "节点为每个后端缓存的应答数",
   "Query a client's ACL rules again before a SUBSCRIBE, at most once a second":
     "在 SUBSCRIBE 之前重新查询客户端的 ACL 规则，每秒最多一次",
-  "Whether the ACL must allow this automatic subscription; on if unset": "此自动订阅是否须经 ACL 允许；未设置时为开启",
+  "Whether the ACL must allow this automatic subscription; on if unset":
+    "此自动订阅是否须经 ACL 允许；未设置时为开启",
   "How long after acl_cache_ttl connected clients keep their cached ACL while a backend is unavailable":
     "后端故障期间，已连接客户端的规则在 acl_cache_ttl 之后还可沿用多久",
   "Cache ACL rules and authorization results from backends": "是否缓存后端关于规则和主题的应答",
