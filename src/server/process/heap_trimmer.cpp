@@ -19,6 +19,14 @@ constexpr Duration trim_pause_max = std::chrono::minutes(1);
 /// Trims in vain take a thousandth of the time.
 constexpr int trim_pause_factor = 1000;
 
+/// glibc merges all blocks of its fast bins at once, in whichever thread allocates next. After a listing of a
+/// million rows that stops an event loop for 100 ms. The threads' caches still serve small blocks.
+void disable_fast_bins() {
+#ifdef __GLIBC__
+  ::mallopt(M_MXFAST, 0);
+#endif
+}
+
 /// malloc_trim() leaves the free end of a thread's heap alone. free() cuts that from a threshold on, which
 /// glibc would raise to 64 MB after a peak.
 void bound_free_ends() {
@@ -56,6 +64,7 @@ HeapTrimmer::HeapTrimmer()
         while (stopped.wait_for(wait) == std::future_status::timeout) wait = trim_heap();
       })) {
   bound_free_ends();
+  disable_fast_bins();
 }
 
 HeapTrimmer::~HeapTrimmer() {
