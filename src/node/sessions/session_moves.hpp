@@ -83,6 +83,7 @@ class SessionMoves final : public cluster::ClientRows, public MoveTimeouts {
   /// No session leaves or is merged until resume(): those from the disk may have failed over.
   void suspend() { outgoing_.suspend(); }
   void resume(Now now) { outgoing_.resume(now); }
+  bool suspended() const { return outgoing_.suspended(); }
 
   // --- shutdown and start
   /// From now on offers are declined, and forwarding entries end sooner.

@@ -63,7 +63,8 @@ bool Sessions::send_to_peer(const std::string& node, std::string bytes) {
 bool Sessions::answer_waiting(Now now) {
   connacks_.open(
       now, [this](const Client& client) { ports_.to_worker(client.worker, SessionKnown{client.token}); });
-  return gate_.open(now);
+  // A session that arrived now would be discarded together with those that have failed over.
+  return !moves_.suspended() && gate_.open(now);
 }
 
 void Sessions::to_home(std::string_view client_id, ToWorker message) {
