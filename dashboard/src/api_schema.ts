@@ -286,19 +286,6 @@ export interface components {
             steps: components["schemas"]["ExplainStep"][];
             verdict: string;
         };
-        SinkDeadLetter: {
-            id: string;
-            resource: string;
-            rule_id: string;
-            action_id: string;
-            clientid: string;
-            timestamp: number;
-            error: string;
-            record: unknown;
-        };
-        SinkDeadLetterCount: {
-            count: number;
-        };
         Discarded: {
             discarded: number;
         };
@@ -712,6 +699,19 @@ export interface components {
             last_error_at: number;
             rules: string[];
             nodes: components["schemas"]["SinkNode"][];
+        };
+        SinkDeadLetter: {
+            id: string;
+            resource: string;
+            rule_id: string;
+            action_id: string;
+            clientid: string;
+            timestamp: number;
+            error: string;
+            record: unknown;
+        };
+        SinkDeadLetterCount: {
+            count: number;
         };
         SinkNode: {
             node: string;
