@@ -66,8 +66,7 @@ void Wire::read(Read done) {
 }
 
 void Wire::grow_if_filled() {
-  // All frames of one read are handled in one step of the event loop.
-  constexpr std::size_t read_bytes_max = 128 * 1024;
+  constexpr std::size_t read_bytes_max = 512 * 1024;
   if (std::exchange(filled_, false) && buffer_.size() < read_bytes_max) buffer_.resize(2 * buffer_.size());
 }
 
