@@ -77,6 +77,13 @@ void Lanes::discard(std::string_view lane, Now now) {
   if (Session* session = world_.sessions.find(lane)) life_.end(*session, SessionEnd::terminated, now);
 }
 
+void Lanes::abandon_new(Now now) {
+  const auto all = world_.sessions.lanes();
+  for (const std::string& lane : all) {
+    if (!world_.node.router.has_route(lane) && backlog(lane)->records == 0) discard(lane, now);
+  }
+}
+
 std::vector<std::string> Lanes::names() {
   // The lanes of queues sort before those of sinks.
   static_assert(queue_lane_prefix < lane_prefix);

@@ -49,6 +49,9 @@ class Lanes {
   bool claim_done(SessionToken token, bool superseded, Now now);
   /// Ends the lane and erases its records.
   void discard(std::string_view lane, Now now);
+  /// Ends the empty lanes that have no route yet. No replica has them, so on a node that pauses they would
+  /// later take records alone, and be discarded with the sessions that have failed over.
+  void abandon_new(Now now);
 
   /// The lanes of sinks on this worker, sorted.
   std::vector<std::string> names();

@@ -68,6 +68,21 @@ TEST_F(SessionMergerTest, AnUncommittedLaneGetsItsRouteWhenAnotherIsMergedWithIt
   }
 }
 
+TEST_F(SessionMergerTest, APauseEndsOnlyTheLanesThatAreNotCommitted) {
+  Lanes& lanes = h->broker.lanes();
+  std::string committed;
+  std::string uncommitted;
+  write_lane_name(committed, "sink", 0);
+  write_lane_name(uncommitted, "sink", 1);
+  lanes.open(committed, h->now);
+  write();
+  lanes.open(uncommitted, h->now);
+  lanes.abandon_new(h->now);
+  write();
+  EXPECT_EQ(lanes.names(), std::vector{committed});
+  EXPECT_FALSE(h->router.has_route(uncommitted));
+}
+
 /// The session has expired while its replica was unreachable, and has queued a message since.
 class ExpiredInDoubt : public MovingSession {
  protected:

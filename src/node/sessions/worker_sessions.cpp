@@ -202,6 +202,7 @@ void WorkerSessions::handle(const PauseClients& m, Now now) {
   if (frozen_) return;
   if (!m.on) first_row_ = broker::SessionTransfer::all_rows;
   worker_.broker.clients().pause(m.on, now);
+  if (m.on) worker_.broker.lanes().abandon_new(now);
 }
 
 void WorkerSessions::handle(const ShutDown&, Now now) {
