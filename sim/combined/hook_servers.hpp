@@ -12,7 +12,7 @@ namespace meshmq::sim {
 /// The server removes it from topics. Nobody subscribes to it, so a message that bypasses the hook is lost.
 inline constexpr std::string_view unhooked_prefix = "raw/";
 
-/// They live as long as the process. The server fails only while `may_fail()`.
+/// The hooks live as long as the process. Their server fails only while `may_fail()`.
 void attach_hook_server(Scheduler& scheduler, Random& random, const std::shared_ptr<Process>& process,
                         std::function<bool()> may_fail);
 
