@@ -56,7 +56,8 @@ class Meanings(DeploymentTest):
         grant = ["redis-cli", "hset", "u", "t", "all"]
         eventually(lambda: node.host.run(grant, check=False).returncode == 0, "Redis")
         client = node.start().login("u")
-        self.assert_rights(client, publishes=["t"])
+        # Not by a PUBLISH, which could leave a refresh running in the background.
+        self.assert_rights(client, subscribes=["t"])
         node.host.run(["redis-cli", "del", "u"])
         time.sleep(1.1)  # the minimum time between two queries
         self.assert_rights(client, cannot_publish=["t"])
