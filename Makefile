@@ -165,7 +165,7 @@ fuzz: fuzzers
 	@python3 fuzz/run.py build/fuzz --seconds $(SECONDS) --jobs $(JOBS)
 
 bench: build
-	@cmake --build --preset release --target bare_relay
+	@cmake --build --preset release --target bare_relay bare_grpc
 	@python3 bench/compare.py --bin $(BIN)
 
 docs: deps

@@ -45,6 +45,8 @@ if(NOT MESHMQ_SANITIZE)
 endif()
 
 add_executable(bare_relay EXCLUDE_FROM_ALL bare_relay.cpp)
+add_executable(bare_grpc EXCLUDE_FROM_ALL bare_grpc.cpp)
+target_link_libraries(bare_grpc PRIVATE nghttp2)
 
 # Other compilers and processors count otherwise.
 if(CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64"

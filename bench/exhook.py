@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""The CPU time that a publish hook adds to a node, beside a bare nghttp2 call (h2load) at the same rate.
+"""The CPU time that a publish hook adds to a node, beside a bare nghttp2 call at the same rate.
 
 usage: exhook.py [--rounds N] [--seconds N] [--bin DIRECTORY]
 
 100 clients publish QoS 1 messages of 200 bytes, first paced and then each as fast as it is acknowledged. The hook
-server returns every message. Needs h2load, and the npm packages of tests/e2e/js. Prints a table, and exits with 1 if
-the hook adds more than twice the bare call.
+server returns every message. Needs the build target bare_grpc, and the npm packages of tests/e2e/js. Prints a table,
+and exits with 1 if the hook adds more than twice the bare call.
 """
 
 import argparse
@@ -53,14 +53,11 @@ def publish(node: MeshNode, links: list[socket.socket], count: int, rate: float)
     return (node.cpu_seconds() - before) / count * 1e6, count / (time.monotonic() - began)
 
 
-def bare_call(url: str, body: pathlib.Path, count: int, rate: float) -> float:
-    """Returns h2load's microseconds per call."""
-    headers = ["-Hcontent-type: application/grpc", "-Hte: trailers", "-Hgrpc-timeout: 5000m"]
-    load = [f"-n{count}", f"-m{CLIENTS}", f"--rps={rate}", f"-d{body}"]
+def bare_call(program: pathlib.Path, port: int, count: int, rate: float) -> float:
+    """Returns bare_grpc's microseconds per call."""
+    command = [program, port, f"{PATH}OnMessagePublish", count, rate, CLIENTS]
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    shown = subprocess.check_output(["h2load", *load, *headers, f"{url}{PATH}OnMessagePublish"], text=True)
-    if f" {count} succeeded" not in shown:
-        raise SystemExit(shown)
+    subprocess.run(list(map(str, command)), input=struct.pack(">BI", 0, len(REQUEST)) + REQUEST, check=True)
     return (sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before) / count * 1e6
 
 
@@ -80,18 +77,17 @@ def main() -> int:
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
     options = parser.parse_args()
-    address, count, ratios = f"127.0.0.1:{free_port()}", RATE * options.seconds, []
+    port, count, ratios = free_port(), RATE * options.seconds, []
     with contextlib.ExitStack() as stack:
         root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        (root / "body").write_bytes(struct.pack(">BI", 0, len(REQUEST)) + REQUEST)
-        plain, hooked = nodes = start(stack, root, options.bin, address)
+        plain, hooked = nodes = start(stack, root, options.bin, f"127.0.0.1:{port}")
         links = {node: [connect(node.port, b"device-%d" % number) for number in range(CLIENTS)] for node in nodes}
         print("| messages/s | no hook, µs | hook, µs | bare call, µs | added / bare |\n|---:|---:|---:|---:|---:|")
         for wanted in (RATE, float("inf")):
             rounds = []
             for _ in range(options.rounds):
                 cost, rate = publish(hooked, links[hooked], count, wanted)
-                bare = bare_call(f"http://{address}", root / "body", count, rate)
+                bare = bare_call(options.bin / "bare_grpc", port, count, rate)
                 rounds.append((rate, publish(plain, links[plain], count, rate)[0], cost, bare))
             rate, without, cost, bare = (statistics.median(column) for column in zip(*rounds))
             ratios.append((cost - without) / bare)
