@@ -48,11 +48,11 @@ class Site:
 
 
 class ShippedMeshNode(MeshNode):
-    def __init__(self, programs: pathlib.Path, site: Site, index: int) -> None:
+    def __init__(self, programs: pathlib.Path, settings: dict[str, str], site: Site, index: int) -> None:
         super().__init__(site.directory / str(index), programs, f"n{index}", site.epmd_port)
         self.joins = index > 0
         # The limits of etc/meshmq.conf, which MeshNode would lift.
-        self.settings: dict[str, object] = {"listener.tcp.external.max_conn_rate": 10_000}
+        self.settings: dict[str, object] = {"listener.tcp.external.max_conn_rate": 10_000, **settings}
         if site.tls:
             options = {"certfile": site.files.cert, "keyfile": site.files.key}
             if site.mutual:
@@ -77,6 +77,8 @@ class ShippedMosquitto(Mosquitto):
     def start(self) -> None:
         self.port, self.tls_port, files = free_port(), free_port(), self.site.files
         text = f"user root\nallow_anonymous true\npersistence true\npersistence_location {self.directory}/\n"
+        # The other brokers set it by default. Without it, a round trip waits 40 ms for a delayed ACK.
+        text += "set_tcp_nodelay true\n"
         text += f"listener {self.tls_port} 127.0.0.1\ncertfile {files.cert}\nkeyfile {files.key}\n"
         if self.site.mutual:
             text += f"cafile {files.ca}\nrequire_certificate true\n"
@@ -167,9 +169,9 @@ def kill(node: Broker) -> None:
         node.process.wait()
 
 
-def meshmq(name: str, programs: pathlib.Path) -> Product:
+def meshmq(name: str, programs: pathlib.Path, settings: dict[str, str] | None = None) -> Product:
     guarantee = "fsynced, and in a cluster replicated, unless the subscriber has already acknowledged it"
-    return Product(name, functools.partial(ShippedMeshNode, programs), guarantee)
+    return Product(name, functools.partial(ShippedMeshNode, programs, settings or {}), guarantee)
 
 
 def given(name: str, line: str) -> Product:

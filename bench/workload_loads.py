@@ -199,8 +199,7 @@ WORKLOADS = {
     ),
     "commands": Workload(
         "Commands", commands, "round trip",
-        "20 controllers each send a request to a device and wait for its response. All sessions are persistent. "
-        "mosquitto ships with `set_tcp_nodelay` off.",
+        "20 controllers each send a request to a device and wait for its response. All sessions are persistent.",
         equals=("RabbitMQ",), weight=1.5,
     ),
     "home-updates": Workload(

@@ -4,6 +4,7 @@
 import argparse
 import contextlib
 import dataclasses
+import os
 import pathlib
 import resource
 import shutil
@@ -114,13 +115,28 @@ def add_table(report: Report, workload: Workload, size: int, cells: list[Cell]) 
         report.row(cell.deployment.product.name, *figures, len(rows), "; ".join(filter(None, notes)))
 
 
+def add_bare_fsync(report: Report, seconds: float) -> None:
+    """What a broker that keeps retained messages in memory would add to make them durable, one by one."""
+    count, spent = round(500 * seconds), 0.0
+    with tempfile.TemporaryFile(buffering=0) as file:
+        for _ in range(count):
+            began = time.thread_time()
+            file.write(bytes(150))
+            os.fdatasync(file)
+            spent += time.thread_time() - began
+            time.sleep(0.002)
+    report.add("")
+    report.text(f"A bare append and fsync of each update would add {spent / count / 3 * 1e6:.3g} µs per delivery.")
+
+
 def start_report(products: list[Product], options: argparse.Namespace) -> Report:
     scaled = "" if options.scale == 1 else f"**The numbers of clients are scaled by {options.scale}.**"
     report = Report(
         "Workloads",
-        f"""All brokers have their shipped settings, and share one machine with the load generator. MQTT 3.1.1, QoS 1,
-        100-byte payloads, P-256 certificates. CPU time is the sum over all nodes. A figure is the median of alternating
-        rounds, with their minimum and maximum; continuous loads run for {options.seconds:g} s per round. {scaled}""",
+        f"""All brokers have their shipped settings and TCP_NODELAY, and share one machine with the load generator.
+        `node.io_uring = off` is what Docker's default profile allows. MQTT 3.1.1, QoS 1, 100-byte payloads, P-256
+        certificates. CPU time is the sum over all nodes. A figure is the median of alternating rounds, with their
+        minimum and maximum; continuous loads run for {options.seconds:g} s per round. {scaled}""",
     )
     own_version = subprocess.check_output([options.bin / "meshmq", "version"], text=True).split()[-1]
     versions = {MESHMQ: own_version, **installed()}
@@ -153,6 +169,7 @@ def parse_options() -> tuple[argparse.Namespace, list[Product]]:
     add_out(parser)
     options = parser.parse_args()
     products = [meshmq(name, pathlib.Path(path)) for name, path in [(MESHMQ, options.bin), *options.build]]
+    products.insert(1, meshmq(f"{MESHMQ}, io_uring off", options.bin, {"node.io_uring": "off"}))
     products += [*debian_peers(), *(given(name, line) for name, line in options.broker)]
     names = [product.name for product in products]
     if not set(options.only or ()) <= set(names):
@@ -173,6 +190,8 @@ def run(deployments: list[Deployment], report: Report, options: argparse.Namespa
         cells = [Cell(one, obstacle(one.product, workload, size)) for one in deployments]
         measure(cells, workload, size, options, began + 60 * options.minutes * sum(weights[:done]) / sum(weights))
         add_table(report, workload, size, cells)
+        if workload is WORKLOADS["home-updates"] and size == 1:
+            add_bare_fsync(report, options.seconds)
         complete &= not any(cell.note for cell in cells if cell.deployment.product.name == MESHMQ)
         if path:
             report.save(path)
