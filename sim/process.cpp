@@ -276,6 +276,8 @@ void Process::control_turn() {
   after(static_cast<Micros>(random_.below(300)), [this] {
     control_turn_due_ = false;
     if (control_->end_of_turn(now())) control_turn();
+    if (const auto due = control_->next_turn())
+      after((*due - now().mono).count() * 1000, [this] { control_turn(); });
   });
 }
 

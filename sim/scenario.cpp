@@ -30,6 +30,7 @@ node::Config Scenario::next_node(std::uint64_t workers_max) {
   config.name = fmt::format("n{}@sim", names_.size() + 1);
   config.workers = static_cast<std::uint16_t>(1 + random_.below(workers_max));
   config.broker.worker_count = config.workers;
+  config.store_commit_delay = Duration(5);
   names_.push_back(config.name);
   return config;
 }

@@ -93,6 +93,10 @@ bool Control::end_of_turn(Now now) {
   return parts_->list.answer_waiting(now) || acknowledges || !parts_->jobs.idle();
 }
 
+std::optional<TimePoint> Control::next_turn() const {
+  return parts_->store.deferred_until();
+}
+
 // ---------------------------------------------------------------- operators
 
 void Control::join(OperationId operation, const std::string& node, Now now) {

@@ -61,6 +61,8 @@ class Control {
   /// Ends a batch of events: commits routes, and sends new log entries and acknowledgements, once for the
   /// whole batch. True: call again as soon as the mailbox has been drained.
   [[nodiscard]] bool end_of_turn(Now now);
+  /// When end_of_turn() is due even without an event, if that is before the next tick.
+  std::optional<TimePoint> next_turn() const;
 
   // --- operators; each ends in ControlPorts::operation_done() or query_done()
   void join(OperationId operation, const std::string& node, Now now);

@@ -16,7 +16,7 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
     : config(node_config),
       ports(node_ports),
       log(logger),
-      store(ports, log),
+      store(ports, log, config.store_commit_delay),
       flush_barriers(config, ports, cluster),
       sessions(config, ports, cluster, flush_barriers, store, log),
       events({config, ports, cluster, sessions.moves(), discovery, quarantine, alarms}),
@@ -62,7 +62,9 @@ ControlParts::ControlParts(const Config& node_config, std::string_view image, st
       list(std::apply([](auto&... part) { return std::vector<ControlPart*>{&part...}; }, all()), log) {
   tables.on_row = [this](std::string_view key, cluster::RowStamp stamp, std::string_view value) {
     cluster.observe(stamp);
-    durable.save(key, stamp, value);
+    const std::uint64_t change = durable.save(key, stamp, value);
+    // The publisher waits only for the disk of its own node.
+    if (key.starts_with(static_cast<char>(SharedTable::retained))) store.defer(change);
   };
   store.on_batch = [this] { durable.save_version_vector(cluster.version_vector_snapshot()); };
   events.on_verified = [this](OperationId operation, cluster::VerifyReport report, Now at) {

@@ -22,7 +22,7 @@ TakersClocks takers_clocks(const cluster::Cluster& cluster) {
 }  // namespace
 
 RetainedAndDelayed::RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
-                                       SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
+                                       SharedTables& tables, SharedWriter& writer, StoreWriter& store,
                                        const MemoryGuard& memory, Submissions& submissions, Logger log,
                                        Now now)
     : config_(config),
@@ -109,6 +109,7 @@ void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
     return;
   }
   const std::uint64_t change = retainer_.retain(m.message, now);
+  if (m.token == 0 || pace_.note(m.message->publisher(), now.mono)) store_.defer(change);
   if (m.token == 0) return;
   if (change == 0) return ports_.to_worker(m.worker, Retained{m.token});
   retaining_.wait({m.worker, m.token}, change);

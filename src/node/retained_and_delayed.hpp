@@ -19,6 +19,7 @@
 #include "node/contract/submissions.hpp"
 #include "node/memory_guard.hpp"
 #include "node/retained/delayed.hpp"
+#include "node/retained/publisher_pace.hpp"
 #include "node/retained/retained_store.hpp"
 #include "node/retained/retained_writer.hpp"
 #include "node/tables/disk_gate.hpp"
@@ -34,7 +35,7 @@ class RetainedAndDelayed final : public ControlPart {
  public:
   /// The arguments must outlive it.
   RetainedAndDelayed(const Config& config, ControlPorts& ports, cluster::Cluster& cluster,
-                     SharedTables& tables, SharedWriter& writer, const StoreWriter& store,
+                     SharedTables& tables, SharedWriter& writer, StoreWriter& store,
                      const MemoryGuard& memory, Submissions& submissions, Logger log, Now now);
 
   /// A retained will that Wills refutes is replaced again with the message that was retained before it.
@@ -81,12 +82,13 @@ class RetainedAndDelayed final : public ControlPart {
   const Config& config_;
   ControlPorts& ports_;
   const cluster::Cluster& cluster_;
-  const StoreWriter& store_;
+  StoreWriter& store_;
   const MemoryGuard& memory_;
   Submissions& submissions_;
   const Logger log_;
   RetainedStore retained_;
   RetainedWriter retainer_;
+  PublisherPace pace_{config_.store_commit_delay};
   Delayed delayed_;
   PeerGate<Delaying> delaying_;
   DiskGate<Publisher> delayed_here_;  ///< replicated; waiting for the disk

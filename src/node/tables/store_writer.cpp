@@ -25,10 +25,21 @@ std::uint64_t StoreWriter::put(StoreArea area, std::string_view key, std::option
   }
 }
 
+void StoreWriter::defer(std::uint64_t change) {
+  if (change == not_urgent_ + 1 && change - durable_ < deferred_max) not_urgent_ = change;
+}
+
+std::optional<TimePoint> StoreWriter::deferred_until() const {
+  if (under_way_ != 0 || next_.empty() || failing_ || not_urgent_ != last_) return std::nullopt;
+  return delay_ends_;
+}
+
 void StoreWriter::end_of_turn(Now now) {
   if (under_way_ != 0 || next_.empty() || now.mono < not_before_) return;
+  if (deferred_until() > now.mono) return;
   if (on_batch) on_batch();
-  under_way_ = last_;
+  under_way_ = not_urgent_ = last_;
+  delay_ends_ = now.mono + commit_delay_;
   batch_size_ = next_.size();
   places_ = decltype(places_)();
   disk_.store(std::exchange(next_, {}));

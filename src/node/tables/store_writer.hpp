@@ -22,7 +22,11 @@ class StoreWriter {
  public:
   static constexpr Duration retry_pause = std::chrono::seconds(1);
 
-  StoreWriter(StorePort& disk, Logger log) : disk_(disk), log_(log) {}
+  /// A batch of this many changes is worth its fsync.
+  static constexpr std::uint64_t deferred_max = 64;
+
+  StoreWriter(StorePort& disk, Logger log, Duration commit_delay = {})
+      : disk_(disk), log_(log), commit_delay_(commit_delay) {}
 
   /// Called before a batch is submitted. It may add rows that belong to that batch.
   std::function<void()> on_batch;
@@ -30,6 +34,12 @@ class StoreWriter {
   /// Returns the number of this change: it is durable once durable() has reached it.
   std::uint64_t write(StoreArea area, std::string_view key, std::string value);
   std::uint64_t erase(StoreArea area, std::string_view key);
+
+  /// Marks the change that was just made as not urgent. A batch of such changes follows the previous batch
+  /// only after the commit delay, so that they share an fsync.
+  void defer(std::uint64_t change);
+  /// When end_of_turn() must be called again for deferred changes, if there are any.
+  std::optional<TimePoint> deferred_until() const;
 
   std::uint64_t last() const { return last_; }
   std::uint64_t durable() const { return durable_; }
@@ -52,6 +62,9 @@ class StoreWriter {
 
   StorePort& disk_;
   Logger log_;
+  const Duration commit_delay_;
+  std::uint64_t not_urgent_ = 0;  ///< the changes up to this one are submitted or deferred
+  TimePoint delay_ends_{};
   StoreBatch next_;
   /// Indexes into next_, by the hash of area and key. On a collision, a key takes the next number.
   boost::unordered_flat_map<std::uint64_t, std::size_t> places_;

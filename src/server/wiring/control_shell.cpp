@@ -33,7 +33,17 @@ void ControlShell::end_turn_soon() {
     ending_turn_ = true;
     if (control_->end_of_turn(net::read_clock())) end_turn_soon();
     ending_turn_ = false;
+    if (const auto due = control_->next_turn()) end_turn_at(*due);
     wake_workers();
+  });
+}
+
+void ControlShell::end_turn_at(TimePoint due) {
+  const asio::steady_timer::time_point expiry(due.time_since_epoch());
+  if (turn_timer_.expiry() == expiry) return;
+  turn_timer_.expires_at(expiry);
+  turn_timer_.async_wait([this](boost::system::error_code error) {
+    if (!error) end_turn_soon();
   });
 }
 

@@ -2,6 +2,7 @@
 // The control thread's shell: passes events to node::Control, and its requests to the mesh, the workers and
 // the disk.
 
+#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <span>
@@ -16,10 +17,6 @@
 #include "net/loop/worker_thread.hpp"
 #include "node/control.hpp"
 #include "server/wiring/work_pool.hpp"
-
-namespace boost::asio {
-class io_context;
-}
 
 namespace meshmq::server {
 
@@ -117,8 +114,10 @@ class ControlShell final : public node::ControlPorts {
   static constexpr std::size_t unannounced_max = 16;
 
   void wake_workers();
+  void end_turn_at(TimePoint due);
 
   boost::asio::io_context& io_;
+  boost::asio::steady_timer turn_timer_{io_};
   std::vector<net::WorkerThread*> workers_;
   std::vector<std::size_t> unannounced_ = std::vector<std::size_t>(workers_.size());
   WorkPool& pool_;
