@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -14,6 +15,7 @@
 #include "broker/observe/observation.hpp"
 #include "broker/testing/broker_harness.hpp"
 #include "fuzz.hpp"
+#include "mqtt/decoder.hpp"
 #include "mqtt/utf8.hpp"
 #include "republishing_rule.hpp"
 
@@ -325,12 +327,29 @@ class Play {
   void send(std::size_t who, std::string_view bytes) {
     TestClient& c = connection(who);
     if (c.closed()) return;
+    adopt_version(c, bytes);
     // In pieces now and then.
     const std::size_t cut = (bytes.size() & 3) == 3 ? bytes.size() / 2 : 0;
     const ExactCopy first(bytes.substr(0, cut));
     const ExactCopy second(bytes.substr(cut));
     c.sends_bytes(first.bytes()).sends_bytes(second.bytes());
     if ((bytes.size() & 1) != 0) c.ignores();
+  }
+
+  /// Arbitrary bytes may form a CONNECT of any version, in which the broker then answers.
+  void adopt_version(TestClient& c, std::string_view bytes) {
+    const auto first = first_bytes_.find(&c);
+    if (first == first_bytes_.end()) return;
+    mqtt::Decoder decoder;
+    const mqtt::DecodeResult result =
+        decoder.decode(first->second += bytes, {.strict = harness_.config.strict});
+    if (result.status == mqtt::DecodeStatus::need_more) return;
+    if (result.type == PacketType::connect) {
+      const bool valid = result.status == mqtt::DecodeStatus::packet;
+      c.speaks(valid ? std::get<mqtt::Connect>(decoder.packet()).version : result.answer_version);
+      only_v5_ = only_v5_ && c.version() == Version::v5;
+    }
+    first_bytes_.erase(first);
   }
 
   TestClient* client(std::size_t who) {
@@ -342,6 +361,7 @@ class Play {
     if (c == nullptr || c->closed()) {
       c = &harness_.open();
       opened_.push_back(c);
+      first_bytes_[c] = {};
     }
     return *c;
   }
@@ -398,6 +418,7 @@ class Play {
   bool only_v5_ = true;
   std::array<TestClient*, connections_max> clients_{};
   std::vector<TestClient*> opened_;
+  std::map<const TestClient*, std::string> first_bytes_;  ///< of connections that connect() did not open
   std::vector<mqtt::Subscription> subscriptions_;
   std::vector<std::string_view> unsubscribed_;
 };

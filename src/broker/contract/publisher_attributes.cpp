@@ -1,6 +1,7 @@
 #include "broker/contract/publisher_attributes.hpp"
 
 #include "base/bytes.hpp"
+#include "mqtt/utf8.hpp"
 
 namespace meshmq::broker {
 
