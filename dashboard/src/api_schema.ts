@@ -754,6 +754,22 @@ export interface components {
             topic: string;
             qos: number;
         };
+        TapBatch: {
+            node: string;
+            state: string;
+            skipped: number;
+            samples: components["schemas"]["TapSample"][];
+        };
+        TapSample: {
+            topic: string;
+            count: number;
+            at: number;
+            qos: number;
+            retain: boolean;
+            from_clientid: string;
+            payload_size: number;
+            payload?: string;
+        };
         Token: {
             token: string;
             expires_in: number;

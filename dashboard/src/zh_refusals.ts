@@ -183,6 +183,9 @@ export const zhRefusals: Record<string, string> = {
   "There is no running trace with this name.": "没有这个正在运行的跟踪。",
   "a trace named {name} already exists": "已有名为 {name} 的跟踪",
   "the client ID, topic or address to trace must be 1 to 65535 bytes long": "没有指定跟踪对象",
+  "a tap cannot join a shared subscription or queue: use its topic filter":
+    "实时视图不能加入共享订阅或队列：请使用其主题过滤器",
+  "per must be topic or message": "per 必须是 topic 或 message",
   "invalid topic filter: {filter}": "不是主题过滤器：{filter}",
   "invalid topic name: {topic}": "不是主题名：{topic}",
   "type must be clientid, topic or ip_address": "类型必须是 clientid、topic 或 ip_address",

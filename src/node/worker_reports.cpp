@@ -29,6 +29,9 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::clear_slow_subscribers:
       observation.slow.clear();
       break;
+    case QueryKind::read_tap:
+      reply.tap = std::make_shared<const broker::TapBatch>(observation.taps.read(*query.tap, now));
+      break;
     case QueryKind::topic_counts:
       reply.topics = observation.topics.report();
       break;

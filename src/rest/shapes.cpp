@@ -10,6 +10,7 @@
 #include "rest/openapi/history_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
+#include "rest/openapi/tap_shapes.hpp"
 
 namespace meshmq::rest {
 
@@ -534,6 +535,8 @@ constexpr Shape table[] = {
     {"StoppedNode", "A stopped member", stopped_node},
     {"Subscribe", "Subscriptions to add for a client", subscribe},
     {"Subscription", "A subscription", subscription},
+    {"TapBatch", "What a tap has collected on one node", tap_shapes::batch},
+    {"TapSample", "A published message", tap_shapes::sample},
     {"Token", "A login token", token},
     {"TopicMetrics", "The metrics of a topic", topic_metrics},
     {"TopicName", "A topic", topic_name},

@@ -246,6 +246,7 @@ class RestApi(SceneTest):
         eventually(lambda: api.data("list_retained"), "the message is retained")
         self.assertEqual(api.data("list_retained", query={"topic": "x/#"}), [])
         self.assertEqual(api.data("lookup_retained", topic="r/1")["payload_size"], 7)
+        self.assertEqual([row["state"] for row in api.data("read_tap", id="t")], ["opened"] * 2)
         api.data("delete_retained", topic="r/1")
         self.assertEqual(api.data("list_retained"), [])
         near.publish("$delayed/1000/t/late", b"x", qos=1)

@@ -192,6 +192,8 @@ RouteResult Publishing::publish(const mqtt::MessagePtr& message, PublishToken to
                                 Now now) {
   Metrics& metrics = world_.metrics;
   ++metrics.messages_publish;
+  if (world_.observation.taps.any()) [[unlikely]]
+    world_.observation.taps.add(message);
   bool stored = false;
   if (message->retain()) {
     // A message that is not routed cannot wait for the disk.
@@ -234,6 +236,7 @@ void Publishing::note_dropped(const mqtt::Message& message, const Entry& entry) 
 
 void Publishing::publish_system(const mqtt::MessagePtr& message, Now now) {
   const mqtt::MessagePtr numbered = message->with_id(world_.next_message_id());
+  world_.observation.taps.add(numbered);
   RouteResult result = distribute(numbered, {}, false, now);
   if (world_.observation.events.wants(mqtt::EventKind::message_publish))
     apply_rules(*numbered, {}, {}, result, now);

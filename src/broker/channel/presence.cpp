@@ -60,6 +60,7 @@ std::string Presence::topic_for(const Session& session, std::string_view what) {
   world_.subscriptions.match(topic, [&](const SubscriberList&) { subscribed = true; });
   const Events& events = world_.observation.events;
   if (events.wants(mqtt::EventKind::message_publish) && events.rules().matches(topic)) subscribed = true;
+  if (world_.observation.taps.any()) subscribed = true;
   if (!subscribed && !world_.node.router.may_route(topic)) return {};
   return topic::is_valid_name(topic) ? topic : std::string();
 }

@@ -10,6 +10,7 @@
 #include "base/time.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/observe/events.hpp"
+#include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
 #include "mqtt/message.hpp"
@@ -28,6 +29,7 @@ class Observation {
   Tracing tracing;
   Events events;
   TopicMetrics topics;
+  Taps taps;
   SlowSubscribers slow;
   /// From publish to sending, for clients that were connected throughout.
   Histogram delivery;
@@ -73,6 +75,7 @@ class Observation {
   }
   void tick(Now now) {
     topics.tick(now);
+    if (taps.any()) taps.expire(now);
     slow.expire(now);
   }
 

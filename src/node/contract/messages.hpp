@@ -25,6 +25,7 @@
 #include "broker/contract/running_processes.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/explain.hpp"
+#include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
 #include "broker/session/moving.hpp"
@@ -132,6 +133,7 @@ struct QueryReply {
   std::shared_ptr<const WorkerTimes> times{};  ///< with stats
   std::vector<NodeTraffic> forwarded{};        ///< with stats
   std::vector<broker::SlowSubscriber> slow{};
+  std::shared_ptr<const broker::TapBatch> tap{};
   std::vector<broker::TopicCounts> topics{};
   std::vector<broker::ExplainStep> steps{};
   bool done = false;                                    ///< a kick, subscribe or unsubscribe found its client
@@ -364,6 +366,7 @@ enum class QueryKind : std::uint8_t {
   unsubscribe,
   slow_subscribers,
   clear_slow_subscribers,
+  read_tap,
   topic_counts,
   explain_publish,
   explain_link,
@@ -384,6 +387,7 @@ struct Query {
   std::string node{};       ///< for explain_link: the destination
   std::shared_ptr<const broker::RateLimits> limits{};    ///< for set_rates and set_quota
   std::shared_ptr<const broker::Selection> selection{};  ///< for clients and subscriptions; nullptr: all
+  std::shared_ptr<const broker::TapRequest> tap{};       ///< for read_tap
 };
 /// New settings; see Worker.
 struct ConfigChanged {

@@ -16,7 +16,7 @@ constexpr auto route_groups = {
     publish_endpoints, listener_endpoints, counter_endpoints, alarm_endpoints,        retained_endpoints,
     cluster_endpoints, access_endpoints,   acl_endpoints,     history_endpoints,      chain_endpoints,
     account_endpoints, config_endpoints,   data_endpoints,    trace_endpoints,        watch_endpoints,
-    module_endpoints,  limit_endpoints,    rule_endpoints,    resource_endpoints};
+    tap_endpoints,     module_endpoints,   limit_endpoints,   rule_endpoints,         resource_endpoints};
 
 /// Nothing if a `%` is not followed by two digits, or if it is no UTF-8: it may come back in an answer.
 std::optional<std::string> decode(std::string_view text, bool plus_is_blank) {

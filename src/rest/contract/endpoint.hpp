@@ -160,6 +160,7 @@ std::span<const Endpoint> config_endpoints();
 std::span<const Endpoint> data_endpoints();
 std::span<const Endpoint> trace_endpoints();
 std::span<const Endpoint> watch_endpoints();
+std::span<const Endpoint> tap_endpoints();
 std::span<const Endpoint> module_endpoints();
 std::span<const Endpoint> rule_endpoints();
 std::span<const Endpoint> resource_endpoints();

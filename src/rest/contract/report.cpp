@@ -15,7 +15,7 @@ constexpr auto report_groups = {node_reporters,          client_reporters,    su
                                 chain_reporters,         live_reporters,      history_reporters,
                                 trace_reporters,         watch_reporters,     module_reporters,
                                 limit_reporters,         v5_client_reporters, v5_node_reporters,
-                                v5_prometheus_reporters, v5_exhook_reporters};
+                                v5_prometheus_reporters, v5_exhook_reporters, tap_reporters};
 
 }  // namespace
 

@@ -62,6 +62,7 @@ std::span<const Reporter> live_reporters();
 std::span<const Reporter> history_reporters();
 std::span<const Reporter> trace_reporters();
 std::span<const Reporter> watch_reporters();
+std::span<const Reporter> tap_reporters();
 std::span<const Reporter> module_reporters();
 std::span<const Reporter> v5_client_reporters();
 std::span<const Reporter> v5_node_reporters();

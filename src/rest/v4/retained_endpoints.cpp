@@ -11,6 +11,8 @@ namespace meshmq::rest {
 
 namespace {
 
+constexpr std::size_t retained_preview_bytes = 128;
+
 Call::Members members_of(const mqtt::Message& message) {
   return {{"topic", message.topic()},
           {"qos", static_cast<int>(message.qos())},
@@ -18,18 +20,20 @@ Call::Members members_of(const mqtt::Message& message) {
           {"payload_size", message.payload().size()}};
 }
 
-Json retained_row(const mqtt::Message& message, bool with_payload) {
+Json retained_row(const mqtt::Message& message, std::size_t payload_bytes) {
   Call::Members row = members_of(message);
   row.emplace_back("publish_at", admin::format_datetime(message.created_at()));
-  if (with_payload) row.emplace_back("payload", sasl::to_base64(message.payload()));
+  if (payload_bytes > 0)
+    row.emplace_back("payload", sasl::to_base64(message.payload().substr(0, payload_bytes)));
   return Json::object(row);
 }
 
 void list_retained(ApiServer& api, const Call& call) {
   const std::string filter(call.get("topic").empty() ? "#" : call.get("topic"));
   if (!topic::is_valid_filter(filter)) return call.fail(Code::bad_topic, "bad_topic");
+  const std::size_t bytes = call.get("preview") == "true" ? retained_preview_bytes : 0;
   answer_page(api, call, api.context().control.messages().retained_store().scan(filter),
-              [](const mqtt::MessagePtr& message) { return retained_row(*message, false); });
+              [bytes](const mqtt::MessagePtr& message) { return retained_row(*message, bytes); });
 }
 
 void show_retained(ApiServer& api, const Call& call) {
@@ -37,7 +41,7 @@ void show_retained(ApiServer& api, const Call& call) {
   if (!topic::is_valid_name(name)) return call.fail(Code::bad_topic, "bad_topic");
   const auto found = api.context().control.messages().retained(name);
   if (found.empty()) return call.fail(Code::unknown, "not_found");
-  call.ok(retained_row(*found.front(), true));
+  call.ok(retained_row(*found.front(), SIZE_MAX));
 }
 
 void delete_retained(ApiServer& api, const Call& call) {
@@ -65,13 +69,16 @@ void delete_delayed(ApiServer& api, const Call& call) {
 }
 
 constexpr Parameter retained_parameters[] = {
-    page_parameters[0], page_parameters[1], {"topic", "string", "Filter by topic filter"}};
+    page_parameters[0],
+    page_parameters[1],
+    {"topic", "string", "Filter by topic filter"},
+    {"preview", "boolean", "Include the first 128 bytes of each payload"}};
 
 constexpr Endpoint retained_rows[] = {
     {.method = "GET",
      .path = "/retained",
      .name = "list_retained",
-     .help = "List retained messages, without payloads",
+     .help = "List retained messages",
      .run = list_retained,
      .data = "[RetainedMessage]",
      .query = retained_parameters,
