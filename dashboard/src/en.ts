@@ -1,5 +1,6 @@
 import { enParams } from "./en_params";
 import { enQueues } from "./en_queues";
+import { enTap } from "./en_tap";
 
 export const en = {
   "app.title": "MeshMQ dashboard",
@@ -132,8 +133,11 @@ export const en = {
   "safety.singleNode": "Single node: its disk has the only copy",
   "safety.replicationOff": "Turned off by cluster.session_copies",
   "safety.missing": "Missing",
-  "safety.waiting": "{size} waiting for sinks; oldest: {age}",
-  "safety.noBacklog": "No records are waiting for sinks",
+  "safety.waiting": "{size} in sinks and queues; oldest: {age}",
+  "safety.noBacklog": "Nothing waits in sinks or queues",
+  "safety.deadLetters": "Dead letters: {n}.",
+  "safety.queueFull": "The queue is full.",
+  "safety.queueUnavailable": "The queue is unavailable.",
   "safety.noSinks": "No sinks or bridges are defined",
   "safety.undelivered": "Records rejected: {rejected}, dropped: {dropped}",
   "safety.nodeDown": "The node is down or unreachable.",
@@ -495,8 +499,9 @@ export const en = {
   "trace.dropped": "Dropped",
   "trace.addTopic": "Add topic",
 
-  "tools.help": "An MQTT over WebSocket client for testing. It can hold several connections to any nodes.",
-  "tools.noListener": "No WebSocket listener is available to this page: see listener.ws and listener.wss.",
+  "tools.help":
+    "To test credentials and ACLs, connect to any node as an ordinary MQTT client over WebSocket.",
+  "tools.noListener": "This needs a listener.ws or listener.wss, and none is available to this page.",
   "tools.add": "New connection",
   "tools.url": "Address",
   "tools.version": "Version",
@@ -593,6 +598,7 @@ export const en = {
 
   ...enParams,
   ...enQueues,
+  ...enTap,
   "params.defaults": "An empty field uses its default",
   "params.object": "A JSON object",
   "params.tls": "TLS",

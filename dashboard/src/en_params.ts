@@ -30,7 +30,7 @@ export const enParams = {
   "param.direct_dispatch": "Direct dispatch",
   "param.fields": "Fields",
   "param.forward_topic": "Remote topic",
-  "param.forwards": "Topic mappings",
+  "param.forwards": "Topics to send",
   "param.headers": "Headers",
   "param.health_check_interval": "Health check interval",
   "param.keepalive": "Keepalive",

@@ -11,6 +11,7 @@ import {
   LayoutDashboard,
   ListChecks,
   ListOrdered,
+  ListTree,
   type LucideIcon,
   Network,
   Route as RouteIcon,
@@ -46,6 +47,7 @@ import { Settings } from "./pages/settings";
 import { Subscriptions } from "./pages/subscriptions";
 import { Topics } from "./pages/topics";
 import { Trace } from "./pages/trace";
+import { TopicTreePage } from "./pages/tree/topic_tree";
 import { Users } from "./pages/users";
 import { useViewer } from "./session";
 
@@ -87,6 +89,7 @@ const pageGroups: { title?: TextKey; pages: PageRow[] }[] = [
         detail: (id) => <ClientDetail id={id} />,
       },
       { to: "/subscriptions", text: "nav.subscriptions", icon: Rss, view: Subscriptions },
+      { to: "/tree", text: "nav.tree", icon: ListTree, view: TopicTreePage },
       { to: "/topics", text: "nav.topics", icon: RouteIcon, view: Topics },
       { to: "/queues", text: "nav.queues", icon: ListOrdered, view: Queues },
       { to: "/retained", text: "nav.retained", icon: Database, view: Retained },

@@ -1,9 +1,9 @@
-// Decides from the live feed, the alarms and the sinks whether the cluster's data is safe.
+// Decides from the live feed, the alarms, the sinks and the queues whether the cluster's data is safe.
 
 import { nodePage, sinkPage } from "./address";
 import { bytes, count, duration } from "./format";
 import type { Translate } from "./i18n";
-import type { Alarm, LiveUpdate, Sink } from "./types";
+import type { Alarm, LiveUpdate, Queue, Sink } from "./types";
 
 export type Area = "nodes" | "replicas" | "backlogs" | "sinks";
 
@@ -12,6 +12,7 @@ export interface Facts {
   cluster: LiveUpdate;
   alarms: (Alarm & { node: string })[] | undefined;
   sinks: Sink[] | undefined;
+  queues: Queue[] | undefined;
   /** `cluster.session_copies` */
   replicas: number | undefined;
 }
@@ -35,9 +36,10 @@ export interface Summary {
 /** Other alarms are listed too, as warnings without an area. */
 const ALARM_AREAS: [RegExp, Area][] = [
   [/^(partition|cluster_links|nodes_missing|changes_lost|store_failing|(session_)?store_damaged)$/, "nodes"],
+  [/^(minority_paused|node_unreachable\/.*)$/, "nodes"],
   [/^session_copies_missing$/, "replicas"],
-  [/^(messages_evicted|session_store_full|sink\/.*\/backlog)$/, "backlogs"],
-  [/^(rules_unsupported|rules_invalid|resource\/.*\/down)$/, "sinks"],
+  [/^(messages_evicted|session_store_full|sink\/.*\/backlog|queue\/.*)$/, "backlogs"],
+  [/^(rules_unsupported|rules_invalid|resource\/.*\/down|sink\/.*)$/, "sinks"],
 ];
 
 const UNKNOWN: Summary = { value: "–", detail: "", state: "unknown" };
@@ -73,14 +75,44 @@ function sinkProblems(sink: Sink, t: Translate): Problem[] {
   if (sink.full) problems.push({ ...about, area: "backlogs", tone: "bad", text: t("safety.sinkFull") });
   if (sink.state !== "connected" && !idle)
     problems.push({ ...about, area: "sinks", tone: sink.state === "failing" ? "bad" : "warn", text });
+  if (sink.dead_letters)
+    problems.push({
+      ...about,
+      area: "sinks",
+      tone: "warn",
+      text: t("safety.deadLetters", { n: count(sink.dead_letters) }),
+    });
   return problems;
 }
 
-/** One for each alarm name, however many nodes have raised it. A failing sink is already listed. */
-function alarmProblems({ alarms = [], sinks = [] }: Facts): Problem[] {
-  const byName = new Map(alarms.map((alarm) => [alarm.name, alarm]));
-  for (const { type, id, state } of sinks)
-    if (state === "failing") byName.delete(`resource/${type}/${id}/down`);
+function queueProblems({ name, stats }: Queue, t: Translate): Problem[] {
+  const about = { area: "backlogs", subject: name, page: "/queues" } as const;
+  if (!stats) return [{ ...about, tone: "bad", text: t("safety.queueUnavailable") }];
+  const problems: Problem[] = [];
+  if (stats.full) problems.push({ ...about, tone: "bad", text: t("safety.queueFull") });
+  if (stats.dead_letters)
+    problems.push({
+      ...about,
+      tone: "warn",
+      text: t("safety.deadLetters", { n: count(stats.dead_letters) }),
+    });
+  return problems;
+}
+
+/** Alarms whose cause is listed with its node, sink or queue. */
+function coveredAlarms({ cluster, sinks = [], queues = [] }: Facts): string[] {
+  return [
+    ...cluster.stopped.map((node) => `node_unreachable/${node}`),
+    ...sinks.filter(({ state }) => state === "failing").map(({ type, id }) => `resource/${type}/${id}/down`),
+    ...sinks.map(({ id }) => `sink/${id}/dead_letters`),
+    ...queues.flatMap(({ name }) => [`queue/${name}/full`, `queue/${name}/dead_letters`]),
+  ];
+}
+
+/** One for each alarm name, however many nodes have raised it. */
+function alarmProblems(facts: Facts): Problem[] {
+  const byName = new Map(facts.alarms?.map((alarm) => [alarm.name, alarm]));
+  for (const name of coveredAlarms(facts)) byName.delete(name);
   return [...byName.values()].map(({ name, message }) => {
     const area = ALARM_AREAS.find(([pattern]) => pattern.test(name))?.[1];
     return { area, tone: area ? "bad" : "warn", subject: name, page: "/alarms", text: message };
@@ -93,6 +125,7 @@ export function findProblems(facts: Facts, t: Translate): Problem[] {
     ...nodeProblems(facts, t),
     ...replicaProblems(facts, t),
     ...(facts.sinks ?? []).flatMap((sink) => sinkProblems(sink, t)),
+    ...(facts.queues ?? []).flatMap((queue) => queueProblems(queue, t)),
     ...alarmProblems(facts),
   ].sort((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
 }
@@ -120,11 +153,15 @@ function replicaSummary({ cluster, alarms, replicas }: Facts, t: Translate): Sum
   };
 }
 
-function backlogSummary({ sinks }: Facts, t: Translate): Summary {
-  if (!sinks) return UNKNOWN;
-  const records = sum(sinks.map((sink) => sink.backlog));
-  const size = bytes(sum(sinks.map((sink) => sink.backlog_bytes)));
-  const age = duration(Math.max(0, ...sinks.map((sink) => sink.oldest_age_ms)) / 1000);
+function backlogSummary({ sinks, queues }: Facts, t: Translate): Summary {
+  if (!sinks || !queues) return UNKNOWN;
+  const backlogs = [
+    ...sinks.map((sink) => ({ ...sink, messages: sink.backlog, bytes: sink.backlog_bytes })),
+    ...queues.flatMap(({ stats }) => stats ?? []),
+  ];
+  const records = sum(backlogs.map((one) => one.messages));
+  const size = bytes(sum(backlogs.map((one) => one.bytes)));
+  const age = duration(Math.max(0, ...backlogs.map((one) => one.oldest_age_ms)) / 1000);
   const detail = records > 0 ? t("safety.waiting", { size, age }) : t("safety.noBacklog");
   return { value: count(records), detail, state: "good" };
 }

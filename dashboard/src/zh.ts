@@ -2,6 +2,7 @@ import type { en } from "./en";
 
 import { zhParams } from "./zh_params";
 import { zhQueues } from "./zh_queues";
+import { zhTap } from "./zh_tap";
 
 export const zh: Record<keyof typeof en, string> = {
   "app.title": "MeshMQ 控制台",
@@ -134,8 +135,11 @@ export const zh: Record<keyof typeof en, string> = {
   "safety.singleNode": "单节点：数据仅保存在本机磁盘",
   "safety.replicationOff": "已由 cluster.session_copies 关闭",
   "safety.missing": "不足",
-  "safety.waiting": "{size} 等待输出；最长等待 {age}",
-  "safety.noBacklog": "没有等待输出的记录",
+  "safety.waiting": "输出和队列中有 {size}；最长等待 {age}",
+  "safety.noBacklog": "输出和队列中没有积压",
+  "safety.deadLetters": "死信：{n}。",
+  "safety.queueFull": "队列已满。",
+  "safety.queueUnavailable": "队列不可用。",
   "safety.noSinks": "尚未定义数据输出或桥接",
   "safety.undelivered": "被拒绝的记录：{rejected}，已丢弃：{dropped}",
   "safety.nodeDown": "节点已停止或无法访问。",
@@ -486,7 +490,7 @@ export const zh: Record<keyof typeof en, string> = {
   "trace.dropped": "丢弃",
   "trace.addTopic": "统计主题",
 
-  "tools.help": "从此页面通过 WebSocket 使用 MQTT，可同时连接多个节点。",
+  "tools.help": "要测试凭据和 ACL，可作为普通 MQTT 客户端通过 WebSocket 连接任意节点。",
   "tools.noListener": "没有本页可用的 MQTT over WebSocket 监听器，请查看 listener.ws 和 listener.wss。",
   "tools.add": "新建连接",
   "tools.url": "地址",
@@ -581,6 +585,7 @@ export const zh: Record<keyof typeof en, string> = {
 
   ...zhParams,
   ...zhQueues,
+  ...zhTap,
   "params.defaults": "留空则使用默认值",
   "params.object": "JSON 对象",
   "params.tls": "TLS",

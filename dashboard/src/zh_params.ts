@@ -30,7 +30,7 @@ export const zhParams = {
   "param.direct_dispatch": "直接派发",
   "param.fields": "字段",
   "param.forward_topic": "远程主题",
-  "param.forwards": "主题映射",
+  "param.forwards": "要发送的主题",
   "param.headers": "头部",
   "param.health_check_interval": "健康检查间隔",
   "param.keepalive": "保活间隔",

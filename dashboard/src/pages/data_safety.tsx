@@ -6,7 +6,7 @@ import { get } from "../api";
 import { useErrorText, useServerText, useText } from "../i18n";
 import { Note, Tag } from "../parts/basics";
 import { type Area, type Facts, findProblems, type Problem, summaries } from "../safety";
-import type { Alarm, ConfigRow, LiveUpdate, Sink } from "../types";
+import type { Alarm, ConfigRow, LiveUpdate, Queue, Sink } from "../types";
 
 const REFRESH_MS = 5000;
 const LISTED_MAX = 6;
@@ -40,15 +40,17 @@ function useFacts(cluster: LiveUpdate) {
     nodes.some((node) => node.alarms.length > 0),
   );
   const sinks = useFact<Sink[]>("sinks", cluster, (all) => all.length > 0);
+  const queues = useFact<Queue[]>("../v5/queues?limit=10000", cluster, (all) => all.length > 0);
   const replicas = useFact<ConfigRow>("configs/cluster.session_copies", cluster, () => false);
   const facts: Facts = {
     cluster,
     alarms: alarms.data?.flatMap(({ node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
     sinks: sinks.data,
+    queues: queues.data,
     replicas: replicas.data && Number(replicas.data.value),
   };
   const complete = alarms.complete && sinks.complete && cluster.unanswered.length === 0;
-  return { facts, complete, error: alarms.error ?? sinks.error ?? replicas.error };
+  return { facts, complete, error: alarms.error ?? sinks.error ?? queues.error ?? replicas.error };
 }
 
 function Banner({ problems }: { problems: Problem[] }) {
@@ -60,7 +62,7 @@ function Banner({ problems }: { problems: Problem[] }) {
       <strong>{t("safety.attention")}</strong>
       <ul className="problems">
         {problems.slice(0, LISTED_MAX).map(({ area, subject, page, text }) => (
-          <li key={`${area} ${subject}`}>
+          <li key={`${area} ${subject} ${text}`}>
             <Link to={page}>{subject}</Link>: {serverText(text)}
           </li>
         ))}
@@ -76,6 +78,7 @@ export function DataSafety({ cluster, connected }: { cluster: LiveUpdate; connec
   const errorText = useErrorText();
   const { facts, complete, error } = useFacts(cluster);
   const problems = findProblems(facts, t);
+  const queued = facts.queues?.some(({ stats }) => !stats || stats.messages + stats.dead_letters > 0);
   return (
     <section className="stack" aria-label={t("safety.title")}>
       {!connected && <Note tone="bad">{t("safety.disconnected", { node: cluster.node })}</Note>}
@@ -87,7 +90,11 @@ export function DataSafety({ cluster, connected }: { cluster: LiveUpdate; connec
           const shown =
             problems.find((one) => one.area === area)?.tone ?? (connected && complete ? state : "unknown");
           return (
-            <Link key={area} to={page} className="card safety-card">
+            <Link
+              key={area}
+              to={area === "backlogs" && queued ? "/queues" : page}
+              className="card safety-card"
+            >
               <div className="row" style={{ justifyContent: "space-between" }}>
                 <span className="tile-label">{t(`safety.${area}`)}</span>
                 <Tag tone={shown === "unknown" || shown === "unused" ? "plain" : shown}>

@@ -10,15 +10,8 @@ import { ConfirmButton, DialogAbout, ErrorNote, Loading, Page, Refresh, useAct }
 import { NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
+import { decode, hex } from "../payload";
 import type { DelayedMessage, RetainedMessage } from "../types";
-
-function decode(base64: string): Uint8Array {
-  return Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
-}
-
-function hex(content: Uint8Array): string {
-  return Array.from(content, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
-}
 
 function Payload({ topic }: { topic: string }) {
   const t = useText();

@@ -1,4 +1,4 @@
-// MQTT over WebSocket from this page, to any node, several connections at once.
+// The console, and MQTT clients that connect from this page to any node over WebSocket.
 
 import { Button, Checkbox, Select, Textarea, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -10,6 +10,7 @@ import { useHere } from "../live";
 import { MqttConnection, type Settings } from "../mqtt_connection";
 import { Card, Note, Page, Tag } from "../parts/basics";
 import type { Listener } from "../types";
+import { Console } from "./console";
 
 /** What the broker listens on for browsers, as this page may reach it. */
 function useAddresses(): string[] | undefined {
@@ -277,25 +278,28 @@ function ConnectionCard({
 export default function Tools() {
   const t = useText();
   const addresses = useAddresses();
-  const [numbers, setNumbers] = useState([1, 2]);
+  const [chosen, setNumbers] = useState<number[]>();
+  const numbers = chosen ?? (addresses?.length ? [1, 2] : []);
   return (
-    <Page
-      title={t("nav.tools")}
-      aside={
-        <Button variant="default" onClick={() => setNumbers((old) => [...old, Math.max(0, ...old) + 1])}>
+    <Page title={t("nav.tools")}>
+      <Console />
+      <div className="row" style={{ justifyContent: "space-between", marginTop: 12 }}>
+        <div>
+          <h2 className="card-title">{t("tools.clients")}</h2>
+          <div className="hint">{t("tools.help")}</div>
+          {addresses?.length === 0 && <div className="hint">{t("tools.noListener")}</div>}
+        </div>
+        <Button variant="default" onClick={() => setNumbers([...numbers, Math.max(0, ...numbers) + 1])}>
           {t("tools.add")}
         </Button>
-      }
-    >
-      <span className="hint">{t("tools.help")}</span>
-      {addresses?.length === 0 && <Note tone="warn">{t("tools.noListener")}</Note>}
+      </div>
       <div className="grid-two">
         {numbers.map((number) => (
           <ConnectionCard
             key={number}
             number={number}
             addresses={addresses ?? []}
-            onRemove={() => setNumbers((old) => old.filter((one) => one !== number))}
+            onRemove={() => setNumbers(numbers.filter((one) => one !== number))}
           />
         ))}
       </div>

@@ -60,7 +60,7 @@ function options(
     padding: [10, 26, 0, 0],
     scales: {
       x: { time: true, range: (_, __, last) => [last - seconds(), last] },
-      y: { range: (_, __, max) => [0, Math.max(4, max * 1.15)] },
+      y: { range: (_, min, max) => [Math.min(0, min * 1.15), Math.max(4, max * 1.15)] },
     },
     axes: [
       {

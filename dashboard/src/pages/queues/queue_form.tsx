@@ -5,19 +5,15 @@ import { useText } from "../../i18n";
 import { Form, useAct } from "../../parts/basics";
 import type { Queue } from "../../types";
 
-const FIELDS = [
-  "name",
-  "topic_filter",
-  "dispatch_strategy",
+const MAIN = ["name", "topic_filter", "dispatch_strategy", "max_shard_message_bytes", "overflow"] as const;
+const ADVANCED = [
   "ack_timeout",
   "max_deliveries",
   "redispatch_interval",
   "data_retention_period",
   "max_shard_message_count",
-  "max_shard_message_bytes",
-  "overflow",
 ] as const;
-type Field = (typeof FIELDS)[number];
+type Field = (typeof MAIN | typeof ADVANCED)[number];
 
 const CHOICES: Partial<Record<Field, string[]>> = {
   dispatch_strategy: ["random", "round_robin", "least_inflight", "hash_clientid", "hash_topic"],
@@ -37,6 +33,22 @@ export function QueueForm({ queue, done }: { queue?: Queue; done: () => void }) 
     const target = queue ? path("queue", queue.name) : "queues";
     if (await act(() => callV5(queue ? "PUT" : "POST", target, { body }))) done();
   };
+  const inputOf = (field: Field) => {
+    const identifies = field === "name" || field === "topic_filter";
+    const set = (value: string | null) => setEdits({ ...edits, [field]: value ?? "" });
+    const input = {
+      label: t(`queues.${field}`),
+      value: String(values[field] ?? ""),
+      placeholder: identifies || queue ? "" : t("queues.default"),
+      disabled: identifies && queue !== undefined,
+    };
+    const choices = CHOICES[field];
+    return choices ? (
+      <Select key={field} {...input} data={choices} allowDeselect={false} onChange={set} />
+    ) : (
+      <TextInput key={field} {...input} onChange={(event) => set(event.currentTarget.value)} />
+    );
+  };
   return (
     <Form
       submit={t("common.save")}
@@ -44,22 +56,11 @@ export function QueueForm({ queue, done }: { queue?: Queue; done: () => void }) 
       busy={busy}
       disabled={!values.name || !values.topic_filter}
     >
-      {FIELDS.map((field) => {
-        const identifies = field === "name" || field === "topic_filter";
-        const set = (value: string | null) => setEdits({ ...edits, [field]: value ?? "" });
-        const input = {
-          label: t(`queues.${field}`),
-          value: String(values[field] ?? ""),
-          placeholder: identifies || queue ? "" : t("queues.default"),
-          disabled: identifies && queue !== undefined,
-        };
-        const choices = CHOICES[field];
-        return choices ? (
-          <Select key={field} {...input} data={choices} allowDeselect={false} onChange={set} />
-        ) : (
-          <TextInput key={field} {...input} onChange={(event) => set(event.currentTarget.value)} />
-        );
-      })}
+      {MAIN.map(inputOf)}
+      <details className="folded">
+        <summary>{t("params.advanced")}</summary>
+        <div className="stack">{ADVANCED.map(inputOf)}</div>
+      </details>
     </Form>
   );
 }

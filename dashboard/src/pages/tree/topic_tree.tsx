@@ -1,0 +1,99 @@
+// The live tree of topics: the retained messages, and what is published while the page is open.
+
+import "./tree.css";
+import { Button, TextInput } from "@mantine/core";
+import { useDebouncedValue, useForceUpdate } from "@mantine/hooks";
+import { useState } from "react";
+import { count } from "../../format";
+import { useText } from "../../i18n";
+import { Card, ErrorNote, Note, Page } from "../../parts/basics";
+import { TapNotes } from "../../parts/tap_notes";
+import { useRetained, useTap } from "../../tap";
+import { Details } from "./details";
+import { TopicTree } from "./model";
+import { Rows } from "./rows";
+
+const RETAINED_MAX = 150_000;
+
+function LiveTree({
+  filter,
+  search,
+  watch,
+}: {
+  filter: string;
+  search: string;
+  watch: (filter: string) => void;
+}) {
+  const t = useText();
+  const changed = useForceUpdate();
+  const [tree] = useState(() => new TopicTree());
+  const status = useTap(filter, "topic", (messages, seconds) => {
+    tree.addLive(messages, seconds);
+    changed();
+  });
+  const retained = useRetained(filter, status, RETAINED_MAX, (messages) => {
+    tree.addRetained(messages);
+    changed();
+  });
+  if (!status.open && status.error) return <ErrorNote error={status.error} />;
+  const total = t(retained.state === "loading" ? "tree.loading" : "tree.total", {
+    n: count(tree.root.topics),
+  });
+  return (
+    <>
+      <TapNotes status={status} />
+      {!!retained.error && <ErrorNote error={retained.error} />}
+      {(tree.full || retained.state === "truncated") && <Note tone="warn">{t("tree.full")}</Note>}
+      <div className="grid-tree">
+        <Card flush title={<span className="mono">{filter}</span>} hint={total}>
+          <div className="tree-head" aria-hidden>
+            <span>{t("tree.columns")}</span>
+            <span className="tree-figure">{t("nav.topics")}</span>
+            <span className="tree-figure">{t("tree.rate")}</span>
+          </div>
+          <Rows key={search} tree={tree} search={search} changed={changed} />
+        </Card>
+        <Details tree={tree} watch={watch} />
+      </div>
+    </>
+  );
+}
+
+export function TopicTreePage() {
+  const t = useText();
+  const [typed, setTyped] = useState("#");
+  const [watched, setWatched] = useState({ filter: "#", run: 0 });
+  const [search, setSearch] = useState("");
+  const [settledSearch] = useDebouncedValue(search, 200);
+  const watch = (filter: string) => {
+    setTyped(filter);
+    setWatched({ filter, run: watched.run + 1 });
+  };
+  return (
+    <Page title={t("nav.tree")}>
+      <div className="card grid-tree">
+        <form
+          className="fields"
+          onSubmit={(event) => {
+            event.preventDefault();
+            watch(typed || "#");
+          }}
+        >
+          <TextInput
+            className="grow"
+            label={t("subs.filter")}
+            value={typed}
+            onChange={(event) => setTyped(event.currentTarget.value)}
+          />
+          <Button type="submit">{t("tree.watch")}</Button>
+        </form>
+        <TextInput
+          label={t("tree.search")}
+          value={search}
+          onChange={(event) => setSearch(event.currentTarget.value)}
+        />
+      </div>
+      <LiveTree key={watched.run} filter={watched.filter} search={settledSearch} watch={watch} />
+    </Page>
+  );
+}
