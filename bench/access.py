@@ -3,7 +3,7 @@
 
 usage: access.py [--bin DIRECTORY] [--out FILE]
 
-Writes bench/ACCESS.md.
+Updates RESULTS.md.
 """
 
 import argparse
@@ -259,7 +259,7 @@ def main() -> None:
         threading.Thread(target=service.serve_forever, daemon=True).start()
         publishing(report, options.bin, f"http://127.0.0.1:{service.server_port}")
         service.shutdown()
-    report.write(place(options, "ACCESS.md"))
+    report.write(place(options))
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ usage: backlog.py [--messages N] [--payload BYTES] [--shared] [--no-move] [--lim
 
 The queue limits are lifted. The queue's node is killed, its replica is promoted, and the client reconnects at the third
 node (with --no-move: at the promoted one). The disk needs room for about five times the queue.
-Writes bench/BACKLOG.md. Exits with 1 if a message is lost or out of order, or a node grows by more than --limit.
+Updates RESULTS.md. Exits with 1 if a message is lost or out of order, or a node grows by more than --limit.
 """
 
 import argparse
@@ -166,7 +166,7 @@ def main() -> int:
         largest = measure(options, nodes, report)
     report.add("")
     report.text(f"The largest growth of a node's resident memory is {largest / 1e6:,.0f} MB.")
-    report.write(place(options, "BACKLOG.md", options.messages == parser.get_default("messages")))
+    report.write(place(options, options.messages == parser.get_default("messages")))
     return int(largest > options.limit * 1e6)
 
 

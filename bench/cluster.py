@@ -4,7 +4,7 @@ joins, a node that is killed, lists of the management API.
 
 usage: cluster.py [--only WHAT] [--routes N] [--sessions N] [--rounds N] [--clients N] [--bin DIRECTORY] [--out FILE]
 
-Writes bench/CLUSTER.md.
+Updates RESULTS.md.
 """
 
 import argparse
@@ -173,7 +173,7 @@ def measure_routes(cluster, table, count):
     """Returns what holds the subscriptions."""
     held, present = [], settled_routes(cluster.nodes[1])
     for kind, pattern in (("exact", b"site/%d/state"), ("wildcard", b"site/%d/+/state/#")):
-        before = [private_bytes(node.pid) for node in cluster.nodes]
+        before = private_bytes(cluster.nodes[0].pid)
         connection, seconds = add_routes(cluster.nodes[0], kind.encode(), count, pattern)
         held.append(connection)
         present += count
@@ -182,9 +182,8 @@ def measure_routes(cluster, table, count):
         late = time.monotonic() - begin
         rate = f"{count / seconds:,.0f} a second, on all nodes {late:.2f} s later"
         table.row(f"{count:,} {kind} filters of one client", rate)
-        grown = [(private_bytes(node.pid) - old) / count for node, old in zip(cluster.nodes, before, strict=True)]
-        table.row(f"memory of each {kind} route on another node", f"{statistics.mean(grown[1:]):.0f} bytes")
-        table.row(f"on its own, with the subscription ({kind})", f"{grown[0]:.0f} bytes")
+        grown = (private_bytes(cluster.nodes[0].pid) - before) / count
+        table.row(f"memory of a subscription and its route on their node ({kind})", f"{grown:.0f} bytes")
     return held
 
 
@@ -278,8 +277,7 @@ PARTS = ("suback", "takeover", "lists", "kill", "routes")
 ABOUT = """Three nodes, and later a fourth, run the optimized build on one machine over loopback. Memory is private
 anonymous memory. After a SUBACK every node must route to the subscriber, so any missed message is an error. A route
 costs every node its filter and a table entry; the subscriber's node also stores the subscription. API listings are
-requested from one node, which queries the others. See [FAULTS.md](FAULTS.md) for recovery from partitions, and
-[RESULTS.md](RESULTS.md) for the cost of forwarding."""
+requested from one node, which queries the others."""
 
 
 def main():
@@ -313,7 +311,7 @@ def main():
             measure_join(cluster, table)
             for connection in held:
                 connection.close()
-    table.write(place(options, "CLUSTER.md", whole=not options.only))
+    table.write(place(options, whole=not options.only))
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ usage: compare.py --bin DIR [--broker TITLE=COMMAND]... [--build TITLE=DIR]... [
                   [--rounds N] [--seconds S] [--parts PART,...] [--skip PART,...] [--out FILE]
 
 The measure is messages delivered per CPU-second of the broker: what one core could carry, whatever else the machine
-does. Writes bench/RESULTS.md.
+does. Updates RESULTS.md.
 """
 
 import argparse
@@ -146,13 +146,13 @@ def compare(bench, rows, makers, certificate=None):
 
 def paced(bench: Bench) -> list[str]:
     makers = [*bench.contenders(), ("bare relay", bench.bare_relay)]
-    return ["## Everyday rates", "", "The bare relay makes the system calls of a message and little else: the floor.",
+    return ["### Everyday rates", "", "The bare relay makes the system calls of a message and little else: the floor.",
             "", *compare(bench, loads.PACED, makers)]
 
 
 def throughput(bench):
     with_relay = [*bench.contenders(), ("bare relay", bench.bare_relay)]
-    return ["## Full load", "", *compare(bench, loads.TO_MANY, bench.contenders()), "",
+    return ["### Full load", "", *compare(bench, loads.TO_MANY, bench.contenders()), "",
             *compare(bench, loads.TO_ONE, with_relay)]
 
 
@@ -161,12 +161,12 @@ def tls(bench):
     certificate = bench.certificate()
     if certificate is None:
         return ["openssl is not installed: TLS is not measured."]
-    lines = ["## TLS", "", *compare(bench, loads.TLS, bench.contenders(tcp=False), certificate)]
+    lines = ["### TLS", "", *compare(bench, loads.TLS, bench.contenders(tcp=False), certificate)]
     return [*lines, "", *idle(bench, TLS_IDLE_CONNECTIONS, certificate)]
 
 
 def websocket(bench):
-    return ["## WebSocket", "", *compare(bench, loads.WEBSOCKET, bench.contenders(tcp=False))]
+    return ["### WebSocket", "", *compare(bench, loads.WEBSOCKET, bench.contenders(tcp=False))]
 
 
 def retained(bench):
@@ -176,7 +176,7 @@ def retained(bench):
         broker = maker()
         with broker:
             rows.append([title, *retained_lookup.measure(broker, say)])
-    return ["## Retained messages", "",
+    return ["### Retained messages", "",
             f"{retained_lookup.MESSAGES:,} retained messages of {retained_lookup.PAYLOAD_BYTES} bytes; CPU of the "
             "broker per SUBSCRIBE that finds them, and private memory per message.", "",
             *table(["broker", "stored per CPU-second", "bytes per message",
@@ -196,7 +196,7 @@ def mesh(bench):
             other.ctl("cluster", "join", one.name)
             sides[title] = bench.traffic(one, other, bench.options.seconds)
         results = take_turns(loads.BETWEEN_NODES, sides, bench.options.rounds)
-    return ["## Two nodes: published on one, delivered by the other", "",
+    return ["### Two nodes: published on one, delivered by the other", "",
             "CPU time is summed over both nodes.", "", *tables(results)]
 
 
@@ -226,12 +226,12 @@ def syscalls(bench):
     total = calls.pop("total", sum(calls.values()))
     share = ", ".join(f"{name} {n / delivered:.4f}"
                       for name, n in sorted(calls.items(), key=lambda one: -one[1])[:4])
-    return ["## System calls", "", f"Fan-out of bursts of 32 messages to 1000 subscribers: "
+    return ["### System calls", "", f"Fan-out of bursts of 32 messages to 1000 subscribers: "
             f"**{total / delivered:.4f} system calls per delivered message** ({share})."]
 
 
 def memory(bench):
-    return ["## Idle connections", "", *idle(bench, IDLE_CONNECTIONS, rounds=bench.options.rounds)]
+    return ["### Idle connections", "", *idle(bench, IDLE_CONNECTIONS, rounds=bench.options.rounds)]
 
 
 def idle(bench, connections, certificate=None, rounds=1):
@@ -264,7 +264,7 @@ def rest(bench: Bench) -> list[str]:
         time.sleep(REST_SECONDS)
         rows = [[title, *(f"{size / 1e6:.1f}" for size in (*sizes[title], one.private_bytes())),
                  f"{(one.wakes() - wakes[title]) / REST_SECONDS:.1f}"] for title, one in brokers.items()]
-    return ["## At rest", "", f"{IDLE_CONNECTIONS:,} clients come and go.", "",
+    return ["### At rest", "", f"{IDLE_CONNECTIONS:,} clients come and go.", "",
             *table(["broker", "MB at the start", "with them", f"{2 * REST_SECONDS} s later",
                     "wake-ups per second"], rows)]
 
@@ -272,7 +272,7 @@ def rest(bench: Bench) -> list[str]:
 def member(bench: Bench) -> list[str]:
     """What it costs a node to have a peer."""
     builds = [("MeshMQ", None), *bench.options.build]
-    return ["## A member of a cluster", "",
+    return ["### A member of a cluster", "",
             f"One of two nodes: at rest, then while the other has {REPLICATED_ROUTES:,} subscriptions of each kind. "
             "Filters have some 23 bytes; private anonymous memory.", "",
             *table(["broker", "wake-ups per second", "bytes per exact route", "per wildcard route",
@@ -332,7 +332,7 @@ def join(bench):
             client.wait(20)
         for node in nodes:
             node.stop()
-    return ["## A node joins", "",
+    return ["### A node joins", "",
             f"Three nodes with {JOIN_SUBSCRIPTIONS:,} subscriptions (half of them wildcards, made in "
             f"{subscribed:.1f} s), a fourth joins: `cluster join` answers after {joined:.2f} s, its routes are "
             f"**complete and equal after {complete:.2f} s**; {wire}."]
@@ -399,9 +399,9 @@ def main():
             for line in (*part(bench), ""):
                 report.add(*(prose(line) if line and not line.startswith("|") else [line]))
             stolen.append(f"{name} {100 * steal.share():.0f} %")
-    report.add("## The host", "")
+    report.add("### The host", "")
     report.text(f"CPU steal (time that the host withheld from the virtual machine), by part: {', '.join(stolen)}.")
-    report.write(place(options, "RESULTS.md", whole=not skipped and not options.only))
+    report.write(place(options, whole=not skipped and not options.only))
 
 
 if __name__ == "__main__":

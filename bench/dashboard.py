@@ -4,7 +4,7 @@
 
 usage: dashboard.py [--clients N] [--rate N] [--seconds S] [--bin DIRECTORY] [--out FILE]
 
-Writes bench/DASHBOARD.md. What the lists take without a browser: cluster.py --only lists.
+Updates RESULTS.md. What the lists take without a browser: cluster.py --only lists.
 """
 
 import argparse
@@ -103,7 +103,7 @@ def main():
                 child.wait()
             for node in nodes:
                 node.stop()
-    report.write(place(options, "DASHBOARD.md"))
+    report.write(place(options))
 
 
 if __name__ == "__main__":

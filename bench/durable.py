@@ -3,7 +3,7 @@
 
 usage: durable.py [--bin DIRECTORY] [--rounds N] [--patience SECONDS] [--only SECTION] [--out FILE]
 
-Writes bench/DURABLE.md. The packages rabbitmq-server and nats-server are measured if they are installed.
+Updates RESULTS.md. The packages rabbitmq-server and nats-server are measured if they are installed.
 """
 
 import argparse
@@ -207,7 +207,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=5, metavar="N")
     parser.add_argument("--patience", type=int, default=120, metavar="SECONDS", help="for one load on one broker")
     sections = {section.__name__: section for section in (compare, moderation, crash, restore, lose_node)}
-    parser.add_argument("--only", choices=sections, help="one section, which does not replace bench/DURABLE.md")
+    parser.add_argument("--only", choices=sections, help="one part, which is only printed")
     add_out(parser)
     options = parser.parse_args()
     files_max = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
@@ -223,7 +223,7 @@ def main() -> None:
     for section in sections.values() if options.only is None else [sections[options.only]]:
         section(report, options)
     if options.only is None or options.out:
-        report.write(place(options, "DURABLE.md"))
+        report.write(place(options))
 
 
 if __name__ == "__main__":

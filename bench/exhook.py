@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 """The CPU time that a publish hook adds to a node, beside a bare nghttp2 call at the same rate.
 
-usage: exhook.py [--rounds N] [--seconds N] [--bin DIRECTORY]
+usage: exhook.py [--rounds N] [--seconds N] [--bin DIRECTORY] [--out FILE]
 
-100 clients publish QoS 1 messages of 200 bytes, first paced and then each as fast as it is acknowledged. The hook
-server returns every message. Needs the build target bare_grpc, and the npm packages of tests/e2e/js. Prints a table,
-and exits with 1 if the hook adds more than twice the bare call.
+Needs the build target bare_grpc, and the npm packages of tests/e2e/js. Updates RESULTS.md, and exits with 1 if the hook
+adds more than twice the bare call.
 """
 
 import argparse
@@ -22,9 +21,13 @@ import tempfile
 import time
 
 from brokers import MeshNode, free_port, wait_until
+from report import Report, add_out, place
 from restart import ROOT, connect
 from sinks import CLIENTS, RATE, Program, message
 
+ABOUT = """100 clients publish QoS 1 messages of 200 bytes, first paced and then each as fast as it is acknowledged. The
+hook server returns every message. The figures are the CPU time per message of the node, and of a bare nghttp2 call at
+the same rate, as medians of {rounds} rounds."""
 PATH = "/emqx.exhook.v2.HookProvider/"
 # The message is the last field of a request. Changing its tag makes it the value of a response.
 SERVER = r"""
@@ -76,13 +79,15 @@ def main() -> int:
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=int, default=5)
     parser.add_argument("--bin", type=pathlib.Path, default=ROOT / "build/release/bin")
+    add_out(parser)
     options = parser.parse_args()
+    report = Report("ExHook", ABOUT.format(rounds=options.rounds))
     port, count, ratios = free_port(), RATE * options.seconds, []
     with contextlib.ExitStack() as stack:
         root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
         plain, hooked = nodes = start(stack, root, options.bin, f"127.0.0.1:{port}")
         links = {node: [connect(node.port, b"device-%d" % number) for number in range(CLIENTS)] for node in nodes}
-        print("| messages/s | no hook, µs | hook, µs | bare call, µs | added / bare |\n|---:|---:|---:|---:|---:|")
+        report.table("messages/s", "no hook, µs", "hook, µs", "bare call, µs", "added / bare")
         for wanted in (RATE, float("inf")):
             rounds = []
             for _ in range(options.rounds):
@@ -91,9 +96,10 @@ def main() -> int:
                 rounds.append((rate, publish(plain, links[plain], count, rate)[0], cost, bare))
             rate, without, cost, bare = (statistics.median(column) for column in zip(*rounds))
             ratios.append((cost - without) / bare)
-            print(f"| {rate:.0f} | {without:.1f} | {cost:.1f} | {bare:.1f} | {ratios[-1]:.2f} |")
+            report.row(f"{rate:.0f}", f"{without:.1f}", f"{cost:.1f}", f"{bare:.1f}", f"{ratios[-1]:.2f}")
         if f"publish.succeed: {2 * count * options.rounds}" not in hooked.ctl("exhook", "stats"):
             raise SystemExit("not every message has passed the hook")
+    report.write(place(options))
     return int(max(ratios) > 2)
 
 

@@ -5,7 +5,7 @@ usage: large_tables.py [--rows N] [--per-client N] [--only REGEX] [--bin DIRECTO
 
 A node gets --rows each of retained messages, users and subscriptions. The requests are every GET route of its OpenAPI
 document and every listing command of its help. A step's CPU time is what the node logs, from 20 ms on.
-Writes bench/LARGE_TABLES.md. Exits with 1 if a step takes 20 ms, or an export or import 100 MB beyond the data.
+Updates RESULTS.md. Exits with 1 if a step takes 20 ms, or an export or import 100 MB beyond the data.
 """
 
 import argparse
@@ -232,7 +232,7 @@ def main() -> int:
     report.add("")
     report.text(f"""{meter.failures} of {meter.count} operations exceed a limit. The longest step took
         {meter.longest_ms:.0f} ms of CPU time.""")
-    report.write(place(options, "LARGE_TABLES.md", options.rows == parser.get_default("rows") and not options.only))
+    report.write(place(options, options.rows == parser.get_default("rows") and not options.only))
     return int(meter.failures > 0 or meter.longest_ms >= 20)
 
 

@@ -2,7 +2,7 @@
 """A work queue is filled and drained in MeshMQ, RabbitMQ and NATS JetStream: CPU time per message, and memory.
 
 The peers need Debian's rabbitmq-server, python3-pika and nats-server. For the memory of a long queue, use
---only MeshMQ --messages 5000000.
+--only MeshMQ --messages 5000000. A run with all brokers and cluster sizes updates RESULTS.md.
 """
 
 import argparse
@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from backlog import message, split_publishes
 from brokers import BenchError, MeshNode, free_port
 from queue_peers import BATCH, PAYLOAD_BYTES, WINDOW, NatsQueue, RabbitQueue, WorkQueue
-from report import Report, add_out
+from report import Report, add_out, place
 from restart import ROOT, connect, packet, text
 
 
@@ -119,8 +119,7 @@ def main() -> int:
     report.add("")
     for size, speedup in speedups.items():
         report.text(f"With jobs of 10 ms on {size} node(s), four consumers are {speedup:.1f} times as fast as one.")
-    if options.out:
-        report.write(options.out)
+    report.write(place(options, set(options.only) == set(kinds) and set(options.nodes) == {1, 3}))
     return 0
 
 

@@ -1,4 +1,4 @@
-"""What a script has measured, as one run of one revision: printed while it comes, then written to its own file."""
+"""The results of one run of a script: printed as they come, then written to its section of RESULTS.md."""
 
 import argparse
 import datetime
@@ -6,11 +6,13 @@ import os
 import pathlib
 import platform
 import re
+import shlex
 import subprocess
 import sys
 import textwrap
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
+RESULTS = "bench/RESULTS.md"
 COLUMNS = 120
 
 
@@ -40,23 +42,42 @@ class Steal:
         return stolen / max(wanted, 1)
 
 
-def revision() -> str:
-    done = subprocess.run(
-        ["git", "-C", str(ROOT), "describe", "--always", "--dirty"], capture_output=True, text=True, check=False
-    )
-    return done.stdout.strip() or "unknown"
+def revision(root: pathlib.Path = ROOT) -> str:
+    """The results of a preceding benchmark do not make the tree dirty."""
+
+    def git(*words: str) -> str:
+        return subprocess.run(["git", "-C", root, *words], capture_output=True, text=True, check=False).stdout.strip()
+
+    changed = git("status", "--porcelain", "--untracked-files=no", "--", f":!{RESULTS}")
+    return (git("rev-parse", "--short", "HEAD") or "unknown") + ("-dirty" if changed else "")
+
+
+def command() -> str:
+    words = ["python3", str(pathlib.Path(sys.argv[0]).resolve()), *sys.argv[1:]]
+    lines = [""]
+    for word in (shlex.quote(word.replace(f"{ROOT}/", "")) for word in words):
+        if len(f"    {lines[-1]}{word} \\") > COLUMNS:
+            lines.append("    ")
+        lines[-1] += f"{word} "
+    return "\\\n    ".join(lines).rstrip()
+
+
+def with_section(page: str, section: str) -> str:
+    """Replaces the section that has the same heading, or appends it."""
+    parts = [part.strip() for part in re.split(r"^(?=## )", page, flags=re.MULTILINE)]
+    by_heading = {part.partition("\n")[0]: part for part in [*parts, section.strip()] if part}
+    return "\n\n".join(by_heading.values()) + "\n"
 
 
 class Report:
-    """Markdown. Written at the end alone, so that a run that breaks off leaves the figures of the last one."""
+    """A Markdown section. It is written only at the end, so an interrupted run leaves the previous figures."""
 
     def __init__(self, title: str, about: str) -> None:
         self.lines: list[str] = []
-        script = pathlib.Path(sys.argv[0]).resolve().relative_to(ROOT)
-        self.add(f"# {title}", "")
+        self.add(f"## {title}", "", f"    {command()}", "")
         self.text(
-            f"Written by `{script}` on {datetime.date.today().isoformat()} at revision {revision()}: {machine()}, "
-            f"load {os.getloadavg()[0]:.1f} when it began."
+            f"Revision {revision()}, {datetime.date.today().isoformat()}. {machine()}, "
+            f"load {os.getloadavg()[0]:.1f} at the start."
         )
         self.text(about)
 
@@ -68,7 +89,7 @@ class Report:
         self.add(*textwrap.wrap(" ".join(paragraph.split()), COLUMNS, break_on_hyphens=False), "")
 
     def section(self, title: str, about: str = "") -> None:
-        self.add("", f"## {title}", "")
+        self.add("", f"### {title}", "")
         if about:
             self.text(about)
 
@@ -78,23 +99,20 @@ class Report:
     def row(self, *cells: object) -> None:
         self.add("| " + " | ".join(map(str, cells)) + " |")
 
-    def save(self, path: pathlib.Path) -> None:
-        """Writes what has been measured so far."""
-        path.write_text("\n".join(self.lines).rstrip("\n") + "\n")
-
     def write(self, path: pathlib.Path | None) -> None:
         """`path`: None if only a part was measured, which would take the place of the whole."""
         if path is None:
             print("\nNot written: this was not the whole run (--out FILE writes it all the same).")
             return
-        self.save(path)
+        section = re.sub(r"\n{3,}", "\n\n", "\n".join(self.lines))
+        path.write_text(with_section(path.read_text() if path.is_file() else "", section))
         print(f"\nWritten to {path}")
 
 
 def add_out(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--out", type=pathlib.Path, metavar="FILE", help="instead of the script's own file")
+    parser.add_argument("--out", type=pathlib.Path, metavar="FILE", help=f"instead of {RESULTS}")
 
 
-def place(options: argparse.Namespace, name: str, whole: bool = True) -> pathlib.Path | None:
+def place(options: argparse.Namespace, whole: bool = True) -> pathlib.Path | None:
     """Where the report of these options belongs."""
-    return options.out or (ROOT / "bench" / name if whole else None)
+    return options.out or (ROOT / RESULTS if whole else None)

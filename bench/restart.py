@@ -3,7 +3,7 @@
 
 usage: restart.py [--messages N] [--sessions N] [--bin DIRECTORY] [--out FILE]
 
-Writes bench/RESTART.md.
+Updates RESULTS.md.
 """
 
 import argparse
@@ -120,10 +120,8 @@ def measure_rates(options, directory, table):
 def measure_retained(options, directory, table):
     node = Node(directory / "retained", options)
     node.start()
-    empty = private_bytes(node.pid)
     seconds = publish_all(node.port, retained_packets(options.messages), 1000)
     table.row(f"{options.messages:,} retained messages of 100 bytes, QoS 1, on disk after", f"{seconds:.1f} s")
-    table.row("memory for them", f"{(private_bytes(node.pid) - empty) / options.messages:,.0f} bytes each")
     stopping = timed(lambda: stop(node))
     table.row("clean stop", f"{stopping:.2f} s")
     table.row("on disk", f"{disk_bytes(node.directory / 'data/store') / options.messages:,.0f} bytes each")
@@ -167,7 +165,7 @@ def main():
         measure_rates(options, directory, report)
         measure_retained(options, directory, report)
         measure_sessions(options, directory, report)
-    report.write(place(options, "RESTART.md"))
+    report.write(place(options))
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Ten nodes with 100,000 connected clients and a million offline sessions under load, through one fault at a time.
 
-Writes bench/SCALE.md, also if a step fails. Exit status 1: a check failed.
+Updates RESULTS.md, also if a step fails. Exit status 1: a check failed.
 """
 
 import argparse
@@ -127,7 +127,7 @@ def main() -> None:
     parser.add_argument("--hold", type=float, default=20, help="seconds of each fault and of each steady step")
     options = parse_options(parser)
     report = Report("A large cluster through faults", ABOUT.format(**vars(options), sample=OFFLINE_SAMPLE))
-    run(lambda fleet: ScaleRun(fleet, report, options).run(), report, place(options, "SCALE.md", options.whole))
+    run(lambda fleet: ScaleRun(fleet, report, options).run(), report, place(options, options.whole))
 
 
 if __name__ == "__main__":

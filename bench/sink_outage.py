@@ -4,7 +4,7 @@
 usage: sink_outage.py [--seconds N] [--rate N] [--bin DIRECTORY] [--out FILE]
 
 Three nodes with shipped settings; a rule sends every message to a webhook with one lane. Clients publish at QoS 1 on
-all nodes, and reconnect to another when theirs dies. Writes bench/SINK_OUTAGE.md. Exits with 1 if an acknowledged
+all nodes, and reconnect to another when theirs dies. Updates RESULTS.md. Exits with 1 if an acknowledged
 message does not arrive, or if the messages of a client arrive out of order.
 """
 
@@ -164,7 +164,7 @@ def main() -> int:
         nodes[0].ctl("rules", "create", sql, json.dumps([action]))
         wait_until(lambda: lane_owner(nodes), "a lane")
         passed = drain(port, run_outage(options, nodes, report), report)
-    report.write(place(options, "SINK_OUTAGE.md", options.seconds == parser.get_default("seconds")))
+    report.write(place(options, options.seconds == parser.get_default("seconds")))
     return int(not passed)
 
 

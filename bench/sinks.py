@@ -5,7 +5,7 @@ usage: sinks.py [--rounds N] [--seconds N] [--messages N] [--bin DIRECTORY] [--o
 
 One node with shipped settings (the session's queue limit is lifted); QoS 1 messages of 200 bytes of JSON. The rows take
 turns, so that background load affects them alike. Needs root, PostgreSQL, InfluxDB, kcat, mosquitto and paho-mqtt.
-Writes bench/SINKS.md.
+Updates RESULTS.md.
 """
 
 import argparse
@@ -218,7 +218,7 @@ def main() -> int:
             cells.append(f"{median:.1f} ({min(costs):.1f} to {max(costs):.1f})")
             cells.append(f"{median / statistics.median(rows[0].costs[load]):.2f}")
         report.row(row.name, *cells)
-    report.write(place(options, "SINKS.md"))
+    report.write(place(options))
     return 0
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Three nodes under an hour of traffic and churn: do memory, disk usage and file descriptors stay flat?
 
-Writes bench/SOAK.md, also if the run fails. Exit status 1: a check failed.
+Updates RESULTS.md, also if the run fails. Exit status 1: a check failed.
 """
 
 import argparse
@@ -105,7 +105,7 @@ def main() -> None:
     parser.add_argument("--churn", type=int, default=10, help="reconnects per second, and as many visitors")
     options = parse_options(parser)
     report = Report("Soak test", ABOUT.format(**vars(options), samples=SAMPLES_PER_ROW, tolerance=TOLERANCE))
-    run(lambda fleet: soak(fleet, report, options), report, place(options, "SOAK.md", options.whole))
+    run(lambda fleet: soak(fleet, report, options), report, place(options, options.whole))
 
 
 if __name__ == "__main__":

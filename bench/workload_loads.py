@@ -219,6 +219,7 @@ WORKLOADS = {
     "connect-tls": Workload("TLS connects", connects, "connection", CONNECTS, ("tls",), ALL_PEERS, sizes=(1,)),
     "storm-tls": Workload("Reconnect storm, TLS", storm, "connection", STORM, ("tls",), ("RabbitMQ",), weight=2),
     "storm-mtls": Workload(
-        "Reconnect storm, mutual TLS", storm, "connection", STORM, ("tls", "mutual"), ("RabbitMQ",), weight=2
+        "Reconnect storm, mutual TLS", storm, "connection", "The reconnect storm with client certificates.",
+        ("tls", "mutual"), ("RabbitMQ",), weight=2,
     ),
 }

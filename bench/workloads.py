@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Everyday workloads with shipped settings, on one node and on three, beside other brokers. Writes WORKLOADS.md."""
+"""Everyday workloads with shipped settings, on one node and on three, beside other brokers. Updates RESULTS.md."""
 
 import argparse
 import contextlib
@@ -58,13 +58,17 @@ class Deployment:
 @dataclasses.dataclass
 class Cell:
     deployment: Deployment
+    size: int
     note: str = ""  # why it gets no further round
     rounds: list[Round] = dataclasses.field(default_factory=list)
     last_seconds: float = 0
 
-    def run_round(self, workload: Workload, size: int) -> None:
+    def label(self) -> str:
+        return self.deployment.product.name + (f", {self.size} nodes" if self.size > 1 else "")
+
+    def run_round(self, workload: Workload) -> None:
         try:
-            load = self.deployment.started(workload, size)
+            load = self.deployment.started(workload, self.size)
             began = time.monotonic()
             self.rounds.append(workload.run(load))
             self.last_seconds = time.monotonic() - began
@@ -82,13 +86,13 @@ def obstacle(product: Product, workload: Workload, size: int) -> str:
     return next((product.lacks[need] for need in needs if need in product.lacks), "")
 
 
-def measure(cells: list[Cell], workload: Workload, size: int, options: argparse.Namespace, deadline: float) -> None:
+def measure(cells: list[Cell], workload: Workload, options: argparse.Namespace, deadline: float) -> None:
     """Brokers take turns, so that a noisy minute affects all alike. Slow ones get fewer rounds if time is short."""
     for _ in range(options.rounds):
         for cell in cells:
             fits = time.monotonic() + cell.last_seconds < deadline
             if not cell.note and (fits or cell.last_seconds < SHORT_ROUND * options.seconds):
-                cell.run_round(workload, size)
+                cell.run_round(workload)
     for cell in cells:
         # The queues that a storm leaves behind would keep a broker busy.
         if not cell.deployment.product.starts_slowly or "tls" in workload.needs:
@@ -101,18 +105,29 @@ def spread(values: Sequence[float]) -> str:
     return median if low == high else f"{median} ({low} to {high})"
 
 
-def add_table(report: Report, workload: Workload, size: int, cells: list[Cell]) -> None:
-    equals = ", ".join(workload.equals if size == 1 else ()) or "none"
-    title = f"{workload.title}, {'one node' if size == 1 else 'three nodes'}"
-    report.section(title, f"{workload.about} Peers with the same guarantee: {equals}.")
-    more: list[str] = next((list(cell.rounds[0].more) for cell in cells if cell.rounds), [])
-    columns = [f"CPU per {workload.unit}, µs", "per second", "p50, ms", "p99, ms", *more]
-    report.table("broker", *columns, "rounds", "notes")
+def notes(cells: list[Cell]) -> list[str]:
+    """Each TLS suite, missing feature and failure, once. The table of brokers has what applies to all workloads."""
+    subjects: dict[str, list[str]] = {}
     for cell in cells:
+        product = cell.deployment.product
+        for suite in sorted({one.tls for one in cell.rounds if one.tls}):
+            subjects.setdefault(suite, []).append(product.name)
+        if cell.note not in ("", product.lacks.get("program"), product.lacks.get("cluster")):
+            subject = product.name if cell.note in product.lacks.values() else cell.label()
+            subjects.setdefault(cell.note, []).append(subject)
+    return [f"- {'; '.join(dict.fromkeys(names))}: {note}" for note, names in subjects.items()]
+
+
+def add_table(report: Report, workload: Workload, cells: list[Cell]) -> None:
+    equals = f"Same guarantee on one node: {', '.join(workload.equals)}." if workload.equals else ""
+    report.section(workload.title, f"{workload.about} {equals}")
+    measured = [cell for cell in cells if cell.rounds]
+    more = measured[0].rounds[0].more if measured else {}
+    report.table("broker", f"CPU per {workload.unit}, µs", "per second", "p50, ms", "p99, ms", *more, "rounds")
+    for cell in measured:
         rows = [(one.cpu_us, one.per_second, one.p50_ms, one.p99_ms, *one.more.values()) for one in cell.rounds]
-        figures = [spread(values) for values in zip(*rows)] or [""] * len(columns)
-        notes = [*sorted({one.tls for one in cell.rounds}), cell.note]
-        report.row(cell.deployment.product.name, *figures, len(rows), "; ".join(filter(None, notes)))
+        report.row(cell.label(), *(spread(values) for values in zip(*rows)), len(rows))
+    report.add("", *notes(cells))
 
 
 def add_bare_fsync(report: Report, seconds: float) -> None:
@@ -136,13 +151,15 @@ def start_report(products: list[Product], options: argparse.Namespace) -> Report
         f"""All brokers have their shipped settings and TCP_NODELAY, and share one machine with the load generator.
         `node.io_uring = off` is what Docker's default profile allows. MQTT 3.1.1, QoS 1, 100-byte payloads, P-256
         certificates. CPU time is the sum over all nodes. A figure is the median of alternating rounds, with their
-        minimum and maximum; continuous loads run for {options.seconds:g} s per round. {scaled}""",
+        minimum and maximum; continuous loads run for {options.seconds:g} s per round. A peer gives the same
+        guarantee as MeshMQ only where that is stated. {scaled}""",
     )
     own_version = subprocess.check_output([options.bin / "meshmq", "version"], text=True).split()[-1]
     versions = {MESHMQ: own_version, **installed()}
     report.table("broker", "version", "an acknowledged message for a persistent session is")
     for product in products:
-        report.row(product.name, versions.get(product.name, ""), product.guarantee)
+        lack = product.lacks.get("program") or product.lacks.get("cluster")
+        report.row(product.name + (f" ({lack})" if lack else ""), versions.get(product.name, ""), product.guarantee)
     return report
 
 
@@ -180,24 +197,27 @@ def parse_options() -> tuple[argparse.Namespace, list[Product]]:
 def run(deployments: list[Deployment], report: Report, options: argparse.Namespace) -> bool:
     """Returns whether MeshMQ has completed every workload."""
     whole = not (options.only or options.workloads or options.nodes) and options.scale == 1
-    path, steal, complete = place(options, "WORKLOADS.md", whole), Steal(), True
+    results: dict[str, list[Cell]] = {}
     chosen = [WORKLOADS[name] for name in options.workloads or WORKLOADS]
     plan = [(one, size) for size in (1, 3) for one in chosen if size in one.sizes and options.nodes in (None, size)]
     # Clusters take longer to start.
     weights = [workload.weight * (1 if size == 1 else 1.5) for workload, size in plan]
-    began = time.monotonic()
-    for done, (workload, size) in enumerate(plan, 1):
-        cells = [Cell(one, obstacle(one.product, workload, size)) for one in deployments]
-        measure(cells, workload, size, options, began + 60 * options.minutes * sum(weights[:done]) / sum(weights))
-        add_table(report, workload, size, cells)
-        if workload is WORKLOADS["home-updates"] and size == 1:
-            add_bare_fsync(report, options.seconds)
-        complete &= not any(cell.note for cell in cells if cell.deployment.product.name == MESHMQ)
-        if path:
-            report.save(path)
-    report.section("The host", f"The run took {time.monotonic() - began:.0f} s, with {steal.share():.1%} CPU steal.")
-    report.write(path)
-    return complete
+    began, steal = time.monotonic(), Steal()
+    try:
+        for done, (workload, size) in enumerate(plan, 1):
+            print(f"{done} of {len(plan)}: {workload.title}", file=sys.stderr)
+            cells = [Cell(one, size, obstacle(one.product, workload, size)) for one in deployments]
+            results.setdefault(workload.title, []).extend(cells)
+            measure(cells, workload, options, began + 60 * options.minutes * sum(weights[:done]) / sum(weights))
+    finally:  # an interrupted run still prints its figures
+        report.add("")
+        report.text(f"The run took {time.monotonic() - began:.0f} s, with {steal.share():.1%} CPU steal.")
+        for workload in (one for one in chosen if one.title in results):
+            add_table(report, workload, results[workload.title])
+            if workload is WORKLOADS["home-updates"]:
+                add_bare_fsync(report, options.seconds)
+    report.write(place(options, whole))
+    return not any(cell.note for cells in results.values() for cell in cells if cell.deployment.product.name == MESHMQ)
 
 
 def main() -> int:

@@ -14,6 +14,7 @@ meshmq_tidy_test(style ${CMAKE_SOURCE_DIR}/tools/check_style.py)
 meshmq_tidy_test(style_self_test ${CMAKE_SOURCE_DIR}/tools/check_style.py --self-test)
 meshmq_tidy_test(wire_doc ${CMAKE_SOURCE_DIR}/tools/check_wire_doc.py)
 meshmq_tidy_test(fleet_self_test ${CMAKE_SOURCE_DIR}/bench/fleet_test.py)
+meshmq_tidy_test(report_self_test ${CMAKE_SOURCE_DIR}/bench/report_test.py)
 meshmq_tidy_test(purity ${CMAKE_SOURCE_DIR}/tools/check_purity.py ${pure_archives})
 
 add_executable(config_keys config_keys.cpp)
