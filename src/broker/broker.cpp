@@ -85,7 +85,8 @@ void Broker::drained(ConnId conn, Now now) {
 void Broker::end_connection(ConnId conn, Now now) {
   Channel* channel = parts_->world.channels.find(conn);
   if (channel == nullptr || !is_open(channel->state)) return;
-  parts_->closing.close(*channel, CloseReason::kicked, ReasonCode::administrative_action, now);
+  parts_->closing.close(*channel, CloseReason::kicked, ReasonCode::administrative_action, now, {},
+                        "its listener was stopped");
 }
 
 // ---------------------------------------------------------------- parts
@@ -142,7 +143,7 @@ Observation& Broker::observation() {
   return parts_->world.observation;
 }
 Explaining Broker::explaining() {
-  return Explaining(parts_->world);
+  return Explaining(parts_->world, parts_->publishing);
 }
 const Metrics& Broker::metrics() const {
   return parts_->world.metrics;
@@ -173,6 +174,7 @@ void Broker::publish_refused(PublishToken token, PublishRefusal why, Now now) {
 // ---------------------------------------------------------------- time and settings
 
 void Broker::work(Now now) {
+  parts_->world.observation.refusals.set_time(now);
   parts_->world.journal.run_waiters(now);
   parts_->timekeeping.end_slow_clients(now);
   parts_->pacing.work(now);

@@ -197,10 +197,8 @@ void Clients::review(std::string_view client_id, const Review& judge, Now now) {
                .peername = session.peername.str(),
                .zone = static_cast<std::uint16_t>(world_.zones.index_of(*channel.zone))});
     if (reason == ReasonCode::success) return;
-    const LogContext whom = about(session);
-    world_.log.about(whom, LogLevel::info, "client '{}' ({}) is being disconnected: {}", whom.client_id,
-                     whom.peer, mqtt::to_string(reason));
-    closing_.close(channel, CloseReason::not_authorized, reason, now);
+    closing_.close(channel, CloseReason::not_authorized, reason, now, {},
+                   reason == ReasonCode::banned ? "it has been banned" : "its user was deleted or changed");
   };
   if (client_id.empty()) return world_.channels.for_each(look_at);
   if (Channel* channel = connected(client_id)) look_at(*channel);

@@ -10,9 +10,10 @@ namespace meshmq::broker {
 
 /// One check.
 struct ExplainStep {
-  std::string step;  ///< topic, access, subscription, queue...
-  bool ok = true;    ///< false: the message stops here
-  std::string text;  ///< readable; names the relevant configuration key
+  std::string step;      ///< topic, access, subscription, queue...
+  bool ok = true;        ///< false: the message stops here
+  std::string text;      ///< readable; names the relevant configuration key
+  bool warning = false;  ///< it goes on, but this needs attention; not sent between nodes
 
   friend bool operator==(const ExplainStep&, const ExplainStep&) = default;
 };

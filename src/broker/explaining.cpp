@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "broker/channel/publish_checks.hpp"
+#include "broker/channel/publishing.hpp"
+#include "broker/channel/session_acl.hpp"
 #include "mqtt/encoder.hpp"
 #include "topic/filter.hpp"
 #include "topic/shared_filter.hpp"
@@ -48,9 +50,16 @@ std::vector<ExplainStep> Explaining::publish(const ExplainQuestion& question, No
   const PublishChecks::Listener listener = [this](std::string_view step, bool ok, std::string text) {
     add(step, ok, std::move(text));
   };
-  PublishChecks(world_).locate(
+  PublishChecks checks(world_);
+  const PublishTarget target = checks.locate(
       {channel == nullptr ? world_.config : *channel->zone, {question.publisher, username}, channel},
       {question.topic, question.qos}, now, &listener);
+  if (steps_.back().ok && question.qos != mqtt::QoS::at_most_once) {
+    const PublishRefusal why = publishing_.storage_refusal(target);
+    // A later step names the declared queue that is full.
+    if (why != PublishRefusal::none && why != PublishRefusal::queue_full)
+      add("storage", false, std::string(to_string(why)));
+  }
   if (world_.hooks == nullptr || !steps_.back().ok) return std::move(steps_);
   // The last step names the topic for the steps that follow.
   if (auto [ok, text] = world_.hooks->explain(steps_.back().text); !text.empty())
@@ -66,8 +75,9 @@ std::vector<ExplainStep> Explaining::delivery(const ExplainQuestion& question, N
   say_session(*session, now);
   const Matched matched = match(*session, question);
   if (!say_subscriptions(*session, question, matched)) return std::move(steps_);
-  say_groups(matched);
-  say_access(*session, matched, now);
+  if (!passes_filter(*session, question.topic, now)) return std::move(steps_);
+  if (!matched.direct) say_groups(matched);
+  if (!filters_deliveries(*session)) say_access(*session, matched, now);
   const mqtt::QoS granted = world_.delivery.qos_for(*session, question.qos, matched.qos);
   add("qos", true,
       fmt::format("published at QoS {}, subscribed at QoS {}: delivered at QoS {}{}", number(question.qos),
@@ -102,23 +112,24 @@ void Explaining::say_session(const Session& session, Now now) {
 
 Explaining::Matched Explaining::match(Session& session, const ExplainQuestion& question) const {
   Matched matched;
-  bool all_own = true;
+  const auto take = [&](std::string_view filter, SubscriptionOptions options, const SharedGroup* group) {
+    matched.filters.emplace_back(filter);
+    if (options.no_local && question.publisher == session.client_id) return;
+    matched.qos = mqtt::max_qos(matched.qos, options.qos());
+    if (group == nullptr || topic::is_exclusive(filter)) {
+      matched.direct = true;
+    } else {
+      matched.groups.push_back(group);
+    }
+  };
   for (const SubscriptionRef& ref : session.subscriptions) {
     const std::string_view filter = SubscriptionTable::filter_of(*ref.list);
-    if (!topic::matches(filter, question.topic)) continue;
-    const SubscriptionOptions options = (*ref.list)[ref.index].options;
-    matched.filters.emplace_back(filter);
-    matched.ordinary = true;
-    matched.qos = mqtt::max_qos(matched.qos, options.qos());
-    if (!options.no_local) all_own = false;
+    if (topic::matches(filter, question.topic)) take(filter, (*ref.list)[ref.index].options, nullptr);
   }
-  matched.own = matched.ordinary && all_own && question.publisher == session.client_id;
   for (const SharedRef& ref : session.shared ? *session.shared : std::vector<SharedRef>()) {
     const auto shared = topic::parse_shared(ref.group->name->text());
-    if (!shared || !topic::matches(shared->filter, question.topic)) continue;
-    matched.filters.emplace_back(ref.group->name->text());
-    matched.qos = mqtt::max_qos(matched.qos, ref.group->members[ref.index].options.qos());
-    matched.groups.push_back(ref.group);
+    if (shared && topic::matches(shared->filter, question.topic))
+      take(ref.group->name->text(), ref.group->members[ref.index].options, ref.group);
   }
   return matched;
 }
@@ -131,14 +142,46 @@ bool Explaining::say_subscriptions(Session& session, const ExplainQuestion& ques
                                    question.topic);
     if (session.view && !session.view->mountpoint.empty())
       text += fmt::format("; they are prefixed with '{}' (zone.*.mountpoint)", session.view->mountpoint);
-    add("subscription", false, std::move(text));
+    add("subscription", false, text + why_unsubscribed(session, question));
     return false;
   }
   add("subscription", true, joined(matched.filters) + (matched.filters.size() == 1 ? " matches" : " match"));
-  if (!matched.own || !matched.groups.empty()) return true;
+  if (matched.direct || !matched.groups.empty()) return true;
   add("no local", false,
       "the client is the publisher and does not receive its own messages (No Local, bridge mode or "
       "mqtt.ignore_loop_deliver)");
+  return false;
+}
+
+/// A refusal that the client has met, or else one that it would meet. Empty if there is neither.
+std::string Explaining::why_unsubscribed(const Session& session, const ExplainQuestion& question) const {
+  if (!question.topic.starts_with(session.mountpoint())) return {};
+  const std::string_view name = std::string_view(question.topic).substr(session.mountpoint().size());
+  for (const RefusalRecord& record : world_.observation.refusals.list(session.client_id)) {
+    const auto shared = topic::parse_shared(record.topic);
+    const std::string_view filter = shared ? shared->filter : record.topic;
+    if (record.kind == RefusalKind::subscribe && topic::is_valid_filter(filter) &&
+        topic::matches(filter, name))
+      return fmt::format("; its subscription to '{}' was refused: {}", record.topic, record.reason);
+  }
+  Channel* channel = session.online ? world_.channels.find(session.conn) : nullptr;
+  if (channel == nullptr || world_.access.would_subscribe(*channel, name, {question.qos})) return {};
+  const Access::Source source = world_.access.source_of(*channel, AclIdentity(*channel).client(),
+                                                        AclAction::subscribe, name, {question.qos});
+  return source.pending ? std::string() : "; the ACL would deny subscribing to it: " + source.text;
+}
+
+bool Explaining::passes_filter(Session& session, std::string_view topic, Now now) {
+  if (!session.view || !session.view->filter) return true;
+  topic.remove_prefix(session.view->hidden(topic));
+  if (session.view->filter->allows(session, topic)) return true;
+  std::string why = "the rules of its last connection, acl_filter_delivery";
+  if (session.online) {
+    const Access::Explanation acl =
+        world_.access.explain(*world_.channels.find(session.conn), AclAction::subscribe, topic, {}, now);
+    why = acl.allowed ? "its username is not authenticated" : acl.why;
+  }
+  add("access", false, fmt::format("it may not receive '{}' ({})", topic, why));
   return false;
 }
 
@@ -168,13 +211,14 @@ void Explaining::say_access(Session& session, const Matched& matched, Now now) {
       own.remove_prefix(session.view->mountpoint.size());
     const auto [allowed, why] =
         world_.access.explain(*channel, AclAction::subscribe, own, {matched.qos}, now);
-    if (allowed && !why.empty()) add("access", true, fmt::format("it may subscribe to '{}' ({})", own, why));
+    if (allowed && authorization_of(*channel) != nullptr)
+      add("access", true, fmt::format("it may subscribe to '{}' ({})", own, why));
     if (allowed) continue;
     // [MQTT5 3.8.4] The ACL is checked when a client subscribes, not for every message.
     add("access", true,
         fmt::format(
             "the ACL now denies subscribing to '{}' ({}), but the existing subscription stays in effect",
-            filter, why.empty() ? "acl_file, built-in ACL database" : why));
+            filter, why));
   }
 }
 

@@ -10,10 +10,12 @@
 
 namespace meshmq::broker {
 
+class Publishing;
+
 /// Changes no state and no metrics. Thread rule: the owner of the World.
 class Explaining {
  public:
-  explicit Explaining(World& world) : world_(world) {}
+  Explaining(World& world, const Publishing& publishing) : world_(world), publishing_(publishing) {}
 
   /// Topic, ACL and rewriting. On success, the last step `topic` holds the topic that is routed.
   std::vector<ExplainStep> publish(const ExplainQuestion& question, Now now);
@@ -25,8 +27,7 @@ class Explaining {
   /// The subscriptions of a session that the topic matches.
   struct Matched {
     std::vector<std::string> filters;
-    bool ordinary = false;  ///< one of them is not shared
-    bool own = false;       ///< No Local is set, and the client is the publisher
+    bool direct = false;  ///< one of them delivers to this client for certain
     mqtt::QoS qos = mqtt::QoS::at_most_once;
     std::vector<const SharedGroup*> groups;
   };
@@ -35,11 +36,14 @@ class Explaining {
   Matched match(Session& session, const ExplainQuestion& question) const;
   void say_session(const Session& session, Now now);
   bool say_subscriptions(Session& session, const ExplainQuestion& question, const Matched& matched);
+  std::string why_unsubscribed(const Session& session, const ExplainQuestion& question) const;
+  bool passes_filter(Session& session, std::string_view topic, Now now);
   void say_groups(const Matched& matched);
   void say_access(Session& session, const Matched& matched, Now now);
   void say_way_out(const Session& session, std::string_view topic, mqtt::QoS qos);
 
   World& world_;
+  const Publishing& publishing_;
   std::vector<ExplainStep> steps_;
 };
 

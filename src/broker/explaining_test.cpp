@@ -132,9 +132,9 @@ TEST_F(ExplainingTest, ThePublishersRulesAreAsked) {
   policy.everybody = std::make_shared<const AclRules>(rules);
   h.broker.access().set(policy);
   auto& b = h.connect("b");
-  EXPECT_EQ(
-      publish("secret", 0, "b"),
-      "- access: 'b' may not publish to 'secret' (acl_file, built-in ACL database, zone.*.acl_nomatch)\n");
+  EXPECT_EQ(publish("secret", 0, "b"),
+            "- access: 'b' may not publish to 'secret' (rule 1 (deny publish 'secret') of the built-in ACL "
+            "database for all clients)\n");
   EXPECT_NE(publish("open", 0, "b").find("+ access: 'b' may publish to 'open'"), std::string::npos);
   EXPECT_NE(publish("open", 0, "gone").find("its ACL is not checked"), std::string::npos);
   b.publishes("secret", "x", 1);

@@ -129,6 +129,9 @@ void Control::query(OperationId operation, Query query, Now now) {
   }
   parts_->ports.query_done(operation, {QueryReply{.query = {}, .worker = {}, .done = true}});
 }
+std::string Control::session_holder(std::string_view client_id) const {
+  return parts_->sessions.moves().holder(client_id);
+}
 void Control::discovered(const Result<cluster::Discovered>& found, Now now) {
   parts_->discovery.answer(found, now);
 }

@@ -76,6 +76,8 @@ class Control {
   void verify(OperationId operation, Now now);
   /// Assigns the query's id.
   void query(OperationId operation, Query query, Now now);
+  /// The other running node that has this client's session; empty: none.
+  std::string session_holder(std::string_view client_id) const;
   /// The discovery provider has answered.
   void discovered(const Result<cluster::Discovered>& found, Now now);
   /// Answer to ControlPorts::check_password().

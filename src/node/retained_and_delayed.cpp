@@ -103,8 +103,9 @@ bool RetainedAndDelayed::answer_waiting(Now now) {
 
 void RetainedAndDelayed::handle(const RetainRequest& m, Now now) {
   if (lacks_memory(*m.message)) {
-    log_.info("Retained message on '{}' not stored: memory limit reached (node.memory_mark)",
-              m.message->topic());
+    log_.about({m.message->publisher(), {}, m.message->topic()}, LogLevel::warning,
+               "Retained message of client '{}' on '{}' not stored: memory limit reached (node.memory_mark)",
+               m.message->publisher(), m.message->topic());
     if (m.token != 0) ports_.to_worker(m.worker, Retained{m.token, PublishRefusal::memory});
     return;
   }

@@ -32,6 +32,9 @@ void WorkerReports::handle(const Query& query, Now now) {
     case QueryKind::read_tap:
       reply.tap = std::make_shared<const broker::TapBatch>(observation.taps.read(*query.tap, now));
       break;
+    case QueryKind::refusals:
+      reply.refusals = observation.refusals.list(query.client_id);
+      break;
     case QueryKind::topic_counts:
       reply.topics = observation.topics.report();
       break;

@@ -127,6 +127,16 @@ IntrusivePtr<ClientAcl> ClientAcl::all() {
   return IntrusivePtr<ClientAcl>::adopt(new ClientAcl);
 }
 
+bool ClientAcl::decides(const AclRule& rule, const AclClient& client, AclAction action,
+                        std::string_view topic, AclFlags flags) {
+  if (!rule.speaks_of(action) || !rule.who.means(client)) return false;
+  const AclRulesPtr alone[] = {std::make_shared<const AclRules>(1, rule)};
+  const bool to_system = action == AclAction::publish && topic::is_system(topic);
+  return search(make_side(alone, client, action, false, to_system ? Topics::system : Topics::all), topic,
+                flags)
+      .matched;
+}
+
 ClientAcl::Side ClientAcl::make_side(std::span<const AclRulesPtr> layers, const AclClient& client,
                                      AclAction action, bool otherwise, Topics topics) {
   Side side;

@@ -35,6 +35,9 @@ class ClientAcl {
                                       bool otherwise);
   /// Allows everything: for superusers, and zones without ACL.
   static IntrusivePtr<ClientAcl> all();
+  /// Whether the rule decides on this topic, unless an earlier one does.
+  static bool decides(const AclRule& rule, const AclClient& client, AclAction action, std::string_view topic,
+                      AclFlags flags);
 
   /// `$SYS/...` is reserved for the nodes: a rule must name it explicitly to allow it.
   AclDecision decide_publish(std::string_view topic, AclFlags flags) const {

@@ -75,9 +75,23 @@ class Access {
   ClientAclPtr read_acl(Channel& channel);
   /// The rules that would apply to the client if it had no user name.
   ClientAclPtr nameless_acl(const Channel& channel);
+  /// What decides on a topic.
+  struct Source {
+    std::string text;          ///< the rule and where it is from, or the key
+    AnswerOriginPtr origin{};  ///< set if `text` ends with the name of a backend
+    bool pending = false;      ///< a backend would have to be queried
+  };
+  /// Slow: evaluates the rules one by one.
+  Source source_of(const Channel& channel, const AclClient& client, AclAction action, std::string_view topic,
+                   AclFlags flags) const;
+  /// A superuser's will may be subject to the rules.
+  Source source_of_will(const Channel& channel, const AclClient& client, std::string_view topic,
+                        AclFlags flags) const;
+  /// Changes with the rules.
+  std::uint32_t generation() const { return generation_; }
   struct Explanation {
     bool allowed = false;
-    std::string why;  ///< the deciding backend, query and row; empty: no backend is involved
+    std::string why;  ///< the Source, with the backend's query
   };
   Explanation explain(Channel& channel, AclAction action, std::string_view topic, AclFlags flags, Now now);
   /// Also works for a client that is not connected yet.
@@ -133,6 +147,10 @@ class Access {
   AclRulesPtr file_for(const Config& zone) const {
     return policy_.file_is_built_in && !zone.acl_nomatch_allow ? nullptr : policy_.file;
   }
+  struct Question;
+  Source find_source(const Channel& channel, const Question& question) const;
+  /// No text: the layer does not decide.
+  Source source_in(const AclLayer& layer, const Question& question) const;
   void renew(Channel& channel);
   using AclByName = std::map<std::string, AclRulesPtr, std::less<>>;
   static AclRulesPtr find(const AclByName& rules, std::string_view name);

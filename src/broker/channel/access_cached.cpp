@@ -21,21 +21,8 @@ bool rules_speak(std::span<const AclRulesPtr> layers, const AclClient& client, A
   return allows(true) == allows(false);
 }
 
-std::string describe_origin(const AnswerOrigin& origin, Now now) {
-  return backend_query_text(origin.backend, now.mono - origin.at, origin.question);
-}
-
-/// The first rule that decides; empty: none does.
-std::string deciding_rule(const AclRulesPtr& rules, const AclClient& client, AclAction action,
-                          std::string_view topic, AclFlags flags) {
-  for (std::size_t i = 0; rules && i < rules->size(); ++i) {
-    const AclRule& rule = (*rules)[i];
-    const AclRulesPtr alone[] = {std::make_shared<const AclRules>(1, rule)};
-    if (!rules_speak(alone, client, action, topic, flags)) continue;
-    return fmt::format("{} {} ({})", rule.row != 0 ? "row" : "rule", rule.row != 0 ? rule.row : i + 1,
-                       to_string(rule));
-  }
-  return {};
+std::string backend_name(const AnswerOriginPtr& origin) {
+  return origin ? origin->backend : "a backend";
 }
 
 }  // namespace
@@ -99,43 +86,98 @@ std::optional<bool> Access::overruled(const Channel& channel, AclAction action, 
   return cached_auth->rights.superuser ? std::nullopt : verdict_on(*cached_auth, action, topic, flags);
 }
 
+struct Access::Question {
+  const AclClient& client;
+  AclAction action;
+  std::string_view topic;
+  AclFlags flags;
+
+  bool publishes_to_system() const { return action == AclAction::publish && topic::is_system(topic); }
+
+  /// The first rule that decides; empty: none does.
+  std::string deciding_rule(const AclRulesPtr& rules, std::string_view owner) const {
+    for (std::size_t i = 0; rules && i < rules->size(); ++i) {
+      const AclRule& rule = (*rules)[i];
+      if (!ClientAcl::decides(rule, client, action, topic, flags)) continue;
+      return fmt::format("{} {} ({}) of {}", rule.row != 0 ? "row" : "rule", rule.row != 0 ? rule.row : i + 1,
+                         to_string(rule), owner);
+    }
+    return {};
+  }
+};
+
+Access::Source Access::source_in(const AclLayer& layer, const Question& question) const {
+  if (layer.kind == AclLayer::Kind::file)
+    return {question.deciding_rule(policy_.file_is_built_in ? nullptr : policy_.file, "acl_file")};
+  if (layer.kind != AclLayer::Kind::tables)
+    return {question.deciding_rule(layer.rules, backend_name(layer.origin)), layer.origin};
+  const std::pair<AclRulesPtr, std::string_view> tables[] = {
+      {find(by_client_id_, question.client.client_id), "the built-in ACL database for its client ID"},
+      {find(by_username_, question.client.username), "the built-in ACL database for its username"},
+      {policy_.everybody, "the built-in ACL database for all clients"}};
+  for (const auto& [rules, owner] : tables) {
+    if (std::string rule = question.deciding_rule(rules, owner); !rule.empty()) return {std::move(rule)};
+  }
+  return {};
+}
+
+Access::Source Access::find_source(const Channel& channel, const Question& question) const {
+  const bool to_system = question.publishes_to_system();
+  if (!channel.zone->enable_acl)
+    return {to_system ? "$SYS topics need an ACL rule, but zone.*.enable_acl is off"
+                      : "zone.*.enable_acl is off"};
+  CachedAuthorization* cached_auth = authorization_of(channel);
+  const std::vector<AclLayer> only_tables(1);
+  for (const AclLayer& layer : cached_auth == nullptr ? only_tables : cached_auth->rights.layers) {
+    if (layer.kind == AclLayer::Kind::asked) {
+      const auto* known = cached_auth->find_nearest(question.action, question.topic, question.flags);
+      if (known == nullptr && !to_system)
+        return {fmt::format("if {} allows it; it has not been queried yet", backend_name(layer.origin)),
+                {},
+                true};
+      if (known != nullptr && known->verdict.allow) {
+        const AnswerOriginPtr& origin = known->verdict.origin;
+        return {"the response of " + backend_name(origin), origin};
+      }
+    }
+    if (Source source = source_in(layer, question); !source.text.empty()) return source;
+  }
+  std::string rule = question.deciding_rule(
+      file_for(*channel.zone),
+      policy_.file_is_built_in ? "the default ACL, which acl_file replaces" : "acl_file");
+  if (!rule.empty()) return {std::move(rule)};
+  return {to_system ? "no ACL rule explicitly allows this $SYS topic"
+                    : "no ACL rule matches: zone.*.acl_nomatch"};
+}
+
+Access::Source Access::source_of(const Channel& channel, const AclClient& client, AclAction action,
+                                 std::string_view topic, AclFlags flags) const {
+  const Question question{client, action, topic, flags};
+  const CachedAuthorization* cached_auth = channel.zone->enable_acl ? authorization_of(channel) : nullptr;
+  if (cached_auth != nullptr && cached_auth->expired) return {"its token has expired"};
+  if (cached_auth == nullptr || !cached_auth->rights.superuser || question.publishes_to_system())
+    return find_source(channel, question);
+  const AnswerOriginPtr& origin = cached_auth->rights.accepted_by;
+  return {"a superuser of " + (origin ? origin->backend : "the built-in database"), origin};
+}
+
+Access::Source Access::source_of_will(const Channel& channel, const AclClient& client, std::string_view topic,
+                                      AclFlags flags) const {
+  return find_source(channel, {client, AclAction::publish, topic, flags});
+}
+
 Access::Explanation Access::explain(Channel& channel, AclAction action, std::string_view topic,
                                     AclFlags flags, Now now) {
-  const bool allowed = action == AclAction::publish ? would_publish(channel, topic, flags)
-                                                    : would_subscribe(channel, topic, flags);
-  CachedAuthorization* cached_auth = authorization_of(channel);
-  const bool of_system = action == AclAction::publish && topic::is_system(topic);
-  if (cached_auth == nullptr || !channel.zone->enable_acl || of_system) return {allowed, {}};
-  const Rights& rights = cached_auth->rights;
-  if (rights.until && *rights.until <= now.wall) return {false, "its token has expired"};
-  if (rights.superuser)
-    return {allowed, "a superuser of " + (rights.accepted_by ? describe_origin(*rights.accepted_by, now)
-                                                             : "the built-in database")};
-  const AclIdentity who(channel);
-  const AclClient& client = who.client();
-  const ClientAcl& acl = acl_of(channel);
-  const bool by_rules =
-      action == AclAction::publish ? acl.may_publish(topic, flags) : acl.may_subscribe(topic, flags);
-  for (const AclLayer& layer : rights.layers) {
-    if (layer.kind == AclLayer::Kind::asked) {
-      const auto* known = cached_auth->find_nearest(action, topic, flags);
-      if (known == nullptr)
-        return {true, fmt::format("if {} allows it; it has not been queried yet", layer.origin->backend)};
-      if (known->verdict.allow) return {allowed, describe_origin(*known->verdict.origin, now)};
-    }
-    std::vector<AclRulesPtr> lists;
-    add_rules(layer, client, lists);
-    for (const AclRulesPtr& rules : lists) {
-      const std::string rule = deciding_rule(rules, client, action, topic, flags);
-      if (rule.empty()) continue;
-      if (layer.kind == AclLayer::Kind::file) return {by_rules, rule + " of acl_file"};
-      return {
-          by_rules,
-          rule + " of " + (layer.origin ? describe_origin(*layer.origin, now) : "the built-in ACL database")};
-    }
-  }
-  const std::string rule = deciding_rule(file_for(*channel.zone), client, action, topic, flags);
-  return {by_rules, rule.empty() ? "no ACL rule matches: zone.*.acl_nomatch" : rule + " of acl_file"};
+  const Source source = source_of(channel, AclIdentity(channel).client(), action, topic, flags);
+  // The backend is not queried about a topic that an earlier rule decides, until the client uses it.
+  const bool by_rules = asks_per_topic(channel) && !authorization_of(channel)->expired &&
+                        authorization_of(channel)->find_nearest(action, topic, flags) == nullptr;
+  const bool allowed =
+      source.pending || (action != AclAction::publish ? would_subscribe(channel, topic, flags)
+                         : by_rules                   ? acl_of(channel).may_publish(topic, flags)
+                                                      : would_publish(channel, topic, flags));
+  if (!source.origin) return {allowed, source.text};
+  return {allowed, backend_query_text(source.text, now.mono - source.origin->at, source.origin->question)};
 }
 
 }  // namespace meshmq::broker

@@ -211,10 +211,9 @@ Channel* Authenticating::answered(AdmissionToken token, Admission admission, Now
 
 void Authenticating::answer_connected(Channel& channel, const Admission& admission, Now now) {
   if (mqtt::is_error(admission.reason)) {
-    const Session& session = *channel.session;
-    refused(channel, session.client_id, session.username, admission);
     // [MQTT-4.12.1-2]
-    return closing_.close(channel, CloseReason::not_authorized, admission.reason, now);
+    return closing_.close(channel, CloseReason::not_authorized, admission.reason, now, {},
+                          "authentication failed: " + admission.why);
   }
   channel.auth->clients_turn = admission.reason == ReasonCode::continue_authentication;
   send(channel, admission.reason, admission.data, now);
@@ -243,11 +242,9 @@ void Authenticating::count(const Admission& admission) {
 
 void Authenticating::refused(const Channel& channel, std::string_view client_id, std::string_view username,
                              const Admission& admission) {
-  const std::string_view peer =
-      channel.session == nullptr ? channel.peer->name : channel.session->peername.view();
-  world_.log.about({client_id, peer, {}}, LogLevel::warning,
-                   "client '{}' ({}) with username '{}' is refused: authentication failed: {} ({})",
-                   client_id, peer, username, admission.why, mqtt::to_string(admission.reason));
+  world_.observation.refusals.add(
+      {RefusalKind::connect, client_id, username, channel.peer->name},
+      fmt::format("authentication failed: {} ({})", admission.why, mqtt::to_string(admission.reason)));
 }
 
 }  // namespace meshmq::broker

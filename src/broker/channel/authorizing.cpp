@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/channel/refusal_reasons.hpp"
 #include "topic/delayed_topic.hpp"
 #include "topic/shared_filter.hpp"
 
@@ -282,20 +283,16 @@ void Authorizing::take_rights(Channel& channel, AdmissionPurpose purpose, const 
   if (!session.will || world_.access.may_leave_will(channel, session.client_id, session.username,
                                                     cached_auth.will_topic, cached_auth.will_flags))
     return;
-  world_.log.about(about(session), LogLevel::info,
-                   "client '{}' ({}) is no longer authorized to publish to '{}': its will is dropped",
-                   session.client_id, session.peername, cached_auth.will_topic);
+  log_denied_will(world_, channel, refusal_of(RefusalKind::publish, session, cached_auth.will_topic),
+                  cached_auth.will_flags);
   life_.drop_will(session);
 }
 
 void Authorizing::take_refusal(Channel& channel, const Admission& admission, Now now) {
   CachedAuthorization& cached_auth = *authorization_of(channel);
   if (admission.reason != ReasonCode::server_unavailable && admission.reason != ReasonCode::server_busy) {
-    const Session& session = *channel.session;
-    world_.log.about(about(session), LogLevel::warning,
-                     "client '{}' ({}) with username '{}' is no longer authorized: {}", session.client_id,
-                     session.peername, session.username, admission.why);
-    return closing_.close(channel, CloseReason::not_authorized, ReasonCode::not_authorized, now);
+    return closing_.close(channel, CloseReason::not_authorized, ReasonCode::not_authorized, now, {},
+                          "no longer authorized: " + admission.why);
   }
   if (is_too_old(cached_auth.rights.fresh_until, now)) return closing_.fail(channel, backend_away, now);
   cached_auth.failing = true;

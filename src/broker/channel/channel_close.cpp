@@ -49,10 +49,26 @@ std::string_view why(CloseReason close, ReasonCode reason) {
   return in_detail ? mqtt::to_string(reason) : to_string(close);
 }
 
+/// Empty for what the client has asked for, and for what affects all clients of a node.
+std::string disconnection_reason(CloseReason close, ReasonCode reason, std::string_view text) {
+  if (close == CloseReason::normal || close == CloseReason::evacuated || close == CloseReason::shutting_down)
+    return {};
+  if (text.empty() && close == CloseReason::kicked) text = "kicked by an operator";
+  if (text.empty() && reason == ReasonCode::session_taken_over)
+    text = "another connection uses the same client ID";
+  return fmt::format("{} ({})", text.empty() ? to_string(close) : text, mqtt::to_string(reason));
+}
+
 }  // namespace
 
-void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now now, std::string_view text) {
+void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now now, std::string_view text,
+                    std::string_view cause) {
   const bool connected = channel.state == ChannelState::connected;
+  if (connected) {
+    const std::string logged = disconnection_reason(close, reason, cause.empty() ? text : cause);
+    if (!logged.empty())
+      world_.observation.refusals.add(refusal_of(RefusalKind::disconnect, *channel.session), logged);
+  }
   channel.end = why(close, reason);
   trace_end(channel, text.empty() ? mqtt::to_string(reason) : text);
   withdraw(channel);
@@ -72,14 +88,13 @@ void Closing::close(Channel& channel, CloseReason close, ReasonCode reason, Now 
 }
 
 void Closing::fail(Channel& channel, const Fatal& fatal, Now now) {
-  const Session* session = channel.session;
-  const LogContext whom = session == nullptr ? LogContext{{}, channel.peer->name, {}} : about(*session);
-  // A timeout is not a protocol violation.
-  const bool silent =
-      fatal.close == CloseReason::keepalive_timeout || fatal.close == CloseReason::idle_timeout;
-  world_.log.about(whom, silent ? LogLevel::info : LogLevel::warning,
-                   "client '{}' ({}) disconnected: {} ({})", whom.client_id, whom.peer, fatal.text,
-                   mqtt::to_string(fatal.reason));
+  if (channel.session == nullptr) {
+    // Health checks and port scanners open connections and send nothing.
+    const LogLevel level = fatal.close == CloseReason::idle_timeout ? LogLevel::info : LogLevel::warning;
+    world_.observation.refusals.add(
+        {.kind = RefusalKind::disconnect, .peer = channel.peer->name, .level = level},
+        disconnection_reason(fatal.close, fatal.reason, fatal.text));
+  }
   close(channel, fatal.close, fatal.reason, now, fatal.text);
 }
 

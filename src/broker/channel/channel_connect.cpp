@@ -9,6 +9,7 @@
 #include "base/hash.hpp"
 #include "broker/channel/connecting.hpp"
 #include "broker/channel/dead_letter_guard.hpp"
+#include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/session_acl.hpp"
 #include "broker/contract/home_worker.hpp"
 #include "mqtt/encoder.hpp"
@@ -285,8 +286,10 @@ void Connecting::refuse(Channel& channel, const Refusal& refusal, Version versio
   if (can_say) world_.sender.connack_refusal(channel, refusal.reason, version, refusal.text);
   if (!refusal.told) {
     const LogLevel level = refusal.close == CloseReason::evacuated ? LogLevel::info : LogLevel::warning;
-    world_.log.about({handled_id_, channel.peer->name, {}}, level, "client '{}' ({}) is refused: {} ({})",
-                     handled_id_, channel.peer->name, refusal.text, mqtt::to_string(refusal.reason));
+    const std::string_view username = handled_ == nullptr ? "" : handled_->username.value_or("");
+    world_.observation.refusals.add(
+        {RefusalKind::connect, handled_id_, username, channel.peer->name, {}, 1, level},
+        fmt::format("{} ({})", refusal.text, mqtt::to_string(refusal.reason)));
   }
   closing_.close(channel, refusal.close, refusal.reason, now, refusal.text);
 }
@@ -356,9 +359,10 @@ bool Connecting::admit(Channel& channel, const mqtt::Connect& packet, std::strin
   const std::string_view topic = end_of(packet.will->topic);
   // keep_will() omits it: mosquitto's bridges could not connect otherwise.
   if (topic::is_system(topic) || !channel.zone->acl_deny_will_disconnect) return true;
-  if (world_.access.may_leave_will(channel, client_id, username, topic,
-                                   {packet.will->qos, packet.will->retain}))
-    return true;
+  const AclFlags flags{packet.will->qos, packet.will->retain};
+  if (world_.access.may_leave_will(channel, client_id, username, topic, flags)) return true;
+  log_denied_will(world_, channel, {RefusalKind::publish, client_id, username, channel.peer->name, topic},
+                  flags);
   refuse(channel,
          {ReasonCode::not_authorized, "not authorized to publish to the will topic",
           CloseReason::not_authorized},
@@ -521,10 +525,9 @@ void Connecting::keep_will(Session& session, const Channel& channel, const mqtt:
   if ((topic::is_system(checked) || !channel.zone->acl_deny_will_disconnect) &&
       !world_.access.may_leave_will(channel, session.client_id, session.username, checked,
                                     {will.qos, will.retain})) {
-    world_.log.about(about(session, topic), LogLevel::info,
-                     "client '{}' ({}) is not authorized to publish to '{}': connected without its will",
-                     session.client_id, channel.peer->name, topic);
-    return;
+    const RefusalEvent event{RefusalKind::publish, session.client_id, session.username, channel.peer->name,
+                             checked};
+    return log_denied_will(world_, channel, event, {will.qos, will.retain});
   }
   const std::string_view mountpoint = session.view ? session.view->mountpoint : std::string_view();
   const auto name = mounted_will(world_.config, mountpoint, topic, now, storage);

@@ -6,6 +6,7 @@
 #include "base/hash.hpp"
 #include "broker/channel/hooking.hpp"
 #include "broker/channel/publishing.hpp"
+#include "broker/channel/refusal_reasons.hpp"
 #include "broker/contract/publisher_attributes.hpp"
 #include "mqtt/payload_format.hpp"
 #include "mqtt/property_text.hpp"
@@ -59,6 +60,7 @@ Verdict Publishing::handle(Channel& channel, const mqtt::Publish& packet, Now no
   if (channel.zone->check_payload_format && !mqtt::keeps_payload_format(packet.properties, packet.payload)) {
     if (!acknowledged)
       return Fatal{ReasonCode::payload_format_invalid, "payload is declared as UTF-8 but is not"};
+    log_refusal(channel, topic, "payload is declared as UTF-8 but is not (mqtt.check_payload_format)");
     refuse(channel, packet, ReasonCode::payload_format_invalid);
     return std::nullopt;
   }
@@ -133,7 +135,9 @@ Verdict Publishing::accept_hooked(Channel& channel, const mqtt::Publish& packet,
 }
 
 Verdict Publishing::reject_hooked(Channel& channel, const mqtt::Publish& packet, bool failed, Now now) {
+  if (!failed) log_refusal(channel, packet.topic, explanation(Discard::hook));
   if (packet.qos == QoS::at_most_once) {
+    if (failed) log_refusal(channel, packet.topic, to_string(PublishRefusal::hook_failed));
     if (failed) refuse(channel, packet, ReasonCode::quota_exceeded);
     return std::nullopt;
   }
@@ -276,6 +280,7 @@ Channel* Publishing::refused(PublishToken token, PublishRefusal why) {
   const auto [channel, ack] = take(token);
   complete(token, why);
   if (channel == nullptr || ack == nullptr) return nullptr;
+  log_refusal(*channel, {}, to_string(why));
   // MQTT 3 cannot report this. Subscribers have the message, and the write is retried until there is space.
   if (why == PublishRefusal::disk && channel->version != mqtt::Version::v5) {
     flush(*channel);
@@ -369,7 +374,11 @@ bool Publishing::answer_known(Channel& channel, const mqtt::Publish& packet) {
 Verdict Publishing::refuse(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
                            const PublishTarget& target) {
   if (target.fatal != nullptr) return *target.fatal;
-  if (target.refusal == ReasonCode::not_authorized) return forbid(channel, packet, topic);
+  if (target.refusal == ReasonCode::not_authorized) {
+    log_acl_denial(world_, channel, AclAction::publish, target.topic, {packet.qos, packet.retain});
+    return forbid(channel, packet, topic);
+  }
+  log_refusal(channel, topic, to_string(PublishRefusal::invalid_delay));
   refuse(channel, packet, target.refusal);
   return std::nullopt;
 }
@@ -378,9 +387,6 @@ Verdict Publishing::forbid(Channel& channel, const mqtt::Publish& packet, std::s
   ++world_.metrics.packets_publish_auth_error;
   const Session& session = *channel.session;
   world_.observation.events.authorized(session, "publish", topic, false);
-  world_.log.about(about(session, topic), LogLevel::info,
-                   "client '{}' ({}) is not authorized to publish to '{}'", session.client_id,
-                   session.peername, topic);
   if (!channel.zone->acl_deny_disconnect) {
     refuse(channel, packet, ReasonCode::not_authorized);
     return std::nullopt;
@@ -398,6 +404,10 @@ void Publishing::refuse(Channel& channel, const mqtt::Publish& packet, ReasonCod
   ++world_.metrics.packets_publish_dropped;
   if (packet.qos == QoS::at_most_once) return;
   acknowledge(channel, {packet.packet_id, ack_type(packet.qos), reason, true});
+}
+
+void Publishing::log_refusal(const Channel& channel, std::string_view topic, std::string_view reason) {
+  world_.observation.refusals.add(refusal_of(RefusalKind::publish, *channel.session, topic), reason);
 }
 
 void Publishing::acknowledge(Channel& channel, PendingAck ack) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <array>
+#include "broker/channel/refusal_reasons.hpp"
 #include "broker/channel/session_acl.hpp"
 #include "broker/channel/subscribing.hpp"
 #include "topic/filter.hpp"
@@ -159,7 +160,6 @@ void Subscribing::subscribe_automatically(Channel& channel) {
     // MQTT 3 clients cannot request options other than QoS, and do not expect them.
     const bool is_v5 = session.version == mqtt::Version::v5;
     const auto filter = wanted.filter_for({session.client_id, session.username}, session.peername);
-    auto code = ReasonCode::topic_filter_invalid;
     if (filter) {
       mqtt::Subscription subscription{.filter = *filter, .qos = wanted.qos};
       if (is_v5) {
@@ -167,13 +167,12 @@ void Subscribing::subscribe_automatically(Channel& channel) {
         subscription.retain_as_published = wanted.retain_as_published;
         subscription.retain_handling = wanted.retain_handling;
       }
-      code = subscribe(session, subscription, 0, token, pending, filters);
+      const ReasonCode code = subscribe(session, subscription, 0, token, pending, filters);
       raise_subscribed(world_.observation.events, session, subscription, code);
+    } else {
+      world_.observation.refusals.add(refusal_of(RefusalKind::subscribe, session, wanted.filter),
+                                      "its names do not fit the placeholders of module.subscription");
     }
-    if (!is_error(code)) continue;
-    world_.log.about(about(session, wanted.filter), LogLevel::info,
-                     "client '{}' ({}): automatic subscription to '{}' (module.subscription) failed: {}",
-                     session.client_id, session.peername, wanted.filter, to_string(code));
   }
   if (!filters.empty()) ask_router(channel, token, std::move(pending), std::move(filters));
 }
@@ -235,7 +234,10 @@ bool Subscribing::any_forbidden(Channel& channel, const mqtt::Subscribe& packet)
         const std::string_view filter =
             shared ? acl_filter_of(*shared, world_.queues.get(), channel.session->mountpoint())
                    : wanted.filter;
-        return topic::is_valid_filter(filter) && !world_.access.may_subscribe(channel, filter, wanted.qos);
+        if (!topic::is_valid_filter(filter) || world_.access.may_subscribe(channel, filter, wanted.qos))
+          return false;
+        log_acl_denial(world_, channel, AclAction::subscribe, filter, {wanted.qos});
+        return true;
       });
 }
 
@@ -303,9 +305,7 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, m
   if (!shared && filters_deliveries(session)) return ReasonCode::success;
   if (!is_granted_automatically(world_.config, session, filter) &&
       !world_.access.may_subscribe(*world_.channels.find(session.conn), filter, qos)) {
-    world_.log.about(about(session, filter), LogLevel::info,
-                     "client '{}' ({}) is not authorized to subscribe to '{}'", session.client_id,
-                     session.peername, filter);
+    log_acl_denial(world_, *world_.channels.find(session.conn), AclAction::subscribe, filter, {qos});
     return ReasonCode::not_authorized;
   }
   return ReasonCode::success;
@@ -314,7 +314,20 @@ ReasonCode Subscribing::check(const Session& session, std::string_view filter, m
 ReasonCode Subscribing::subscribe(Session& session, const mqtt::Subscription& wanted,
                                   std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                                   std::vector<SubscribeFilter>& filters) {
-  if (topic::is_shared(wanted.filter)) return join(session, wanted, subscription_id, pending, filters);
+  const std::string_view earlier_text = std::exchange(pending.text, {});
+  const ReasonCode code = topic::is_shared(wanted.filter)
+                              ? join(session, wanted, subscription_id, pending, filters)
+                              : add(session, wanted, subscription_id, token, pending, filters);
+  if (is_error(code) && code != ReasonCode::not_authorized) {
+    world_.observation.refusals.add(refusal_of(RefusalKind::subscribe, session, wanted.filter),
+                                    pending.text.empty() ? subscription_failure(code) : pending.text);
+  }
+  if (pending.text.empty()) pending.text = earlier_text;
+  return code;
+}
+
+ReasonCode Subscribing::add(Session& session, const mqtt::Subscription& wanted, std::uint32_t subscription_id,
+                            SubscribeToken token, Pending& pending, std::vector<SubscribeFilter>& filters) {
   const ReasonCode refusal = check(session, wanted.filter, wanted.qos, /*shared=*/false, pending);
   if (refusal != ReasonCode::success) return refusal;
   const std::string_view filter = real_filter(session, wanted.filter);

@@ -15,10 +15,10 @@ class Closing {
   Closing(World& world, SessionLife& life) : world_(world), life_(life) {}
 
   /// Closes from the broker's side and publishes the will. A connected MQTT 5 client receives the reason code
-  /// ([MQTT-4.13.1-1]) and `text`.
+  /// ([MQTT-4.13.1-1]) and `text`. Operators see `cause` instead, if there is one.
   void close(Channel& channel, CloseReason close, mqtt::ReasonCode reason, Now now,
-             std::string_view text = {});
-  /// For a violation of the protocol or of a limit: close(), with a log entry.
+             std::string_view text = {}, std::string_view cause = {});
+  /// For a violation of the protocol or of a limit: close(), which is logged even before CONNACK.
   void fail(Channel& channel, const Fatal& fatal, Now now);
   /// DISCONNECT from the client.
   Verdict handle(Channel& channel, const mqtt::Disconnect& packet, Now now);

@@ -138,6 +138,9 @@ void Subscribing::join_granted(Session& session, Accepted& accepted) {
 }
 
 void Subscribing::deny(Pending& pending, Accepted& accepted, ReasonCode code, std::string_view text) {
+  const Session* session = world_.sessions.find(pending.client_id);
+  if (session != nullptr && code == ReasonCode::quota_exceeded)
+    world_.observation.refusals.add(refusal_of(RefusalKind::subscribe, *session, accepted.filter), text);
   // Without a request from the client, there is no reason code to set.
   if (accepted.code < pending.codes.size()) pending.codes[accepted.code] = code;
   pending.text = text;
@@ -170,9 +173,8 @@ void Subscribing::lose_exclusive(std::string_view name, std::string_view client_
   if (!weight) return;
   world_.journal.unsubscribe(*session, name);
   ++world_.metrics.subscriptions_exclusive_lost;
-  world_.log.about(about(*session, name), LogLevel::warning,
-                   "client '{}' ({}) loses '{}': client '{}' subscribed first", session->client_id,
-                   session->peername, name, winner);
+  world_.observation.refusals.add(refusal_of(RefusalKind::subscribe, *session, name),
+                                  fmt::format("it loses '{}': client '{}' subscribed first", name, winner));
   world_.node.router.share(name, *weight);
   if (!session->online) return;
   closing_.close(*world_.channels.find(session->conn), CloseReason::contested, ReasonCode::quota_exceeded,

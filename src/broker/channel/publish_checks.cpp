@@ -94,8 +94,7 @@ inline bool PublishChecks::is_allowed(Way& way) {
   const std::string_view client_id = way.publisher.names.client_id;
   if (way.publisher.channel == nullptr) {
     if (way.listener != nullptr && !client_id.empty())
-      tell_step(*way.listener, "access", true, "'{}' is not connected to this node: its ACL is not checked",
-                client_id);
+      tell_step(*way.listener, "access", true, "'{}' is not connected: its ACL is not checked", client_id);
     return true;
   }
   const bool allowed = way.listener == nullptr ? may_publish(way, way.target.topic) : explain_access(way);
@@ -109,8 +108,7 @@ bool PublishChecks::explain_access(const Way& way) {
                             {way.header.qos, way.header.retain}, way.now);
   (*way.listener)("access", allowed,
                   fmt::format("'{}' {} publish to '{}' ({})", way.publisher.names.client_id,
-                              allowed ? "may" : "may not", way.target.topic,
-                              why.empty() ? "acl_file, built-in ACL database, zone.*.acl_nomatch" : why));
+                              allowed ? "may" : "may not", way.target.topic, why));
   return allowed;
 }
 

@@ -110,6 +110,8 @@ class Publishing {
   /// The rest of submit(). `former` may be null.
   void submit_now(mqtt::MessageParts parts, Origin origin, Completion done, KeptId kept,
                   const FormerClient* former, Now now);
+  /// Why a QoS 1 or 2 message could not be stored for all its recipients.
+  PublishRefusal storage_refusal(const PublishTarget& target) const;
 
  private:
   /// What rules need to know besides the message.
@@ -141,6 +143,7 @@ class Publishing {
   /// Refuses a message that PublishChecks has rejected.
   Verdict refuse(Channel& channel, const mqtt::Publish& packet, std::string_view topic,
                  const PublishTarget& target);
+  [[gnu::cold]] void log_refusal(const Channel& channel, std::string_view topic, std::string_view reason);
   /// The ACL denies the message.
   Verdict forbid(Channel& channel, const mqtt::Publish& packet, std::string_view topic);
   /// For traces and topic metrics.
@@ -177,8 +180,6 @@ class Publishing {
   void end_inbound_qos2(PublishToken token, Session* publisher);
 
   // --- channel_full_queues.cpp
-  /// Why a QoS 1 or 2 message could not be stored for all its recipients.
-  PublishRefusal storage_refusal(const PublishTarget& target) const;
   Verdict refuse_for_store(Channel& channel, const mqtt::Publish& packet, PublishRefusal why);
 
   /// Whether some queue or buffer is at its bound.

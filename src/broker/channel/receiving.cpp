@@ -1,4 +1,5 @@
 #include "broker/channel/receiving.hpp"
+#include "broker/channel/refusal_reasons.hpp"
 
 namespace meshmq::broker {
 
@@ -11,6 +12,7 @@ void Receiving::open(ConnId conn, Peer&& peer, Now now) {
   channel.listener_port = peer.listener_port;
   channel.peer = std::make_unique<Peer>(std::move(peer));
   channel.last_received = now.mono;
+  world_.observation.refusals.set_time(now);
   world_.timers.arm(conn, now.mono + channel.zone->idle_timeout, now.mono);
 }
 
@@ -33,7 +35,7 @@ std::size_t Receiving::handle(ConnId conn, std::string_view bytes, Now now) {
     const mqtt::DecodeResult result = decoder_.decode(bytes.substr(taken), options);
     const bool wrong_start = channel->state == ChannelState::connecting && result.type != PacketType::connect;
     if (result.status == mqtt::DecodeStatus::error || wrong_start) {
-      handle_broken(*channel, result, now);
+      handle_broken(*channel, result, bytes, now);
       break;
     }
     if (result.status == mqtt::DecodeStatus::need_more) {
@@ -115,8 +117,13 @@ Throttling::Decision Receiving::throttle(Channel& channel, const mqtt::DecodeRes
   return decision;
 }
 
-void Receiving::handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now) {
+void Receiving::handle_broken(Channel& channel, const mqtt::DecodeResult& result, std::string_view bytes,
+                              Now now) {
   if (channel.state == ChannelState::connecting) {
+    if (const std::string_view text = foreign_protocol(bytes); !text.empty())
+      return to_.closing.fail(
+          channel, {result.type == PacketType::connect ? result.reason : ReasonCode::protocol_error, text},
+          now);
     to_.connecting.handle_broken(channel, result, now);
     return;
   }

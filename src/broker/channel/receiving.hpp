@@ -52,7 +52,7 @@ class Receiving {
   bool awaits_disk(const Channel& channel, mqtt::PacketType type);
   /// A refused PUBLISH has been acknowledged already.
   Throttling::Decision throttle(Channel& channel, const mqtt::DecodeResult& result, Now now);
-  void handle_broken(Channel& channel, const mqtt::DecodeResult& result, Now now);
+  void handle_broken(Channel& channel, const mqtt::DecodeResult& result, std::string_view bytes, Now now);
   Verdict handle_packet(Channel& channel, mqtt::PacketType type, Now now);
   Verdict handle_ack(Channel& channel, const mqtt::Ack& packet, Now now);
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/channel/refusal_reasons.hpp"
 #include "topic/shared_filter.hpp"
 
 namespace meshmq::broker {
@@ -208,6 +209,9 @@ void reauthorize(World& world, Channel& channel, Resumption resumption, Now now)
   std::size_t revoked = 0;
   for (const auto& [filter, qos] : stored_filters(session)) {
     if (may_inherit_subscription(world, session, filter, qos)) continue;
+    if (is_below_mountpoint(filter, session.mountpoint()))
+      log_acl_denial(world, channel, AclAction::subscribe,
+                     without_group(filter).substr(session.mountpoint().size()), {qos});
     revoke_subscription(world, session, filter);
     ++revoked;
   }

@@ -184,8 +184,10 @@ void SessionLife::end(Session& session, SessionEnd how, Now now) {
   if (!done) session.moving = Moving::ending;
   leave_groups(session);
   give_back(take_unacknowledged(session));
-  if (how != SessionEnd::failed_over)
-    count_discard(world_.metrics, Discard::session_ended, paged + count_undelivered(session));
+  const std::size_t undelivered = how == SessionEnd::failed_over ? 0 : paged + count_undelivered(session);
+  count_discard(world_.metrics, Discard::session_ended, undelivered);
+  if (undelivered != 0 && session.expiry_s != 0)
+    world_.observation.dropped(session, {}, Discard::session_ended, undelivered);
   publish_will(session, now);
   if (done && !session.has_waiting()) {
     world_.sessions.destroy(session);

@@ -98,6 +98,9 @@ class Subscribing {
   mqtt::ReasonCode subscribe(Session& session, const mqtt::Subscription& wanted,
                              std::uint32_t subscription_id, SubscribeToken token, Pending& pending,
                              std::vector<SubscribeFilter>& filters);
+  /// Its part for ordinary subscriptions.
+  mqtt::ReasonCode add(Session& session, const mqtt::Subscription& wanted, std::uint32_t subscription_id,
+                       SubscribeToken token, Pending& pending, std::vector<SubscribeFilter>& filters);
   /// The same for shared subscriptions.
   mqtt::ReasonCode join(Session& session, const mqtt::Subscription& wanted, std::uint32_t subscription_id,
                         Pending& pending, std::vector<SubscribeFilter>& filters);
@@ -108,7 +111,7 @@ class Subscribing {
   void settle_claims(Pending& pending, SubscribeToken token, std::span<const std::size_t> refused);
   void settle_claim(Pending& pending, Accepted& accepted, Session* session, bool may_have);
   void join_granted(Session& session, Accepted& accepted);
-  static void deny(Pending& pending, Accepted& accepted, mqtt::ReasonCode code, std::string_view text);
+  void deny(Pending& pending, Accepted& accepted, mqtt::ReasonCode code, std::string_view text);
   /// A granted subscription may be lost or given up before SUBACK is sent.
   void check_memberships(Pending& pending, const Session& session);
   void finish(Pending& pending, std::vector<std::vector<mqtt::MessagePtr>> retained, Now now);

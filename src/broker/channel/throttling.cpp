@@ -18,7 +18,7 @@ Throttling::Decision Throttling::judge(Channel& channel, const mqtt::Publish* pu
       if (!can_be_told) return hold(channel, *client, *quota, now);
       const bool own = quota == &limit(*client, &RateLimits::routing);
       decision.refusal = own ? PublishRefusal::client_quota : PublishRefusal::overall_quota;
-      report(channel, *client, *quota, "has its messages rejected", now);
+      report(channel, *client, *quota, "has its messages rejected");
     } else {
       charge_routing(*client, 1, now);
     }
@@ -47,24 +47,21 @@ const RateLimit* Throttling::exceeded_quota(const Channel& channel, Client& clie
 }
 
 Throttling::Decision Throttling::hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now) {
-  if (!std::exchange(client.waiting, true)) report(channel, client, exceeded, "is throttled", now);
+  if (!std::exchange(client.waiting, true)) report(channel, client, exceeded, "is throttled");
   pacing_.pause(channel, now);
   return {.waits = true};
 }
 
-void Throttling::report(const Channel& channel, Client& client, const RateLimit& exceeded,
-                        std::string_view disposition, Now now) {
+void Throttling::report(const Channel& channel, const Client& client, const RateLimit& exceeded,
+                        std::string_view disposition) {
   const auto is = [&](RateLimit RateLimits::*which) { return &exceeded == &limit(client, which); };
   Metrics& metrics = world_.metrics;
   ++(is(&RateLimits::messages_in) ? metrics.rate_limit_conn_messages_in
      : is(&RateLimits::bytes_in)  ? metrics.rate_limit_conn_bytes_in
      : is(&RateLimits::routing)   ? metrics.quota_conn_messages_routing
                                   : metrics.quota_overall_messages_routing);
-  if (now.mono < client.next_log) return;
-  const Session& session = *channel.session;
-  client.next_log = now.mono + log_interval;
-  world_.log.about(about(session), LogLevel::warning, "client '{}' ({}) {} by {}", session.client_id,
-                   session.peername, disposition, exceeded.setting);
+  world_.observation.refusals.add(refusal_of(RefusalKind::throttle, *channel.session),
+                                  fmt::format("{} by {}", disposition, exceeded.setting));
 }
 
 // ---------------------------------------------------------------- which limits apply

@@ -53,16 +53,13 @@ class Throttling {
   void charge(const QuotaUse& use, Now now);
 
  private:
-  static constexpr Duration log_interval = std::chrono::minutes(1);
-
   struct Client {
     TokenBucket messages_in;
     TokenBucket bytes_in;
     TokenBucket routing;
     std::size_t zone = 0;
     std::unique_ptr<RateLimits> own;  ///< set by an operator
-    TimePoint next_log{};
-    bool waiting = false;  ///< the next packet has been counted as delayed
+    bool waiting = false;             ///< the next packet has been counted as delayed
   };
   struct Overall {
     RateLimit limit;
@@ -83,8 +80,8 @@ class Throttling {
   /// Returns false if the publisher is not connected to this worker.
   bool charge_publisher(std::string_view client_id, std::uint64_t copies, Now now);
   Decision hold(Channel& channel, Client& client, const RateLimit& exceeded, Now now);
-  void report(const Channel& channel, Client& client, const RateLimit& exceeded, std::string_view disposition,
-              Now now);
+  void report(const Channel& channel, const Client& client, const RateLimit& exceeded,
+              std::string_view disposition);
 
   World& world_;
   Pacing& pacing_;

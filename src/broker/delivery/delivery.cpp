@@ -111,6 +111,7 @@ bool Delivery::takes_retained(Session& session, std::size_t count) {
   if (takes) return true;
   session.dropped_count += count;
   count_discard(metrics_, Discard::retained_backlog, count);
+  observation_.dropped(session, {}, Discard::retained_backlog, count);
   return false;
 }
 

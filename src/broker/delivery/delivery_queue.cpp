@@ -194,6 +194,7 @@ void Delivery::count_drop(Session& session, std::string_view topic, const mqtt::
                           Discard why) {
   ++session.dropped_count;
   count_discard(metrics_, why);
+  observation_.dropped(session, topic, why);
   if (!observation_.watching()) return;
   observation_.lost(session, topic, explanation(why));
   if (message != nullptr)

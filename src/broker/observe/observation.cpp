@@ -29,6 +29,11 @@ void Observation::lost(const Session& session, std::string_view topic, std::stri
   tracing.write(LogLevel::info, about(session, topic), "PUBLISH dropped: {}", why);
 }
 
+void Observation::dropped(const Session& session, std::string_view topic, Discard why, std::uint64_t count) {
+  if (session.kind != SessionKind::client) return;
+  refusals.add(refusal_of(RefusalKind::delivery, session, topic, count), explanation(why));
+}
+
 void Observation::acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at,
                                Now now) {
   if (tracing.on()) {

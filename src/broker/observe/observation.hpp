@@ -8,8 +8,10 @@
 #include "base/histogram.hpp"
 #include "base/log.hpp"
 #include "base/time.hpp"
+#include "broker/contract/discards.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/observe/events.hpp"
+#include "broker/observe/refusal_log.hpp"
 #include "broker/observe/taps.hpp"
 #include "broker/observe/topic_metrics.hpp"
 #include "broker/observe/tracing.hpp"
@@ -24,7 +26,11 @@ class SessionRegistry;
 class Observation {
  public:
   Observation(Logger log, const SlowSettings& slow_settings, const SessionRegistry* sessions = nullptr)
-      : tracing(log), slow(slow_settings), sessions_(sessions), slow_after_(late_after(slow_settings)) {}
+      : tracing(log),
+        slow(slow_settings),
+        refusals(log),
+        sessions_(sessions),
+        slow_after_(late_after(slow_settings)) {}
 
   Tracing tracing;
   Events events;
@@ -33,6 +39,7 @@ class Observation {
   SlowSubscribers slow;
   /// From publish to sending, for clients that were connected throughout.
   Histogram delivery;
+  RefusalLog refusals;
 
   void watch(TracesPtr traces, const std::vector<std::string>& watched_topics) {
     tracing.set(std::move(traces));
@@ -62,6 +69,8 @@ class Observation {
   void queued(const Session& session, const mqtt::Message& message);
   /// `why` names the relevant key. The topic of a paged-out message is unknown, and empty.
   void lost(const Session& session, std::string_view topic, std::string_view why);
+  /// For the refusal log, whether or not anything is watched.
+  void dropped(const Session& session, std::string_view topic, Discard why, std::uint64_t count = 1);
   /// On PUBACK or PUBREC. Hot path like sent(), but calls looks_at() itself.
   void acknowledged(const Session& session, const mqtt::Message& message, TimePoint sent_at, Now now);
 
@@ -77,6 +86,7 @@ class Observation {
     topics.tick(now);
     if (taps.any()) taps.expire(now);
     slow.expire(now);
+    refusals.tick(now);
   }
 
  private:

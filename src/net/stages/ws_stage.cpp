@@ -13,6 +13,13 @@ using front::WsOpcode;
 
 namespace {
 
+front::UpgradeAnswer refuse_foreign_protocol(std::string_view first_bytes) {
+  front::UpgradeAnswer answer = front::refuse_no_http();
+  if (first_bytes.starts_with("\x16\x03"))
+    answer.error = "WebSocket: 400: TLS handshake on a plain listener; TLS needs a listener.wss.*";
+  return answer;
+}
+
 /// Shorter messages are not worth it: an acknowledgement would grow.
 constexpr std::size_t compress_bytes_min = 16;
 
@@ -60,7 +67,7 @@ bool WsStage::shake_hands(std::string_view& bytes, StageIo& io) {
   const auto end = front::find_upgrade_end(request_, before);
   if (!end) {
     bytes.remove_prefix(taken);
-    if (!front::may_be_upgrade(request_)) return refuse(front::refuse_no_http(), io);
+    if (!front::may_be_upgrade(request_)) return refuse(refuse_foreign_protocol(request_), io);
     return request_.size() >= front::upgrade_bytes_max && refuse(front::refuse_too_long(), io);
   }
   bytes.remove_prefix(*end - before);

@@ -22,6 +22,7 @@
 #include "broker/contract/origin.hpp"
 #include "broker/contract/ports.hpp"
 #include "broker/contract/publish_refusal.hpp"
+#include "broker/contract/refusal_record.hpp"
 #include "broker/contract/running_processes.hpp"
 #include "broker/contract/slow_subscribers.hpp"
 #include "broker/explain.hpp"
@@ -136,6 +137,7 @@ struct QueryReply {
   std::shared_ptr<const broker::TapBatch> tap{};
   std::vector<broker::TopicCounts> topics{};
   std::vector<broker::ExplainStep> steps{};
+  std::vector<broker::RefusalRecord> refusals{};
   bool done = false;                                    ///< a kick, subscribe or unsubscribe found its client
   mqtt::ReasonCode reason = mqtt::ReasonCode::success;  ///< the result of a subscribe or unsubscribe
 };
@@ -368,6 +370,7 @@ enum class QueryKind : std::uint8_t {
   clear_slow_subscribers,
   read_tap,
   topic_counts,
+  refusals,
   explain_publish,
   explain_link,
   explain_delivery,
@@ -377,7 +380,7 @@ enum class QueryKind : std::uint8_t {
 struct Query {
   QueryId query;
   QueryKind kind = QueryKind::stats;
-  std::string client_id;  ///< for kick, subscribe, unsubscribe and explain_delivery
+  std::string client_id;  ///< for kick, subscribe, unsubscribe, refusals and explain_delivery
   std::string filter{};   ///< for subscribe and unsubscribe; of explain_*: the topic
   mqtt::QoS qos = mqtt::QoS::at_most_once;
   bool no_local = false;  ///< for subscribe, as are the next two

@@ -71,8 +71,10 @@ Delayed::Delayed(const Config& config, Write write, Logger log, Now started, Tak
 
 bool Delayed::add(const mqtt::MessagePtr& message, WallMillis due, Now now) {
   if (config_.delayed_max != 0 && size() >= config_.delayed_max) {
-    log_.warning("Delayed message for '{}' rejected: there are {}, module.delayed.max_delayed_messages is {}",
-                 message->topic(), size(), config_.delayed_max);
+    log_.about({message->publisher(), {}, message->topic()}, LogLevel::warning,
+               "Delayed message of client '{}' for '{}' rejected: there are {}, "
+               "module.delayed.max_delayed_messages is {}",
+               message->publisher(), message->topic(), size(), config_.delayed_max);
     return false;
   }
   std::string value;

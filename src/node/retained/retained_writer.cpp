@@ -6,14 +6,19 @@ namespace meshmq::node {
 
 std::uint64_t RetainedWriter::retain(const mqtt::MessagePtr& message, Now now) {
   if (message->payload().size() > config_.retained_payload_bytes_max) {
-    log_.warning("Retained message on '{}' not stored: {} bytes, retainer.max_payload_size is {}",
-                 message->topic(), message->payload().size(), config_.retained_payload_bytes_max);
+    log_.about(
+        {message->publisher(), {}, message->topic()}, LogLevel::warning,
+        "Retained message of client '{}' on '{}' not stored: {} bytes, retainer.max_payload_size is {}",
+        message->publisher(), message->topic(), message->payload().size(),
+        config_.retained_payload_bytes_max);
     return 0;
   }
   const bool grows = !message->payload().empty() && store_.find(message->topic()) == nullptr;
   if (grows && config_.retained_max != 0 && store_.size() >= config_.retained_max) {
-    log_.warning("Retained message on '{}' not stored: there are {}, retainer.max_retained_messages is {}",
-                 message->topic(), store_.size(), config_.retained_max);
+    log_.about({message->publisher(), {}, message->topic()}, LogLevel::warning,
+               "Retained message of client '{}' on '{}' not stored: there are {}, "
+               "retainer.max_retained_messages is {}",
+               message->publisher(), message->topic(), store_.size(), config_.retained_max);
     return 0;
   }
   return write(message, now);
