@@ -279,8 +279,8 @@ export const zhSettings: Record<string, string> = {
   "Prefix of the StatsD metric names": "指标名的前缀",
   "DogStatsD tags added to every metric, such as `env:prod,site:1`":
     "附加到每个指标的标签，DogStatsD 格式：`env:prod,site:1`",
-  "HTTP address of the dashboard, the management API, `/metrics` and `/status`; the bundled configuration sets 127.0.0.1:18083":
-    "管理 API、`/metrics` 和 `/status` 的监听地址；默认为 127.0.0.1:18083，注释掉该行则关闭",
+  "HTTP address of the dashboard, the management API, `/metrics` and `/status`, or `off`; the bundled configuration sets 127.0.0.1:18083":
+    "管理 API、`/metrics` 和 `/status` 的监听地址；默认为 127.0.0.1:18083，设为 `off` 则关闭",
   "Maximum number of concurrent connections on this listener": "最大并发连接数",
   "Additional HTTP address of the management API, `/metrics` and `/status`; EMQ X 4.3 uses 8081":
     "管理 API 的另一个监听地址；EMQ X 4.3 使用 8081",
@@ -744,6 +744,8 @@ export const zhSettings: Record<string, string> = {
   "a size, such as 512KB or 1MB": "大小，例如 512KB 或 1MB",
   "a percentage, such as 80% from {min} to {max}": "{min} 到 {max} 之间的百分比，例如 80%",
   "one of {words}": "以下之一：{words}",
+  "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883, or off":
+    "端口、带端口的地址（例如 1883、127.0.0.1:1883 或 [::1]:1883），或 off",
   "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883":
     "端口，或带端口的地址，例如 1883、127.0.0.1:1883 或 [::1]:1883",
   "name@host, with letters, digits, _ and - in the name, and an IP address or host name as the host":

@@ -40,6 +40,8 @@ void add(Merged& merged, const Source& source) {
     merged.listener_named = merged.listener_named || names_listener(setting.key);
     merged.dashboard_named = merged.dashboard_named || setting.key == "dashboard.listener.http" ||
                              (setting.explicit_one && names_listener(setting.key));
+    if (setting.key == "dashboard.listener.http")
+      merged.dashboard_closed_by = setting.value.empty() && !setting.explicit_one ? setting.origin : "";
     if (setting.value.empty()) {
       merged.settings.erase(setting.key);
     } else {

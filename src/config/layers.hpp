@@ -83,6 +83,8 @@ struct Merged {
   /// By some source, also one that has it commented out: then it is nowhere by default. Whoever names
   /// listeners by the environment or the command line says where everything is, too.
   bool dashboard_named = false;
+  /// The file that has closed the dashboard by a comment or an empty value; empty: none has.
+  std::string dashboard_closed_by = {};
   std::map<std::string, Override> overridden = {};
   std::vector<std::string> files = {};  ///< see Source
   bool has_emqx5 = false;

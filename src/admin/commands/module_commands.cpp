@@ -61,7 +61,8 @@ bool is_active(const Part& part, const std::vector<ConfigEntry>& entries) {
   if (part.how == How::always) return true;
   return std::any_of(entries.begin(), entries.end(), [&](const ConfigEntry& entry) {
     if (part.how == How::rules) return entry.key.starts_with(part.key) && !entry.value.empty();
-    return entry.key == part.key && (part.how == How::value ? !entry.value.empty() : entry.value == "on");
+    return entry.key == part.key &&
+           (part.how == How::value ? !entry.value.empty() && entry.value != "off" : entry.value == "on");
   });
 }
 

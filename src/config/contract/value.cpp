@@ -144,7 +144,7 @@ std::optional<Value> parse_any(Type type, std::string_view text, Range range, st
   if (type == Type::text) return value;
   if (type == Type::mqtt_string)
     return text.size() <= mqtt::string_bytes_max ? std::optional(value) : std::nullopt;
-  if (type == Type::address) return parse_address(text);
+  if (type == Type::address) return !words.empty() && text == words ? value : parse_address(text);
   if (type == Type::access_rule) return front::AccessRule::parse(text) ? std::optional(value) : std::nullopt;
   if (type == Type::priorities) return parse_priorities(text) ? std::optional(value) : std::nullopt;
   if (type == Type::rewrite_rule)
@@ -272,7 +272,8 @@ std::string describe_type(Type type, Range range, std::string_view words) {
     case Type::word:
       return fmt::format("one of {}", fmt::join(split_words(words), ", "));
     case Type::address:
-      return "a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883";
+      return fmt::format("a port or an address with port, such as 1883, 127.0.0.1:1883 or [::1]:1883{}{}",
+                         words.empty() ? "" : ", or ", words);
     case Type::node_name:
       return "name@host, with letters, digits, _ and - in the name, and an IP address or host name as the "
              "host";

@@ -13,6 +13,7 @@ void set_management(Target& t, const Value& v) {
 }
 template <auto Which>
 void address(Target& t, const Value& v) {
+  if (v.text == "off") return;
   HttpListener& listener = t.config.management.*Which;
   listener.on = true;
   listener.host = v.text;
@@ -47,10 +48,15 @@ void ignore_https(Target&, const Value&) {}
 constexpr Range clients{1, 1'000'000};
 
 constexpr Key management_table[] = {
-    {"dashboard.listener.http", Type::address, restart, "",
-     "HTTP address of the dashboard, the management API, `/metrics` and `/status`; the bundled configuration "
-     "sets 127.0.0.1:18083",
-     address<&Management::dashboard>},
+    {"dashboard.listener.http",
+     Type::address,
+     restart,
+     "",
+     "HTTP address of the dashboard, the management API, `/metrics` and `/status`, or `off`; the bundled "
+     "configuration sets 127.0.0.1:18083",
+     address<&Management::dashboard>,
+     {},
+     "off"},
     {"dashboard.listener.http.max_clients", Type::integer, restart, "512",
      "Maximum number of concurrent connections on this listener", connections_max<&Management::dashboard>,
      clients},

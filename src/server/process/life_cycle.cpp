@@ -41,6 +41,18 @@ namespace meshmq::server {
 
 namespace {
 
+/// Nobody expects a comment to have an effect.
+void log_closed_dashboard(const config::Loaded& loaded, Logger log) {
+  const config::Management& management = loaded.config.management;
+  if (loaded.merged.dashboard_closed_by.empty() || management.dashboard.on || management.dashboard_tls.on)
+    return;
+  const bool has_api = management.api.on || management.api_tls.on;
+  log.warning(
+      "{}: dashboard.listener.http is commented out or empty, which disables the dashboard{}; set it to an "
+      "address, or to off",
+      loaded.merged.dashboard_closed_by, has_api ? "" : ", the API and the health checks");
+}
+
 using namespace std::chrono_literals;
 
 constexpr int success = 0;
@@ -155,6 +167,7 @@ int run_node(const Options& options, Configured configured, bool to_console, con
   if (!log) return fail_with(log.error().message);
   for (const std::string& line : describe_sources(configured.request, loaded)) (*log)->announce(line);
   log_unclean_shutdown(*data, Logger(log->get()));
+  log_closed_dashboard(loaded, Logger(log->get()));
   for (const std::string& warning : loaded.warnings) Logger(log->get()).warning("{}", warning);
   if (const std::string open = config::anonymous_access(loaded.config); !open.empty())
     Logger(log->get()).warning("!!!! {}", open);

@@ -67,6 +67,14 @@ void put_for_cluster(config::Saved& saved, const ConfigValues& values) {
   }
 }
 
+/// The default listener is open only while no other is configured. Empty unless a restart would close it.
+std::string closing_listener_warning(const config::Merged& running, const config::Merged& desired) {
+  if (running.listener_named || !desired.listener_named || desired.settings.contains("listener.tcp.external"))
+    return {};
+  return "the restart closes port 1883, which is open by default only while no listener is configured; to "
+         "keep it, set listener.tcp.external = 0.0.0.0:1883";
+}
+
 }  // namespace
 
 RuntimeConfig::RuntimeConfig(config::Request request, config::Merged running, std::string node,
@@ -166,6 +174,8 @@ std::vector<ConfigChange> RuntimeConfig::outcome(const Plan& plan, const ConfigV
     } else if (plan.cold.contains(key)) {
       change.result = ConfigResult::restart;
       change.message = "takes effect after a restart of the node";
+      const std::string warning = closing_listener_warning(running_, plan.desired);
+      if (!warning.empty() && key.starts_with("listener.")) change.message += "; warning: " + warning;
     } else if (!plan.hot.contains(key)) {
       change.message = "unchanged";
     } else if (config::effect_of(key) == Effect::new_clients) {
@@ -330,6 +340,9 @@ void RuntimeConfig::tell(const Plan& plan) const {
 Result<void> RuntimeConfig::carry_out(Plan plan) {
   if (auto saved = save(plan.layers.saved); !saved) return saved;
   tell(plan);
+  if (const std::string warning = closing_listener_warning(running_, plan.desired);
+      !warning.empty() && !desired_.listener_named)
+    log_.warning("A listener was configured: {}", warning);
   if (std::ranges::any_of(plan.hot, [](const std::string& key) { return key.ends_with("acl_nomatch"); })) {
     for (const std::string& warning : plan.warnings) {
       if (warning.starts_with("acl_nomatch")) log_.warning("{}", warning);
