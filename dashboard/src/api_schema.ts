@@ -315,6 +315,7 @@ export interface components {
             step: string;
             node: string;
             ok: boolean;
+            warning: boolean;
             text: string;
         };
         Explanation: {
@@ -566,6 +567,18 @@ export interface components {
             forwarded: (number | null)[];
             bytes_received: (number | null)[];
             bytes_sent: (number | null)[];
+        };
+        Refusal: {
+            node: string;
+            clientid: string;
+            username: string;
+            peername: string;
+            kind: string;
+            topic: string;
+            reason: string;
+            count: number;
+            first_at: number;
+            last_at: number;
         };
         Resource: {
             id: string;

@@ -9,6 +9,7 @@
 #include "rest/openapi/chain_shapes.hpp"
 #include "rest/openapi/history_shapes.hpp"
 #include "rest/openapi/live_shapes.hpp"
+#include "rest/openapi/refusal_shapes.hpp"
 #include "rest/openapi/rule_shapes.hpp"
 #include "rest/openapi/tap_shapes.hpp"
 
@@ -93,13 +94,14 @@ constexpr Field explain_delivery[] = {
     {"clientid", "string", "The receiving client; without one, only rules and sinks are explained", true},
     {"topic", "string", "Topic of the message"},
     {"qos", "integer", "0, 1 or 2", true},
-    {"node", "string", "Node where the message is published; default: this node", true},
+    {"node", "string", "Node where the message is published; default: the publisher's, or this node", true},
     {"publisher", "string", "Client ID of the publisher, whose ACL is checked", true},
 };
 constexpr Field explain_step[] = {
     {"step", "string", "What was checked: topic, access, rule, sink, route, session, subscription, queue..."},
     {"node", "string", "Node that made the check"},
     {"ok", "boolean", "false if the message is dropped at this step"},
+    {"warning", "boolean", "true if it passes, but something needs attention or could not be checked"},
     {"text", "string", "Human-readable result, naming the relevant configuration key"},
 };
 constexpr Field new_trace[] = {
@@ -512,6 +514,7 @@ constexpr Shape table[] = {
     {"Rate", "The rate of an evacuation or rebalancing", rate},
     {"RateHistory", "The history of all running nodes", history_shapes::all_nodes},
     {"RateSeries", "A node's history, oldest first; null without samples", history_shapes::one_node},
+    {"Refusal", "A denial, failed login, drop or disconnect, with its repeats", refusal_shapes::refusal},
     {"Resource", "A destination of rules", rule_shapes::resource},
     {"ResourceRequest", "A resource to create, change or test", rule_shapes::resource_request},
     {"ResourceStatus", "The status of a resource", rule_shapes::resource_status},

@@ -154,6 +154,7 @@ class RestApi(SceneTest):
         self.assertEqual(api.data("lookup_node_client", node=here, clientid="far"), [])
         self.assertEqual(len(api.data("lookup_client_via_username", username="joe")), 1)
         self.assertEqual(len(api.data("lookup_node_client_via_username", node=there, username="joe")), 1)
+        self.assertEqual(api.data("list_refusals", query={"clientid": "nobody"}), [])
         self.assertEqual(api.data("list_client_acl_cache", clientid="far"), [])
         self.assertEqual(api.call("list_client_acl_cache", clientid="nobody")["code"], 112)
         api.data("clean_client_acl_cache", clientid="far")

@@ -6,6 +6,7 @@
 
 #include "admin/commands/command.hpp"
 #include "admin/commands/listing.hpp"
+#include "admin/commands/refusals.hpp"
 #include "admin/context/node_listings.hpp"
 #include "admin/context/row.hpp"
 #include "admin/operations/clients.hpp"
@@ -20,6 +21,8 @@ constexpr UsageLine clients_usage[] = {
     {"clients list", "List all clients"},
     {"clients show <ClientId>", "Show a client"},
     {"clients kick <ClientId>", "Kick out a client"},
+    {"clients refusals [<ClientId>]",
+     "List recent denials, failed logins, drops and disconnects on all nodes"},
     {"clients peek <ClientId> [<Count>]", "Show the first messages that wait for a client, on any node"},
 };
 
@@ -60,18 +63,33 @@ Result<std::string> format_client_subscriptions(const Subscriptions& found, bool
   return format_rows(found, json, subscription_line, subscription_json);
 }
 
+/// Scripts rely on `show` searching only this node, so the client's node is named on standard error.
+Call with_location_hint(const Context& context, Call call, std::string_view command) {
+  const std::string node = context.control.session_holder(call.words[1]);
+  if (node.empty()) return call;
+  const std::string hint =
+      format_row("'{}' is on {}. `meshmq_ctl --table {} show <ClientId>` searches all nodes.\n",
+                 call.words[1], node, command);
+  call.done = [hint, done = std::move(call.done)](Answer answer) {
+    if (answer.outcome == Outcome::refused) answer.notice = hint;
+    done(std::move(answer));
+  };
+  return call;
+}
+
 bool run_clients(Context& context, const Call& call) {
   if (call.is("list", 0)) {
     answer_listing(context, call, client_listing(context), format_client, client_json);
   } else if (call.is("show", 1)) {
-    answer_formatted(context, call, client_listing(context, call.words[1]), format_one_client);
+    answer_formatted(context, with_location_hint(context, call, "clients"),
+                     client_listing(context, call.words[1]), format_one_client);
   } else if (call.is("peek", 1) || call.is("peek", 2)) {
     peek_client(context, call);
   } else if (call.is("kick", 1)) {
     kick_client(context, call.words[1], call.now,
                 [call](bool found) { found ? call.answer("ok\n", Json("ok")) : call.refuse(not_found); });
   } else {
-    return false;
+    return run_refusals(context, call);
   }
   return true;
 }
@@ -109,8 +127,8 @@ bool run_subscriptions(Context& context, const Call& call) {
     }
     answer_matching(context, call, call.words[1]);
   } else if (call.is("show", 1)) {
-    answer_formatted(context, call, subscription_listing(context, call.words[1]),
-                     format_client_subscriptions);
+    answer_formatted(context, with_location_hint(context, call, "subscriptions"),
+                     subscription_listing(context, call.words[1]), format_client_subscriptions);
   } else if (call.is("list", 0)) {
     answer_listing(context, call, subscription_listing(context), subscription_line, subscription_json);
   } else {
@@ -120,7 +138,7 @@ bool run_subscriptions(Context& context, const Call& call) {
 }
 
 constexpr Command client_rows[] = {
-    {"clients", clients_usage, run_clients, {}, "list,show,peek"},
+    {"clients", clients_usage, run_clients, {}, "list,show,refusals,local-refusals,peek"},
     {"subscriptions", subscriptions_usage, run_subscriptions, {}, "list,show,match"},
 };
 

@@ -52,7 +52,7 @@ struct Command {
   bool (*run)(Context&, const Call&);
   std::span<const SecretArguments> secrets = {};
   /// The subcommands that change nothing and are not audited, separated by commas. A final `$` means that no
-  /// argument follows.
+  /// argument follows, and `*` stands for all.
   std::string_view read_only = {};
 };
 
@@ -67,6 +67,7 @@ std::span<const Command> broker_commands();   // status, broker, runtime, vm
 std::span<const Command> cluster_commands();  // cluster
 std::span<const Command> client_commands();   // clients, subscriptions
 std::span<const Command> route_commands();    // routes, trie, topics, retainer
+std::span<const Command> relay_commands();    // on-node
 std::span<const Command> listener_commands();
 std::span<const Command> access_commands();   // acl, banned
 std::span<const Command> user_commands();     // user, clientid, sasl

@@ -18,7 +18,7 @@ constexpr auto groups = {
     broker_commands,   cluster_commands, client_commands,  route_commands, listener_commands, access_commands,
     auth_commands,     user_commands,    account_commands, alarm_commands, delayed_commands,  conf_commands,
     data_commands,     log_commands,     trace_commands,   watch_commands, module_commands,   rule_commands,
-    resource_commands, bridge_commands,  exhook_commands,  queue_commands};
+    resource_commands, bridge_commands,  exhook_commands,  queue_commands, relay_commands};
 
 const Command* find(std::string_view name) {
   for (const auto group : groups) {
@@ -54,7 +54,7 @@ Answer unknown_command(const std::string& name) {
 }  // namespace
 
 Answer help(const std::vector<std::string>& words) {
-  if (words.size() < 2) return {Outcome::done, usage_of_all()};
+  if (words.size() < 2 || words[1] == "--all") return {Outcome::done, usage_of_all()};
   const Command* command = find(words[1]);
   return command == nullptr ? unknown_command(words[1]) : Answer{Outcome::done, format_usage(command->usage)};
 }
@@ -66,7 +66,7 @@ std::span<const SecretArguments> secret_arguments_of(std::string_view command) {
 
 bool only_reads(const std::vector<std::string>& words) {
   const Command* command = words.size() < 2 ? nullptr : find(words[0]);
-  if (command == nullptr) return true;
+  if (command == nullptr || command->read_only == "*") return true;
   return std::ranges::any_of(split_list(command->read_only), [&](const std::string& form) {
     return begins_with_form(std::span(words).subspan(1), form);
   });

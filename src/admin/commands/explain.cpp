@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <memory>
 
-#include "admin/commands/command_table.hpp"
+#include "admin/commands/every_node.hpp"
 #include "admin/commands/explain_steps.hpp"
+#include "admin/commands/refusals.hpp"
 #include "admin/context/row.hpp"
 #include "admin/queues/operations.hpp"
 #include "admin/rules/explain_rules.hpp"
 #include "node/access/access_admin.hpp"
+#include "rule/sql/json.hpp"
 
 namespace meshmq::admin {
 
@@ -18,8 +20,28 @@ namespace {
 
 using Steps = std::vector<broker::ExplainStep>;
 
-/// One explanation under way: the publishing node, then all nodes for the client, then the way between the
-/// two.
+Result<Steps> steps_of(const Result<Answer>& answer) {
+  if (!answer) return tl::unexpected<Error>(answer.error());
+  if (answer->outcome != Outcome::done) return fail(Errc::refused, "the node cannot explain this delivery");
+  return decode_steps(answer->text);
+}
+
+/// The latest refusal that has kept a client offline, or from publishing to `topic`; empty: none.
+std::string latest_obstacle(const RecentRefusals& refusals, std::string_view topic = {}) {
+  const auto latest = [&](auto wanted) { return std::ranges::find_if(refusals.rows, wanted); };
+  auto row = latest([&](const rule::Value& one) {
+    return one["kind"].text() == "connect" ||
+           (one["kind"].text() == "publish" && !topic.empty() && one["topic"].text() == topic);
+  });
+  if (row == refusals.rows.end())
+    row = latest([](const rule::Value& one) { return one["kind"].text() == "disconnect"; });
+  if (row == refusals.rows.end()) return {};
+  return fmt::format("; its last refusal ({} on {}): {}", (*row)["kind"].text(), (*row)["node"].text(),
+                     (*row)["reason"].text());
+}
+
+/// One explanation under way. It asks all nodes for the publisher, the publisher's node for its checks, all
+/// nodes for the client, and then for the way between the two.
 class Inquiry : public std::enable_shared_from_this<Inquiry> {
  public:
   using Done = std::function<void(const Result<Explanation>&)>;
@@ -29,13 +51,12 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
         request_(std::move(request)),
         now_(now),
         done_(std::move(done)),
-        topic_(request_.topic) {
-    if (request_.from.empty()) request_.from = context_.name;
-  }
+        topic_(request_.topic) {}
 
   void begin() {
-    ask(request_.from, {"explain-publish", request_.topic, qos(), request_.publisher},
-        [self = shared_from_this()](const Result<Steps>& steps) { self->published(steps); });
+    if (request_.publisher.empty()) return publish({});
+    run_on_every_node(context_, {{"clients", "show", request_.publisher}, {.json = true}}, now_,
+                      std::bind_front(&Inquiry::locate_publisher, shared_from_this()));
   }
 
  private:
@@ -45,31 +66,61 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
 
   void ask(const std::string& node, std::vector<std::string> words, Answered answered) {
     words.insert(words.begin(), "trace");
-    const auto done = [answered = std::move(answered)](const Result<Answer>& answer) {
-      if (!answer) return answered(tl::unexpected<Error>(answer.error()));
-      if (answer->outcome != Outcome::done)
-        return answered(fail(Errc::refused, "the node cannot explain this delivery"));
-      answered(decode_steps(answer->text));
-    };
-    if (node != context_.name) return context_.ask_peer(node, {std::move(words), {}}, now_, done);
-    CommandTable(context_).run(words, {}, now_, [done](const Answer& answer) { done(answer); });
+    run_on_node(
+        context_, node, {std::move(words), {}}, now_,
+        [answered = std::move(answered)](const Result<Answer>& answer) { answered(steps_of(answer)); });
   }
 
-  /// False: it ends here.
-  bool add(const std::string& node, const Steps& steps) {
+  /// False: it ends here. In a cluster, `place` replaces a name that depends on which node was asked.
+  bool add(const std::string& node, const Steps& steps, std::string_view place = {}) {
     for (const broker::ExplainStep& step : steps) {
       explanation_.steps.push_back({node, step});
       if (!step.ok) {
-        explanation_.verdict = fmt::format("not delivered: {} on {}: {}", step.step, node, step.text);
+        if (place.empty() || context_.control.status().running_nodes.size() == 1) place = node;
+        explanation_.verdict = fmt::format("not delivered: {} on {}: {}", step.step, place, step.text);
         return false;
       }
     }
     return true;
   }
 
-  void published(const Result<Steps>& steps) {
+  void locate_publisher(const AnswersByNode& answers) {
+    std::string unanswered;
+    for (const auto& [node, answer] : answers) {
+      if (!answer) {
+        unanswered += fmt::format("; {} is not responding", node);
+      } else if (rule::parse_json(answer->text).value_or(rule::Value())["connected"].boolean()) {
+        return publish(node);
+      }
+    }
+    gather_refusals(context_, request_.publisher, now_,
+                    [self = shared_from_this(), unanswered](const RecentRefusals& refusals) {
+                      self->doubt_ = fmt::format("'{}' is not connected: its ACL is not checked{}{}",
+                                                 self->request_.publisher, unanswered,
+                                                 latest_obstacle(refusals, self->topic_));
+                      self->publish({});
+                    });
+  }
+
+  /// Only the publisher's node knows its zone and its rights.
+  void publish(const std::string& publisher_node) {
+    if (request_.from.empty()) request_.from = publisher_node;
+    if (request_.from.empty()) {
+      request_.from = context_.name;
+      origin_ = "the publisher's node";
+    }
+    const std::string node = publisher_node.empty() ? request_.from : publisher_node;
+    ask(node, {"explain-publish", request_.topic, qos(), request_.publisher},
+        std::bind_front(&Inquiry::published, shared_from_this(), node));
+  }
+
+  void published(const std::string& node, Result<Steps> steps) {
     if (!steps) return done_(tl::unexpected<Error>(steps.error()));
-    if (!add(request_.from, *steps)) return finish();
+    for (broker::ExplainStep& step : *steps) {
+      if (!doubt_.empty() && step.ok && step.step == "access")
+        step = {.step = "access", .text = doubt_, .warning = true};
+    }
+    if (!add(node, *steps, origin_)) return finish();
     if (!steps->empty() && steps->back().step == "topic") topic_ = steps->back().text;
     explain_rules(context_, topic_, now_,
                   [self = shared_from_this()](const Steps& rules) { self->ruled(rules); });
@@ -78,7 +129,8 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   void ruled(const Steps& rules) {
     explain_queues(
         context_, topic_, request_.qos, now_, [self = shared_from_this(), rules](const Steps& queues) {
-          self->add(self->request_.from, queues) ? self->stored(rules, queues.size()) : self->finish();
+          self->add(self->request_.from, queues, self->origin_) ? self->stored(rules, queues.size())
+                                                                : self->finish();
         });
   }
 
@@ -90,38 +142,37 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
       if (queues != 0) explanation_.verdict += fmt::format(", and {} queues store it", queues);
       return finish();
     }
-    const std::vector<std::string> nodes = context_.control.status().running_nodes;
-    missing_ = nodes.size();
-    for (const std::string& node : nodes) {
-      ask(node, {"explain-delivery", request_.client_id, topic_, qos(), request_.publisher},
-          [self = shared_from_this(), node](const Result<Steps>& answer) { self->found(node, answer); });
-    }
+    run_on_every_node(context_,
+                      {{"trace", "explain-delivery", request_.client_id, topic_, qos(), request_.publisher}},
+                      now_, std::bind_front(&Inquiry::locate_client, shared_from_this()));
   }
 
-  void found(const std::string& node, const Result<Steps>& steps) {
-    if (!steps) silent_.push_back(node);
-    // Where it is connected rather than where an older session of it waits.
-    const bool better =
-        steps && !steps->empty() && (delivery_.empty() || steps->front().text.starts_with("connected"));
-    if (better) {
-      home_ = node;
-      delivery_ = *steps;
+  void locate_client(const AnswersByNode& answers) {
+    for (const auto& [node, answer] : answers) {
+      const Result<Steps> steps = steps_of(answer);
+      if (!steps) silent_.push_back(node);
+      // Where it is connected rather than where an older session of it waits.
+      if (steps && !steps->empty() && (delivery_.empty() || steps->front().text.starts_with("connected"))) {
+        home_ = node;
+        delivery_ = *steps;
+      }
     }
-    if (--missing_ != 0) return;
-    if (delivery_.empty()) return say_nowhere();
+    if (delivery_.empty())
+      return gather_refusals(context_, request_.client_id, now_,
+                             std::bind_front(&Inquiry::say_nowhere, shared_from_this()));
     ask(request_.from, {"explain-way", home_, topic_, qos()},
         [self = shared_from_this()](const Result<Steps>& way) { self->came(way); });
   }
 
-  void say_nowhere() {
+  void say_nowhere(const RecentRefusals& refusals) {
     std::string text = fmt::format("no running node has a session for '{}'", request_.client_id);
     for (const std::string& node : silent_) text += fmt::format("; {} is not responding", node);
     for (const std::string& node : context_.control.status().stopped_nodes)
       text += fmt::format("; the session may be on {}, which is down", node);
     const auto ban =
         context_.control.access().tables().ban({node::SubjectKind::client_id, request_.client_id}, now_);
-    if (ban) text += fmt::format("; it is banned by {}: {}", ban->by, ban->reason);
-    add(context_.name, {{"session", false, text}});
+    text += ban ? fmt::format("; it is banned by {}: {}", ban->by, ban->reason) : latest_obstacle(refusals);
+    add(request_.from, {{"session", false, text}}, "all nodes");
     finish();
   }
 
@@ -142,6 +193,7 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
         has("group") ? fmt::format("delivered: to '{}' or another member of its group", request_.client_id)
         : online     ? fmt::format("delivered: '{}' receives it on {}", request_.client_id, home_)
                      : fmt::format("delivered later: queued on {} for '{}'", home_, request_.client_id);
+    if (!doubt_.empty()) explanation_.verdict = "undetermined: " + doubt_;
     finish();
   }
 
@@ -155,7 +207,8 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
   std::string home_;   ///< where the client is
   Steps delivery_;
   std::vector<std::string> silent_;
-  std::size_t missing_ = 0;
+  std::string_view origin_;  ///< set if the message starts on this node only because it was asked
+  std::string doubt_;        ///< why the publisher's rights are unknown
   Explanation explanation_;
 };
 
@@ -164,7 +217,11 @@ class Inquiry : public std::enable_shared_from_this<Inquiry> {
 std::string Explanation::text() const {
   std::string text;
   for (const auto& [node, step] : steps)
-    text += format_row("{:<4} {:<13} {} ({})\n", step.ok ? "ok" : "STOP", step.step, step.text, node);
+    text += format_row("{:<4} {:<13} {} ({})\n",
+                       !step.ok       ? "STOP"
+                       : step.warning ? "WARN"
+                                      : "ok",
+                       step.step, step.text, node);
   return text + verdict + "\n";
 }
 
@@ -174,6 +231,7 @@ Json Explanation::json() const {
                                                return Json::object({{"step", item.step.step},
                                                                     {"node", item.node},
                                                                     {"ok", item.step.ok},
+                                                                    {"warning", item.step.warning},
                                                                     {"text", item.step.text}});
                                              })},
                        {"verdict", verdict}});

@@ -17,7 +17,7 @@ struct ExplainRequest {
   std::string client_id{};  ///< empty: only rules and sinks are explained
   std::string topic{};
   mqtt::QoS qos = mqtt::QoS::at_most_once;
-  std::string from{};       ///< node where it is published; empty: this one
+  std::string from{};       ///< node where it is published; empty: the publisher's, or else this one
   std::string publisher{};  ///< client id; empty: no particular client
 };
 

@@ -50,12 +50,14 @@ void explain_rules(Context& context, const std::string& topic, Now now,
     for (std::string& resource : integration.catalog().resources_of(one)) sinks.insert(std::move(resource));
   }
   if (sinks.empty()) return done(steps);
-  gather_figures(context, {}, now,
-                 [steps, sinks, done = std::move(done)](const NodeAnswers& figures) mutable {
-                   for (const std::string& id : sinks)
-                     steps.push_back({"sink", true, describe_sink(sink_summary(id, figures))});
-                   done(steps);
-                 });
+  gather_figures(
+      context, {}, now, [steps, sinks, done = std::move(done)](const NodeAnswers& figures) mutable {
+        for (const std::string& id : sinks) {
+          const rule::Value sink = sink_summary(id, figures);
+          steps.push_back({"sink", true, describe_sink(sink), !is_alive(sink) || sink["full"].boolean()});
+        }
+        done(steps);
+      });
 }
 
 }  // namespace meshmq::admin

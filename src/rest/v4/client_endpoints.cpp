@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/commands/refusals.hpp"
 #include "admin/context/formats.hpp"
 #include "admin/context/node_listings.hpp"
 #include "admin/operations/acl.hpp"
@@ -116,6 +117,18 @@ void clean_acl_cache(ApiServer& api, const Call& call) {
                             });
 }
 
+void list_refusals(ApiServer& api, const Call& call) {
+  const auto respond = [call](const admin::RecentRefusals& refusals) {
+    Gathered nodes;
+    nodes.unanswered = refusals.unanswered;
+    call.ok(refusals.json(), nodes.notes());
+  };
+  admin::gather_refusals(api.context(), std::string(call.get("clientid")), call.now, respond);
+}
+
+constexpr Parameter refusal_parameters[] = {
+    {"clientid", "string", "Only those of this client, which needs no session"}};
+
 constexpr Parameter client_list_parameters[] = {
     page_parameters[0],
     page_parameters[1],
@@ -189,6 +202,13 @@ constexpr Endpoint client_rows[] = {
      .name = "kickout_client",
      .help = "Disconnect a client and delete its session",
      .run = kick},
+    {.method = "GET",
+     .path = "/refusals",
+     .name = "list_refusals",
+     .help = "List the latest 200 denials, failed logins, drops and disconnects of all nodes",
+     .run = list_refusals,
+     .data = "[Refusal]",
+     .query = refusal_parameters},
     {.method = "GET",
      .path = "/clients/:clientid/acl_cache",
      .name = "list_client_acl_cache",
