@@ -9,7 +9,6 @@
 #include <string>
 #include <utility>
 
-#include "admin/commands/command_table.hpp"
 #include "base/printable.hpp"
 #include "ctl/ctl.hpp"
 #include "erldist/term.hpp"
@@ -95,14 +94,10 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
 }
 
 int ask(const CtlRequest& request) {
-  if (!request.words.empty() && request.words[0] == "help") {
-    const admin::Answer help = admin::help(request.words);
-    show(help.text, request.json);
-    return static_cast<int>(help.outcome);
-  }
   const auto answer = call_node(request, request.words);
   if (!answer) return unreachable;
   show(answer->text, request.json);
+  if (answer->status == 0 && !request.json && ::isatty(STDOUT_FILENO) == 1) hint_at_other_nodes(request);
   return answer->status;
 }
 

@@ -19,6 +19,7 @@ struct CtlRequest {
   std::string tls_file = {};  ///< node.ssl_dist_optfile, where nodes speak TLS
   std::vector<std::string> words = {};
   bool json = false;
+  bool table = false;
   std::string note = {};  ///< what could not be found out about the node: said if it does not answer
 };
 
@@ -40,6 +41,10 @@ std::optional<NodeAnswer> call_node(const CtlRequest& request, const std::vector
 
 /// Asks and prints. Returns the exit status.
 int ask(const CtlRequest& request);
+/// The same for `--table`.
+int ask_for_table(CtlRequest request);
+/// After one node's listing: tells on standard error how to list the cluster, if there is one.
+void hint_at_other_nodes(CtlRequest request);
 
 /// `data import mqtt://...`: reads the messages here and gives them to the node. Returns the exit status.
 int import_from_broker(const CtlRequest& request);

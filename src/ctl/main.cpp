@@ -1,7 +1,10 @@
 // meshmq_ctl: operators' commands.
 
+#include <cstdio>
+
 #include "ctl/broker_url.hpp"
 #include "ctl/ctl.hpp"
+#include "ctl/help.hpp"
 
 int main(int argc, char** argv) {
   const auto parsed = meshmq::ctl::parse_request(argc, argv);
@@ -11,5 +14,12 @@ int main(int argc, char** argv) {
   const std::vector<std::string>& words = request.words;
   const bool from_broker =
       words.size() == 3 && words[0] == "data" && words[1] == "import" && meshmq::ctl::is_broker_url(words[2]);
-  return from_broker ? meshmq::ctl::import_from_broker(request) : meshmq::ctl::ask(request);
+  const int status = request.table ? meshmq::ctl::ask_for_table(request)
+                     : from_broker ? meshmq::ctl::import_from_broker(request)
+                                   : meshmq::ctl::ask(request);
+  if (status >= meshmq::ctl::usage_error) {
+    std::fflush(stdout);
+    std::fputs((words.empty() ? meshmq::ctl::overview() : meshmq::ctl::suggestion(words)).c_str(), stderr);
+  }
+  return status;
 }

@@ -6,11 +6,14 @@
 #include <filesystem>
 #include <utility>
 
+#include "admin/commands/command_table.hpp"
+#include "base/printable.hpp"
 #include "config/installed.hpp"
 #include "config/load.hpp"
 #include "config/run_file.hpp"
 #include "config/source/source.hpp"
 #include "ctl/ctl.hpp"
+#include "ctl/help.hpp"
 
 namespace meshmq::ctl {
 
@@ -22,6 +25,7 @@ struct Arguments {
   std::string node;
   std::string cookie;
   bool json = false;
+  bool table = false;
 };
 
 void complain(const std::string& line) {
@@ -115,18 +119,41 @@ void make_import_path_absolute(std::vector<std::string>& words) {
     words[2] = std::filesystem::absolute(words[2], error).string();
 }
 
+/// Scripts read the full list from a pipe, so only a terminal gets the overview in its place.
+std::optional<ExitStatus> print_help(const std::vector<std::string>& words) {
+  if (!words.empty() && words[0] != "help") return std::nullopt;
+  if (words.size() < 2 && ::isatty(STDOUT_FILENO) == 1) {
+    fmt::print("{}", overview());
+    return ExitStatus{};
+  }
+  if (words.empty()) return std::nullopt;
+  const admin::Answer help = admin::help(words);
+  fmt::print("{}", printable_lines(help.text));
+  if (help.outcome != admin::Outcome::done) fmt::print(stderr, "{}", suggestion(words));
+  return ExitStatus{static_cast<int>(help.outcome)};
+}
+
+/// The format may also follow the command. In a command that makes a change, `--table` is an argument.
+void take_trailing_format(std::vector<std::string>& words, Arguments& arguments) {
+  if (words.empty()) return;
+  const bool json = words.back() == "--json";
+  if (!json && (words.back() != "--table" || !admin::only_reads({words.begin(), words.end() - 1}))) return;
+  (json ? arguments.json : arguments.table) = true;
+  words.pop_back();
+}
+
 }  // namespace
 
 std::variant<CtlRequest, ExitStatus> parse_request(int argc, const char* const* argv) {
-  CLI::App app("Administer a running MeshMQ node. `meshmq_ctl help [COMMAND]` describes the commands",
-               "meshmq_ctl");
+  CLI::App app("", "meshmq_ctl");
+  app.formatter_fn([](const CLI::App*, const std::string&, CLI::AppFormatMode) { return overview(); });
   Arguments arguments;
-  app.add_option("--config", arguments.config_file,
-                 "Configuration file of the node (default: that of the installed package)");
-  app.add_option("--node", arguments.node, "Name of the node, as name@host");
-  app.add_option("--cookie", arguments.cookie, "Cookie of the node");
-  app.add_option("--data-dir", arguments.data_dir, "Connect to the node that runs in this data directory");
-  app.add_flag("--json", arguments.json, "Print JSON");
+  app.add_option("--config", arguments.config_file);
+  app.add_option("--node", arguments.node);
+  app.add_option("--cookie", arguments.cookie);
+  app.add_option("--data-dir", arguments.data_dir);
+  app.add_flag("--json", arguments.json);
+  app.add_flag("--table", arguments.table);
   // Words may look like options: a client id may begin with a dash.
   app.prefix_command();
   try {
@@ -134,21 +161,27 @@ std::variant<CtlRequest, ExitStatus> parse_request(int argc, const char* const* 
   } catch (const CLI::ParseError& error) {
     return ExitStatus{app.exit(error) == 0 ? 0 : usage_error};
   }
-  const std::vector<std::string> words = app.remaining();
+  std::vector<std::string> words = app.remaining();
   if (!words.empty() && words.front().starts_with("-")) {
     complain("unknown option " + words.front() + "; see meshmq_ctl --help");
     return ExitStatus{usage_error};
   }
+  take_trailing_format(words, arguments);
+  if (arguments.json && arguments.table) {
+    complain("--json and --table exclude each other");
+    return ExitStatus{usage_error};
+  }
+  if (const auto status = print_help(words)) return *status;
   auto found = find_node(arguments);
   auto* request = std::get_if<CtlRequest>(&found);
-  if (request == nullptr) return found;
+  if (request == nullptr) {
+    fmt::print(stderr, "{}", suggestion(words));
+    return found;
+  }
   request->words = words;
   make_import_path_absolute(request->words);
   request->json = arguments.json;
-  if (!request->words.empty() && request->words.back() == "--json") {
-    request->words.pop_back();
-    request->json = true;
-  }
+  request->table = arguments.table;
   return std::move(*request);
 }
 

@@ -12,8 +12,8 @@ namespace meshmq::manual {
 
 namespace {
 
-constexpr std::string_view ctl_options[] = {"--config",   "--node", "--cookie",
-                                            "--data-dir", "--json", "--help"};
+constexpr std::string_view ctl_options[] = {"--config", "--node",  "--cookie", "--data-dir",
+                                            "--json",   "--table", "--help"};
 constexpr std::string_view server_options[] = {"--config",         "--data-dir", "--set",
                                                "--ports-file",     "--pid-file", "--from-emqx",
                                                "--from-mosquitto", "--verbose",  "--help"};

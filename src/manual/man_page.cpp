@@ -86,6 +86,7 @@ std::string meshmq_ctl_page() {
   text += item("--config FILE", "Read the node's name and cookie from this configuration file.");
   text += item("--data-dir DIR", "Connect to the node that runs in this data directory.");
   text += item("--json", "Print JSON.");
+  text += item("--table", "Print an aligned table for the whole cluster.");
   text += ".SH COMMANDS\n";
   for (const admin::CommandUsage& command : admin::all_commands()) {
     text += fmt::format(".SS {}\n", roff(command.name));
