@@ -60,6 +60,9 @@ meshmq_e2e_test(manual_procedures)
 meshmq_e2e_test(erlang_node)
 meshmq_e2e_test(crash_restart threads)
 meshmq_e2e_test(refusals)
+meshmq_e2e_test(refusal_log)
+meshmq_e2e_test(explain)
+meshmq_e2e_test(command_line)
 meshmq_e2e_test(scripts)
 meshmq_e2e_test(life_cycle)
 meshmq_e2e_test(diagnostics)
@@ -135,6 +138,7 @@ meshmq_e2e_test(limits)
 meshmq_e2e_test(dashboard)
 meshmq_e2e_test(dashboard_rules)
 meshmq_e2e_test(dashboard_acl)
+meshmq_e2e_test(dashboard_refusals)
 meshmq_e2e_test(dashboard_names)
 meshmq_e2e_test(dashboard_queues)
 meshmq_e2e_test(dashboard_tasks)
@@ -192,7 +196,7 @@ set_tests_properties(e2e.databases e2e.discovery e2e.storage PROPERTIES COST 200
 # The walk through every page is the longest test, and Chromium alone keeps a core busy.
 set_tests_properties(e2e.dashboard PROPERTIES COST 300 PROCESSORS 2 TIMEOUT 1000)
 set_tests_properties(e2e.dashboard_rules e2e.dashboard_acl e2e.dashboard_operating e2e.dashboard_queues
-                     e2e.dashboard_tasks e2e.dashboard_tree PROPERTIES PROCESSORS 2)
+                     e2e.dashboard_tasks e2e.dashboard_tree e2e.dashboard_refusals PROPERTIES PROCESSORS 2)
 
 add_test(NAME e2e.chaos COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/cluster/chaos.py --seconds 12 split)
 set_tests_properties(e2e.chaos PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77

@@ -27,6 +27,10 @@ export type Heal = Schemas["Heal"];
 export type Listener = Schemas["Listener"];
 export type LiveNode = Schemas["LiveNode"];
 export type LiveUpdate = Schemas["LiveUpdate"];
+export type Refusal = Narrow<
+  "Refusal",
+  { kind: "connect" | "disconnect" | "publish" | "subscribe" | "delivery" | "throttle" }
+>;
 export type RateHistory = Schemas["RateHistory"];
 export type RetainedMessage = Schemas["RetainedMessage"];
 export type TapBatch = Schemas["TapBatch"];

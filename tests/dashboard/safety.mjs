@@ -69,7 +69,7 @@ await run({
     await explain("writer", "plant/closed", "'writer' may not publish");
     await browser.picture("explain");
     await explain("writer", "plant/open", /^delivered: /);
-    await explain("no/body", "plant/closed", "no/body is not connected. This result assumes");
+    await explain("no/body", "plant/closed", "undetermined: 'no/body' is not connected");
   },
 
   async "shows a healthy cluster"({ page, browser }) {

@@ -24,6 +24,7 @@ import type { Client, Subscription } from "../types";
 import { BanForm } from "./banned";
 import { KickButton, version } from "./clients";
 import { BacklogTable } from "./queues/backlog";
+import { ClientRefusals } from "./refusals";
 
 function Fill({ label, value, max }: { label: string; value: number; max: number }) {
   const t = useText();
@@ -140,6 +141,7 @@ export function ClientDetail({ id }: { id: string }) {
           <Refresh
             keys={[
               ["client", id],
+              ["refusals", id],
               ["subscriptions", "of", id],
             ]}
           />
@@ -158,6 +160,7 @@ export function ClientDetail({ id }: { id: string }) {
       {found.error && <ErrorNote error={found.error} />}
       {!found.data && !found.error && <Loading />}
       {found.data && !client && <Note>{t("clients.gone")}</Note>}
+      <ClientRefusals id={id} />
       {client && (
         <>
           <div className="grid-two">

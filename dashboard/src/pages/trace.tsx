@@ -1,4 +1,4 @@
-// Diagnostics: traces, delivery explanations, slow subscribers, topic metrics and the audit log.
+// Diagnostics: traces, delivery explanations, refusals, slow subscribers, topic metrics and the audit log.
 
 import { Button, Select, Tabs, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
@@ -26,14 +26,8 @@ import { ClientLink, NodeLink } from "../parts/links";
 import { useList } from "../parts/list";
 import { DataTable } from "../parts/table";
 import { useViewer } from "../session";
-import type {
-  AuditEntry,
-  Client,
-  DeliveryExplanation,
-  SlowSubscription,
-  TopicMetrics,
-  TraceRow,
-} from "../types";
+import type { AuditEntry, DeliveryExplanation, SlowSubscription, TopicMetrics, TraceRow } from "../types";
+import { AllRefusals } from "./refusals";
 
 const LOG_BYTES = 65536;
 const KINDS = ["clientid", "topic", "ip_address"] as const;
@@ -218,15 +212,6 @@ function Traces() {
   );
 }
 
-/** Only the node that a publisher is connected to can check its ACL, so the message starts there. */
-async function explain(clientid: string, topic: string, publisher: string, chosenNode: string | null) {
-  const sessions = publisher ? (await get<Client[]>(path("clients", publisher))).data : [];
-  const node = publisher ? sessions.find((session) => session.connected)?.node : chosenNode;
-  const request = { clientid, topic, publisher, node: node ?? undefined };
-  const { data } = await post<DeliveryExplanation>("trace_explain", request);
-  return { ...data, offlinePublisher: node ? "" : publisher };
-}
-
 function WhyNot() {
   const t = useText();
   const serverText = useServerText();
@@ -236,7 +221,7 @@ function WhyNot() {
   const [topic, setTopic] = useState("");
   const [node, setNode] = useState<string | null>(null);
   const [publisher, setPublisher] = useState("");
-  const [found, setFound] = useState<Awaited<ReturnType<typeof explain>> | null>(null);
+  const [found, setFound] = useState<DeliveryExplanation | null>(null);
   const [error, setError] = useState<unknown>(null);
   const [busy, setBusy] = useState(false);
   const ask = async () => {
@@ -244,7 +229,8 @@ function WhyNot() {
     setError(null);
     setFound(null);
     try {
-      setFound(await explain(clientid, topic, publisher, node));
+      const request = { clientid, topic, publisher, node: publisher ? undefined : (node ?? undefined) };
+      setFound((await post<DeliveryExplanation>("trace_explain", request)).data);
     } catch (problem) {
       setError(problem);
     }
@@ -298,16 +284,13 @@ function WhyNot() {
       {found && (
         <Card title={t("trace.verdict")}>
           <div className="stack">
-            {found.offlinePublisher && (
-              <Note tone="warn">{t("trace.publisherOffline", { id: found.offlinePublisher })}</Note>
-            )}
-            <Note tone={!found.offlinePublisher && found.steps.every((step) => step.ok) ? "good" : "warn"}>
+            <Note tone={found.steps.every((step) => step.ok && !step.warning) ? "good" : "warn"}>
               {serverText(found.verdict)}
             </Note>
             {found.steps.map((step, index) => (
               // biome-ignore lint/suspicious/noArrayIndexKey: steps have an order and nothing else
               <div key={index} className="row" style={{ alignItems: "flex-start", flexWrap: "nowrap" }}>
-                <Tag tone={step.ok ? "good" : "bad"} dot>
+                <Tag tone={!step.ok ? "bad" : step.warning ? "warn" : "good"} dot>
                   {step.step}
                 </Tag>
                 <span>
@@ -487,6 +470,7 @@ function Audit() {
 const tabs: { value: string; text: TextKey; panel: () => ReactNode }[] = [
   { value: "traces", text: "trace.traces", panel: Traces },
   { value: "why", text: "trace.why", panel: WhyNot },
+  { value: "refusals", text: "refusals.title", panel: AllRefusals },
   { value: "slow", text: "trace.slow", panel: SlowSubscriptions },
   { value: "topics", text: "trace.topics", panel: CountedTopics },
   { value: "audit", text: "trace.audit", panel: Audit },
